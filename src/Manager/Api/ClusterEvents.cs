@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Api;
 
@@ -27,6 +28,12 @@ public static class ClusterEvents
             {
                 foreach (var condition in ConditionChanges(before, after))
                     publish(condition);
+            }
+
+            if (change.After is OwnedVolume volume)
+            {
+                foreach (var (action, attributes) in VolumeEventPlan.List(change.State, change.Before as OwnedVolume, volume))
+                    publish(Message("volume", action, volume.Name, volume.Name, attributes));
             }
         }
     }

@@ -3,7 +3,6 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Api;
 
@@ -100,10 +99,6 @@ internal sealed class NodeApi(ClusterAccess access)
     private async Task RemoveAsync(ApiRequest request)
     {
         var node = ClusterLookup.Node(access.State, request.Argument("id"));
-        var following = access.State.Volumes.Values.Where(volume => volume.Follows(access.State));
-        if (!request.Flag("force") && node.Status.State == NodeState.Down
-            && VolumeCopies.DescribeOnlyCopies(following, node.Id) is { } reason)
-            throw new ApiException(400, reason);
         await access.ProposeAsync(new RemoveNode(node.Id, request.Flag("force")) { At = access.Now }, request);
         await request.ReplyAsync(200);
     }

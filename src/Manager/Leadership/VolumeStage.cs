@@ -35,8 +35,6 @@ internal sealed class VolumeStage(WorkQueue queue, DateTimeOffset now, IdSource 
         }
 
         queue.AddAt(decision.WakeAt, key);
-        if (decision.Waits.HasFlag(VolumeWaits.Nodes))
-            queue.AddAfter(Resource.Nodes, key);
         if (decision.Waits.HasFlag(VolumeWaits.Capacity))
             queue.AddAfter(Resource.Capacity, key);
         if (decision.Waits.HasFlag(VolumeWaits.OtherSlots))

@@ -30,8 +30,8 @@ internal static class MountWaitPlan
                 wait = (wait ?? new()) with { Reason = wait?.Reason ?? VolumeReasons.Explain(state, volume) };
 
             // A service that was removed and deployed again has other slots, and its former task may still be stopping.
-            if (volume.Tasks(state)
-                .Any(other => other is { DesiredState: TaskState.Remove, OccupiesNode: true } && other.NodeId == task.NodeId))
+            if (volume.Tasks(state).Any(other => other is { DesiredState: TaskState.Remove, OccupiesNode: true }
+                && other.NodeId == task.NodeId && SlotVolumes.Writes(other, volume.Name)))
                 wait = (wait ?? new()) with { IsForOthers = true };
         }
 

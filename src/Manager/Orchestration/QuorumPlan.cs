@@ -20,10 +20,12 @@ internal static class QuorumPlan
 
     /// <summary>
     /// Nothing breaks if the task runs on despite this cause. The final copy of a move waits for the task's end; a task whose volume has
-    /// another primary, or is to get other data, must stop at once.
+    /// another primary, or is to get other data, must stop at once. So must members that share a volume: none starts again before all
+    /// have stopped.
     /// </summary>
     internal static bool CanWait(Slot slot, ServiceTask task, ReplacementCause cause) => cause == ReplacementCause.VolumeMoved
-        ? VolumeTies.Used(slot.Context.State, task).All(v => v.Primary == task.NodeId && v is { Reset: null, Move: not { IsFinal: true } })
+        ? VolumeTies.Used(slot.Context.State, task).All(v => v.Primary == task.NodeId && v is { Reset: null, Move: not { IsFinal: true } }
+            && v.Users.All(user => user.ServiceId != task.ServiceId || user.Slot == task.Slot))
         : cause is ReplacementCause.Outdated or ReplacementCause.NodeDrained or ReplacementCause.Misplaced;
 
     /// <summary>The step takes a member from the set, and waiting for the others can keep the quorum.</summary>

@@ -2,6 +2,7 @@ using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Orchestration;
 
@@ -49,7 +50,10 @@ internal static class ScalePlan
             return held.Reverse().Take(Excess(context));
         var attributes = (context.Service.Spec.TaskTemplate.Placement?.Preferences ?? [])
             .Select(p => NodeAttributes.Find(p.Spread?.SpreadDescriptor ?? "")).OfType<string>().Distinct(StringComparer.Ordinal);
-        var groupings = attributes.Select(Grouping).Append(node => node?.Id.Value).ToList();
+        // A program lists its members by their numbers, so the operator has to know beforehand which ones go.
+        var groupings = MemberSets.AreNamedBySlot(context.Service.Spec)
+            ? []
+            : attributes.Select(Grouping).Append(node => node?.Id.Value).ToList();
         var order = held.Select(id => Describe(new(context, id))).GroupBy(slot => slot.Worth).OrderBy(equal => equal.Key)
             .SelectMany(equal => FullestFirst([.. equal], groupings)).ToList();
 
@@ -71,7 +75,7 @@ internal static class ScalePlan
 
     /// <summary>A volume with the slot in its name does not count: every slot has one.</summary>
     private static bool HasOwnedData(ServiceContext context, SlotId id) => new Slot(context, id).Live.Any(task => SlotVolumes.For(task)
-        .Any(mounted => !SlotVolumes.IsPerSlot(mounted.Mount)
+        .Any(mounted => !VolumeMounts.IsPerSlot(mounted.Mount)
             && context.State.Volumes.GetValueOrDefault(mounted.Name)?.Primary == task.NodeId));
 
     private static HeldSlot Describe(Slot slot)

@@ -18,7 +18,7 @@ internal static class MovePlan
             return VolumeDecision.Edit(cancelled
                 .Where(v => v.PrimaryIfUp(state) is not null || !v.Follows(state))
                 .Where(v => !v.Tasks(state).Any(t => t.IsLive && t.OccupiesNode && t.NodeId == v.Move!.Target))
-                .Select(VolumeEdits.EndMove));
+                .Select(v => VolumeEdits.EndMove(state, v)));
         }
 
         if (moving.Count == 0)
@@ -41,9 +41,8 @@ internal static class MovePlan
         // A volume that has just been restored or promoted stays. Else the one with the most data does.
         var primaries = following.OrderBy(v => v.IsActive && v.Origin.Kind is not (VolumeOriginKind.Restore or VolumeOriginKind.Failover))
             .ThenByDescending(volume => volume.Status.SizeBytes).Select(volume => volume.Primary).Distinct().ToList();
-        var hasUnplaced = group.Wanted.Any(task => task.Status is { State: TaskState.Pending, Err: not null });
-        if (primaries is [var only] && (hasUnplaced ? choice.CanKeep(only) : choice.AllowsStay(only)))
-            return VolumeDecision.WaitFor(hasUnplaced ? VolumeWaits.Capacity : VolumeWaits.None);
+        if (primaries is [var only] && choice.NeedsNoMove(only))
+            return VolumeDecision.WaitFor(choice.HasUnplaced ? VolumeWaits.Capacity : VolumeWaits.None);
         var target = primaries.Select(node => (NodeId?)node).FirstOrDefault(node => choice.CanTake(node!.Value))
             ?? choice.FindTarget(primaries);
         var leaving = following.FindAll(volume => volume.Primary != target);

@@ -34,7 +34,7 @@ internal static class MoveTargetPlan
 
         var isDown = target.Status.State != NodeState.Ready;
         var isUnfit = !isDown && !choice.CanTake(move.Target);
-        var hasError = moving.Exists(volume => volume.Progress?.Error is not null);
+        var hasError = moving.Exists(volume => volume.Progress is { Error: not null, IsBlocked: false });
         var isFailing = isDown || hasError || (!move.IsStopping && (isUnfit || IsRejected(group, move)));
         if (moving.Exists(volume => isFailing == (volume.Move!.FailingSince is null)))
             return Change(moving, m => m with { FailingSince = isFailing ? m.FailingSince ?? now : null });

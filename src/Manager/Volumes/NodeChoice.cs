@@ -23,16 +23,17 @@ internal sealed class NodeChoice(VolumeGroup group)
             .Select(p => NodeAttributes.Find(p.Spread?.SpreadDescriptor ?? "")).OfType<string>().Distinct(StringComparer.Ordinal),
     ];
 
+    /// <summary>The scheduler has found no node for one of the tasks.</summary>
+    internal bool HasUnplaced => group.Wanted.Any(task => task.Status is { State: TaskState.Pending, Err: not null });
+
     /// <summary>Whether the node can receive the volumes and run all their tasks.</summary>
-    internal bool CanTake(NodeId id) =>
-        State.Nodes.TryGetValue(id, out var node) && NodeFit.TakesVolumes(node) && group.IsAllowedOn(node) && HasCapacity(id);
+    internal bool CanTake(NodeId id) => State.Nodes.TryGetValue(id, out var node) && MayReceive(node) && HasCapacity(id);
+
+    /// <summary>As <see cref="CanKeep"/>, but tasks that have their node need no capacity.</summary>
+    internal bool NeedsNoMove(NodeId id) => HasUnplaced ? CanKeep(id) : AllowsStay(id);
 
     /// <summary>Whether the tasks can stay on a node that has their data. They wait for one that is paused.</summary>
     internal bool CanKeep(NodeId id) => AllowsStay(id) && (State.Nodes[id].Spec.Availability == NodeAvailability.Pause || HasCapacity(id));
-
-    /// <summary>The part of <see cref="CanKeep"/> that concerns tasks that already have the node.</summary>
-    internal bool AllowsStay(NodeId id) => State.Nodes.GetValueOrDefault(id) is
-        { Status.State: not NodeState.Down, Spec.Availability: not NodeAvailability.Drain } node && group.IsAllowedOn(node);
 
     /// <summary>
     /// The best node that can take the group. A standby comes first, because it has most of the data. The rest is the scheduler's order,
@@ -40,7 +41,7 @@ internal sealed class NodeChoice(VolumeGroup group)
     /// </summary>
     internal NodeId? FindTarget(IReadOnlyCollection<NodeId> excluded)
     {
-        var nodes = State.Nodes.Values.Where(node => !excluded.Contains(node.Id) && NodeFit.TakesVolumes(node) && group.IsAllowedOn(node));
+        var nodes = State.Nodes.Values.Where(node => !excluded.Contains(node.Id) && MayReceive(node));
         var byZone = Services.SelectMany(service => State.Tasks.IndexFor(service).LiveByNode)
             .ToLookup(count => Zone(State.Nodes.GetValueOrDefault(count.Key)), count => count.Value, StringComparer.Ordinal);
         return nodes.OrderBy(node => Candidates.Find(node.Id)!.IsImpaired)
@@ -61,8 +62,7 @@ internal sealed class NodeChoice(VolumeGroup group)
 
         // A node that has yet to retire a replica could delete the new one, and one with the volume left in place may use it.
         return State.Nodes.Values
-            .Where(node => node.Id != volume.Primary && !volume.Standbys.Contains(node.Id) && NodeFit.TakesVolumes(node)
-                && group.IsAllowedOn(node)
+            .Where(node => node.Id != volume.Primary && !volume.Standbys.Contains(node.Id) && MayReceive(node)
                 && !volume.FormerCopies.Any(copy => copy.Node == node.Id && copy.KeptAs is null))
             .OrderByDescending(node => group.Volumes.Count(other => other.Standbys.Contains(node.Id)))
             .ThenBy(node => Candidates.Find(node.Id)!.IsImpaired)
@@ -71,6 +71,11 @@ internal sealed class NodeChoice(VolumeGroup group)
             .ThenBy(node => State.VolumeIndex.OnNode(node.Id).Count())
             .FirstOrDefault()?.Id;
     }
+
+    private bool AllowsStay(NodeId id) => State.Nodes.GetValueOrDefault(id) is
+        { Status.State: not NodeState.Down, Spec.Availability: not NodeAvailability.Drain } node && group.IsAllowedOn(node);
+
+    private bool MayReceive(Node node) => NodeFit.TakesVolumes(node) && group.IsAllowedOn(node) && group.FindOtherWriter(node.Id) is null;
 
     private string Zone(Node? node) =>
         string.Join('\0', SpreadAttributes.Select(key => node is null ? null : NodeAttributes.GetValue(node, key)));

@@ -6,7 +6,7 @@ using Orchestrator.Shared.Model.Volumes;
 namespace Orchestrator.Manager.Volumes;
 
 /// <summary>
-/// Gives each volume its number of standbys, on nodes where its tasks could run. A standby that no longer fits keeps its copy until the
+/// Gives each volume its number of standbys, on nodes where its writers could run. A standby that no longer fits keeps its copy until the
 /// others have theirs, and nothing changes while the primary is down.
 /// </summary>
 internal static class StandbyPlan
@@ -24,7 +24,7 @@ internal static class StandbyPlan
         if (volume.PrimaryIfUp(state) is null || volume is not { IsActive: true, Reset: null } || volume.IsOnOlderNode(state))
             return VolumeDecision.Nothing;
         var nodes = volume.Standbys.Select(state.Nodes.GetValueOrDefault).OfType<Node>().ToList();
-        var fitting = nodes.Where(node => Fits(group, node) && !(ReplacedAt(group, node) <= now)).Select(node => node.Id)
+        var fitting = nodes.Where(node => Fits(group.Writers, node) && !(ReplacedAt(group, node) <= now)).Select(node => node.Id)
             .OrderByDescending(node => volume.CopyOn(node) is not null).Take(volume.Policy.Copies).ToList();
         var isCovered = fitting.Count(node => volume.CopyOn(node) is not null) == volume.Policy.Copies;
         foreach (var node in volume.Standbys.Except(fitting))
@@ -36,9 +36,9 @@ internal static class StandbyPlan
         var wakeAt = nodes.Select(node => ReplacedAt(group, node)).Where(time => time > now).Min();
         if (fitting.Count == volume.Policy.Copies || volume.Users.Count == 0 || volume.Move is not null)
             return VolumeDecision.WaitFor(VolumeWaits.None, wakeAt);
-        return new NodeChoice(group).FindStandby(volume) is { } chosen
+        return (new NodeChoice(group).FindStandby(volume) ?? new NodeChoice(group.Writers).FindStandby(volume)) is { } chosen
             ? new([volume with { Standbys = [.. volume.Standbys, chosen] }])
-            : VolumeDecision.WaitFor(VolumeWaits.Nodes, wakeAt);
+            : VolumeDecision.WaitFor(VolumeWaits.Capacity, wakeAt);
     }
 
     private static bool Fits(VolumeGroup group, Node node) => node.Spec.Availability != NodeAvailability.Drain

@@ -8,9 +8,8 @@ namespace Orchestrator.Manager.Volumes;
 internal enum VolumeWaits
 {
     None = 0,
-    Nodes = 1,
-    Capacity = 2,
-    OtherSlots = 4,
+    Capacity = 1,
+    OtherSlots = 2,
 }
 
 /// <summary>The next step of some volumes. Without a step, it says what they wait for.</summary>

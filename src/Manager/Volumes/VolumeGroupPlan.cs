@@ -10,7 +10,20 @@ internal static class VolumeGroupPlan
 {
     internal static VolumeDecision Plan(VolumeGroup group, DateTimeOffset now) => VolumeRecordPlan.Plan(group, now)
         .OrElse(() => FailoverPlan.Plan(group, now))
-        .OrElse(() => ResetPlan.Plan(group, now))
-        .OrElse(() => MovePlan.Plan(group, now))
+        .OrElse(() => Place(group, now))
         .OrElse(() => StandbyPlan.Plan(group, now));
+
+    /// <summary>Readers move with the data. If no node can take them too, the data goes where its writers can run, and they wait.</summary>
+    private static VolumeDecision Place(VolumeGroup group, DateTimeOffset now)
+    {
+        if (group.Writers == group || group.Writers.Live.Count == 0)
+            return ResetOrMove(group, now);
+        var choice = new NodeChoice(group);
+        var stays = group.Volumes.All(volume => choice.NeedsNoMove(volume.Primary));
+        return ResetOrMove(stays || choice.FindTarget([]) is not null ? group : group.Writers, now)
+            .OrElse(() => VolumeDecision.WaitFor(stays && !choice.HasUnplaced ? VolumeWaits.None : VolumeWaits.Capacity));
+    }
+
+    private static VolumeDecision ResetOrMove(VolumeGroup group, DateTimeOffset now) =>
+        ResetPlan.Plan(group, now).OrElse(() => MovePlan.Plan(group, now));
 }

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes;
@@ -44,11 +45,17 @@ internal static class VolumeRecordPlan
         var edited = WithSettings(state, volume with
         {
             Users = [.. volume.Users.Where(user => IsUser(state, volume, user))],
-            FormerCopies = [.. volume.FormerCopies.Where(copy => state.Nodes.ContainsKey(copy.Node))],
+            FormerCopies = [.. volume.FormerCopies.Where(c => state.Nodes.ContainsKey(c.Node)).Select(c => KeepIfUncovered(state, c))],
         });
         edited = keptAt <= now ? VolumeEdits.KeepSources(edited) : edited;
         return StateJson.Same(volume, edited, StateJson.Volume) ? VolumeDecision.WaitFor(VolumeWaits.None, keptAt) : new([edited]);
     }
+
+    /// <summary>The former primary is gone before it has kept its data, so the replica may be the last copy of that.</summary>
+    private static FormerCopy KeepIfUncovered(ClusterState state, FormerCopy copy) =>
+        copy.CoveredBy is { } node && state.Nodes.GetValueOrDefault(node) is null or { Status.State: NodeState.Down }
+            ? copy with { Kind = FormerCopyKind.Diverged, CoveredBy = null }
+            : copy;
 
     /// <summary>A service that is scaled to zero keeps its volumes, so a drain moves them.</summary>
     private static bool IsUser(ClusterState state, OwnedVolume volume, VolumeUser user)

@@ -24,6 +24,9 @@ internal sealed record StoredVolume
     /// <summary>Null: the cluster does not own the volume.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] public VolumeOwner? Owner { get; init; }
 
+    /// <summary>The last owner of a volume that has none. It proves whose data this is when the host joins the cluster again.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] public VolumeOwner? FormerOwner { get; init; }
+
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] public KeptCopy? Kept { get; init; }
 
     /// <summary>The data is in the volume's own folder, not on a device or with a plugin.</summary>

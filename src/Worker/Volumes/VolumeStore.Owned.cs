@@ -46,7 +46,8 @@ public sealed partial class VolumeStore
         }
 
         var volume = entry.Volume!;
-        Save(entry, volume with { Owner = owner with { BeganEmpty = volume.IsDirectory && entry.Folder.IsEmpty }, Kept = null });
+        var beganEmpty = volume.IsDirectory && entry.Folder.IsEmpty;
+        Save(entry, volume with { Owner = owner with { BeganEmpty = beganEmpty }, FormerOwner = null, Kept = null });
         return true;
     }, CancellationToken.None);
 

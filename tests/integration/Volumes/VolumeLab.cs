@@ -8,13 +8,15 @@ namespace Orchestrator.Tests.Integration.Volumes;
 
 /// <summary>
 /// A cluster whose manager host1 runs no tasks, with one service that mounts the volume <c>data</c>. The task appends a line to
-/// <c>/data/ticks</c> ten times a second, and one to <c>/data/starts</c> when it starts.
+/// <c>/data/ticks</c> ten times a second, and one to <c>/data/starts</c> when it starts. It does not end on SIGTERM while <c>/data/hold</c>
+/// exists.
 /// </summary>
 internal sealed class VolumeLab(LabCluster lab) : IAsyncDisposable
 {
     internal const string Manager = "host1";
 
-    private const string Program = "echo started >>/data/starts; while :; do echo tick >>/data/ticks; sleep 0.1; done";
+    private const string Program = "trap 'while [ -e /data/hold ]; do sleep 0.1; done; exit' TERM; "
+        + "echo started >>/data/starts; while :; do echo tick >>/data/ticks; sleep 0.1; done";
 
     internal LabCluster Hosts => lab;
 
@@ -26,6 +28,7 @@ internal sealed class VolumeLab(LabCluster lab) : IAsyncDisposable
         {
             await made.OrchAsync(
                 "service", "create", "--detach", "--name", "db", "--init", "--constraint", "node.role==worker", "--restart-delay", "100ms",
+                "--stop-grace-period", "5m",
                 "--mount", "type=volume,src=data,dst=/data" + string.Concat(labels.Select(label => $",volume-label={label}")),
                 "busybox:latest", "sh", "-c", Program);
             return made;
@@ -62,7 +65,8 @@ internal sealed class VolumeLab(LabCluster lab) : IAsyncDisposable
         return (host, running[0]);
     }
 
-    internal async Task<string[]> ContainersAsync(string host) => Lines(await lab.OrchAsync(host, "ps", "--quiet"));
+    internal async Task<string[]> ContainersAsync(string host) =>
+        Lines(await lab.OrchAsync(host, "ps", "--quiet", "--filter", "label=com.docker.swarm.service.name=db"));
 
     internal async Task<string> ExecAsync((string Host, string Container) task, string script) =>
         (await lab.OrchAsync(task.Host, "exec", task.Container, "sh", "-c", script)).Succeeded().Output.Trim();
@@ -71,10 +75,13 @@ internal sealed class VolumeLab(LabCluster lab) : IAsyncDisposable
     internal async Task<string[]> VolumesAsync(string host) => Lines(await lab.OrchAsync(host, "volume", "ls", "--quiet"));
 
     /// <summary>Reads a file of a worker's local volume from outside of all containers.</summary>
-    internal async Task<string> ReadAsync(string host, string volume, string file)
+    internal Task<string> ReadAsync(string host, string volume, string file) => RunOnFileAsync(host, volume, "cat", file);
+
+    /// <summary>Runs a command of BusyBox with a file of a worker's local volume, outside of all containers.</summary>
+    internal async Task<string> RunOnFileAsync(string host, string volume, string command, string file)
     {
         var folder = (await lab.OrchAsync(host, "volume", "inspect", "--format", "{{.Mountpoint}}", volume)).Succeeded().Output.Trim();
-        return (await lab.InsideAsync(host, "busybox", "cat", $"{folder}/{file}")).Succeeded().Output.Trim();
+        return (await lab.InsideAsync(host, "busybox", command, $"{folder}/{file}")).Succeeded().Output.Trim();
     }
 
     internal async Task<int> TicksAsync((string Host, string Container) task) =>

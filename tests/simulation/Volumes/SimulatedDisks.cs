@@ -38,7 +38,8 @@ internal sealed class SimulatedDisks
                 var kept = volume.FormerCopies.Where(copy => copy.Node == node && copy.Kind != FormerCopyKind.Replica);
                 reports.Add(new(node, new VolumeReport
                 {
-                    Name = volume.Name, Id = volume.Id, Epoch = volume.Epoch, Status = node == volume.Primary ? Serve(volume, now) : null,
+                    Name = volume.Name, Id = volume.Id, Epoch = volume.Epoch,
+                    Status = node == volume.Primary ? Serve(state, volume, now) : null,
                     FormerCopies = [.. kept.Select(copy => copy with { KeptAs = copy.KeptAs ?? $"{volume.Name}.{copy.Epoch}" })],
                 }));
             }
@@ -51,11 +52,11 @@ internal sealed class SimulatedDisks
 
     private bool IsConnected(NodeId node, DateTimeOffset now) => seen.TryGetValue(node, out var last) && last.At == now;
 
-    private VolumeStatus Serve(OwnedVolume volume, DateTimeOffset now)
+    private VolumeStatus Serve(ClusterState state, OwnedVolume volume, DateTimeOffset now)
     {
         var key = (volume.Primary, volume.Name);
         if (active.GetValueOrDefault(key).Epoch != volume.Epoch)
-            active[key] = (volume.Epoch, Activate(volume));
+            active[key] = (volume.Epoch, Activate(state, volume));
         var standbys = volume.Standbys.Where(Copy)
             .Select(node => new StandbyStatus { Node = node, Epoch = volume.Epoch, Sequence = (ulong)now.Ticks, Instant = now });
         return new()
@@ -76,14 +77,22 @@ internal sealed class SimulatedDisks
     }
 
     /// <summary>
-    /// Only a failover or an operator lets an epoch begin without a write, and then the record lists the data that has it.
+    /// Only a failover, an operator or Swarm's way lets an epoch begin without a write, and then the record lists the data that has it.
     /// </summary>
-    private ImmutableHashSet<int> Activate(OwnedVolume volume)
+    private ImmutableHashSet<int> Activate(ClusterState state, OwnedVolume volume)
     {
-        var data = volume.Origin.Kind is VolumeOriginKind.Move or VolumeOriginKind.Failover ? replicas[(volume.Primary, volume.Name)] : [];
+        var data = volume.Origin.Kind switch
+        {
+            VolumeOriginKind.Move or VolumeOriginKind.Failover => replicas[(volume.Primary, volume.Name)],
+            VolumeOriginKind.Existing => active.GetValueOrDefault((volume.Primary, volume.Name)).Writes ?? [],
+            _ => [],
+        };
         if (!data.IsSupersetOf(acknowledged.GetValueOrDefault(volume.Name, [])))
         {
-            Assert.True(volume.Origin.Kind is VolumeOriginKind.Failover or VolumeOriginKind.Empty, $"{volume.Name} has lost a write");
+            Assert.True(
+                volume.Origin.Kind is VolumeOriginKind.Failover or VolumeOriginKind.Empty
+                || (volume.Origin.Kind == VolumeOriginKind.Existing && !volume.Follows(state)),
+                $"{volume.Name} has lost a write");
             Assert.Contains(volume.FormerCopies, copy => copy.Kind == FormerCopyKind.Diverged);
         }
 
@@ -103,7 +112,13 @@ internal sealed class SimulatedDisks
                 // A node kills the containers of an epoch that has passed. Without a lease, only an operator passes the epoch on.
                 if (!task.IsLive && known.Primary != node)
                     continue;
-                Assert.True(known.Primary == node && known.Move is not { IsFinal: true }, $"{task.Name} runs without its data");
+                var (isUser, isWriter) = (state.VolumeIndex.IsUsedBy(name, task.ServiceId, task.Slot), SlotVolumes.Writes(task, name));
+                if (known.Follows(state) ? !isUser && !isWriter : !isUser || known.Primary != node)
+                    continue; // it has a volume of its own
+                Assert.True(known.Primary == node, $"{task.Name} runs without its data");
+                if (!isWriter)
+                    continue;
+                Assert.True(known.Move is not { IsFinal: true }, $"{task.Name} writes during the final copy");
                 if (known.Epoch < epochs.GetValueOrDefault(name) && known.Standbys.Count == 0)
                     continue;
                 writers.Add(task);

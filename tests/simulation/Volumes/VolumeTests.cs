@@ -6,7 +6,7 @@ public sealed class VolumeTests
     [Fact]
     public void A_volume_has_one_writer_loses_no_write_unreported_and_every_move_ends()
     {
-        foreach (var seed in Seeds.Take(40))
+        foreach (var seed in Seeds.Take(60))
         {
             try
             {

@@ -34,6 +34,12 @@ public sealed partial class LimitTableTests
         ["VolumeLabelValidation.MaxEvery"],
         ["CopyLimits.DefaultMaxFreeze"],
         ["CopyLimits.DefaultMaxSpoolBytes"],
+        ["FreezerService.MaxFreeze"],
+        ["VolumeConditions.Lease"],
+        ["KeptVolumePlan.SourceRetention"],
+        ["VolumeReports.MaxCopiesOfNode"],
+        ["OwnedVolumeApi.MaxNameLength"],
+        ["MemberSets.MaxMembers"],
         ["ClusterVolumeValidation.MaxNameLength"],
         ["SpecLimit.MaxBytes"],
         ["ServiceHistory.MaxRevisions", "ServiceHistory.MaxBytes"],
@@ -96,7 +102,7 @@ public sealed partial class LimitTableTests
     private static long Value(Match amount) =>
         long.Parse(amount.Groups["number"].Value, NumberStyles.AllowThousands, CultureInfo.InvariantCulture)
         * amount.Groups["unit"].Value
-            switch { "KiB" => 1 << 10, "MiB" => 1 << 20, "GB" => 1 << 30, "minutes" => 60, "days" => 86_400, _ => 1 };
+            switch { "KiB" => 1 << 10, "MiB" => 1 << 20, "GB" => 1 << 30, "minutes" => 60, "hours" => 3600, "days" => 86_400, _ => 1 };
 
     private static long Constant(string name)
     {
@@ -111,7 +117,7 @@ public sealed partial class LimitTableTests
         return value is TimeSpan time ? (long)time.TotalSeconds : Convert.ToInt64(value, CultureInfo.InvariantCulture);
     }
 
-    [GeneratedRegex("(?<number>[0-9]+(,[0-9]{3})*)( (?<unit>KiB|MiB|GB|minutes|days))?",
+    [GeneratedRegex("(?<number>[0-9]+(,[0-9]{3})*)( (?<unit>KiB|MiB|GB|minutes|hours|days))?",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Amount();
 }

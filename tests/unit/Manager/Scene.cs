@@ -35,12 +35,16 @@ internal sealed class Scene
 
     internal IdSource Ids { get; }
 
+    /// <summary>Gets the result of each command.</summary>
+    internal Action<Applied>? Observe { get; set; }
+
     internal IReadOnlyList<ServiceTask> Tasks => [.. State.Tasks.Scan().OrderBy(t => t.Slot).ThenBy(t => t.CreatedAt)];
 
     internal Applied Do(Command command)
     {
         var applied = CommandApplier.Run(State, State.Index + 1, command);
         State = applied.State;
+        Observe?.Invoke(applied);
         return applied;
     }
 

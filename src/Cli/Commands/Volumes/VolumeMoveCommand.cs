@@ -27,6 +27,8 @@ internal static class VolumeMoveCommand
             var before = await call.Client.GetAsync<VolumeOverview>(path, stop);
             var begun = await call.Client.SendAsync<VolumeMoveRequest, VolumeOverview>(
                 HttpMethod.Post, $"{path}/move", new() { Node = call.Get(node), BytesPerSecond = limit }, stop);
+            if (begun.Volume is { Origin.Kind: VolumeOriginKind.Rejoin, IsActive: false })
+                return call.Get(detach) ? 0 : await AwaitRejoinAsync(call, begun, stop);
             if (begun.Volume.Move is not { IsCancelled: false } move)
                 await shell.Out.WriteLineAsync(
                     $"Volume {begun.Volume.Name} {(before.Volume.Move is null ? "is already" : "stays")} on {VolumeText.Node(begun)}.");
@@ -36,6 +38,21 @@ internal static class VolumeMoveCommand
                 return await FollowAsync(call, begun, move.Target, stop);
             return 0;
         });
+    }
+
+    /// <summary>Nothing is copied: the node only checks that it has the data.</summary>
+    private static async Task<int> AwaitRejoinAsync(Invocation call, VolumeOverview seen, CancellationToken stop)
+    {
+        while (seen.Volume is { IsActive: false, Status.Error: null })
+        {
+            await Task.Delay(PollInterval, call.Shell.Time, stop);
+            seen = await call.Client.GetAsync<VolumeOverview>(VolumeQueries.PathOf(seen.Volume.Name), stop);
+        }
+
+        if (!seen.Volume.IsActive)
+            throw new CommandException($"volume {seen.Volume.Name} is not in place on {VolumeText.Node(seen)}: {seen.Volume.Status.Error}");
+        await call.Shell.Out.WriteLineAsync($"Volume {seen.Volume.Name} goes on with its data on {VolumeText.Node(seen)}.");
+        return 0;
     }
 
     private static async Task<int> FollowAsync(Invocation call, VolumeOverview begun, NodeId target, CancellationToken stop)

@@ -38,11 +38,9 @@ internal static class NodeSteps
         {
             draft.Refuse(RefusalKind.Conflict, $"node {command.Id} is not down and can't be removed");
         }
-        else if (!command.Force && VolumeRequestSteps.FindStranded(draft.State, command.Id) is { } volume)
+        else if (!command.Force && VolumeRequestSteps.DescribeOnlyCopies(draft.State, command.Id) is { } reason)
         {
-            draft.Refuse(RefusalKind.Conflict,
-                $"node {command.Id} has the data of volume {volume.Name}: bring the node back and drain it, "
-                + $"or give the data up with \"orch volume abandon {volume.Name}\"");
+            draft.Refuse(RefusalKind.Conflict, reason);
         }
         else
         {

@@ -19,6 +19,12 @@ internal static class VolumeRequestSteps
         if (Find(draft, command) is not { } volume)
             return;
         var group = new VolumeGroup(draft.State, volume);
+        if (volume.Primary != command.Node && volume.MayRejoin(draft.State))
+        {
+            Rejoin(draft, group, command);
+            return;
+        }
+
         var leaving = group.Volumes.Where(other => other.Primary != command.Node).ToList();
         if (volume.Primary == command.Node)
             leaving.Clear();
@@ -48,9 +54,9 @@ internal static class VolumeRequestSteps
             return;
         var isUsable = volume.PrimaryIfUp(draft.State) is { } primary && volume is { Status.Error: null, Reset: null }
             && (volume.IsActive || volume.Origin.Kind != VolumeOriginKind.Restore)
-            && primary.Spec.Availability != NodeAvailability.Drain && new VolumeGroup(draft.State, volume).IsAllowedOn(primary);
+            && primary.Spec.Availability != NodeAvailability.Drain && new VolumeGroup(draft.State, volume).Writers.IsAllowedOn(primary);
         if (!isUsable)
-            VolumeSteps.Put(draft, VolumeEdits.EndMove(volume) with { Reset = new() { Origin = new() { Kind = VolumeOriginKind.Empty } } });
+            VolumeSteps.Put(draft, VolumeEdits.Abandon(draft.State, volume));
         else if (volume.FormerCopies.Any(copy => volume.IsLeftInPlace(copy)))
             VolumeSteps.Put(draft, volume with { FormerCopies = [.. volume.FormerCopies.Where(copy => !volume.IsLeftInPlace(copy))] });
         else
@@ -97,15 +103,27 @@ internal static class VolumeRequestSteps
         VolumeSteps.Put(draft, volume is null
             ? new() { Name = command.Name, Id = command.Id, Epoch = 1, Primary = node!.Value, Origin = origin,
                 Policy = new() { Backup = from } }
-            : VolumeEdits.EndMove(volume) with { Reset = new() { Origin = origin, Node = node, From = from } });
+            : VolumeEdits.EndMove(draft.State, volume) with { Reset = new() { Origin = origin, Node = node, From = from } });
         draft.RecordChange(new VolumeAction("restore", command.Name));
     }
 
-    /// <summary>A volume whose tasks would wait for ever without the node.</summary>
-    internal static OwnedVolume? FindStranded(ClusterState state, NodeId node) =>
-        state.VolumeIndex.OnNode(node).Select(name => state.Volumes[name]).FirstOrDefault(volume =>
-            volume is { Users.Count: > 0, Reset: null } && volume.Primary == node && volume.Follows(state)
-            && volume.Standbys.All(standby => volume.CopyOn(standby) is null));
+    /// <summary>The reason why a node is removed only by force; null if there is none.</summary>
+    internal static string? DescribeOnlyCopies(ClusterState state, NodeId node) => VolumeCopies.DescribeOnlyCopies(
+        state.VolumeIndex.OnNode(node).Select(name => state.Volumes[name]).Where(volume => volume.Follows(state)), node);
+
+    /// <summary>The primary can never report again, so nothing is lost if the named node turns out not to have the data.</summary>
+    private static void Rejoin(Draft draft, VolumeGroup group, MoveVolume command)
+    {
+        if (CheckNode(draft, group.Writers, command.Node) is { } problem)
+        {
+            draft.Refuse(RefusalKind.Conflict, $"volume {command.Name} cannot be moved: {problem}");
+            return;
+        }
+
+        foreach (var volume in group.Volumes.Where(volume => volume.MayRejoin(group.State) && volume.Primary != command.Node))
+            VolumeSteps.Put(draft, VolumeEdits.BeginEpoch(group.State, volume, command.Node, new() { Kind = VolumeOriginKind.Rejoin }));
+        draft.RecordChange(new VolumeAction("move", command.Name));
+    }
 
     /// <summary>A restore that has not succeeded is taken back, if the primary still has the former data under the volume's name.</summary>
     private static OwnedVolume CancelRestore(ClusterState state, OwnedVolume volume, MoveVolume command) =>
@@ -130,6 +148,8 @@ internal static class VolumeRequestSteps
             : !ClusterCapabilities.VolumeRoles.IsSupportedBy(node) ? $"node {name} runs a release before 0.11.0: upgrade it first"
             : !NodeFit.TakesVolumes(node) ? $"node {name} is not ready and active"
             : group?.IsAllowedOn(node) == false ? $"node {name} does not satisfy the constraints of the services that use it"
+            : group?.FindOtherWriter(id) is { } other
+                ? $"service {other.ServiceName} writes a volume of the same name on node {name}: give that volume another name"
             : null;
     }
 
@@ -145,11 +165,15 @@ internal static class VolumeRequestSteps
 
     private static string? CheckSource(Draft draft, OwnedVolume volume) => CheckPrimary(draft, volume) ?? CheckMounts(draft, volume);
 
-    /// <summary>The leader stops only the tasks of users.</summary>
+    /// <summary>
+    /// A task that is not a user stays on its node, and goes on with an empty volume. That is acceptable for a reader, and for a global
+    /// service beside the volume's users.
+    /// </summary>
     private static string? CheckMounts(Draft draft, OwnedVolume volume) => draft.Tasks.OnNode(volume.Primary).FirstOrDefault(task =>
             task.IsLive && task.OccupiesNode && !draft.State.VolumeIndex.IsUsedBy(volume.Name, task.ServiceId, task.Slot)
-            && (task.Spec.ContainerSpec?.Mounts ?? []).Any(m => m is { Type: "volume" } && m.Source == volume.Name))
+            && (task.Slot > 0 || volume.Users.Count == 0)
+            && VolumeMounts.All(task.Spec).Any(mount => !mount.ReadOnly && mount.Source == volume.Name))
         is { } other
-        ? $"service {other.ServiceName} mounts a volume of that name on each of its nodes: run it with one replica"
+        ? $"service {other.ServiceName} writes a volume of that name on each of its nodes: run it with one replica"
         : null;
 }

@@ -1,4 +1,3 @@
-using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Validation;
@@ -19,7 +18,7 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
         .Where(spec => !change.Prune || spec.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) != stack)
         .ExceptBy(change.Services.Select(spec => spec.Name), spec => spec.Name, StringComparer.Ordinal).Concat(change.Services)
         .SelectMany(spec => WithSettings(spec).Select(mount => (Service: spec.Name, Mount: mount)))
-        .ToLookup(use => VolumeKey(use.Service, use.Mount), StringComparer.Ordinal);
+        .ToLookup(use => VolumeMounts.Key(use.Service, use.Mount), StringComparer.Ordinal);
 
     /// <summary>The problems that the spec adds. Earlier releases accepted any label, and such a service can still be updated.</summary>
     internal IEnumerable<Problem> Check(ServiceSpec spec, ServiceSpec? stored)
@@ -52,13 +51,10 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
         {
             foreach (var problem in VolumeLabelValidation.Check(VolumeMounts.Labels(mount)))
                 yield return new(Where, $"label '{problem.Where}' of the volume at '{mount.Target}': {problem.Message}");
-            if (VolumeMounts.NeedsOwner(mount) && FindBlocker(mount, spec.Mode) is { } blocker)
+            if (VolumeMounts.NeedsOwner(mount) && VolumeMounts.FindBlocker(mount, spec.Mode) is { } blocker)
                 yield return new(Where, $"the volume at '{mount.Target}' cannot follow its task, or have copies or backups: {blocker}");
         }
     }
-
-    private static string? FindBlocker(Mount mount, ServiceMode mode) => VolumeMounts.FindBlocker(mount, mode)
-        ?? (SlotVolumes.IsOwnable(mount) ? null : "with the driver option device, type or o, orch does not store its data");
 
     /// <summary>The name is not repeated: it may be the password itself.</summary>
     private IEnumerable<Problem> CheckSecrets(Mount mount) => VolumeMounts.Settings(mount)
@@ -67,15 +63,11 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
         .Select(label => new Problem(Where, $"label '{label.Key}' of the volume at '{mount.Target}': there is no secret of that name"));
 
     /// <summary>A mount without settings agrees with any others.</summary>
-    private IEnumerable<Problem> CheckOthers(string service, Mount mount) => Mounts[VolumeKey(service, mount)]
+    private IEnumerable<Problem> CheckOthers(string service, Mount mount) => Mounts[VolumeMounts.Key(service, mount)]
         .Where(other => !IsSame(other.Mount, mount)).Take(1)
         .Select(other => new Problem(Where,
             $"volume {mount.Source} has other settings in service {other.Service} (at '{other.Mount.Target}'): "
             + "give both the same, or leave them out in one"));
-
-    /// <summary>The same text names another volume in each service if it is a template with the service in it.</summary>
-    private static string VolumeKey(string service, Mount mount) =>
-        mount.Source is { } name && !name.Contains(".Service.", StringComparison.Ordinal) ? name : $"{service}/{mount.Source}";
 
     private static IEnumerable<Mount> WithSettings(ServiceSpec spec) =>
         VolumeMounts.All(spec.TaskTemplate).Where(mount => VolumeMounts.Settings(mount).Any());

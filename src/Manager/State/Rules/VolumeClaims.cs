@@ -42,7 +42,7 @@ internal static class VolumeClaims
     /// </summary>
     internal static bool IsClaimed(ClusterState state, Service service, SlotVolume mounted) => !service.PendingDelete && AreAvailable(state)
         && (service.Spec.TaskTemplate.ContainerSpec?.Mounts ?? []).Any(mount => mount.Source == mounted.Mount.Source)
-        && (IsClaimed(state, SlotVolumes.Key(service.Id, mounted.Mount))
+        && (IsClaimed(state, VolumeMounts.Key(service.Id.Value, mounted.Mount))
             || (SlotVolumes.IsSingle(service) && state.Volumes.ContainsKey(mounted.Mount.Source!)));
 
     internal static VolumeClaim Decide(ClusterState state, ServiceTask task, SlotVolume mounted)

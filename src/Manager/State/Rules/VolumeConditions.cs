@@ -39,6 +39,16 @@ internal static class VolumeConditions
         internal Node? PrimaryIfUp(ClusterState state) =>
             state.Nodes.GetValueOrDefault(volume.Primary) is { Status.State: not NodeState.Down } node ? node : null;
 
+        /// <summary>The primary is up, and has the epoch's data.</summary>
+        internal bool HasLivePrimary(ClusterState state) => volume.IsActive && volume.PrimaryIfUp(state) is not null;
+
+        /// <summary>
+        /// The data can come back only with a host that joins again: its node has left the cluster or was removed, and no standby has it.
+        /// </summary>
+        internal bool MayRejoin(ClusterState state) => volume is { Origin.Kind: VolumeOriginKind.Rejoin, IsActive: false }
+            || (state.Nodes.GetValueOrDefault(volume.Primary) is null or { Status: { State: NodeState.Down, SilentSince: null } }
+                && volume.Standbys.All(node => volume.CopyOn(node) is null));
+
         /// <summary>The primary runs a release that knows nothing of owned volumes.</summary>
         internal bool IsOnOlderNode(ClusterState state) =>
             state.NodeIndex.Outdated.GetValueOrDefault(volume.Primary) is { } node && !ClusterCapabilities.VolumeRoles.IsSupportedBy(node);
@@ -61,7 +71,8 @@ internal static class VolumeConditions
         internal IEnumerable<ServiceTask> Tasks(ClusterState state) => volume.Users
             .SelectMany(user => state.Tasks.InSlot(user.ServiceId, new(user.Slot))).Where(task => SlotVolumes.Mounts(task, volume.Name));
 
-        /// <summary>Whether a task on the primary has been told to start, and has not ended.</summary>
-        internal bool MayBeWritten(ClusterState state) => volume.Tasks(state).Any(task => task.MayRun && task.NodeId == volume.Primary);
+        /// <summary>Whether a writer on the primary has been told to start, and has not ended.</summary>
+        internal bool MayBeWritten(ClusterState state) =>
+            volume.Tasks(state).Any(task => task.MayRun && task.NodeId == volume.Primary && SlotVolumes.Writes(task, volume.Name));
     }
 }

@@ -21,7 +21,7 @@ internal static class VolumeEdits
     internal static OwnedVolume BeginMove(OwnedVolume volume, VolumeMove move)
     {
         Invariant.Assert(move.Target != volume.Primary && !move.IsFinal, "a move begins with a copy ahead to another node");
-        var without = volume.Move?.Target == move.Target ? volume : EndMove(volume);
+        var without = volume.Move?.Target == move.Target ? volume : EndMove(volume, FormerCopyKind.Replica);
         return KeepReplica(without, move.Target) with { Move = move with { Number = volume.LastMove + 1 }, LastMove = volume.LastMove + 1 };
     }
 
@@ -32,9 +32,15 @@ internal static class VolumeEdits
 
     internal static OwnedVolume Cancel(OwnedVolume volume) => Rewind(volume, volume.Move! with { IsCancelled = true });
 
-    /// <summary>Ends a move without a new epoch.</summary>
-    internal static OwnedVolume EndMove(OwnedVolume volume) => volume.Move is not { Target: var target } ? volume
-        : (volume.Standbys.Contains(target) ? volume : Retire(volume, target, FormerCopyKind.Replica)) with { Move = null };
+    /// <summary>
+    /// Ends a move without a new epoch. While the primary is down, even a part of a copy may be all that is left of it.
+    /// </summary>
+    internal static OwnedVolume EndMove(ClusterState state, OwnedVolume volume) =>
+        EndMove(volume, volume.HasLivePrimary(state) ? FormerCopyKind.Replica : FormerCopyKind.Diverged);
+
+    /// <summary>Requests an epoch with an empty volume.</summary>
+    internal static OwnedVolume Abandon(ClusterState state, OwnedVolume volume) =>
+        EndMove(state, volume) with { Reset = new() { Origin = new() { Kind = VolumeOriginKind.Empty } } };
 
     /// <summary>The standby's status goes too, and a late report cannot bring it back: reports count only for present standbys.</summary>
     internal static OwnedVolume DropStandby(OwnedVolume volume, NodeId node, FormerCopyKind kind) =>
@@ -59,13 +65,14 @@ internal static class VolumeEdits
     /// <summary>Begins the next epoch on a node, which may be the primary.</summary>
     internal static OwnedVolume BeginEpoch(ClusterState state, OwnedVolume volume, NodeId primary, VolumeOrigin origin)
     {
-        var next = origin.Kind == VolumeOriginKind.Move ? volume with { Move = null } : EndMove(volume);
+        var next = origin.Kind == VolumeOriginKind.Move ? volume with { Move = null } : EndMove(state, volume);
         next = origin.Kind switch
         {
             VolumeOriginKind.Move => Retire(next, volume.Primary, FormerCopyKind.Source),
-            VolumeOriginKind.Existing => LeaveInPlace(EndHistory(state, next, primary), volume.Primary),
+            VolumeOriginKind.Existing => LeaveInPlace(EndHistory(state, next), volume.Primary),
             VolumeOriginKind.Failover => Retire(KeepNewerCopies(next, volume.CopyOn(primary)!), volume.Primary, FormerCopyKind.Diverged),
-            _ => Retire(EndHistory(state, next, primary), volume.Primary, FormerCopyKind.Diverged),
+            VolumeOriginKind.Rejoin => EndHistory(state, next),
+            _ => Retire(EndHistory(state, next), volume.Primary, FormerCopyKind.Diverged),
         };
         next = WithoutStandby(origin.Kind is VolumeOriginKind.Move or VolumeOriginKind.Failover ? KeepReplica(next, primary) : next,
             primary);
@@ -77,27 +84,22 @@ internal static class VolumeEdits
             Status = new()
             {
                 ActiveEpoch = volume.Status.ActiveEpoch, Standbys = next.Status.Standbys, Backup = volume.Status.Backup,
+                Repair = volume.Status.Repair,
                 SizeBytes = origin.Kind is VolumeOriginKind.Move or VolumeOriginKind.Failover ? volume.Status.SizeBytes : null,
             },
         };
     }
 
     /// <summary>
-    /// The next epoch has other data, so the standbys start again. If the primary is lost, their copies and the source of the last move may
-    /// be all that is left of the old data.
+    /// The next epoch has other data, so the standbys start again. The primary's data has all their writes. If it is lost, their copies and
+    /// the source of the last move may be all that is left.
     /// </summary>
-    private static OwnedVolume EndHistory(ClusterState state, OwnedVolume volume, NodeId primary)
-    {
-        if (volume.PrimaryIfUp(state) is not null && volume.IsActive)
-        {
-            var cleared = volume with { Status = volume.Status with { Standbys = [] } };
-            return volume.Standbys.Contains(primary) ? DropStandby(cleared, primary, FormerCopyKind.Replica) : cleared;
-        }
-
-        return volume.Standbys.Aggregate(
+    private static OwnedVolume EndHistory(ClusterState state, OwnedVolume volume) => volume.HasLivePrimary(state)
+        ? volume.Standbys.Aggregate(
+            volume, (edited, node) => Retire(WithoutStandby(edited, node), node, FormerCopyKind.Replica, volume.Primary))
+        : volume.Standbys.Aggregate(
             KeepSources(volume),
             (edited, node) => DropStandby(edited, node, volume.CopyOn(node) is null ? FormerCopyKind.Replica : FormerCopyKind.Diverged));
-    }
 
     /// <summary>
     /// A standby that could not be promoted, or the source of the last move, may have writes that the promoted copy lacks.
@@ -116,8 +118,12 @@ internal static class VolumeEdits
         ],
     };
 
-    private static OwnedVolume Retire(OwnedVolume volume, NodeId node, FormerCopyKind kind) =>
-        new FormerCopy { Node = node, Epoch = volume.Epoch, Kind = kind } is var copy && volume.FormerCopies.Contains(copy)
+    private static OwnedVolume EndMove(OwnedVolume volume, FormerCopyKind kind) => volume.Move is not { Target: var target } ? volume
+        : (volume.Standbys.Contains(target) ? volume : Retire(volume, target, kind)) with { Move = null };
+
+    private static OwnedVolume Retire(OwnedVolume volume, NodeId node, FormerCopyKind kind, NodeId? coveredBy = null) =>
+        new FormerCopy { Node = node, Epoch = volume.Epoch, Kind = kind, CoveredBy = coveredBy } is var copy
+        && volume.FormerCopies.Contains(copy)
             ? volume
             : volume with { FormerCopies = [.. volume.FormerCopies, copy] };
 

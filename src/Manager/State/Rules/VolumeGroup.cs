@@ -26,6 +26,9 @@ internal sealed class VolumeGroup
         Users = [.. users.OrderBy(user => user.ServiceId).ThenBy(user => user.Slot)];
     }
 
+    private VolumeGroup(VolumeGroup whole, IReadOnlyList<VolumeUser> users) =>
+        (State, Volumes, Users) = (whole.State, whole.Volumes, users);
+
     internal ClusterState State { get; }
     internal IReadOnlyList<OwnedVolume> Volumes { get; }
     internal IReadOnlyList<VolumeUser> Users { get; }
@@ -48,6 +51,28 @@ internal sealed class VolumeGroup
             .Select(State.Services.GetValueOrDefault).OfType<Service>().Where(s => !s.PendingDelete).Select(s => s.Spec.TaskTemplate)),
     ];
 
+    /// <summary>The group without the users that only read; this one if it has no such users, or no others.</summary>
+    internal VolumeGroup Writers => field ??=
+        Users.Count > 1 && Users.Where(Writes).ToList() is { Count: > 0 } writers && writers.Count < Users.Count
+            ? new(this, writers)
+            : this;
+
     /// <summary>Whether the node satisfies the constraints of all users.</summary>
     internal bool IsAllowedOn(Node node) => Templates.All(template => NodeFit.Allows(node, template));
+
+    /// <summary>A slot's task on the node that writes a volume of its own with one of the group's names. It would lose that name.</summary>
+    internal ServiceTask? FindOtherWriter(NodeId node) => (
+        from volume in Volumes
+        where volume.Primary != node
+        from use in State.ServiceIndex.References.Mounting(volume.Name)
+        where State.Tasks.IndexFor(use.Service).LiveByNode.GetValueOrDefault(node) > 0
+        from task in State.Tasks.OnNode(node)
+        where task.ServiceId == use.Service && task.IsLive && task.MayRun && SlotVolumes.Writes(task, volume.Name)
+            && !State.VolumeIndex.IsUsedBy(volume.Name, task.ServiceId, task.Slot)
+        select task).FirstOrDefault();
+
+    private bool Writes(VolumeUser user) => State.Services.GetValueOrDefault(user.ServiceId) is { } service
+        && State.Tasks.InSlot(user.ServiceId, new(user.Slot)).Where(task => task.IsLive).SelectMany(SlotVolumes.For)
+            .Concat(SlotVolumes.For(service, service.Spec.TaskTemplate, user.Slot))
+            .Any(mounted => !mounted.Mount.ReadOnly && State.VolumeIndex.IsUsedBy(mounted.Name, user.ServiceId, user.Slot));
 }

@@ -7,8 +7,8 @@ namespace Orchestrator.Manager.State.Rules;
 /// <summary>Lists what is wrong with an owned volume. Every place that shows problems of volumes gets them from here.</summary>
 public static class VolumeProblems
 {
-    /// <summary>The missing writes of a failover are shown for this long, and while the former primary has them.</summary>
-    private static readonly TimeSpan GapShownFor = TimeSpan.FromHours(24);
+    /// <summary>A repair is shown for this long. So are the missing writes of a failover, and while the former primary has them.</summary>
+    private static readonly TimeSpan ShownFor = TimeSpan.FromHours(24);
 
     /// <summary>A standby copy is stale after three intervals and this time, which also covers the difference between two clocks.</summary>
     private static readonly TimeSpan StaleGrace = TimeSpan.FromMinutes(5);
@@ -20,7 +20,7 @@ public static class VolumeProblems
         {
             volume.Users.Count > 0 && volume.IsCarried(state) ? VolumeReasons.ExplainLoss(state, volume) : null,
             VolumeReasons.ExplainError(state, volume), VolumeReasons.ExplainMoveFailure(state, volume), FindStay(state, volume),
-            FindGap(volume, now), FindBackupProblem(state, volume),
+            FindGap(volume, now), FindRepair(state, volume, now), FindBackupProblem(state, volume),
         }.OfType<string>(),
         .. ListStandbys(state, volume, now), .. ListDiverged(state, volume), .. ListSeparate(state, volume),
     ];
@@ -29,15 +29,24 @@ public static class VolumeProblems
     {
         if (volume is not { Users.Count: > 0, IsChanging: false } || !volume.Follows(state) || volume.PrimaryIfUp(state) is not { } primary)
             return null;
-        return primary.Spec.Availability == NodeAvailability.Drain || !new VolumeGroup(state, volume).IsAllowedOn(primary)
+        var group = new VolumeGroup(state, volume);
+        return primary.Spec.Availability == NodeAvailability.Drain || !group.Writers.IsAllowedOn(primary)
             ? $"the tasks have to leave their node, but {VolumeReasons.ExplainStay(state, volume)}"
-            : null;
+            : group.IsAllowedOn(primary) ? null
+            : $"a service that reads volume {volume.Name} cannot run on node {VolumeReasons.Hostname(state, volume.Primary)}, "
+                + "which has the data: change its constraints";
     }
 
     private static string? FindGap(OwnedVolume volume, DateTimeOffset now) =>
         volume is { Origin: { Kind: VolumeOriginKind.Failover, FencedAt: { } until }, Status.DataFrom: { } from }
-        && (now < until + GapShownFor || volume.FormerCopies.Any(c => c.Kind == FormerCopyKind.Diverged && c.Epoch == volume.Epoch - 1))
+        && (now < until + ShownFor || volume.FormerCopies.Any(c => c.Kind == FormerCopyKind.Diverged && c.Epoch == volume.Epoch - 1))
             ? $"volume {volume.Name} went on from a standby copy: the writes between {Time(from)} and {Time(until)} are missing"
+            : null;
+
+    private static string? FindRepair(ClusterState state, OwnedVolume volume, DateTimeOffset now) =>
+        volume.Status.Repair is { } repair && now < repair.At + ShownFor
+            ? $"the copy of volume {volume.Name} on node {VolumeReasons.Hostname(state, repair.Node)} was damaged, "
+                + $"and was repaired at {Time(repair.At)}: check that node's disk and memory"
             : null;
 
     private static string? FindBackupProblem(ClusterState state, OwnedVolume volume)
@@ -117,6 +126,6 @@ public static class VolumeProblems
     private static string Upgrade(ClusterState state, OwnedVolume volume) =>
         $"upgrade node {VolumeReasons.Hostname(state, volume.Primary)} to release 0.11.0 or later";
 
-    private static string Time(DateTimeOffset time) =>
+    internal static string Time(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 }

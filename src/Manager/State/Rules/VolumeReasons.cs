@@ -41,7 +41,7 @@ internal static class VolumeReasons
         return volume.Standbys.Any(node =>
             volume.CopyOn(node) is not null && state.Nodes.GetValueOrDefault(node)?.Status.State == NodeState.Ready)
             ? $"{where}: a standby copy takes over when the node counts as lost"
-            : $"{where}: {(isRemoved ? "" : "bring the node back, or ")}{GiveUp(volume)}";
+            : $"{where}: {BringBack(state, volume)}, or {GiveUp(volume)}";
     }
 
     internal static string? ExplainError(ClusterState state, OwnedVolume volume) => volume.Status.Error is { } error
@@ -54,6 +54,8 @@ internal static class VolumeReasons
     {
         if (volume.Move is not { IsCancelled: false } move)
             return null;
+        if (volume.Progress is { IsBlocked: true, Error: var cause })
+            return $"volume {volume.Name} cannot leave node {Hostname(state, volume.Primary)}: {cause}";
         var reason = state.Nodes.GetValueOrDefault(move.Target) is not { Status.State: NodeState.Ready } ? "that node is not ready"
             : volume.Progress?.Error
                 ?? (move is { FailingSince: null, StalledUntil: null } ? null : "the move has failed there, and is tried again");
@@ -73,6 +75,10 @@ internal static class VolumeReasons
         state.SecretNamed(policy.Password) is null ? "the secret that backup.password names does not exist: create it"
         : policy.Env is { } env && state.SecretNamed(env) is null ? "the secret that backup.env names does not exist: create it"
         : null;
+
+    private static string BringBack(ClusterState state, OwnedVolume volume) => volume.MayRejoin(state)
+        ? $"join its host again and run \"orch volume move {volume.Name} NODE\" with the id of the new node"
+        : "bring the node back";
 
     private static string GiveUp(OwnedVolume volume) =>
         (volume.Policy.Backup is null ? "" : $"go on from a backup with \"orch volume restore {volume.Name}\", or ")

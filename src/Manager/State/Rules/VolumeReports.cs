@@ -26,7 +26,7 @@ internal static class VolumeReports
             volume = volume with { Status = MergeStatus(volume, status) };
         return !report.IsRemoved || volume.Reset is not null ? volume
             : !volume.Tasks(state).Any(task => task.IsLive) ? null
-            : VolumeEdits.EndMove(volume) with { Reset = new() { Origin = new() { Kind = VolumeOriginKind.Empty } } };
+            : VolumeEdits.Abandon(state, volume);
     }
 
     /// <summary>Cuts the report's texts and lists, so that a node cannot fill the log.</summary>
@@ -57,6 +57,7 @@ internal static class VolumeReports
         SizeBytes = reported.SizeBytes ?? volume.Status.SizeBytes,
         Move = reported.Move?.Number == volume.Move?.Number ? reported.Move : volume.Progress,
         Backup = reported.Backup ?? volume.Status.Backup,
+        Repair = reported.Repair ?? volume.Status.Repair,
         Standbys = [.. volume.Standbys.Select(node => MergeStandby(volume, node, reported)).OfType<StandbyStatus>()],
     };
 

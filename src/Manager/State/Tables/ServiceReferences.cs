@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Tables;
 
@@ -9,7 +10,7 @@ internal sealed record ServiceReferences
     private BTreeMap<(long Port, ServiceId Service), bool> ByPort { get; init; } = BTreeMap<(long, ServiceId), bool>.Empty;
     private BTreeMap<ServiceIndex.NameKey, bool> ByPayload { get; init; } = BTreeMap<ServiceIndex.NameKey, bool>.Empty;
 
-    /// <summary>By <see cref="SlotVolumes.Key"/>. True: the service claims the volume.</summary>
+    /// <summary>By <see cref="VolumeMounts.Key"/>. True: the service claims the volume.</summary>
     private BTreeMap<ServiceIndex.NameKey, bool> ByVolume { get; init; } = BTreeMap<ServiceIndex.NameKey, bool>.Empty;
 
     internal static ServiceReferences Empty { get; } = new();
@@ -22,7 +23,7 @@ internal sealed record ServiceReferences
     internal IEnumerable<ServiceId> Using(string payload) =>
         ByPayload.From(new(payload, default)).TakeWhile(entry => entry.Key.Name == payload).Select(entry => entry.Key.Service);
 
-    /// <summary>The services whose spec mounts the volume with this <see cref="SlotVolumes.Key"/>, in the order of the ids.</summary>
+    /// <summary>The services whose spec mounts the volume with this <see cref="VolumeMounts.Key"/>, in the order of the ids.</summary>
     internal IEnumerable<(ServiceId Service, bool IsClaim)> Mounting(string volume) =>
         ByVolume.From(new(volume, default)).TakeWhile(entry => entry.Key.Name == volume).Select(entry => (entry.Key.Service, entry.Value));
 

@@ -95,7 +95,7 @@ internal static class StoredKinds
     internal static readonly StoredKind<string, OwnedVolume> Volumes = new()
     {
         Key = v => v.Name, Get = state => state.Volumes, Set = (state, table) => state with { Volumes = table },
-        ToRecord = v => new() { OwnedVolume = v }, FromRecord = record => record.OwnedVolume, Part = StateParts.Work,
+        ToRecord = v => new() { OwnedVolume = v }, FromRecord = record => record.OwnedVolume, Part = StateParts.Work, IsWatched = true,
     };
 
     internal static readonly StoredKind<int, CommandPart> CommandParts = new()

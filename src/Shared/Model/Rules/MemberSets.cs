@@ -8,8 +8,11 @@ public static class MemberSets
 
     /// <summary>Its slots have a hostname, storage or addresses of their own, or it has a readiness check.</summary>
     public static bool Includes(ServiceSpec spec) => !spec.Mode.IsJob && spec.TaskTemplate.ContainerSpec is { } container
-        && (container.Orch?.Readiness is not null || KeptAddresses.AreStable(spec) || HasSlot(container.Hostname)
-            || container.Mounts.Any(static m => HasSlot(m.Source)));
+        && (container.Orch?.Readiness is not null || KeptAddresses.AreStable(spec) || AreNamedBySlot(spec));
+
+    /// <summary>The number of its slot is in each member's hostname or storage.</summary>
+    public static bool AreNamedBySlot(ServiceSpec spec) => spec.TaskTemplate.ContainerSpec is { } container
+        && (HasSlot(container.Hostname) || container.Mounts.Any(static m => HasSlot(m.Source)));
 
     private static bool HasSlot(string? template) => template?.Contains(".Task.Slot", StringComparison.Ordinal) == true;
 }

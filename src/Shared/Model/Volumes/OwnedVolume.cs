@@ -74,6 +74,9 @@ public enum VolumeOriginKind
     [JsonStringEnumMemberName("empty")] Empty,
 
     [JsonStringEnumMemberName("restore")] Restore,
+
+    /// <summary>The volume of a primary that has left the cluster, and whose host has joined again as another node.</summary>
+    [JsonStringEnumMemberName("rejoin")] Rejoin,
 }
 
 /// <summary>The source of the data with which an epoch begins.</summary>
@@ -152,7 +155,7 @@ public enum FormerCopyKind
     /// <summary>It may have writes that no other copy has. Only an operator deletes it.</summary>
     [JsonStringEnumMemberName("diverged")] Diverged,
 
-    /// <summary>A standby copy or the target of a cancelled move. It is deleted at once.</summary>
+    /// <summary>A standby copy or the target of a cancelled move. It is deleted if another copy has all its writes.</summary>
     [JsonStringEnumMemberName("replica")] Replica,
 }
 
@@ -168,4 +171,9 @@ public sealed record FormerCopy
     /// data there in Swarm's way. Nodes are not sent such an entry, so nothing touches that data.
     /// </summary>
     public string? KeptAs { get; init; }
+
+    /// <summary>
+    /// For a replica of data that was replaced: the former primary. The replica is deleted only when that node has kept its own copy.
+    /// </summary>
+    public NodeId? CoveredBy { get; init; }
 }

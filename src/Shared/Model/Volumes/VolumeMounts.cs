@@ -1,4 +1,6 @@
+using System.Collections.Frozen;
 using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Templates;
 
 namespace Orchestrator.Shared.Model.Volumes;
 
@@ -6,8 +8,7 @@ namespace Orchestrator.Shared.Model.Volumes;
 /// <remarks>Apply depends on the results, so a change here needs a <see cref="ClusterCapability"/>.</remarks>
 public static class VolumeMounts
 {
-    /// <summary>Types of the local driver whose data is on a server, or does not outlive its container.</summary>
-    private static readonly string[] NotStoredHere = ["nfs", "nfs4", "cifs", "smb3", "ceph", "glusterfs", "lustre", "tmpfs"];
+    private const int MaxTemplateWork = 4096;
 
     public static IEnumerable<Mount> All(TaskSpec task) => (task.ContainerSpec?.Mounts ?? []).Where(mount => mount.Type == "volume");
 
@@ -23,25 +24,56 @@ public static class VolumeMounts
     public static bool NeedsOwner(Mount mount) =>
         Policy(mount) is { Data: VolumeDataMode.Follow } or { Copies: > 0 } or { Backup: not null };
 
+    /// <summary>Whether the mount names a volume whose data is in orch's data root.</summary>
+    public static bool IsOwnable(Mount mount) => mount.Type == "volume" && FindBlocker(mount) is null;
+
+    public static bool IsPerSlot(Mount mount) => IsTemplateWith(mount.Source, ".Slot");
+
+    /// <summary>Equal for the mounts of services that share a volume, or one for each slot.</summary>
+    /// <param name="service">Its id or its name.</param>
+    public static string Key(string service, Mount mount) =>
+        IsTemplateWith(mount.Source, ".Service") ? $"{service}/{mount.Source}" : mount.Source ?? "";
+
     /// <summary>The reason why the mount's volume cannot belong to a slot, with what to do; null if it can.</summary>
     public static string? FindBlocker(Mount mount, ServiceMode mode)
     {
-        var name = mount.Source ?? "";
-        if (name.Length == 0)
-            return "it has no name";
-        if (VolumeDrivers.PluginOf(mount) is { } plugin)
-            return $"the driver {plugin} keeps its data";
-        if (mount.VolumeOptions?.DriverConfig?.Options.GetValueOrDefault("type") is { } type && NotStoredHere.Contains(type))
-            return $"a volume of the type {type} has no data on the node";
+        if (FindBlocker(mount) is { } blocker)
+            return blocker;
         if (mode.IsGlobal)
             return "a global service has a volume of its own on each node";
-        if (name.Contains(".Task.ID", StringComparison.Ordinal) || name.Contains(".Task.Name", StringComparison.Ordinal)
-            || name.Contains(".Node.", StringComparison.Ordinal))
-            return "its name changes with the task or the node: use {{.Task.Slot}}";
+        if (Render(mount.Source!, new("id"), "name", 1) is null)
+            return "its name must depend on nothing but {{.Service.Name}}, {{.Service.ID}} and {{.Task.Slot}}";
         var slots = mode.ReplicatedJob is { } job ? job.TotalCompletions ?? job.MaxConcurrent : mode.Replicated?.Replicas;
-        return slots > 1 && !name.Contains(".Task.Slot", StringComparison.Ordinal)
-            ? "several replicas mount it: run one, or put {{.Task.Slot}} into the volume's name"
-            : null;
+        return slots > 1 && !IsPerSlot(mount) ? "several replicas mount it: run one, or put {{.Task.Slot}} into the volume's name" : null;
+    }
+
+    /// <summary>
+    /// Fills in a template for a slot. Null if it fails, or depends on the task, its node or the service's labels: two samples then differ.
+    /// </summary>
+    public static string? Render(string text, ServiceId service, string serviceName, int slot)
+    {
+        if (!text.Contains("{{", StringComparison.Ordinal))
+            return text;
+        if (text.Length > MaxTemplateWork || IsTemplateWith(text, ".Labels") || IsTemplateWith(text, ".Node"))
+            return null;
+        try
+        {
+            return Sample("a") is var first && first == Sample("bb") ? first : null;
+        }
+        catch (TemplateException)
+        {
+            return null; // the node rejects the task with the reason
+        }
+
+        string Sample(string varied)
+        {
+            var task = new ServiceTask
+            {
+                Id = new(varied), Spec = new(), ServiceId = service, ServiceName = serviceName, Slot = slot, NodeId = new(varied),
+            };
+            var context = TaskTemplates.Context(task, FrozenDictionary<string, string>.Empty, varied, varied);
+            return TaskTemplates.Render(text, context, new("task", MaxTemplateWork, MaxTemplateWork));
+        }
     }
 
     /// <summary>The template without its volumes' settings. They configure the volumes' records, and nothing in a container.</summary>
@@ -58,4 +90,13 @@ public static class VolumeMounts
             })],
         },
     };
+
+    private static string? FindBlocker(Mount mount) => mount.Source is not { Length: > 0 } ? "it has no name"
+        : VolumeDrivers.PluginOf(mount) is { } plugin ? $"the driver {plugin} keeps its data"
+        : mount.VolumeOptions?.DriverConfig?.Options.Keys.Any(option => option is "device" or "type" or "o") == true
+            ? "with the driver option device, type or o, orch does not store its data"
+        : null;
+
+    private static bool IsTemplateWith(string? text, string field) =>
+        text is not null && text.Contains("{{", StringComparison.Ordinal) && text.Contains(field, StringComparison.Ordinal);
 }

@@ -17,6 +17,9 @@ public sealed record VolumeStatus
     public IReadOnlyList<StandbyStatus> Standbys { get; init => field = value ?? []; } = [];
     public BackupStatus? Backup { get; init; }
 
+    /// <summary>The last time that a replica differed from what its node had received.</summary>
+    public ReplicaRepair? Repair { get; init; }
+
     /// <summary>The reason why the primary cannot put the data in place, with what to do.</summary>
     public string? Error { get; init; }
 }
@@ -36,6 +39,16 @@ public sealed record MoveProgress
 
     /// <summary>The reason why the last attempt failed. The primary goes on trying.</summary>
     public string? Error { get; init; }
+
+    /// <summary>The cause of <see cref="Error"/> is on the primary, so another target would not help.</summary>
+    public bool IsBlocked { get; init; }
+}
+
+/// <summary>A replica that was found damaged, and was sent again.</summary>
+public sealed record ReplicaRepair
+{
+    public required NodeId Node { get; init; }
+    public required DateTimeOffset At { get; init; }
 }
 
 /// <summary>The state of one standby copy.</summary>

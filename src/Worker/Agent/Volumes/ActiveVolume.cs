@@ -88,7 +88,11 @@ internal sealed class ActiveVolume(
             await VolumePeers.CallAsync(connect, role, node, new(volume.Name, id, epoch) { Ancestors = local.Owner!.Ancestors }, stop);
         var result = await sender.SendAsync(stream, new(id, epoch, NextSequence(), kind, bytesPerSecond), progress, stop);
         if (result.IsRepaired)
+        {
             volume.Services.Log.ReplicaRepaired(volume.Name, node);
+            Report(status => status with { Repair = new() { Node = node, At = volume.Services.Time.GetUtcNow() } });
+        }
+
         Report(status => status with { SizeBytes = result.TotalBytes });
         if (kind == CopyKind.Instant)
             ReportStandby(node, _ => new() { Node = node, Epoch = epoch, Sequence = result.Mark.Sequence, Instant = result.Mark.Instant });

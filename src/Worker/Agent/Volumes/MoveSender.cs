@@ -34,7 +34,7 @@ internal sealed class MoveSender(ActiveVolume volume)
             {
                 if (volume.Observed.Move?.Error != e.Message)
                     services.Log.VolumeJobFailed(volume.Context.Name, $"the copy to node {move.Target}", e.Message);
-                Report(progress => progress with { IsCaughtUp = move.IsFinal, Error = e.Message });
+                Report(progress => progress with { IsCaughtUp = move.IsFinal, Error = e.Message, IsBlocked = false });
             }
 
             await Task.Delay(ActiveVolume.CopyRetry.Delay(attempt, 0), services.Time, stop);
@@ -54,9 +54,11 @@ internal sealed class MoveSender(ActiveVolume volume)
             if (!isCaughtUp)
                 passes.Add(new(result.SentBytes, duration));
             isCaughtUp = CatchUpPlan.IsCaughtUp(passes);
+            var writer = await volume.Context.Containers.DescribeManualWriterAsync(stop);
             Report(progress => progress with
             {
-                CopiedBytes = result.TotalBytes, TotalBytes = result.TotalBytes, IsCaughtUp = isCaughtUp, Error = null,
+                CopiedBytes = result.TotalBytes, TotalBytes = result.TotalBytes, IsCaughtUp = isCaughtUp, Error = writer,
+                IsBlocked = writer is not null,
             });
             if (isCaughtUp)
                 await Task.Delay(duration > IdleInterval ? duration : IdleInterval, services.Time, stop);
@@ -78,6 +80,7 @@ internal sealed class MoveSender(ActiveVolume volume)
         Report(progress => progress with
         {
             CopiedBytes = completed.TotalBytes, TotalBytes = completed.TotalBytes, IsCaughtUp = true, IsComplete = true, Error = null,
+            IsBlocked = false,
         });
     }
 
@@ -86,8 +89,7 @@ internal sealed class MoveSender(ActiveVolume volume)
         volume.IsSealed = true;
         try
         {
-            if (await services.Store.InspectAsync(volume.Context.Name, stop) is { Mounted: [var container, ..] })
-                throw new IOException(VolumeStepPlan.InUse(volume.Context.Name, container));
+            await volume.Context.Containers.KillWritersAsync(stop); // the users' tasks have ended, and are down until the move ends
             return await volume.CopyAsync(move.Target, CopyKind.Final, bytesPerSecond: 0, progress: null, stop);
         }
         finally

@@ -15,8 +15,8 @@ internal static partial class OwnedVolumeLog
     [LoggerMessage(42, LogLevel.Information, "Deleted volume {KeptAs}, the source of a move of volume {Name}")]
     public static partial void SourceDeleted(this ILogger log, string name, string keptAs);
 
-    [LoggerMessage(43, LogLevel.Warning, "Killing container {Container}: the epoch of its volume {Name} has passed")]
-    public static partial void KillingWriter(this ILogger log, string name, string container);
+    [LoggerMessage(43, LogLevel.Warning, "Killing container {Container}: its volume {Name} is being moved or replaced")]
+    public static partial void KillingContainer(this ILogger log, string name, string container);
 
     [LoggerMessage(44, LogLevel.Information, "Node {Target} has the final copy of volume {Name}: {Bytes} more bytes in {Duration}")]
     public static partial void FinalCopySent(this ILogger log, string name, NodeId target, long bytes, TimeSpan duration);

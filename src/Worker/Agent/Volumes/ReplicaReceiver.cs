@@ -62,7 +62,7 @@ internal sealed class ReplicaReceiver(VolumeContext volume) : IDisposable
             await Turn.WaitAsync(ends);
             try
             {
-                var refusal = await PrepareAsync(request);
+                var refusal = await PrepareAsync(request, ends);
                 await VolumePeers.WriteAsync(stream, new VolumePeerReply(refusal), ends);
                 if (refusal is not null)
                     return;
@@ -76,14 +76,14 @@ internal sealed class ReplicaReceiver(VolumeContext volume) : IDisposable
         }, stop);
     }
 
-    /// <summary>Makes a local volume of the replica's complete copy. The caller has the <see cref="Turn"/>.</summary>
+    /// <summary>Makes a local volume of the replica. The caller has the <see cref="Turn"/>.</summary>
     internal async Task KeepReplicaAsync()
     {
-        var mark = volume.Folder.Replica.Mark!;
-
+        var (mark, role) = (volume.Folder.Replica.Mark, volume.Newest);
         // With the present record's id, so that it is reported even if the copy is of an earlier record.
-        var copy = new KeptCopy(volume.Name, volume.Newest?.Record.Id ?? mark.VolumeId, mark.Epoch, FormerCopyKind.Diverged);
-        var kept = new StoredVolume { Name = volume.Name, Created = mark.Instant, Kept = copy };
+        var copy = new KeptCopy(
+            volume.Name, role?.Record.Id ?? mark?.VolumeId ?? "", mark?.Epoch ?? role?.OrderToKeep?.Epoch ?? 0, FormerCopyKind.Diverged);
+        var kept = new StoredVolume { Name = volume.Name, Created = mark?.Instant ?? services.Time.GetUtcNow(), Kept = copy };
         volume.Folder.StageReplica(kept);
         services.Log.CopyKept(volume.Name, await services.Store.KeepCopyAsync(volume.Folder.Staging, kept, copy));
     }
@@ -91,8 +91,11 @@ internal sealed class ReplicaReceiver(VolumeContext volume) : IDisposable
     public void Dispose() => Turn.Dispose();
 
     /// <summary>Returns the reason why the node cannot receive a copy; null: it is ready.</summary>
-    private async Task<string?> PrepareAsync(VolumePeerRequest request)
+    private async Task<string?> PrepareAsync(VolumePeerRequest request, CancellationToken stop)
     {
+        if (volume.Newest is { IsTarget: true, Record.Move.IsStopping: false }
+            && await volume.Containers.DescribeManualWriterAsync(stop) is { } writer)
+            return writer;
         try
         {
             if (volume.Folder.Replica.Mark is { } mark && !ReceivePlan.Supersedes(request, mark))

@@ -18,6 +18,8 @@ internal sealed class VolumeContext(string name, VolumeServices services)
 
     internal OwnedVolumeFolder Folder { get; } = services.Store.OwnedFolderOf(name);
 
+    internal VolumeContainers Containers => new(this);
+
     /// <summary>Signalled whenever <see cref="Version"/> has grown.</summary>
     internal AsyncSignal Changed { get; } = new();
 

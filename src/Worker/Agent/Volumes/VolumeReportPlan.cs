@@ -53,6 +53,7 @@ internal static class VolumeReportPlan
                    select standby,
             ],
             Backup = observed.Backup ?? known.Backup,
+            Repair = observed.Repair,
         };
     }
 

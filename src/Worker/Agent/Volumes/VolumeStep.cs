@@ -19,7 +19,7 @@ internal enum VolumeStepKind
     /// <summary>Write the record to the disk.</summary>
     StoreRecord,
 
-    /// <summary>Kill the containers that have mounted the data of an epoch that has passed.</summary>
+    /// <summary>Kill the containers that have mounted the data of an epoch that has passed, or data that is in the way.</summary>
     KillContainers,
 
     /// <summary>Give the local volume as it is, or a new one, to the epoch.</summary>
@@ -98,6 +98,8 @@ internal sealed record VolumeFacts
     public LocalVolume? Local { get; init; }
     public StoredVolume? Staged { get; init; }
     public bool HasReplica { get; init; }
+
+    public bool ReplicaHasFiles { get; init; }
 
     /// <summary>Null: the replica has no complete copy.</summary>
     public CopyMark? Replica { get; init; }

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Orchestrator.Shared.Model.Volumes;
-using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
 
@@ -23,8 +22,11 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
     };
 
     /// <summary>The caller has the receiver's turn.</summary>
-    internal VolumeFacts WithReplica(VolumeFacts facts) =>
-        facts with { Replica = folder.HasReplica ? folder.Replica.Mark : null, HasReplica = folder.HasReplica, Staged = folder.Staged };
+    internal VolumeFacts WithReplica(VolumeFacts facts) => facts with
+    {
+        Replica = folder.HasReplica ? folder.Replica.Mark : null, HasReplica = folder.HasReplica,
+        ReplicaHasFiles = folder.HasReplica && folder.Replica.HasFiles, Staged = folder.Staged,
+    };
 
     internal async Task DoAsync(VolumeStep step, VolumeFacts facts, CancellationToken stop)
     {
@@ -35,7 +37,7 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
                 volume.Stored = facts.Role;
                 break;
             case VolumeStepKind.KillContainers:
-                await KillAsync(facts.Local!.Mounted, stop);
+                await volume.Containers.KillAllAsync(stop);
                 break;
             case VolumeStepKind.Claim:
                 var record = facts.Role!.Record;
@@ -65,7 +67,7 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
                 services.Log.CopyKept(volume.Name, await store.RetireAsync(step.Copy!));
                 break;
             case VolumeStepKind.Release:
-                await store.AmendAsync(volume.Name, local => local with { Owner = null });
+                await store.AmendAsync(volume.Name, local => local with { Owner = null, FormerOwner = local.Owner });
                 break;
             case VolumeStepKind.Discard:
                 if (await store.DiscardAsync(step.Name!) && step.Name != volume.Name)
@@ -120,26 +122,4 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
         Name = volume.Name, Created = facts.Now, Labels = LabelsOf(facts.Role!.Record),
         Owner = new(facts.Role.Record.Id, facts.Role.Record.Epoch) { DataFrom = dataFrom, Ancestors = ancestors },
     };
-
-    /// <summary>Returns when they have released the volume.</summary>
-    private async Task KillAsync(IReadOnlyList<string> mounted, CancellationToken stop)
-    {
-        await Task.WhenAll(mounted.Select(async id =>
-        {
-            try
-            {
-                await services.Containers.SettledAsync(id, stop); // it may be starting
-                if (services.Containers.IsRunning(id))
-                    services.Log.KillingWriter(volume.Name, id);
-                await services.Containers.StopAsync(id, TimeSpan.Zero, "SIGKILL", stop);
-                await services.Containers.SettledAsync(id, stop);
-            }
-            catch (ContainerNotFoundException)
-            {
-                // It has been removed, or the user is a copy of files, which ends by itself.
-            }
-        }));
-        if (await store.InspectAsync(volume.Name, stop) is { Mounted: [var left, ..] })
-            throw new IOException(VolumeStepPlan.InUse(volume.Name, left));
-    }
 }

@@ -12,10 +12,8 @@ namespace Orchestrator.Worker.Agent.Volumes;
 /// </summary>
 internal static class VolumeStepPlan
 {
-    /// <summary>The time between two looks at containers that keep a step from being done.</summary>
-    private static readonly TimeSpan InUseInterval = TimeSpan.FromSeconds(1);
-
-    private static readonly TimeSpan DeletionInterval = TimeSpan.FromMinutes(10);
+    /// <summary>The time between two looks at a volume that keeps a step from being done.</summary>
+    private static readonly TimeSpan InTheWayInterval = TimeSpan.FromSeconds(1);
 
     internal static VolumeStep Next(VolumeFacts facts)
     {
@@ -41,8 +39,8 @@ internal static class VolumeStepPlan
         if (facts.State.IsLeased && facts.Role is not { NeedsLease: true })
             return new(VolumeStepKind.EndLease);
         if (facts.HasReplica && facts.Role is not ({ IsStandby: true } or { IsTarget: true }))
-            return new(IsRedundant(facts.Replica, facts.Role) ? VolumeStepKind.DeleteReplica : VolumeStepKind.KeepReplica);
-        return facts.Role is { } role ? ExpireSources(facts, role) : new(VolumeStepKind.Forget);
+            return new(FormerCopyPlan.DecideReplica(facts));
+        return FormerCopyPlan.ExpireSources(facts) ?? new(VolumeStepKind.Forget);
     }
 
     /// <summary>The reason why no container may mount the node's volume of the record's name; null: it may.</summary>
@@ -94,6 +92,9 @@ internal static class VolumeStepPlan
         if (record.Origin.Kind == VolumeOriginKind.Existing)
             return new(VolumeStepKind.Claim);
 
+        if (record.Origin.Kind == VolumeOriginKind.Rejoin)
+            return Rejoin(facts, record);
+
         // After a move, the former primary's containers have ended. In every other case it may still count on this node's lease.
         if (record.Origin.Kind != VolumeOriginKind.Move && facts.Granted > TimeSpan.Zero)
             return new(VolumeStepKind.Wait) { WakeAfter = facts.Granted };
@@ -103,6 +104,18 @@ internal static class VolumeStepPlan
             return Clear(facts, local, record);
         return new(facts.Staged is null ? VolumeStepKind.Claim : VolumeStepKind.Install);
     }
+
+    /// <summary>Only the data of the last active epoch is taken. A primary of an older release has marked nothing.</summary>
+    private static VolumeStep Rejoin(VolumeFacts facts, OwnedVolume record) => facts.Local is { } local
+        && ((local.Volume.Owner ?? local.Volume.FormerOwner) is { } last
+            ? last.Id == record.Id && last.Epoch >= record.Status.ActiveEpoch
+            : record.Status.ActiveEpoch == 0 && !local.IsEmpty)
+        ? new(VolumeStepKind.Claim)
+        : new(VolumeStepKind.Wait)
+        {
+            Error = $"this node does not have the data of the node that has left: 'orch volume move {facts.Name} NODE' names another one. "
+                + Remedy(facts.Name),
+        };
 
     private static VolumeStep Stage(VolumeFacts facts, OwnedVolume record)
     {
@@ -135,18 +148,16 @@ internal static class VolumeStepPlan
             return new(VolumeStepKind.Wait)
             {
                 Error = $"this node has a volume {facts.Name} with a device or a plugin, which is in the way: remove it there",
-                WakeAfter = InUseInterval,
+                WakeAfter = InTheWayInterval,
             };
         }
 
-        if (local.Mounted is [var container, ..])
-            return new(VolumeStepKind.Wait) { Error = InUse(facts.Name, container), WakeAfter = InUseInterval };
+        // The former primary has stopped, so a wait would keep the service down. Such containers get the epoch's data at their next start.
+        if (local.Mounted.Count > 0)
+            return new(VolumeStepKind.KillContainers);
         var owner = local.Volume.Owner?.Id == record.Id ? local.Volume.Owner : null;
         return local.IsEmpty ? new(VolumeStepKind.Discard) { Name = facts.Name } : Retire(facts, record, owner?.Epoch ?? 0);
     }
-
-    internal static string InUse(string volume, string container) =>
-        $"container {container[..Math.Min(container.Length, 12)]} still uses volume {volume} on this node: stop it";
 
     private static VolumeStep Leave(VolumeFacts facts, VolumeOwner former) =>
         facts.Role is { } role && IsReplaced(role, former) && facts.Local!.Volume.IsDirectory
@@ -161,39 +172,6 @@ internal static class VolumeStepPlan
     /// <summary>A copy counts as a move's source only if the leader and this node both know that its last write has been sent.</summary>
     private static bool IsSource(VolumeFacts facts, ulong epoch) => facts.State.Completed?.Epoch == epoch
         && facts.Role!.FormerCopies.Any(copy => copy.Epoch == epoch && copy.Kind == FormerCopyKind.Source);
-
-    /// <summary>Whether the leader has given the replica up, and the primary is known to have all of its writes.</summary>
-    private static bool IsRedundant(CopyMark? mark, VolumeRole? role) => mark is null
-        || (role is { Record: { Reset: null, Loss: null, IsActive: true } record } && mark.VolumeId == record.Id
-            && role.FormerCopies.Any(copy => copy.Kind == FormerCopyKind.Replica)
-            && (mark.Epoch == record.Epoch || (mark.Epoch == record.Epoch - 1 && record.Origin.Kind == VolumeOriginKind.Move)));
-
-    private static VolumeStep ExpireSources(VolumeFacts facts, VolumeRole role)
-    {
-        var (record, wake) = (role.Record, (TimeSpan?)null);
-        foreach (var view in facts.Kept)
-        {
-            if (view.Volume.Kept is not { Kind: FormerCopyKind.Source } copy || copy.Id != record.Id)
-                continue;
-            var mark = new VolumeStep(VolumeStepKind.MarkKept) { Name = view.Volume.Name };
-
-            // After data was given up, the source may be the only copy of its writes.
-            if (record.Origin.Kind is not (VolumeOriginKind.Move or VolumeOriginKind.Failover)
-                || role.FormerCopies.Any(listed => listed.Kind == FormerCopyKind.Diverged && listed.KeptAs == view.Volume.Name))
-                return mark with { Copy = copy with { Kind = FormerCopyKind.Diverged } };
-            if (!record.IsActive && !facts.IsActive)
-                continue;
-            if (copy.ReplacedAt is not { } since)
-                return mark with { Copy = copy with { ReplacedAt = facts.Now } };
-            var left = since + KeptVolumePlan.SourceRetention - facts.Now;
-            if (left <= TimeSpan.Zero && facts.IsFresh && view.Users.Count == 0)
-                return new(VolumeStepKind.Discard) { Name = view.Volume.Name };
-            left = left > TimeSpan.Zero ? left : DeletionInterval;
-            wake = wake < left ? wake : left;
-        }
-
-        return new(VolumeStepKind.None) { WakeAfter = wake };
-    }
 
     private static string Vanished(VolumeFacts facts) =>
         "its data has vanished from this node. If a disk is not mounted, mount it and restart the daemon. "

@@ -17,6 +17,9 @@ public sealed class Replica
     /// <summary>Null if the replica holds no complete copy. It may be read during an operation.</summary>
     public CopyMark? Mark => Folder.Record.Mark;
 
+    /// <summary>Also true for a part of a copy.</summary>
+    public bool HasFiles => Directory.Exists(Folder.Data) && Directory.EnumerateFileSystemEntries(Folder.Data).Any();
+
     internal ReplicaFolder Folder { get; }
 
     /// <summary>Creates the replica, or finishes or discards an update that a crash has interrupted.</summary>
@@ -49,7 +52,7 @@ public sealed class Replica
     /// </summary>
     public void Promote(string destination) => MoveData(destination, acceptsMix: false);
 
-    /// <summary>As <see cref="Promote"/>, also for a mix of instants: for a copy that is only kept, since it may be the last one.</summary>
+    /// <summary>As <see cref="Promote"/>, also for a mix of instants or a part: for a copy that may be the last one.</summary>
     public void Salvage(string destination) => MoveData(destination, acceptsMix: true);
 
     private void MoveData(string destination, bool acceptsMix) => Run(() =>
@@ -58,7 +61,7 @@ public sealed class Replica
         if (Folder.Record.PromotedTo != destination || Directory.Exists(Folder.Data) || !Directory.Exists(destination))
         {
             Finish();
-            if (Mark is null || (Mark.Kind == CopyKind.Ahead && !acceptsMix))
+            if (!acceptsMix && Mark is null or { Kind: CopyKind.Ahead })
                 throw new ReplicationException($"{Folder.Root} holds no copy of one instant: use another copy or a backup of the volume");
             if (FileOps.Status(destination) is not null)
                 throw new ReplicationException($"the copy in {Folder.Root} cannot become {destination}, which exists: move that away");

@@ -8,7 +8,7 @@ using Orchestrator.Tests.Unit.Shared.Http;
 
 namespace Orchestrator.Tests.Unit.Manager.Api;
 
-/// <summary>The owned volumes in a manager's metrics and health, and in the removal of a node.</summary>
+/// <summary>The owned volumes in a manager's metrics and health.</summary>
 public sealed class VolumeReportingTests : AppliedApiScene
 {
     public VolumeReportingTests()
@@ -42,21 +42,6 @@ public sealed class VolumeReportingTests : AppliedApiScene
     {
         var health = ModelJson.Read<HealthReply>((await CallAsync("GET", "/orch/health")).Bytes);
         Assert.Contains("data-old", Assert.Single(Assert.Single(health.Volumes).Problems), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_volume_whose_data_does_not_follow_is_no_reason_to_keep_a_node() =>
-        Assert.DoesNotContain("only up-to-date copy", (await CallAsync("DELETE", "/nodes/node-2")).Text, StringComparison.Ordinal);
-
-    [Fact]
-    public async Task A_node_with_the_only_copy_of_volumes_is_removed_only_by_force_if_their_data_follows()
-    {
-        var following = Node.Current.Volumes["data"] with { Policy = new() { Data = VolumeDataMode.Follow } };
-        Node.Current = Node.Current with { Volumes = Node.Current.Volumes.SetItem("data", following) };
-        Assert.Contains(
-            "the only up-to-date copy of the volumes data, data-old", (await CallAsync("DELETE", "/nodes/node-2")).Text,
-            StringComparison.Ordinal);
-        Assert.Equal(200, (await CallAsync("DELETE", "/nodes/node-2?force=1")).Status);
     }
 
     private Task<ApiCall> CallAsync(string method, string path) =>

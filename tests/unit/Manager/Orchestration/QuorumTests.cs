@@ -163,6 +163,17 @@ public sealed class QuorumTests
         Assert.Equal(("db:2 db:2 db:2 db:2 db:2", 4), (set.Images, set.MinServing));
     }
 
+    [Fact]
+    public void Scaling_down_removes_the_highest_members_wherever_they_run()
+    {
+        var set = new MemberScene(spec => spec with { Mode = new() { Replicated = new() { Replicas = 5 } } });
+        set.Drain(set.Member(2).NodeId);
+        set.Pass(60);
+        set.Send(spec => spec with { Mode = new() { Replicated = new() { Replicas = 3 } } });
+        set.Pass(5);
+        Assert.Equal([1, 2, 3], set.Serving.Select(t => t.Slot));
+    }
+
     private static (ulong Running, ulong NotReady) Counts(MemberScene set)
     {
         var status = new ServiceStatuses(set.Scene.State).For(set.Service);

@@ -4,21 +4,11 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
-using Orchestrator.Tests.Unit.Manager.Scheduling;
 
 namespace Orchestrator.Tests.Unit.Manager.Volumes;
 
-/// <summary>A database has its volume on node 1 of three.</summary>
-public sealed class OwnedVolumeTests
+public sealed class OwnedVolumeTests : VolumeScene
 {
-    private static readonly NodeId First = new("node-1");
-    private readonly Scene scene = new(3);
-
-    private OwnedVolume Volume => scene.State.Volumes["data"];
-    private ServiceTask Running => scene.Tasks.Single(t => t.IsServing);
-    private ServiceTask Waiting => scene.Tasks.Single(t => t.DesiredState == TaskState.Ready);
-    private string Problems => string.Join('\n', VolumeProblems.List(scene.State, Volume, scene.Now));
-
     [Fact]
     public void A_drain_waits_for_a_long_copy_and_shows_its_progress()
     {
@@ -48,10 +38,10 @@ public sealed class OwnedVolumeTests
     public void A_task_waits_for_its_lost_node_until_the_data_is_abandoned()
     {
         Begin(VolumeDataMode.Follow);
-        Assert.NotNull(scene.Do(new AbandonVolume("data") { At = scene.Now }).Outcome.Refusal);
+        Assert.NotNull(Scene.Do(new AbandonVolume("data") { At = Scene.Now }).Outcome.Refusal);
         Lose();
         Assert.Contains("orch volume abandon data", Waiting.Status.Err, StringComparison.Ordinal);
-        Assert.Null(scene.Do(new AbandonVolume("data") { At = scene.Now }).Outcome.Refusal);
+        Assert.Null(Scene.Do(new AbandonVolume("data") { At = Scene.Now }).Outcome.Refusal);
         Run();
         Assert.Equal((VolumeOriginKind.Empty, Volume.Primary), (Volume.Origin.Kind, Running.NodeId));
         Assert.Equal(new() { Node = First, Epoch = 1, Kind = FormerCopyKind.Diverged }, Volume.FormerCopies.Single());
@@ -63,7 +53,7 @@ public sealed class OwnedVolumeTests
     public void Only_a_standby_with_a_complete_copy_is_promoted(ulong epochOfCopy, ulong epoch)
     {
         Begin(null, copies: 1);
-        scene.Report(Volume, Volume.Status with { Standbys = [new() { Node = Volume.Standbys.Single(), Epoch = epochOfCopy }] });
+        Scene.Report(Volume, Volume.Status with { Standbys = [new() { Node = Volume.Standbys.Single(), Epoch = epochOfCopy }] });
         Lose();
         Assert.Equal(epoch, Volume.Epoch);
     }
@@ -75,15 +65,15 @@ public sealed class OwnedVolumeTests
         Drain();
         Assert.NotEqual(First, Running.NodeId);
         Assert.Contains("started on an empty or older volume data", Problems, StringComparison.Ordinal);
-        Assert.Empty(VolumeAssignments.For(scene.State, First));
+        Assert.Empty(VolumeAssignments.For(Scene.State, First));
     }
 
     [Fact]
     public void A_swarm_update_without_the_mode_keeps_it()
     {
         Begin(VolumeDataMode.Follow);
-        scene.Do(new UpdateSwarm(scene.State.Swarm!.Version.Index, new()) { At = scene.Now, Rules = 8 });
-        Assert.True(Volume.Follows(scene.State));
+        Scene.Do(new UpdateSwarm(Scene.State.Swarm!.Version.Index, new()) { At = Scene.Now, Rules = 8 });
+        Assert.True(Volume.Follows(Scene.State));
     }
 
     [Fact]
@@ -91,60 +81,108 @@ public sealed class OwnedVolumeTests
     {
         Begin(VolumeDataMode.Follow);
         var report = new Orchestrator.Shared.Protocol.VolumeReport { Name = "data", Id = Volume.Id, Epoch = 1, IsRemoved = true };
-        Assert.Empty(VolumeReportWriter.Select(scene.State, new("node-2"), [report]));
-        Assert.Empty(VolumeReportWriter.Select(scene.State, First, [report with { Epoch = 2 }]));
-        Assert.Single(VolumeReportWriter.Select(scene.State, First, [report]));
+        Assert.Empty(VolumeReportWriter.Select(Scene.State, new("node-2"), [report]));
+        Assert.Empty(VolumeReportWriter.Select(Scene.State, First, [report with { Epoch = 2 }]));
+        Assert.Single(VolumeReportWriter.Select(Scene.State, First, [report]));
     }
 
     [Fact]
     public async Task A_snapshot_holds_the_records()
     {
         Begin(VolumeDataMode.Follow, copies: 1);
-        using var stream = new MemoryStream([.. StateSnapshot.Lines(scene.State).SelectMany(line => line)]);
+        using var stream = new MemoryStream([.. StateSnapshot.Lines(Scene.State).SelectMany(line => line)]);
         var read = await StateSnapshot.ReadAsync(stream, TestContext.Current.CancellationToken);
         Assert.True(StateJson.Same(Volume, read.Volumes["data"], StateJson.Volume));
     }
 
-    private void Begin(VolumeDataMode? mode, int copies = 0)
+    [Theory]
+    [InlineData(VolumeDataMode.Local)]
+    [InlineData(VolumeDataMode.Follow)]
+    public void The_copy_of_a_move_that_ends_while_the_primary_is_down_is_kept(VolumeDataMode mode)
     {
-        var settings = new SwarmSpec { Orchestration = new() { VolumeData = mode } };
-        scene.Do(new UpdateSwarm(scene.State.Swarm!.Version.Index, settings) { At = scene.Now, Rules = 8 });
-        var options = new VolumeOptions { Labels = new Dictionary<string, string> { [VolumeLabels.Copies] = $"{copies}" } };
-        scene.Create(
-            VolumeAffinityTests.WithMount(Scene.Spec("db"),
-                new() { Type = "volume", Source = "data", Target = "/d", VolumeOptions = options }));
-        Run();
-        Assert.Equal((First, First), (Volume.Primary, Running.NodeId));
+        Begin(mode);
+        Move(Second);
+        Lose();
+        Do(mode == VolumeDataMode.Local
+            ? new MoveVolume("data", First, 0) { At = Scene.Now }
+            : new AbandonVolume("data") { At = Scene.Now });
+        Assert.Null(Volume.Move);
+        Assert.Equal(FormerCopyKind.Diverged, Volume.FormerCopies.Single(copy => copy.Node == Second).Kind);
     }
 
-    private void Drain()
+    [Fact]
+    public void The_copy_of_a_move_that_is_cancelled_while_the_primary_is_up_is_deleted()
     {
-        var node = scene.State.Nodes[First];
-        scene.Do(new UpdateNode(First, node.Version.Index, node.Spec with { Availability = NodeAvailability.Drain }) { At = scene.Now });
-        Run();
+        Begin(VolumeDataMode.Follow);
+        Move(Second);
+        Move(First);
+        Assert.Equal(new() { Node = Second, Epoch = 1, Kind = FormerCopyKind.Replica }, Volume.FormerCopies.Single());
     }
 
-    private void Lose()
+    [Fact]
+    public void A_writer_that_was_started_by_hand_holds_a_move_up_before_the_task_stops_and_no_other_target_is_tried()
     {
-        scene.Do(new SetNodeState(First, NodeState.Down, "silent", scene.Now) { At = scene.Now, Rules = 8 });
-        Run(seconds: 10);
+        Begin(VolumeDataMode.Follow);
+        Drain();
+        ReportMove(new() { Number = 1, IsCaughtUp = true, Error = "container c1 writes it", IsBlocked = true });
+        Run(seconds: 600);
+        Assert.Equal((First, Second), (Running.NodeId, Volume.Move!.Target));
+        Assert.Equal("volume data cannot leave node host-1: container c1 writes it", Problems);
     }
 
-    private void ReportMove(MoveProgress progress)
+    [Fact]
+    public void A_repaired_replica_is_a_problem_for_a_day()
     {
-        scene.Report(Volume, Volume.Status with { Move = progress });
-        Run();
+        Begin(VolumeDataMode.Follow);
+        Scene.Report(Volume, Volume.Status with { Repair = new() { Node = Second, At = Scene.Now } });
+        Scene.Report(Volume, Volume.Status with { Repair = null });
+        Assert.Contains("on node host-2 was damaged", Problems, StringComparison.Ordinal);
+        Scene.Now += TimeSpan.FromDays(1);
+        Assert.Empty(Problems);
     }
 
-    private void Run(double seconds = 1)
+    [Fact]
+    public void After_a_restore_a_standbys_copy_goes_unless_the_former_primary_is_lost_before_it_has_kept_its_data()
     {
-        for (var round = 0; round < 6; round++)
-        {
-            scene.Advance(seconds);
-            scene.Settle(rules: 8);
-            scene.Obey();
-        }
+        Begin(null, copies: 1);
+        var standby = Volume.Standbys.Single();
+        Restore();
+        Assert.Contains(new() { Node = standby, Epoch = 1, Kind = FormerCopyKind.Replica, CoveredBy = First }, Volume.FormerCopies);
+        Lose();
+        Assert.Contains(new() { Node = standby, Epoch = 1, Kind = FormerCopyKind.Diverged }, Volume.FormerCopies);
+    }
 
-        scene.Settle(rules: 8);
+    [Fact]
+    public void A_host_that_has_left_and_joined_again_goes_on_with_its_data()
+    {
+        Begin(VolumeDataMode.Follow);
+        Do(new SetNodeState(First, NodeState.Down, "left") { At = Scene.Now });
+        Assert.Contains("join its host again and run \"orch volume move data NODE\"", Problems, StringComparison.Ordinal);
+        Move(Second);
+        Assert.Equal((VolumeOriginKind.Rejoin, Second), (Volume.Origin.Kind, Running.NodeId));
+        Assert.Empty(Problems);
+    }
+
+    [Fact]
+    public void A_volume_is_not_taken_from_a_node_that_may_come_back()
+    {
+        Begin(VolumeDataMode.Follow);
+        Lose();
+        Assert.NotNull(Scene.Do(new MoveVolume("data", Second, 0) { At = Scene.Now }).Outcome.Refusal);
+    }
+
+    [Theory]
+    [InlineData(VolumeDataMode.Local, false, true)]
+    [InlineData(VolumeDataMode.Follow, false, false)]
+    [InlineData(VolumeDataMode.Follow, true, true)]
+    public void A_node_with_the_only_copy_of_a_volume_that_follows_is_removed_only_by_force(VolumeDataMode mode, bool force, bool goes)
+    {
+        Begin(mode);
+        Move(Second);
+        FinishMove();
+        Scene.Do(new SetNodeState(Second, NodeState.Down, "silent", Scene.Now) { At = Scene.Now, Rules = 8 });
+        var refusal = Scene.Do(new RemoveNode(Second, force) { At = Scene.Now }).Outcome.Refusal;
+        Assert.Equal(goes, refusal is null);
+        Assert.All(refusal?.Problems ?? [], p => Assert.Contains("only up-to-date copy", p.Message, StringComparison.Ordinal));
     }
 }

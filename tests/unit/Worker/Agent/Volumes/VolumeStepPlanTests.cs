@@ -52,11 +52,11 @@ public sealed class VolumeStepPlanTests
     }
 
     [Fact]
-    public void Data_in_the_way_is_kept_under_another_name_when_no_container_uses_it()
+    public void Data_in_the_way_is_kept_under_another_name_after_its_containers_were_killed()
     {
         var facts = Facts(Record(Me, VolumeOriginKind.Empty)) with { Local = Local(epoch: null) };
         Assert.Equal(new KeptCopy("data", "id", 0, FormerCopyKind.Diverged), VolumeStepPlan.Next(facts).Copy);
-        Assert.Contains("still uses", VolumeStepPlan.Next(facts with { Local = Local(null, "c1") }).Error, StringComparison.Ordinal);
+        Assert.Equal(VolumeStepKind.KillContainers, VolumeStepPlan.Next(facts with { Local = Local(null, "c1") }).Action);
     }
 
     [Fact]
@@ -100,6 +100,68 @@ public sealed class VolumeStepPlanTests
         Assert.Equal(VolumeStepKind.DeleteReplica, VolumeStepPlan.Next(facts).Action);
         Assert.Equal(VolumeStepKind.KeepReplica, VolumeStepPlan.Next(facts with { Role = lost }).Action);
         Assert.Equal(VolumeStepKind.KeepReplica, VolumeStepPlan.Next(facts with { Role = null }).Action);
+    }
+
+    [Theory]
+    [InlineData(FormerCopyKind.Diverged, true, true)]
+    [InlineData(FormerCopyKind.Diverged, false, false)]
+    [InlineData(FormerCopyKind.Replica, true, false)]
+    public void A_part_of_a_copy_is_kept_if_it_may_be_all_that_is_left(FormerCopyKind order, bool hasFiles, bool isKept) => Assert.Equal(
+        isKept ? VolumeStepKind.KeepReplica : VolumeStepKind.DeleteReplica,
+        VolumeStepPlan.Next(Facts(Former(order)) with { HasReplica = true, ReplicaHasFiles = hasFiles }).Action);
+
+    [Fact]
+    public void A_replica_of_replaced_data_is_deleted_only_after_the_former_primary_has_kept_that_data()
+    {
+        var former = new FormerCopy { Node = Other, Epoch = 2, Kind = FormerCopyKind.Diverged };
+        Assert.Equal(VolumeStepKind.Wait, Decide(2, former));
+        Assert.Equal(VolumeStepKind.DeleteReplica, Decide(2, former with { KeptAs = "data.diverged-2" }));
+        Assert.Equal(VolumeStepKind.KeepReplica, Decide(1, former with { KeptAs = "data.diverged-2" }));
+        Assert.Equal(VolumeStepKind.KeepReplica, Decide(2, former with { Node = new("third"), KeptAs = "data.diverged-2" }));
+
+        static VolumeStepKind Decide(ulong epoch, FormerCopy listed)
+        {
+            var order = new FormerCopy { Node = Me, Epoch = 2, Kind = FormerCopyKind.Replica, CoveredBy = Other };
+            var facts = Facts(Record(Other, VolumeOriginKind.Restore) with { FormerCopies = [order, listed] });
+            return VolumeStepPlan.Next(facts with { HasReplica = true, Replica = Mark(epoch, CopyKind.Instant) }).Action;
+        }
+    }
+
+    [Fact]
+    public void A_source_whose_record_has_ended_is_kept_for_good()
+    {
+        var copy = new KeptCopy("data", "id", 2, FormerCopyKind.Source);
+        var view = new VolumeView(new() { Name = "data.moved-2", Created = Now, Kept = copy }, "", []);
+        var step = VolumeStepPlan.Next(Facts(Former(FormerCopyKind.Source)) with { Role = null, Kept = [view] });
+        Assert.Equal((VolumeStepKind.MarkKept, FormerCopyKind.Diverged), (step.Action, step.Copy!.Kind));
+    }
+
+    [Theory]
+    [InlineData("id", 2UL, 2UL, true)]
+    [InlineData("id", 1UL, 2UL, false)]
+    [InlineData("another", 2UL, 2UL, false)]
+    [InlineData(null, 0UL, 2UL, false)]
+    [InlineData(null, 0UL, 0UL, true)]
+    public void A_host_that_has_joined_again_goes_on_only_with_the_last_active_data(string? id, ulong epoch, ulong active, bool goesOn)
+    {
+        var local = Local(epoch: null);
+        var step = VolumeStepPlan.Next(Facts(Record(Me, VolumeOriginKind.Rejoin) with { Status = new() { ActiveEpoch = active } }) with
+        {
+            Local = local with { Volume = local.Volume with { FormerOwner = id is null ? null : new(id, epoch) } },
+        });
+        Assert.Equal((goesOn ? VolumeStepKind.Claim : VolumeStepKind.Wait, goesOn), (step.Action, step.Error is null));
+    }
+
+    [Fact]
+    public void A_primary_whose_shim_cannot_freeze_reports_no_standby_copy_that_could_be_promoted()
+    {
+        var record = Record(Me, VolumeOriginKind.Existing) with
+        {
+            Standbys = [Other], Status = new() { Standbys = [new() { Node = Other, Epoch = 3 }] },
+        };
+        var failed = new VolumeStatus { Standbys = [new() { Node = Other, Error = "old shim" }] };
+        var report = VolumeReportPlan.Build(Facts(record) with { Local = Local(3), CannotFreeze = true }, new(VolumeStepKind.None), failed);
+        Assert.Equal(failed.Standbys, report!.Status!.Standbys);
     }
 
     [Fact]

@@ -1,0 +1,66 @@
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Volumes.Owned;
+
+namespace Orchestrator.Worker.Agent.Volumes;
+
+/// <summary>Decides when a node may delete a copy that has no role any more: only while another copy has all its writes.</summary>
+internal static class FormerCopyPlan
+{
+    /// <summary>The time between two attempts to delete the source of a move.</summary>
+    private static readonly TimeSpan DeletionInterval = TimeSpan.FromMinutes(10);
+
+    /// <summary>The step for the replica of a node that is neither a standby nor a move's target.</summary>
+    internal static VolumeStepKind DecideReplica(VolumeFacts facts)
+    {
+        var mayBeLast = facts is { ReplicaHasFiles: true, Role.OrderToKeep: not null };
+        if (facts.Replica is not { } mark)
+            return mayBeLast ? VolumeStepKind.KeepReplica : VolumeStepKind.DeleteReplica;
+        if (mayBeLast || facts.Role is not { Record: var record } role || mark.VolumeId != record.Id
+            || role.FormerCopies.LastOrDefault(copy => copy.Kind == FormerCopyKind.Replica) is not { } order)
+            return VolumeStepKind.KeepReplica;
+        if (order.CoveredBy is { } former && order.Epoch == mark.Epoch)
+        {
+            var covering = (former, mark.Epoch, FormerCopyKind.Diverged);
+            return record.FormerCopies.FirstOrDefault(copy => (copy.Node, copy.Epoch, copy.Kind) == covering) switch
+            {
+                null => VolumeStepKind.KeepReplica,
+                { KeptAs: null } => VolumeStepKind.Wait,
+                _ => VolumeStepKind.DeleteReplica,
+            };
+        }
+
+        return record is { Reset: null, Loss: null, IsActive: true }
+            && (mark.Epoch == record.Epoch || (mark.Epoch == record.Epoch - 1 && record.Origin.Kind == VolumeOriginKind.Move))
+            ? VolumeStepKind.DeleteReplica
+            : VolumeStepKind.KeepReplica;
+    }
+
+    /// <summary>The step for the sources of moves that the node keeps. Null: it has none, and no role either.</summary>
+    internal static VolumeStep? ExpireSources(VolumeFacts facts)
+    {
+        TimeSpan? wake = null;
+        foreach (var view in facts.Kept)
+        {
+            if (view.Volume.Kept is not { Kind: FormerCopyKind.Source } copy)
+                continue;
+            var mark = new VolumeStep(VolumeStepKind.MarkKept) { Name = view.Volume.Name };
+
+            // After data was given up, or without its record, the source may be the only copy of its writes.
+            if (facts.Role is not { Record: { Origin.Kind: VolumeOriginKind.Move or VolumeOriginKind.Failover } record } role
+                || copy.Id != record.Id
+                || role.FormerCopies.Any(listed => listed.Kind == FormerCopyKind.Diverged && listed.KeptAs == view.Volume.Name))
+                return mark with { Copy = copy with { Kind = FormerCopyKind.Diverged } };
+            if (!record.IsActive && !facts.IsActive)
+                continue;
+            if (copy.ReplacedAt is not { } since)
+                return mark with { Copy = copy with { ReplacedAt = facts.Now } };
+            var left = since + KeptVolumePlan.SourceRetention - facts.Now;
+            if (left <= TimeSpan.Zero && facts.IsFresh && view.Users.Count == 0)
+                return new(VolumeStepKind.Discard) { Name = view.Volume.Name };
+            left = left > TimeSpan.Zero ? left : DeletionInterval;
+            wake = wake < left ? wake : left;
+        }
+
+        return facts.Role is null ? null : new(VolumeStepKind.None) { WakeAfter = wake };
+    }
+}

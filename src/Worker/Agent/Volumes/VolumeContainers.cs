@@ -1,0 +1,59 @@
+using Orchestrator.Worker.Containers;
+
+namespace Orchestrator.Worker.Agent.Volumes;
+
+/// <summary>Finds and kills the containers that have mounted a node's volume. The leader stops only the tasks of its users.</summary>
+internal sealed class VolumeContainers(VolumeContext volume)
+{
+    private readonly VolumeServices services = volume.Services;
+
+    /// <summary>
+    /// The reason why a move should not stop the tasks yet; null if there is none. Nothing would start such a container again, so the
+    /// operator gets the chance to stop it.
+    /// </summary>
+    internal async Task<string?> DescribeManualWriterAsync(CancellationToken stop) => (await ListWritersAsync(stop))
+        .Select(services.Containers.TryFind).OfType<ContainerSnapshot>()
+        .FirstOrDefault(found => !found.Container.Config.Labels.ContainsKey(TaskLabels.TaskId)) is { } manual
+        ? $"container {ShortId(manual.Id)}, which was started by hand, writes the volume {volume.Name} of that node: stop it"
+        : null;
+
+    /// <summary>Returns when they have released the volume.</summary>
+    /// <exception cref="IOException">One of them has not.</exception>
+    internal Task KillAllAsync(CancellationToken stop) => KillAsync(ListAsync, stop);
+
+    /// <inheritdoc cref="KillAllAsync"/>
+    internal Task KillWritersAsync(CancellationToken stop) => KillAsync(ListWritersAsync, stop);
+
+    private static string ShortId(string id) => id[..Math.Min(id.Length, 12)];
+
+    private async Task<IReadOnlyList<string>> ListAsync(CancellationToken stop) =>
+        (await services.Store.InspectAsync(volume.Name, stop))?.Mounted ?? [];
+
+    /// <summary>A user that is no container is a copy of files, which may write.</summary>
+    private async Task<IReadOnlyList<string>> ListWritersAsync(CancellationToken stop) =>
+    [
+        .. (await ListAsync(stop)).Where(id => services.Containers.TryFind(id) is not { } found
+            || found.Container.Volumes.Any(mount => mount.Name == volume.Name && !mount.ReadOnly)),
+    ];
+
+    private async Task KillAsync(Func<CancellationToken, Task<IReadOnlyList<string>>> list, CancellationToken stop)
+    {
+        await Task.WhenAll((await list(stop)).Select(async id =>
+        {
+            try
+            {
+                await services.Containers.SettledAsync(id, stop); // it may be starting
+                if (services.Containers.IsRunning(id))
+                    services.Log.KillingContainer(volume.Name, id);
+                await services.Containers.StopAsync(id, TimeSpan.Zero, "SIGKILL", stop);
+                await services.Containers.SettledAsync(id, stop);
+            }
+            catch (ContainerNotFoundException)
+            {
+                // It has been removed, or the user is a copy of files, which ends by itself.
+            }
+        }));
+        if (await list(stop) is [var left, ..])
+            throw new IOException($"container {ShortId(left)} still uses volume {volume.Name} on this node: stop it");
+    }
+}

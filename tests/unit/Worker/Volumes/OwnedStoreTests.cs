@@ -1,0 +1,146 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Volumes;
+using Orchestrator.Worker.Volumes.Owned;
+
+namespace Orchestrator.Tests.Unit.Worker.Volumes;
+
+/// <summary>The store's operations on the owned volume <c>data</c>.</summary>
+public sealed class OwnedStoreTests : IDisposable
+{
+    private static readonly CancellationToken None = CancellationToken.None;
+    private static readonly KeptCopy Source = new("data", "id", 1, FormerCopyKind.Source);
+    private static readonly KeptCopy Diverged = Source with { Kind = FormerCopyKind.Diverged };
+    private readonly string root = Directory.CreateTempSubdirectory("orch-owned-").FullName;
+    private VolumeStore store;
+
+    public OwnedStoreTests() => store = Start();
+
+    public void Dispose() => Directory.Delete(root, recursive: true);
+
+    [Fact]
+    public async Task A_claim_keeps_the_files_and_outlasts_the_daemon()
+    {
+        await FillAsync("row");
+        await store.ClaimAsync(new() { Name = "data" }, new("id", 2));
+        store = Start();
+        Assert.True(store.Find("data")!.Volume.Owner is { Id: "id", Epoch: 2, BeganEmpty: false });
+        Assert.Equal("row", Read("data"));
+    }
+
+    [Fact]
+    public async Task A_retired_copy_never_replaces_an_earlier_one()
+    {
+        await FillAsync("first");
+        Assert.Equal("data.diverged-1", await store.RetireAsync(Diverged));
+        await FillAsync("second");
+        Assert.Equal("data.diverged-1.2", await store.RetireAsync(Diverged));
+        Assert.Equal((null, "first", "second"), (store.Find("data"), Read("data.diverged-1"), Read("data.diverged-1.2")));
+    }
+
+    [Fact]
+    public async Task A_retirement_that_a_crash_has_interrupted_is_finished_at_the_next_start()
+    {
+        await FillAsync("row");
+        new VolumeFolder(root, "data").Save(KeptVolumePlan.Mark(store.Find("data")!.Volume, Diverged) with { Name = "data.diverged-1" });
+        store = Start();
+        Assert.Equal((null, "row"), (store.Find("data"), Read("data.diverged-1")));
+    }
+
+    [Fact]
+    public async Task A_mounted_volume_is_not_retired()
+    {
+        await FillAsync("row");
+        await store.MountAsync("data", "c1", new("/d", ReadOnly: true), null);
+        Assert.Equal(VolumeFault.Conflict, (await Assert.ThrowsAsync<VolumeException>(() => store.RetireAsync(Diverged))).Fault);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_source_of_a_move_is_discarded_unless_a_container_may_have_written_it(bool readOnly)
+    {
+        await FillAsync("row");
+        Assert.False(await store.DiscardAsync("data"));
+        var name = await store.RetireAsync(Source);
+        await store.MountAsync(name, "c1", new("/d", readOnly), null);
+        await store.UnmountAsync(name, "c1", null);
+        Assert.Equal(readOnly, await store.DiscardAsync(name));
+    }
+
+    [Fact]
+    public async Task A_volume_that_its_guard_withholds_is_neither_created_nor_mounted()
+    {
+        store.Guards["data"] = new Guard { Refusal = "it is moving" };
+        Assert.False(await store.HoldAsync(new() { Name = "data" }, "c1", None));
+        var refused = await Assert.ThrowsAsync<VolumeException>(() => store.MountAsync("data", "c1", null, null));
+        Assert.Equal((null, "it is moving"), (store.Find("data"), refused.Message));
+    }
+
+    [Fact]
+    public async Task A_prune_leaves_kept_copies_and_the_volumes_of_services()
+    {
+        await FillAsync("old");
+        await store.RetireAsync(Diverged);
+        await FillAsync("new");
+        await store.CreateAsync(new() { Name = "unused" }, None);
+        store.Guards["data"] = new Guard { IsInUse = true };
+        Assert.Equal(["unused"], (await store.PruneAsync(named: true, new(), _ => false, None)).Removed);
+    }
+
+    [Fact]
+    public async Task No_container_mounts_a_volume_while_it_is_locked_for_an_instant()
+    {
+        await FillAsync("row");
+        var released = new TaskCompletionSource();
+        Assert.Empty(await store.LockAsync("data", released.Task, None));
+        var mounting = store.MountAsync("data", "c1", null, null);
+        Assert.False(mounting.IsCompleted);
+        released.SetResult();
+        Assert.Equal(store.MountpointOf("data"), await mounting);
+    }
+
+    [Fact]
+    public async Task A_part_of_a_copy_can_be_kept_as_a_volume()
+    {
+        var folder = store.OwnedFolderOf("data");
+        Assert.False(folder.Replica.HasFiles);
+        await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(folder.Replica.Folder.Data).FullName, "file"), "part", None);
+        Assert.True(folder.Replica is { HasFiles: true, Mark: null });
+        var kept = new StoredVolume { Name = "data", Created = default, Kept = Diverged };
+        folder.StageReplica(kept);
+        Assert.Equal("part", Read(await store.KeepCopyAsync(folder.Staging, kept, Diverged)));
+    }
+
+    private async Task FillAsync(string text)
+    {
+        await store.ClaimAsync(new() { Name = "data" }, new("id", 1));
+        await File.WriteAllTextAsync(Path.Combine(store.MountpointOf("data"), "file"), text, None);
+    }
+
+    private string Read(string volume) => File.ReadAllText(Path.Combine(store.Find(volume)!.Mountpoint, "file"));
+
+    private VolumeStore Start()
+    {
+        var started = new VolumeStore(new() { Root = root, Time = TimeProvider.System, Log = NullLogger<VolumeStore>.Instance });
+        started.Recover([]);
+        return started;
+    }
+
+    private sealed class Guard : IVolumeGuard
+    {
+        public string? Refusal { get; init; }
+        public bool IsInUse { get; init; }
+        public TimeSpan FrozenTime => TimeSpan.Zero;
+
+        public Task MountingAsync(string container) => Task.CompletedTask;
+
+        public void Removing(StoredVolume volume)
+        {
+        }
+
+        public void Changed()
+        {
+        }
+    }
+}
