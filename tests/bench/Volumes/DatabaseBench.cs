@@ -1,0 +1,63 @@
+using System.Globalization;
+using Orchestrator.Tests.Bench.Cluster;
+
+namespace Orchestrator.Tests.Bench.Volumes;
+
+/// <summary>The costs of moves and of standby copies for PostgreSQL under pgbench. The two sides of a comparison take turns.</summary>
+internal static class DatabaseBench
+{
+    private const int DrainRounds = 3, StandbyRounds = 2, EverySeconds = 10, RateSeconds = 3 * EverySeconds;
+
+    /// <summary>A restart replaces the task on its node. Both stops are as the clients see them, and so include the health check.</summary>
+    internal static async Task MeasureDrainAsync(int megabytes)
+    {
+        await using var lab = await BenchLab.UpAsync(2, managers: 1);
+        var database = await LabDatabase.StartAsync(lab, megabytes);
+        var (restarts, drains) = (new List<double>(), new List<double>());
+        for (var round = 0; round < DrainRounds; round++)
+        {
+            restarts.Add(await database.MeasureStopAsync(() => database.Volume.UpdateAsync("--force")));
+            drains.Add(await database.MeasureStopAsync(() => DrainAsync(lab, database.Volume)));
+        }
+
+        Console.WriteLine($"the stop of PostgreSQL with {megabytes} MB under pgbench");
+        Console.WriteLine($"  restart {List(restarts, "F2")} s; drain {List(drains, "F2")} s; "
+            + $"the medians differ by {Median(drains) - Median(restarts):F2} s");
+    }
+
+    /// <summary>Each measurement follows a restart, and so a checkpoint. The standby shares the primary's cores and its disk.</summary>
+    internal static async Task MeasureStandbyAsync(int megabytes)
+    {
+        await using var lab = await BenchLab.UpAsync(2, managers: 1);
+        var database = await LabDatabase.StartAsync(lab, megabytes);
+        var (volume, with, without) = (database.Volume, new List<double>(), new List<double>());
+        var (_, standby) = await volume.UntilAsync(_ => true);
+        for (var round = 0; round < StandbyRounds; round++)
+        {
+            await volume.AddStandbyAsync(EverySeconds);
+            with.Add(await database.MeasureRateAsync(RateSeconds));
+            await volume.UntilAsync(now => now.Status.Standbys is [{ Error: { } error }] ? throw new IOException(error) : true);
+            await volume.RemoveStandbyAsync(standby);
+            await volume.SyncAsync();
+            without.Add(await database.MeasureRateAsync(RateSeconds));
+        }
+
+        Console.WriteLine($"transactions a second of pgbench with {megabytes} MB");
+        Console.WriteLine($"  with a standby copy every {EverySeconds} s {List(with, "F0")}; without {List(without, "F0")}; "
+            + $"ratio {with.Sum() / without.Sum():F2}");
+    }
+
+    private static async Task DrainAsync(BenchLab lab, LabVolume volume)
+    {
+        var (from, to) = await volume.UntilAsync(now => now.IsActive);
+        var target = await lab.NodeAsync(to);
+        await volume.OrchAsync("node", "update", "--availability", "drain", from);
+        await volume.UntilAsync(now => now.Primary.Value == target && now.IsActive);
+        await volume.OrchAsync("node", "update", "--availability", "active", from);
+    }
+
+    private static double Median(List<double> values) => values.Order().ElementAt(values.Count / 2);
+
+    private static string List(List<double> values, string format) =>
+        string.Join(", ", values.Select(value => value.ToString(format, CultureInfo.InvariantCulture)));
+}

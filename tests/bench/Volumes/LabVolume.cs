@@ -1,0 +1,77 @@
+using System.Globalization;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Tests.Bench.Cluster;
+using Orchestrator.Tests.Bench.Services;
+
+namespace Orchestrator.Tests.Bench.Volumes;
+
+/// <summary>A service and its volume, both named <c>bench</c>, in a lab of two hosts.</summary>
+/// <param name="target">The volume's path in the container.</param>
+internal sealed class LabVolume(BenchLab lab, string target)
+{
+    internal const string Name = "bench";
+
+    private string Mount => $"type=volume,source={Name},target={target}";
+
+    internal static Task PauseAsync(double seconds) => Task.Delay(TimeSpan.FromSeconds(seconds), TimeProvider.System);
+
+    internal static async Task UntilAsync(Func<bool> isDone)
+    {
+        using var timeout = new CancellationTokenSource(BenchLab.Timeout);
+        while (!isDone())
+            await Task.Delay(TimeSpan.FromMilliseconds(2), TimeProvider.System, timeout.Token);
+    }
+
+    internal Task<string> OrchAsync(params string[] arguments) => lab.RunAsync("exec", ["host1", "--", "orch", .. arguments]);
+
+    internal string Data(string host) => Path.Combine(lab.Data(host), "volumes", Name, "_data");
+
+    internal string Replica(string host) => Path.Combine(lab.Data(host), "volumes", ".owned", Name, "replica");
+
+    /// <summary>The hosts share one file system.</summary>
+    internal Task SyncAsync() => lab.RunAsync("exec", "host1", "--", "sync", "-f", lab.Data("host1"));
+
+    /// <param name="arguments">Further flags, the image and its command.</param>
+    internal async Task<(string Primary, string Other)> CreateAsync(params string[] arguments)
+    {
+        await OrchAsync(["service", "create", "--quiet", "--name", Name, "--update-monitor", "1ms", "--mount", Mount, .. arguments]);
+        return await UntilAsync(volume => volume.IsActive);
+    }
+
+    /// <summary>Waits for a state of the volume, and returns its hosts.</summary>
+    internal async Task<(string Primary, string Other)> UntilAsync(Func<OwnedVolume, bool> isReady)
+    {
+        using var timeout = new CancellationTokenSource(BenchLab.Timeout);
+        while (true)
+        {
+            var volume = (await lab.Driver("host1").GetAsync<VolumeOverview>($"orch/volumes/{Name}", timeout.Token)).Volume;
+            if (isReady(volume))
+                return volume.Primary.Value == await lab.NodeAsync("host1") ? ("host1", "host2") : ("host2", "host1");
+            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, timeout.Token);
+        }
+    }
+
+    /// <summary>Restarts the task, and returns when the other host has an instant.</summary>
+    internal async Task AddStandbyAsync(int everySeconds)
+    {
+        await UpdateAsync("--mount-add", $"{Mount},volume-label={VolumeLabels.Copies}=1,volume-label={VolumeLabels.Every}={everySeconds}s");
+        await UntilAsync(volume => volume.Status.Standbys.Any(standby => standby.Instant is not null));
+    }
+
+    /// <summary>Restarts the task, and returns when the standby's copy is gone.</summary>
+    internal async Task RemoveStandbyAsync(string standby)
+    {
+        await UpdateAsync("--mount-add", $"{Mount},volume-label={VolumeLabels.Copies}=0");
+        await UntilAsync(() => !Directory.Exists(Replica(standby)));
+    }
+
+    internal Task UpdateAsync(params string[] flags) => OrchAsync(["service", "update", "--quiet", .. flags, Name]);
+
+    /// <summary>The largest resident size that a host's daemon has had, in MiB (proc(5), VmHWM).</summary>
+    internal double PeakMemory(string host)
+    {
+        var daemon = CpuTime.Pids([lab.Data(host)]).Single(pid => PeerDaemon.CommandLine(pid).Split('\0') is [_, "daemon", ..]);
+        var line = File.ReadLines($"/proc/{daemon}/status").First(line => line.StartsWith("VmHWM:", StringComparison.Ordinal));
+        return double.Parse(line["VmHWM:".Length..^"kB".Length], CultureInfo.InvariantCulture) / 1024;
+    }
+}
