@@ -9,6 +9,7 @@ public static unsafe partial class FileBlocks
     private const int SEEK_DATA = 3, SEEK_HOLE = 4;
     private const int FALLOC_FL_KEEP_SIZE = 1, FALLOC_FL_PUNCH_HOLE = 2;
     private const uint SYNC_FILE_RANGE_WRITE = 2, SYNC_FILE_RANGE_WRITE_AND_WAIT = 7;
+    private const int POSIX_FADV_DONTNEED = 4;
     private const nuint FICLONERANGE = 0x4020940d;
 
     /// <summary>Fills the buffer, and returns less than its length only at the file's end.</summary>
@@ -50,6 +51,13 @@ public static unsafe partial class FileBlocks
     /// Writes the file's dirty pages, which also write-protects them in every shared mapping. It does not make them durable.
     /// </summary>
     public static void WriteBack(SafeFileHandle file) => Check(sync_file_range(file, 0, 0, SYNC_FILE_RANGE_WRITE_AND_WAIT), "write back");
+
+    /// <summary>Drops the file's clean pages, so that the next read comes from the disk.</summary>
+    public static void DropCache(SafeFileHandle file)
+    {
+        if (posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED) is not 0 and var errno)
+            throw new LinuxException("drop cached pages", errno);
+    }
 
     /// <summary>
     /// Lets a file share all blocks of another one, from an offset that is a multiple of the file system's block. False if the file
@@ -97,6 +105,9 @@ public static unsafe partial class FileBlocks
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int sync_file_range(SafeFileHandle fd, long offset, long count, uint flags);
+
+    [LibraryImport("libc")]
+    private static partial int posix_fadvise(SafeFileHandle fd, long offset, long length, int advice);
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int ioctl(SafeFileHandle fd, nuint request, long* argument);

@@ -12,6 +12,7 @@ namespace Orchestrator.Linux;
 public static partial class FileTree
 {
     private const int AT_REMOVEDIR = 0x200;
+    private const int MaxDeletedAtOnce = 32_768;
 
     private static int SYS_getdents64 { get; } = ByArchitecture.Choose(x64: 217, arm64: 61);
 
@@ -32,12 +33,13 @@ public static partial class FileTree
     }
 
     /// <summary>Passes on each name of a directory that was just opened for reading, without keeping the names.</summary>
+    /// <param name="isEnough">Ends the listing early. It is asked after each buffer of names.</param>
     [SkipLocalsInit]
-    public static void ReadNames(SafeFileHandle readable, Action<string> found)
+    public static void ReadNames(SafeFileHandle readable, Action<string> found, Func<bool>? isEnough = null)
     {
         const int nameOffset = 19; // struct linux_dirent64: inode (8), offset (8), length (2), type (1), name
         Span<byte> buffer = stackalloc byte[16 * 1024];
-        while (Read(readable, buffer) is > 0 and var length)
+        while (isEnough?.Invoke() != true && Read(readable, buffer) is > 0 and var length)
         {
             var entries = buffer[..length];
             while (!entries.IsEmpty)
@@ -108,26 +110,38 @@ public static partial class FileTree
     private static void Empty(SafeFileHandle top)
     {
         var (unique, moved) = (Guid.NewGuid().ToString("N"), 0);
-        while (Names(top) is { Count: > 0 } names)
+        foreach (var name in NamesUntilEmpty(top).Where(n => !TryRemove(top, n)))
         {
-            foreach (var name in names.Where(n => !TryRemove(top, n)))
+            using (var inner = FileOps.OpenDirectory(top, name))
             {
-                using (var inner = FileOps.OpenDirectory(top, name))
+                foreach (var below in NamesUntilEmpty(inner).Where(b => !TryRemove(inner, b)))
                 {
-                    foreach (var below in Names(inner).Where(b => !TryRemove(inner, b)))
-                    {
-                        if (renameat(inner, below, top, $"{unique}-{moved++}") == 0)
-                            continue;
-                        // No directory can leave a btrfs subvolume. A mount does not get here: removing it has failed with EBUSY.
-                        if (Marshal.GetLastPInvokeError() != Errno.EXDEV)
-                            throw LinuxException.Last($"move {below}");
-                        EnsureStackSpace(below);
-                        Delete(inner, below);
-                    }
+                    if (renameat(inner, below, top, $"{unique}-{moved++}") == 0)
+                        continue;
+                    // No directory can leave a btrfs subvolume. A mount does not get here: removing it has failed with EBUSY.
+                    if (Marshal.GetLastPInvokeError() != Errno.EXDEV)
+                        throw LinuxException.Last($"move {below}");
+                    EnsureStackSpace(below);
+                    Delete(inner, below);
                 }
-                FileOps.RemoveDirectory(top, name);
             }
+            FileOps.RemoveDirectory(top, name);
         }
+    }
+
+    /// <summary>For a caller that removes each name. A directory may have millions, so only some of them are in memory.</summary>
+    private static IEnumerable<string> NamesUntilEmpty(SafeFileHandle folder)
+    {
+        var names = new List<string>();
+        do
+        {
+            names.Clear();
+            using (var readable = FileOps.OpenForReading(folder, "."))
+                ReadNames(readable, names.Add, () => names.Count >= MaxDeletedAtOnce);
+            foreach (var name in names)
+                yield return name;
+        }
+        while (names.Count > 0);
     }
 
     /// <summary>

@@ -3,7 +3,7 @@ using Orchestrator.Worker.Volumes.Replication;
 
 namespace Orchestrator.Tests.Integration.Volumes;
 
-/// <summary>Copies on file systems that the tests mount.</summary>
+/// <summary>Copies on file systems that the tests mount, and the long variants of unit tests.</summary>
 [Trait("Suite", "volumes")]
 public sealed class ReplicationTests : IDisposable
 {
@@ -64,6 +64,42 @@ public sealed class ReplicationTests : IDisposable
             copy.AssertEqual();
         }
     }
+
+    [Fact]
+    public async Task A_block_that_is_right_only_in_the_page_cache_is_sent_again()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
+        CopyFixture.Bash(folder, "mkdir disk; truncate -s 20M image; /sbin/mkfs.ext4 -q -b 4096 image; mount -o loop image disk");
+        using var copy = new CopyFixture();
+        copy.Replica = Replica.Open(Path.Combine(Disk, "replica"));
+        copy.Write("a", "the content");
+        await copy.SendAsync(CopyKind.Instant);
+        CopyFixture.Bash(folder, "echo x | dd of=image bs=1 conv=notrunc status=none seek=$(grep -abo 'the content' image | cut -d: -f1)");
+        Assert.True((await copy.SendAsync(CopyKind.Ahead)).IsRepaired);
+        copy.AssertEqual();
+    }
+
+    [Fact]
+    public async Task A_large_directory_is_copied_and_deleted_in_parts()
+    {
+        using var copy = new CopyFixture();
+        copy.Change("mkdir d; cd d; for n in {1..40000}; do echo $n >$n; done");
+        await copy.SendAsync(CopyKind.Instant);
+        copy.AssertEqual();
+        copy.Change("rm -r d");
+        await copy.SendAsync(CopyKind.Instant);
+        Assert.Empty(Directory.GetFileSystemEntries(copy.Copy));
+    }
+
+    [Theory]
+    [InlineData(1ul, CopyKind.Ahead)]
+    [InlineData(2ul, CopyKind.Instant)]
+    [InlineData(3ul, CopyKind.Final)]
+    public Task A_replica_follows_many_random_changes_as_tar_sees_them(ulong seed, CopyKind kind) =>
+        CopyScenarios.FollowRandomChangesAsync(seed, kind, rounds: 60, CopyFixture.Describe);
+
+    [Fact]
+    public Task A_stream_that_is_cut_or_has_a_flipped_bit_at_any_byte_leaves_the_instant() => CopyScenarios.DamageStreamAsync(stride: 1);
 
     public void Dispose()
     {

@@ -86,7 +86,11 @@ internal sealed class ActiveVolume(
             await lease.PrepareCopyAsync(role, node, connect, stop);
         await using var stream =
             await VolumePeers.CallAsync(connect, role, node, new(volume.Name, id, epoch) { Ancestors = local.Owner!.Ancestors }, stop);
-        var result = await sender.SendAsync(stream, new(id, epoch, NextSequence(), kind, bytesPerSecond), progress, stop);
+        var request = new CopyRequest(id, epoch, NextSequence(), kind, bytesPerSecond)
+        {
+            IsBeforeMove = kind != CopyKind.Final && role.Record.Move?.Target == node,
+        };
+        var result = await sender.SendAsync(stream, request, progress, stop);
         if (result.IsRepaired)
         {
             volume.Services.Log.ReplicaRepaired(volume.Name, node);

@@ -19,6 +19,12 @@ internal sealed record CopyLimits
     /// <summary>The changes that one freeze may put on the local disk.</summary>
     internal long MaxSpoolBytes { get; init; } = DefaultMaxSpoolBytes;
 
+    /// <summary>From this size on, a pass before a freeze costs more than it saves if few files have changed.</summary>
+    internal long LargeTreeEntries { get; init; } = 10_000;
+
+    /// <summary>The most that a freeze reads without a pass before it. Another one follows, after such a pass.</summary>
+    internal long MaxUnpreparedBytes { get; init; } = 64 << 20;
+
     /// <summary>
     /// A ctime proves a file unchanged only if it was this old when the file was read. A second write within one tick of the file system's
     /// clock, which may be a second, leaves the same ctime, and a direct write sets the ctime before its data arrives.

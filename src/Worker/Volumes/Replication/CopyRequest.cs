@@ -5,7 +5,7 @@ public enum CopyKind
 {
     /// <summary>
     /// Read while the writers run, so it may be a mix of instants. For a replica that holds an instant it is made as an
-    /// <see cref="Instant"/>, because the replica must not lose that.
+    /// <see cref="Instant"/>, so that the replica keeps one, unless the volume's freezes have proved too long.
     /// </summary>
     Ahead,
 
@@ -22,7 +22,11 @@ public sealed record CopyMark(string VolumeId, ulong Epoch, ulong Sequence, Copy
 
 /// <summary>Asks for one copy.</summary>
 /// <param name="BytesPerSecond">The limit for the stream; 0 means none.</param>
-public sealed record CopyRequest(string VolumeId, ulong Epoch, ulong Sequence, CopyKind Kind, long BytesPerSecond = 0);
+public sealed record CopyRequest(string VolumeId, ulong Epoch, ulong Sequence, CopyKind Kind, long BytesPerSecond = 0)
+{
+    /// <summary>A final copy is to follow, so a replica that has not been read lately is first checked for damage.</summary>
+    public bool IsBeforeMove { get; init; } = Kind == CopyKind.Ahead;
+}
 
 /// <summary>A copy that the replica has durably.</summary>
 /// <param name="SentBytes">The bytes that were written to the stream.</param>

@@ -31,6 +31,9 @@ internal sealed class DirectoryStack(string root) : IDisposable
     /// <summary>The path of a name in the current directory, relative to the root.</summary>
     internal string PathTo(string name) => string.Join('/', levels.Skip(1).Select(level => level.Name).Append(name));
 
+    /// <summary>The path of an entry that is the current directory or is in it.</summary>
+    internal string PathOf(int depth, string name) => depth > Depth ? PathTo(name) : PathTo("").TrimEnd('/');
+
     /// <summary>False if the name is not a directory.</summary>
     internal bool TryEnter(string name)
     {

@@ -26,6 +26,8 @@ public sealed class VolumeSender
         string data, string work, Func<CancellationToken, Task<IAsyncDisposable>> freeze, TimeProvider time, CopyLimits limits) =>
         volume = new(data, work, new(freeze, time, limits), time, limits);
 
+    internal WriterFreeze Freeze => volume.Freeze;
+
     private string SnapshotFolder => Path.Combine(volume.Work, "snapshot");
 
     /// <summary>The bytes in a folder's regular files, without holes, and each file once. It blocks; 0 if there is no folder.</summary>

@@ -79,6 +79,8 @@ internal sealed class ChunkReader(Func<Memory<byte>, long, int> read, string sub
     internal string ReadText()
     {
         var length = (int)ReadNumber(MaxValueBytes);
+        if (length == 0)
+            return "";
         var bytes = length <= 256 ? stackalloc byte[length] : new byte[length];
         Read(bytes);
         return bytes.Contains((byte)0) ? throw Invalid("a text has a zero byte") : FileNames.Read(bytes);

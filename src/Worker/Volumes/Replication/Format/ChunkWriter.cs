@@ -1,5 +1,7 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Hashing;
+using System.Text;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 
@@ -56,7 +58,11 @@ internal sealed class ChunkWriter(Action<ReadOnlyMemory<byte>, long> write, int 
     }
 
     /// <summary>A text in the encoding of <see cref="FileNames"/>.</summary>
-    internal void WriteText(string value) => WriteBytes(value.Length == 0 ? [] : FileNames.Bytes(value));
+    internal void WriteText(string value)
+    {
+        Span<byte> ascii = stackalloc byte[64];
+        WriteBytes(Ascii.FromUtf16(value, ascii, out var length) == OperationStatus.Done ? ascii[..length] : FileNames.Bytes(value));
+    }
 
     internal void WriteBytes(ReadOnlySpan<byte> value)
     {

@@ -1,6 +1,6 @@
 namespace Orchestrator.Worker.Volumes.Replication.Format;
 
-/// <summary>The encoding of a mark, which is also the sender's first message: the mark that it asks for, with its present time.</summary>
+/// <summary>The encoding of a mark. It begins with the version of all formats.</summary>
 internal static class MarkCodec
 {
     private const int Version = 1;
@@ -18,6 +18,21 @@ internal static class MarkCodec
         output.WriteNumber((long)mark.Sequence);
         output.WriteNumber((long)mark.Kind);
         output.WriteTime(mark.Instant);
+    }
+}
+
+/// <summary>The sender's first message.</summary>
+/// <param name="Mark">The mark that the sender asks for, with its present time.</param>
+/// <param name="IsBeforeMove">See <see cref="CopyRequest.IsBeforeMove"/>.</param>
+internal sealed record CopyProposal(CopyMark Mark, bool CanFreeze, bool IsBeforeMove)
+{
+    internal static CopyProposal Read(ChunkReader input) => new(MarkCodec.Read(input), input.ReadFlag(), input.ReadFlag());
+
+    internal void Write(ChunkWriter output)
+    {
+        MarkCodec.Write(output, Mark);
+        output.WriteFlag(CanFreeze);
+        output.WriteFlag(IsBeforeMove);
     }
 }
 

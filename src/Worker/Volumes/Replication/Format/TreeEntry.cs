@@ -12,6 +12,9 @@ internal sealed record TreeEntry(int Depth, string Name, FileKind Kind)
     /// <summary>The kind of a file's second and later names. Such an entry has only a <see cref="Target"/>.</summary>
     internal const FileKind HardLink = default;
 
+    /// <summary>The kernel's limits. A redo log with a longer text would be committed and could never be applied.</summary>
+    private const int MaxNameBytes = 255, MaxLinkBytes = 4095;
+
     internal uint Permissions { get; init; }
 
     internal uint Uid { get; init; }
@@ -51,13 +54,16 @@ internal sealed record TreeEntry(int Depth, string Name, FileKind Kind)
             return new(depth, name, kind) { Target = ReadPath(input) };
         if (!Enum.IsDefined(kind))
             throw input.Invalid("a kind of file is unknown");
-        return new(depth, name, kind)
+        var entry = new TreeEntry(depth, name, kind)
         {
             Permissions = (uint)input.ReadNumber(0xfff), Uid = (uint)input.ReadNumber(uint.MaxValue),
             Gid = (uint)input.ReadNumber(uint.MaxValue), Modified = input.ReadTimespec(),
             Size = input.ReadNumber(kind == FileKind.Regular ? long.MaxValue : 0), Major = (uint)input.ReadNumber(uint.MaxValue),
             Minor = (uint)input.ReadNumber(uint.MaxValue), Target = input.ReadText(), Attributes = AttributeSet.Read(input),
         };
+        return (kind == FileKind.Symlink ? HasLength(entry.Target, MaxLinkBytes) : entry.Target.Length == 0)
+            ? entry
+            : throw input.Invalid("the target of a link is not allowed");
     }
 
     /// <summary>A path below the root.</summary>
@@ -65,7 +71,7 @@ internal sealed record TreeEntry(int Depth, string Name, FileKind Kind)
         input.ReadText() is var path && Array.TrueForAll(path.Split('/'), IsName) ? path : throw input.Invalid("a path is not allowed");
 
     internal static bool IsName(string name) =>
-        name is { Length: > 0 and <= 255 } and not ("." or "..") && !name.Contains('/', StringComparison.Ordinal);
+        HasLength(name, MaxNameBytes) && name is not ("." or "..") && !name.Contains('/', StringComparison.Ordinal);
 
     internal static void WriteEnd(ChunkWriter output) => output.WriteNumber(0);
 
@@ -95,6 +101,10 @@ internal sealed record TreeEntry(int Depth, string Name, FileKind Kind)
         output.WriteText(Target);
         Attributes.Write(output);
     }
+
+    /// <summary>A character has at most three bytes.</summary>
+    private static bool HasLength(string text, int maxBytes) =>
+        text.Length > 0 && (text.Length * 3 <= maxBytes || FileNames.Bytes(text).Length <= maxBytes);
 }
 
 /// <summary>The source file from which an entry was read. Only the sender keeps stamps.</summary>

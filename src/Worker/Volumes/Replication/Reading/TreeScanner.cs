@@ -45,7 +45,10 @@ internal sealed class TreeScanner(string root, string scratch, ScanMode mode, Ti
     /// <summary>After so many files, one sync of the file system is cheaper than waiting for each further one.</summary>
     private const int MaxSingleWritebacks = 256;
 
-    private readonly TreeWalker walker = new(root, scratch);
+    /// <summary>Opening a file takes as long as reading so many bytes.</summary>
+    private const int OpenBytes = 8192;
+
+    private readonly PrefetchingWalker walker = new(root, scratch);
     private readonly InodeTable firstNames = new(scratch);
     private readonly long started = Now;
     private ulong device;
@@ -54,6 +57,14 @@ internal sealed class TreeScanner(string root, string scratch, ScanMode mode, Ti
 
     /// <summary>The tree has a mount or a btrfs subvolume in it.</summary>
     internal bool SpansDevices { get; private set; }
+
+    internal long Entries { get; private set; }
+
+    /// <summary>The bytes of the files that were opened for reading, and <see cref="OpenBytes"/> for each.</summary>
+    internal long ReadBytes { get; private set; }
+
+    /// <summary>The scan fails before it exceeds this.</summary>
+    internal long MaxReadBytes { get; set; } = long.MaxValue;
 
     /// <summary>The path of the entry that is being read.</summary>
     internal string Path => walker.Path;
@@ -81,6 +92,7 @@ internal sealed class TreeScanner(string root, string scratch, ScanMode mode, Ti
             if ((FindLink(known) ?? Recognize(known, stamp) ?? Open(known)) is not { } found)
                 continue;
             using var file = found.Content?.File;
+            Count(found);
             yield return found;
             if (file is not null && mode == ScanMode.Still)
                 EnsureStill(Inodes.Status(file));
@@ -93,6 +105,14 @@ internal sealed class TreeScanner(string root, string scratch, ScanMode mode, Ti
     {
         walker.Dispose();
         firstNames.Dispose();
+    }
+
+    private void Count(in ScannedEntry found)
+    {
+        Entries++;
+        ReadBytes += found.Content is null ? 0 : OpenBytes + found.Bytes;
+        if (ReadBytes > MaxReadBytes)
+            throw new ReplicationException($"more files in {root} have changed than expected; copy again") { IsWorthRetrying = true };
     }
 
     private ScannedEntry? FindLink(TreeEntry? known)
@@ -150,6 +170,9 @@ internal sealed class TreeScanner(string root, string scratch, ScanMode mode, Ti
                 FileSystems.Sync(walker.Root);
             if (isReliable)
                 FileBlocks.WriteBack(file);
+            // A page that could not be written stays in the cache as a clean one.
+            if (mode == ScanMode.Verify)
+                FileBlocks.DropCache(file);
             var entry = TreeEntry.From(walker.Depth, walker.Name, status) with { Attributes = AttributeSet.From(file) };
             return Found(entry, new(InodeOf(status), isReliable ? status.Changed : 0), status, new(file, 0));
         }
@@ -179,7 +202,8 @@ internal sealed class TreeScanner(string root, string scratch, ScanMode mode, Ti
         return new(entry, stamp, status.Accessed, status.DataBytes, isShared, content);
     }
 
-    private ulong InodeOf(in InodeStatus status) => status.Device == device ? status.Inode : 0;
+    /// <summary>A replica's files are recognized without their inodes, so none of them may count as renamed.</summary>
+    private ulong InodeOf(in InodeStatus status) => status.Device == device && mode != ScanMode.Verify ? status.Inode : 0;
 
     private bool IsSettled(in InodeStatus status) => status.Changed < Now - (settling.Ticks * TimeSpan.NanosecondsPerTick);
 

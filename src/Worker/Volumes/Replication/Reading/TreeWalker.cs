@@ -1,4 +1,3 @@
-using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Worker.Volumes.Replication.Reading;
@@ -11,22 +10,17 @@ internal sealed class TreeWalker(string root, string scratch) : IDisposable
     private readonly Stack<SortedNames> listings = [];
     private bool isStarted;
 
-    internal SafeFileHandle Root => directories.Root;
-
     internal int Depth { get; private set; }
 
     internal string Name { get; private set; } = "";
 
     internal InodeStatus Status { get; private set; }
 
-    /// <summary>The entry itself if it is a directory; otherwise its parent.</summary>
-    internal SafeFileHandle Directory => directories.Current!;
-
     /// <summary>A name was listed and then not found.</summary>
     internal bool HasMissed { get; private set; }
 
     /// <summary>The entry's path below the root.</summary>
-    internal string Path => Depth > directories.Depth ? directories.PathTo(Name) : directories.PathTo("").TrimEnd('/');
+    internal string Path => directories.PathOf(Depth, Name);
 
     /// <summary>The bytes of data in a tree, each inode once, and the number of its inodes.</summary>
     internal static (long Bytes, long Inodes) Measure(string root, string scratch, CancellationToken cancel)
@@ -104,7 +98,7 @@ internal sealed class TreeWalker(string root, string scratch) : IDisposable
     private void List()
     {
         listings.Push(new(scratch));
-        listings.Peek().Load(Directory);
-        Status = Inodes.Status(Directory);
+        listings.Peek().Load(directories.Current!);
+        Status = Inodes.Status(directories.Current!);
     }
 }

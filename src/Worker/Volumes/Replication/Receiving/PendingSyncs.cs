@@ -9,10 +9,12 @@ namespace Orchestrator.Worker.Volumes.Replication.Receiving;
 /// </summary>
 internal sealed class PendingSyncs : IDisposable
 {
-    private const int MaxFiles = 128;
+    private const int MaxFiles = 128, EarlySyncFiles = 16_384;
 
     private readonly List<SafeFileHandle> files = [];
     private bool needsFileSystem;
+    private Task earlySync = Task.CompletedTask;
+    private long sinceEarlySync;
 
     /// <summary>Takes over the descriptor.</summary>
     internal void Add(SafeFileHandle file)
@@ -26,12 +28,22 @@ internal sealed class PendingSyncs : IDisposable
     internal void AddFileSystem()
     {
         needsFileSystem = true;
-        Dispose();
+        sinceEarlySync++;
+        Close();
+    }
+
+    /// <summary>After many files, starts a sync beside the pass, so that the disk does not idle until the pass ends.</summary>
+    internal void SyncEarly(SafeFileHandle root)
+    {
+        if (sinceEarlySync < EarlySyncFiles || !earlySync.IsCompletedSuccessfully)
+            return;
+        (earlySync, sinceEarlySync) = (BlockingWork.Start(() => FileSystems.Sync(root), CancellationToken.None), 0);
     }
 
     /// <param name="root">Opened before the first write, so that its sync reports every error.</param>
     internal void Sync(SafeFileHandle root)
     {
+        earlySync.GetAwaiter().GetResult(); // the kernel reports an error to one sync only
         if (needsFileSystem)
             FileSystems.Sync(root);
         files.ForEach(FileBlocks.StartWriteback);
@@ -39,6 +51,12 @@ internal sealed class PendingSyncs : IDisposable
     }
 
     public void Dispose()
+    {
+        BlockingWork.Join(earlySync);
+        Close();
+    }
+
+    private void Close()
     {
         files.ForEach(file => file.Dispose());
         files.Clear();

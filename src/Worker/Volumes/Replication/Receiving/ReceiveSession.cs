@@ -7,12 +7,12 @@ namespace Orchestrator.Worker.Volumes.Replication.Receiving;
 internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, Func<CopyMark, bool> admits, CancellationToken cancel)
     : IDisposable
 {
-    /// <summary>An Ahead copy after so long without one begins a move, and first has every block of the replica read.</summary>
+    /// <summary>A copy before a move, after so long without one, first has every block of the replica read.</summary>
     private static readonly TimeSpan ScrubInterval = TimeSpan.FromHours(1);
 
     private readonly SpaceGuard space = new(folder.Root);
     private TreeManifest? manifest;
-    private bool isLogged;
+    private bool isLogged, isBeforeMove;
     private int passes;
     private long loggedBytes, loggedInodes;
 
@@ -21,24 +21,23 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
 
     internal void Run()
     {
-        var asked = MarkCodec.Read(channel.Reader);
+        (var asked, var canFreeze, isBeforeMove) = CopyProposal.Read(channel.Reader);
         Admit(asked);
         folder.ApplyLogs();
         folder.Load();
-        isLogged = KeepsInstant && folder.Record.Mark is { Kind: not CopyKind.Ahead };
+        DirectoryStack.CreatePrivate(folder.Update);
+        isLogged = KeepsInstant && folder.Record.Mark is { Kind: not CopyKind.Ahead } && (canFreeze || asked.Kind != CopyKind.Ahead);
         var kind = isLogged && asked.Kind == CopyKind.Ahead ? CopyKind.Instant : asked.Kind;
         Offer(kind, FindManifest(asked));
-        DirectoryStack.CreatePrivate(folder.Update);
-        PassTrailer trailer;
-        do
+        for (var isCommitted = false; !isCommitted;)
         {
-            trailer = ReceivePass();
+            var trailer = ReceivePass();
+            if (trailer.Instant is { } instant)
+                Commit(asked with { Instant = instant }, kind, trailer);
+            isCommitted = trailer.Instant is not null;
+            channel.Writer.WriteFlag(isCommitted);
+            channel.Writer.Flush();
         }
-        while (trailer.Instant is null);
-
-        Commit(asked with { Instant = trailer.Instant.Value }, kind, trailer);
-        channel.Writer.WriteFlag(true);
-        channel.Writer.Flush();
     }
 
     public void Dispose() => manifest?.Dispose();
@@ -71,14 +70,14 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
         }
 
         var record = folder.Record;
-        var needsScrub = asked.Kind == CopyKind.Ahead && (asked.Instant - record.LastAhead).Duration() > ScrubInterval;
+        var needsScrub = isBeforeMove && (asked.Instant - record.LastAhead).Duration() > ScrubInterval;
         if (record.Digest is { } digest && !needsScrub && (manifest = folder.Manifests.Find(digest)) is not null)
             return false;
-        (manifest, var bytes) = ReplicaCheck.ReadAll(folder, cancel);
-        // After an interrupted copy, the blocks that were just read may be only in memory.
+        // After an interrupted copy, blocks may be only in memory.
         if (record.Digest is null && !isNew)
             FileOps.SyncFileSystem(folder.Data);
-        Save(record with { Digest = manifest.Digest, Bytes = bytes });
+        (manifest, var bytes) = ReplicaCheck.ReadAll(folder, cancel);
+        Save(record with { Digest = manifest.Digest, Bytes = bytes, LastAhead = needsScrub ? asked.Instant : record.LastAhead });
         return record.Digest is not null && record.Digest != manifest.Digest;
     }
 
@@ -134,7 +133,7 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
         var record = folder.Record with
         {
             Mark = asked with { Kind = kind }, Digest = trailer.Digest, Bytes = trailer.Bytes, Logs = 0, AppliedLogs = 0, PromotedTo = "",
-            LastAhead = asked.Kind == CopyKind.Ahead ? trailer.Now : folder.Record.LastAhead,
+            LastAhead = isBeforeMove ? trailer.Now : folder.Record.LastAhead,
         };
         if (isLogged && passes > 0)
         {

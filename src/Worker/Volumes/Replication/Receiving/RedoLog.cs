@@ -13,6 +13,8 @@ internal sealed class RedoLog : IChangeSink, IDisposable
     /// <summary>Every file system for a data root can hold a file of this size.</summary>
     private const long SafeFileBytes = 1L << 34;
 
+    private const long WritebackBytes = 8 << 20;
+
     private readonly string path;
     private readonly SafeFileHandle file;
     private readonly ChunkWriter output;
@@ -23,7 +25,7 @@ internal sealed class RedoLog : IChangeSink, IDisposable
     {
         this.path = path;
         file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write);
-        output = ChunkWriter.ToFile(file);
+        output = new(Append);
         codec = new(output);
     }
 
@@ -63,5 +65,12 @@ internal sealed class RedoLog : IChangeSink, IDisposable
     {
         file.Dispose();
         probe?.Dispose();
+    }
+
+    private void Append(ReadOnlyMemory<byte> chunk, long offset)
+    {
+        FileBlocks.Write(file, chunk.Span, offset);
+        if ((offset % WritebackBytes) + chunk.Length >= WritebackBytes)
+            FileBlocks.StartWriteback(file);
     }
 }

@@ -25,7 +25,7 @@ internal sealed record ReplicaRecord(long Key)
     /// <summary>The number of redo logs that are durable in the data.</summary>
     internal int AppliedLogs { get; init; }
 
-    /// <summary>The end of the last copy that was asked for as <see cref="CopyKind.Ahead"/>.</summary>
+    /// <summary>The time of the last copy before a move.</summary>
     internal DateTimeOffset LastAhead { get; init; }
 
     /// <summary>The path to which the data is being renamed, or was.</summary>

@@ -69,6 +69,7 @@ internal sealed class TreeWriter(string root, string keptFolder) : IChangeSink, 
         Step?.Invoke();
         FileBlocks.Write(file!, data, block * BlockList.BlockBytes);
         length = Math.Max(length, (block * BlockList.BlockBytes) + data.Length);
+        syncs.SyncEarly(directories.Root);
         dirtyBytes += data.Length;
         if (dirtyBytes < WritebackBytes)
             return;

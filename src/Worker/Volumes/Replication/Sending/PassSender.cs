@@ -20,6 +20,12 @@ internal sealed class PassSender(
     /// <summary>Gets the bytes that a pass has compared so far, outside of freezes.</summary>
     internal Action<long>? Progress { get; init; }
 
+    /// <summary>
+    /// Blocks until the receiver has finished a pass. It reads nothing while it syncs, and TCP_USER_TIMEOUT ends a connection whose data
+    /// has to wait that long.
+    /// </summary>
+    internal required Action AwaitReceiver { get; init; }
+
     internal UInt128 Digest => manifest.Digest;
 
     /// <summary>The volume's size in the last pass.</summary>
@@ -48,11 +54,15 @@ internal sealed class PassSender(
         {
             volume.Freeze.EnsureAllowed();
             var isShort = isRecent && attempt == 1 && volume.Freeze.WasShort;
-            CatchUp(isRecent && volume.CanClone ? ScanMode.BeforeClone : isShort ? ScanMode.BeforeFreeze : ScanMode.Live);
+            var isUnprepared = isRecent && attempt == 1 && !volume.CanClone && !volume.History.NeedsPass;
+            if (!isUnprepared)
+                CatchUp(isRecent && volume.CanClone ? ScanMode.BeforeClone : isShort ? ScanMode.BeforeFreeze : ScanMode.Live);
             var position = output.Position;
             try
             {
-                return !volume.CanClone ? SendSpooled(isShort ? volume.Limits.ShortFreeze : volume.Limits.MaxFreeze)
+                if (isUnprepared)
+                    return SendSpooled(volume.History.UnpreparedLimit, volume.Limits.MaxUnpreparedBytes);
+                return !volume.CanClone ? SendSpooled(isShort ? volume.Limits.ShortFreeze : volume.Limits.MaxFreeze, long.MaxValue)
                     : !spansDevices && SubvolumeSnapshot.IsPossible(volume) ? SendSnapshot()
                     : SendCloned();
             }
@@ -70,6 +80,7 @@ internal sealed class PassSender(
             var start = output.Position;
             SendScan(mode);
             EndPass(null);
+            AwaitReceiver();
             var sent = output.Position - start;
             if (sent <= SmallPassBytes || sent > before / 4 * 3)
                 return;
@@ -109,7 +120,7 @@ internal sealed class PassSender(
     /// <summary>
     /// Writes the pass to the local disk during the freeze, so that neither the network nor the rate limit prolongs that.
     /// </summary>
-    private DateTimeOffset SendSpooled(TimeSpan limit)
+    private DateTimeOffset SendSpooled(TimeSpan limit, long maxReadBytes)
     {
         using var file = UnnamedFile.Create(volume.Work);
         var maxBytes = Math.Min(volume.Limits.MaxSpoolBytes, new SpaceGuard(volume.Work).AvailableBytes);
@@ -123,7 +134,10 @@ internal sealed class PassSender(
                 stop =>
                 {
                     using var scanner = volume.Scanner(ScanMode.Still);
+                    scanner.MaxReadBytes = maxReadBytes;
+                    var began = volume.Time.GetTimestamp();
                     next = diff.Run(scanner, stop);
+                    volume.History.Record(scanner, volume.Time.GetElapsedTime(began));
                 },
                 limit);
             spool.Flush();

@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Orchestrator.Worker.Volumes.Replication.Format;
 using Orchestrator.Worker.Volumes.Replication.Reading;
 
@@ -11,6 +12,7 @@ internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Acti
     /// <summary>After a write has failed, the receiver's reason may still be on its way.</summary>
     private static readonly TimeSpan ReasonTimeout = TimeSpan.FromSeconds(5);
 
+    private readonly Channel<bool> finishedPasses = Channel.CreateBounded<bool>(1);
     private Task commit = Task.CompletedTask;
     private ManifestFolder? manifests;
     private long reported = -ProgressInterval, expected;
@@ -38,7 +40,7 @@ internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Acti
     private CopyResult Send(CopyRequest request)
     {
         var asked = new CopyMark(request.VolumeId, request.Epoch, request.Sequence, request.Kind, volume.Time.GetUtcNow());
-        MarkCodec.Write(channel.Writer, asked);
+        new CopyProposal(asked, volume.Freeze.IsAllowed, request.IsBeforeMove).Write(channel.Writer);
         channel.Writer.Flush();
         var offer = ReplicaOffer.Read(channel.Reader);
         manifests = volume.OpenManifests(offer.Key);
@@ -46,7 +48,7 @@ internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Acti
         var cached = manifests.Find(offer.Digest);
         using var passes = new PassSender(volume, manifests, cached ?? Fetch(offer.Digest), channel.Writer, stop.Token)
         {
-            Progress = Report,
+            Progress = Report, AwaitReceiver = () => finishedPasses.Reader.ReadAsync(stop.Token).AsTask().GetAwaiter().GetResult(),
         };
         if (cached is not null)
             channel.Writer.WriteFlag(false);
@@ -98,13 +100,19 @@ internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Acti
         return bytes;
     }
 
-    /// <summary>Reads during all passes, because a receiver that fails stops reading and writes its reason.</summary>
+    /// <summary>
+    /// Reads a flag for each pass, which is set for the commit. It reads all the time, because a receiver that fails stops reading and
+    /// writes its reason.
+    /// </summary>
     private void AwaitCommit()
     {
         try
         {
-            if (!channel.Reader.ReadFlag())
-                throw channel.Reader.Invalid("the commit is missing");
+            while (!channel.Reader.ReadFlag())
+            {
+                if (!finishedPasses.Writer.TryWrite(true))
+                    throw channel.Reader.Invalid("it confirms a pass that was not sent");
+            }
         }
         catch
         {

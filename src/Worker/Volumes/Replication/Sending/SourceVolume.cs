@@ -21,14 +21,16 @@ internal sealed class SourceVolume(string data, string work, WriterFreeze freeze
 
     internal WriterFreeze Freeze => freeze;
 
-    internal TimeProvider Time => time;
+    internal FreezeHistory History { get; } = new(time, limits);
 
-    internal CopyLimits Limits => limits;
+    internal TimeProvider Time { get; } = time;
+
+    internal CopyLimits Limits { get; } = limits;
 
     /// <summary>The file system has reflinks, and has refused none for this volume.</summary>
     internal bool CanClone => canClone ??= ProbeClone();
 
-    internal TreeScanner Scanner(ScanMode mode, string? root = null) => new(root ?? data, work, mode, limits.Settling);
+    internal TreeScanner Scanner(ScanMode mode, string? root = null) => new(root ?? data, work, mode, Limits.Settling);
 
     /// <summary>Does without reflinks from now on, as for a file for which btrfs has copy-on-write turned off.</summary>
     internal ReplicationException RefuseClones()

@@ -9,14 +9,21 @@ internal sealed class WriterFreeze(Func<CancellationToken, Task<IAsyncDisposable
     /// <summary>The last freeze took less than half of <see cref="CopyLimits.ShortFreeze"/>.</summary>
     internal bool WasShort { get; private set; } = true;
 
+    /// <summary>False for <see cref="CopyLimits.FreezeBackoff"/> after a freeze that was too long.</summary>
+    internal bool IsAllowed
+    {
+        get
+        {
+            lock (gate)
+                return overrun is not { } since || time.GetElapsedTime(since) >= limits.FreezeBackoff;
+        }
+    }
+
     /// <summary>Throws while freezes are suspended, so that no pass is made in vain.</summary>
     internal void EnsureAllowed()
     {
-        lock (gate)
-        {
-            if (overrun is { } since && time.GetElapsedTime(since) < limits.FreezeBackoff)
-                throw TooLong(limits.MaxFreeze);
-        }
+        if (!IsAllowed)
+            throw TooLong(limits.MaxFreeze);
     }
 
     /// <summary>
@@ -64,7 +71,8 @@ internal sealed class WriterFreeze(Func<CancellationToken, Task<IAsyncDisposable
 
     private ReplicationException TooLong(TimeSpan limit) => new(
         $"reading the volume's changed files would freeze its containers for more than {limit.TotalSeconds:0.#} s. "
-        + "Put the data root on xfs or btrfs, where files are cloned instead of read, or divide the data into smaller volumes")
+        + "Put the data root on xfs or btrfs, where files are cloned instead of read, or divide the data into smaller volumes. "
+        + "A move needs no freeze if its target is not a standby")
     {
         IsWorthRetrying = limit < limits.MaxFreeze,
     };

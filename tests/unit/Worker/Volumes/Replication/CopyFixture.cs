@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.IO.Hashing;
 using System.Net.Sockets;
 using Orchestrator.Linux;
 using Orchestrator.Worker.Volumes.Replication;
@@ -15,11 +16,12 @@ internal sealed class CopyFixture : IDisposable
     {
         Root = Directory.CreateDirectory(Path.Combine(parent, $"orch-test-{Guid.NewGuid():N}")).FullName;
         Data = Directory.CreateDirectory(Path.Combine(Root, "data")).FullName;
-        Sender = new(
-            Data, Path.Combine(Root, "work"), FreezeAsync, time ?? TimeProvider.System,
-            limits ?? new() { MaxFreeze = TimeSpan.FromHours(1), ShortFreeze = TimeSpan.FromHours(1) });
+        Sender = new(Data, Path.Combine(Root, "work"), FreezeAsync, time ?? TimeProvider.System, limits ?? Patient);
         Replica = Replica.Open(Path.Combine(Root, "replica"));
     }
+
+    /// <summary>Limits that a starved machine does not reach.</summary>
+    internal static CopyLimits Patient { get; } = new() { MaxFreeze = TimeSpan.FromHours(1), ShortFreeze = TimeSpan.FromHours(1) };
 
     internal string Root { get; }
 
@@ -52,6 +54,28 @@ internal sealed class CopyFixture : IDisposable
             --warning=no-file-ignored --pax-option=delete=atime,delete=ctime,exthdr.name=x . | cksum
         """);
 
+    /// <summary>As <see cref="Describe"/>, without extended attributes, for UTF-8 names only, and without starting a program.</summary>
+    internal static string List(string tree)
+    {
+        var firstNames = new Dictionary<ulong, string>();
+        using var root = FileSystems.OpenDirectory(tree);
+        return string.Join('\n', Lines("."));
+
+        IEnumerable<string> Lines(string path)
+        {
+            var (status, full) = (Inodes.Status(root, path)!.Value, Path.Combine(tree, path));
+            firstNames.TryAdd(status.Inode, path);
+            var line = $"{path} {firstNames[status.Inode]} {status.Kind} {status.Permissions} {status.Uid} {status.Gid} {status.Modified}";
+            return status.Kind switch
+            {
+                FileKind.Directory =>
+                    [line, .. FileTree.Names(full).Order(StringComparer.Ordinal).SelectMany(name => Lines($"{path}/{name}"))],
+                FileKind.Regular => [$"{line} {status.Size}", .. Extents(full)],
+                _ => [$"{line} {new FileInfo(full).LinkTarget}"],
+            };
+        }
+    }
+
     internal static string Bash(string folder, string script)
     {
         using var process = Process.Start(new ProcessStartInfo("bash", ["-eo", "pipefail", "-c", script])
@@ -65,7 +89,9 @@ internal sealed class CopyFixture : IDisposable
 
     internal void Change(string script) => Bash(Data, script);
 
-    internal void AssertEqual() => Assert.Equal(Describe(Data), Describe(Copy));
+    internal void Write(string path, string text) => File.WriteAllText(Path.Combine(Data, path), text);
+
+    internal void AssertEqual() => Assert.Equal(List(Data), List(Copy));
 
     internal void Reopen() => Replica = Replica.Open(Replica.Folder.Root);
 
@@ -94,6 +120,18 @@ internal sealed class CopyFixture : IDisposable
     }
 
     public void Dispose() => FileTree.Delete(Root);
+
+    private static IEnumerable<string> Extents(string path)
+    {
+        using var file = File.OpenHandle(path);
+        for (var end = 0L; FileBlocks.FindData(file, end) is { } start;)
+        {
+            end = FileBlocks.FindHole(file, start)!.Value;
+            var data = new byte[end - start];
+            FileBlocks.Read(file, data, start);
+            yield return $"  {start} to {end}: {XxHash3.HashToUInt64(data)}";
+        }
+    }
 
     private async Task ReceiveAsync(Socket socket)
     {

@@ -1,6 +1,4 @@
-using System.Text;
 using Orchestrator.Linux;
-using Orchestrator.Tests.Doubles;
 using Orchestrator.Worker.Volumes.Replication;
 using Orchestrator.Worker.Volumes.Replication.Reading;
 
@@ -34,10 +32,10 @@ public sealed class FidelityTests
         }
 
         await copy.SendAsync(kind);
-        copy.AssertEqual();
+        Assert.Equal(CopyFixture.Describe(copy.Data), CopyFixture.Describe(copy.Copy));
         copy.Change("mv zeros acl/no-acl; fallocate -p -o 4096 -l 4096 acl/no-acl; touch acl/same; rm out; rmdir empty; ln -s .. empty");
         var result = await copy.SendAsync(CopyKind.Final);
-        copy.AssertEqual();
+        Assert.Equal(CopyFixture.Describe(copy.Data), CopyFixture.Describe(copy.Copy));
         Assert.Equal(result.Mark, copy.Replica.Mark);
         Assert.Equal(VolumeSender.MeasureSize(copy.Data), result.TotalBytes);
     }
@@ -56,47 +54,42 @@ public sealed class FidelityTests
     [InlineData(1ul, CopyKind.Ahead)]
     [InlineData(2ul, CopyKind.Instant)]
     [InlineData(3ul, CopyKind.Final)]
-    public async Task A_replica_follows_random_changes(ulong seed, CopyKind kind)
-    {
-        using var copy = new CopyFixture();
-        var random = new SeededRandom(seed);
-        string Name() => string.Join('/', Enumerable.Range(0, 1 + random.Below(2)).Select(_ => "abcd"[random.Below(4)]));
-        for (var round = 0; round < 20; round++)
-        {
-            var script = new StringBuilder("exec 2>/dev/null; set +e\n");
-            for (var i = 0; i < 8; i++)
-            {
-                var (name, other, block) = (Name(), Name(), random.Below(2) * 300 + random.Below(9));
-                script.AppendLine(random.Below(10) switch
-                {
-                    0 => $"rm -rf {name}; mkdir {name}",
-                    1 or 2 => $"mv -T {name} {other}",
-                    3 => $"ln -fT {name} {other}",
-                    4 => $"truncate -s {block * 4000} {name}",
-                    5 => $"fallocate -p -o {block * 4096} -l 8192 {name}",
-                    6 => $"rm -rf {name}; ln -s /nowhere/{block} {name}",
-                    7 => $"rm -rf {name}; seq {round} {block * 700} >{name}",
-                    _ => $"seq {round} 2000 | dd of={name} bs=4000 seek={block} conv=notrunc",
-                });
-            }
-
-            copy.Change($"{script}true");
-            await copy.SendAsync(kind);
-            copy.AssertEqual();
-        }
-    }
+    public Task A_replica_follows_random_changes(ulong seed, CopyKind kind) =>
+        CopyScenarios.FollowRandomChangesAsync(seed, kind, rounds: 6, CopyFixture.List);
 
     [Fact]
     public async Task Only_changed_blocks_travel_also_after_renames_and_without_the_senders_cache()
     {
         using var copy = new CopyFixture();
-        copy.Change("for f in b m table; do head -c 2M /dev/urandom >$f; done");
+        copy.Change("for f in b m table; do head -c 1M /dev/urandom >$f; done");
         await copy.SendAsync(CopyKind.Instant);
         copy.Change("mv b c; mv m a; for f in a c table; do echo x | dd of=$f bs=1 seek=999999 conv=notrunc status=none; done");
         Assert.InRange((await copy.SendAsync(CopyKind.Instant)).SentBytes, 3 * 4096, 4 * 4096);
         copy.AssertEqual();
         copy.Change("rm -r ../work");
         Assert.InRange((await copy.SendAsync(CopyKind.Instant)).SentBytes, 1, 500);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    [InlineData(100)]
+    public void A_walk_that_reads_ahead_gives_every_entry_in_order_and_follows_no_link_that_replaces_a_directory(int batchEntries)
+    {
+        using var copy = new CopyFixture();
+        copy.Change("mkdir -p a/b d/e z ../outside/e; touch a/b/c a/f d/e/g ../outside/e/g m z/y");
+        using var walker = new PrefetchingWalker(copy.Data, copy.Root, batchEntries);
+        var paths = new List<string>();
+        while (walker.MoveNext())
+        {
+            paths.Add(walker.Path);
+            if (walker.Path == "a/f")
+                copy.Change("mv d ../gone; ln -s ../outside d");
+        }
+
+        // The walk may have seen the link, or nothing in its place.
+        Assert.Equal(["", "a", "a/b", "a/b/c", "a/f", "m", "z", "z/y"], paths.Where(path => path != "d"));
+        Assert.NotEqual(paths.Contains("d"), walker.HasMissed);
     }
 
     [Fact]

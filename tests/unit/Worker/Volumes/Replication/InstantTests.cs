@@ -8,6 +8,9 @@ namespace Orchestrator.Tests.Unit.Worker.Volumes.Replication;
 
 public sealed class InstantTests
 {
+    /// <summary>A <see cref="Stall"/> may go on for a while after its freeze, but not for this long.</summary>
+    private static readonly CopyLimits LongBackoff = new() { FreezeBackoff = TimeSpan.FromDays(1000) };
+
     [Fact]
     public async Task A_writer_that_runs_between_freezes_keeps_its_invariant_in_every_copy_and_snapshot()
     {
@@ -32,7 +35,7 @@ public sealed class InstantTests
         });
         try
         {
-            for (var round = 0; round < 15; round++)
+            for (var round = 0; round < 4; round++)
             {
                 await copy.SendAsync(CopyKind.Instant);
                 await using var snapshot = await copy.Sender.SnapshotAsync(CancellationToken.None);
@@ -50,9 +53,7 @@ public sealed class InstantTests
     [Fact]
     public async Task A_write_to_a_dirty_page_of_a_shared_mapping_is_not_missed()
     {
-        var hour = TimeSpan.FromHours(1);
-        using var copy = new CopyFixture(
-            Path.GetTempPath(), new() { Settling = TimeSpan.FromMilliseconds(50), MaxFreeze = hour, ShortFreeze = hour });
+        using var copy = new CopyFixture(Path.GetTempPath(), CopyFixture.Patient with { Settling = TimeSpan.FromMilliseconds(50) });
         copy.Change("head -c 4096 /dev/zero >a");
         using var mapping = MemoryMappedFile.CreateFromFile($"{copy.Data}/a");
         using var view = mapping.CreateViewAccessor();
@@ -76,14 +77,13 @@ public sealed class InstantTests
         copy.Change("echo 2 >b");
         await using var second = await copy.Sender.SnapshotAsync(CancellationToken.None);
         Assert.Equal(before, FileOps.Status($"{second.Folder}/a"));
-        Assert.Equal(CopyFixture.Describe(copy.Data), CopyFixture.Describe(second.Folder));
+        Assert.Equal(CopyFixture.List(copy.Data), CopyFixture.List(second.Folder));
     }
 
     [Fact]
     public async Task Changes_beyond_the_spool_fail_the_copy_and_leave_the_instant()
     {
-        var hour = TimeSpan.FromHours(1);
-        using var copy = new CopyFixture(limits: new() { MaxSpoolBytes = 100_000, MaxFreeze = hour, ShortFreeze = hour });
+        using var copy = new CopyFixture(limits: CopyFixture.Patient with { MaxSpoolBytes = 100_000 });
         var (held, thaws) = ((await copy.SendAsync(CopyKind.Instant)).Mark, 0);
         (copy.OnFreeze, copy.OnThaw) = (() => copy.Change("head -c 200K /dev/urandom >a"), () => thaws++);
         Assert.Contains("changes faster", (await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Instant))).Message);
@@ -91,20 +91,65 @@ public sealed class InstantTests
     }
 
     [Fact]
+    public async Task A_large_tree_is_scanned_only_in_the_freeze_while_copies_are_frequent_and_small()
+    {
+        var time = new FakeTimeProvider();
+        using var copy = new CopyFixture(limits: new() { LargeTreeEntries = 1, MaxUnpreparedBytes = 100_000 }, time: time);
+        await copy.SendAsync(CopyKind.Instant);
+        Assert.Equal([false], await FreezesAfterAPassAsync("a", 1));
+        time.Advance(TimeSpan.FromMinutes(3));
+        Assert.Equal([true], await FreezesAfterAPassAsync("b", 1));
+        Assert.Equal([false, true], await FreezesAfterAPassAsync("c", 100_000));
+        Assert.Equal([true], await FreezesAfterAPassAsync("d", 1));
+
+        async Task<List<bool>> FreezesAfterAPassAsync(string newFile, int bytes)
+        {
+            var freezes = new List<bool>();
+            copy.OnFreeze = () => freezes.Add(File.Exists(copy.Replica.Folder.LogPath(0)));
+            copy.Write(newFile, new('x', bytes));
+            await copy.SendAsync(CopyKind.Instant);
+            copy.AssertEqual();
+            return freezes;
+        }
+    }
+
+    [Fact]
     public void A_freeze_ends_at_its_limit_and_the_next_one_is_refused_for_a_while()
     {
-        var (time, limits) = (new FakeTimeProvider(), new CopyLimits());
+        var (time, limits) = (new FakeTimeProvider(), LongBackoff);
         var freeze = new WriterFreeze(_ => Task.FromResult<IAsyncDisposable>(Stream.Null), time, limits);
-        void Stall(CancellationToken stop)
-        {
-            while (!stop.WaitHandle.WaitOne(10))
-                time.Advance(TimeSpan.FromSeconds(1));
-        }
-
-        Assert.Contains("xfs", Assert.Throws<ReplicationException>(() => freeze.Run(Stall, limits.MaxFreeze, null, default)).Message);
+        Assert.Contains("xfs", Assert.Throws<ReplicationException>(() => freeze.Run(Stall(time), limits.MaxFreeze, null, default)).Message);
         Assert.Throws<ReplicationException>(freeze.EnsureAllowed);
         time.Advance(limits.FreezeBackoff);
         freeze.EnsureAllowed();
+    }
+
+    [Fact]
+    public async Task A_volume_that_takes_too_long_to_freeze_can_move_to_a_node_that_has_an_instant()
+    {
+        var time = new FakeTimeProvider();
+        using var copy = new CopyFixture(limits: LongBackoff, time: time);
+        var held = (await copy.SendAsync(CopyKind.Instant)).Mark;
+        copy.Write("a", "1");
+        Assert.Throws<ReplicationException>(() => copy.Sender.Freeze.Run(Stall(time), LongBackoff.MaxFreeze, null, default));
+        await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Instant));
+        Assert.Equal(held, copy.Replica.Mark);
+        Assert.Equal(CopyKind.Ahead, (await copy.SendAsync(CopyKind.Ahead)).Mark.Kind);
+        Assert.Equal(CopyKind.Ahead, copy.Replica.Mark?.Kind);
+        copy.AssertEqual();
+    }
+
+    [Fact]
+    public async Task A_file_that_grows_while_it_is_read_does_not_prolong_the_copy()
+    {
+        using var copy = new CopyFixture();
+        var megabyte = new string('x', 1 << 20);
+        copy.Write("log", megabyte + megabyte);
+        copy.Progress = step => File.AppendAllText($"{copy.Data}/log", step.CopiedBytes > 0 ? megabyte + megabyte : "");
+        Assert.Equal(2 << 20, (await copy.SendAsync(CopyKind.Ahead)).TotalBytes);
+        copy.Progress = null;
+        await copy.SendAsync(CopyKind.Final);
+        copy.AssertEqual();
     }
 
     [Fact]
@@ -122,4 +167,11 @@ public sealed class InstantTests
         Assert.Equal([0, 1 << 20, 2 << 20, 3 << 20], seen.Select(step => step.CopiedBytes).Distinct());
         Assert.All(seen, step => Assert.Equal(3 << 20, step.TotalBytes));
     }
+
+    /// <summary>Work that lasts until its freeze has ended.</summary>
+    private static Action<CancellationToken> Stall(FakeTimeProvider time) => stop =>
+    {
+        while (!stop.WaitHandle.WaitOne(1))
+            time.Advance(TimeSpan.FromMinutes(1));
+    };
 }

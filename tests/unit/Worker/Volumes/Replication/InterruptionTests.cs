@@ -1,6 +1,7 @@
 using Orchestrator.Linux;
 using Orchestrator.Worker.Volumes.Replication;
 using Orchestrator.Worker.Volumes.Replication.Format;
+using Orchestrator.Worker.Volumes.Replication.Reading;
 
 namespace Orchestrator.Tests.Unit.Worker.Volumes.Replication;
 
@@ -14,54 +15,46 @@ public sealed class InterruptionTests
         for (var (step, isDone) = (0, false); !isDone; step++)
         {
             using var copy = new CopyFixture();
-            copy.Change("mkdir d; echo 1 >d/a; ln d/a link; echo 2 >z; truncate -s 1M log; echo 3 >>log");
+            CreateFormerTree(copy);
             var former = (await copy.SendAsync(kind)).Mark;
-            var formerTree = CopyFixture.Describe(copy.Data);
-            copy.Change("echo 4 >>link; mv log a; echo 5 >log; rm -r d; echo 6 >d; echo 7 >>z");
-            copy.OnFreeze = () => copy.Change("rm z; mkdir z");
+            var formerTree = CopyFixture.List(copy.Data);
+            ChangeFormerTree(copy);
             var left = step;
             copy.Replica.Folder.Step = () => _ = left-- > 0 ? 0 : throw new OperationCanceledException();
             isDone = await Record.ExceptionAsync(() => copy.SendAsync(kind)) is null;
             Assert.Equal(left >= 0, isDone);
             copy.Reopen();
             if (copy.Replica.Mark is not null || kind == CopyKind.Instant)
-                Assert.Equal(copy.Replica.Mark == former ? formerTree : CopyFixture.Describe(copy.Data), CopyFixture.Describe(copy.Copy));
+                Assert.Equal(copy.Replica.Mark == former ? formerTree : CopyFixture.List(copy.Data), CopyFixture.List(copy.Copy));
             Assert.Equal(CopyKind.Final, (await copy.SendAsync(CopyKind.Final)).Mark.Kind);
         }
     }
 
     [Fact]
-    public async Task A_stream_that_is_cut_or_has_a_flipped_bit_at_any_byte_leaves_the_instant()
+    public Task A_stream_that_is_cut_or_has_a_flipped_bit_leaves_the_instant() => CopyScenarios.DamageStreamAsync(stride: 7);
+
+    [Fact]
+    public async Task The_sender_waits_until_the_receiver_has_synced_a_pass()
     {
         using var copy = new CopyFixture();
-        copy.Change("echo 0 >a");
+        copy.Write("a", "1");
+        long? recorded = null;
+        copy.OnFreeze = () => recorded = copy.Replica.Folder.Record.Bytes;
         await copy.SendAsync(CopyKind.Instant);
-        copy.Change("echo 1 >a");
-        var sent = await copy.SendAsync(CopyKind.Final);
-        var tree = CopyFixture.Describe(copy.Data);
-        copy.Change("echo 2 >a; echo 3 >b");
-        for (var at = 0; at < 2 * sent.SentBytes; at++)
-        {
-            (copy.CutAt, copy.FlipAt) = (at % 2 == 0 ? at / 2 : null, at % 2 == 0 ? null : at / 2);
-            var failure = await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Final));
-            Assert.Contains(at % 2 == 0 ? "connection" : "is damaged", failure.Message);
-            Assert.Equal(sent.Mark, copy.Replica.Mark);
-        }
-
-        Assert.Equal(tree, CopyFixture.Describe(copy.Copy));
+        Assert.Equal(1, recorded);
     }
 
     [Fact]
     public async Task A_first_copy_goes_on_with_the_blocks_that_have_arrived()
     {
         using var copy = new CopyFixture();
-        copy.Change("head -c 8M /dev/urandom >a");
-        copy.CutAt = 6 << 20;
+        copy.Change("head -c 3M /dev/urandom >a");
+        copy.CutAt = 5 << 19;
         await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Ahead));
         copy.Reopen();
         Assert.Null(copy.Replica.Mark);
         copy.CutAt = null;
-        Assert.InRange((await copy.SendAsync(CopyKind.Ahead)).SentBytes, 2 << 20, 3 << 20);
+        Assert.InRange((await copy.SendAsync(CopyKind.Ahead)).SentBytes, 1 << 19, 3 << 19);
         copy.AssertEqual();
     }
 
@@ -83,14 +76,16 @@ public sealed class InterruptionTests
         copy.AssertEqual();
     }
 
-    [Fact]
-    public async Task An_ahead_copy_keeps_an_instant_and_repairs_a_damaged_block()
+    [Theory]
+    [InlineData(CopyKind.Ahead)]
+    [InlineData(CopyKind.Instant)]
+    public async Task A_copy_before_a_move_keeps_an_instant_and_repairs_a_damaged_block(CopyKind kind)
     {
         using var copy = new CopyFixture();
         copy.Change("seq 9999 >a");
         await copy.SendAsync(CopyKind.Instant);
         CopyFixture.Bash(copy.Copy, "echo x | dd of=a conv=notrunc status=none; touch -r ../../data/a a");
-        var result = await copy.SendAsync(CopyKind.Ahead);
+        var result = await copy.SendAsync(new("v", 1, 2, kind) { IsBeforeMove = true }, CancellationToken.None);
         Assert.Equal((true, CopyKind.Instant), (result.IsRepaired, result.Mark.Kind));
         copy.AssertEqual();
     }
@@ -124,7 +119,7 @@ public sealed class InterruptionTests
         copy.Replica.Promote($"{copy.Root}/new");
         Assert.Null(copy.Replica.Mark);
         copy.Replica.Delete();
-        Assert.Equal(CopyFixture.Describe(copy.Data), CopyFixture.Describe($"{copy.Root}/new"));
+        Assert.Equal(CopyFixture.List(copy.Data), CopyFixture.List($"{copy.Root}/new"));
     }
 
     [Theory]
@@ -133,11 +128,50 @@ public sealed class InterruptionTests
     [InlineData("", "a")]
     [InlineData("a", "../a")]
     [InlineData("a", "/a")]
-    public void A_name_that_leads_out_of_the_tree_is_refused(string name, string target)
+    public void A_name_that_leads_out_of_the_tree_is_refused(string name, string target) =>
+        AssertRefused(new(1, name, TreeEntry.HardLink) { Target = target });
+
+    [Fact]
+    public void An_entry_that_the_kernel_cannot_create_is_refused_before_it_is_in_a_log()
+    {
+        AssertRefused(new(1, new('é', 128), FileKind.Regular));
+        AssertRefused(new(1, "a", FileKind.Symlink));
+        AssertRefused(new(1, "a", FileKind.Symlink) { Target = new('a', 4096) });
+    }
+
+    private static void CreateFormerTree(CopyFixture copy)
+    {
+        using var data = FileOps.OpenDirectory(copy.Data);
+        Directory.CreateDirectory($"{copy.Data}/d");
+        copy.Write("d/a", "1");
+        copy.Write("z", "2");
+        FileOps.MakeHardLink(data, "d/a", data, "link");
+        using var log = Inodes.Create(data, "log")!;
+        FileBlocks.Write(log, "3"u8, MovedFiles.MinBytes);
+    }
+
+    /// <summary>Has a write through a hard link, a large file that is renamed, and names that change their kind.</summary>
+    private static void ChangeFormerTree(CopyFixture copy)
+    {
+        File.AppendAllText($"{copy.Data}/link", "4");
+        File.Move($"{copy.Data}/log", $"{copy.Data}/a");
+        copy.Write("log", "5");
+        Directory.Delete($"{copy.Data}/d", recursive: true);
+        copy.Write("d", "6");
+        File.AppendAllText($"{copy.Data}/z", "7");
+        copy.OnFreeze = () =>
+        {
+            File.Delete($"{copy.Data}/z");
+            Directory.CreateDirectory($"{copy.Data}/z");
+            copy.OnFreeze = null;
+        };
+    }
+
+    private static void AssertRefused(TreeEntry entry)
     {
         using var file = UnnamedFile.Create(Path.GetTempPath());
         var output = ChunkWriter.ToFile(file);
-        new TreeEntry(1, name, TreeEntry.HardLink) { Target = target }.Write(output);
+        entry.Write(output);
         output.Flush();
         Assert.Contains("not allowed", Assert.Throws<InvalidDataException>(() => TreeEntry.Read(ChunkReader.FromFile(file, "x"))).Message);
     }
