@@ -41,6 +41,27 @@ internal sealed class CsiMounts(CsiPlugins plugins, CsiMountRecords records, Fun
         () => All.GetValueOrDefault(mount.Id)?.Publication == mount.Publication ? UndoAsync(mount, stop) : Task.CompletedTask,
         stop);
 
+    /// <summary>Records a mount that has no record, as after damage to that file, so that it can be undone.</summary>
+    internal Task RecoverAsync(ClusterVolumeAssignment assignment, CancellationToken stop) => LockedAsync(assignment.Volume.Id, () =>
+    {
+        if (!All.ContainsKey(assignment.Volume.Id) && plugins.Find(assignment.Volume.Driver) is { Folder.Length: > 0 } plugin)
+        {
+            var mount = Describe(assignment, plugin, isStaged: false);
+            var isStaged = Directory.Exists(CsiMount.StagingOf(mount.HostPath));
+            if (isStaged || IsMounted(mount.HostPath))
+                records.Save(mount with { IsStaged = isStaged });
+        }
+
+        return Task.CompletedTask;
+    }, stop);
+
+    private static CsiMount Describe(ClusterVolumeAssignment assignment, CsiPlugin plugin, bool isStaged) => new()
+    {
+        Id = assignment.Volume.Id, Name = assignment.Volume.Name, Driver = assignment.Volume.Driver,
+        PluginVolumeId = assignment.Volume.Info!.VolumeId, Publication = assignment.Publication, IsStaged = isStaged,
+        Target = Path.Combine(plugin.Folder, assignment.Volume.Id), HostPath = Path.Combine(plugin.HostFolder, assignment.Volume.Id),
+    };
+
     private async Task StageAndPublishAsync(ClusterVolumeAssignment assignment, CancellationToken stop)
     {
         var (volume, info, context) = (assignment.Volume, assignment.Volume.Info!, assignment.Status!.PublishContext);
@@ -48,13 +69,8 @@ internal sealed class CsiMounts(CsiPlugins plugins, CsiMountRecords records, Fun
         if (All.GetValueOrDefault(volume.Id) is not { } mount)
         {
             var features = (await client.CallAsync(CsiMethods.NodeGetCapabilities, new(), stop)).Capabilities;
-            records.Save(mount = new()
-            {
-                Id = volume.Id, Name = volume.Name, Driver = volume.Driver, PluginVolumeId = info.VolumeId,
-                Publication = assignment.Publication,
-                IsStaged = features.Any(feature => feature.Rpc?.Type == NodeFeature.StageUnstageVolume),
-                Target = Path.Combine(plugin.Folder, volume.Id), HostPath = Path.Combine(plugin.HostFolder, volume.Id),
-            });
+            mount = Describe(assignment, plugin, features.Any(feature => feature.Rpc?.Type == NodeFeature.StageUnstageVolume));
+            records.Save(mount);
         }
 
         // The plugin creates the target itself, as a folder or as a file.

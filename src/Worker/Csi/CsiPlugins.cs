@@ -33,6 +33,8 @@ internal sealed class CsiPlugins(string folder, Func<IEnumerable<CsiPlugin>> man
     /// <summary>A cloud takes a minute to create or attach a disk. A call that takes longer is reported, and repeated.</summary>
     internal TimeSpan CallTimeout { get; init; } = TimeSpan.FromMinutes(2);
 
+    internal CsiPlugin? Find(string name) => List().FirstOrDefault(plugin => ClusterMounts.IsSamePlugin(plugin.Name, name));
+
     /// <exception cref="CsiException">This host has no plugin of this name with a node service.</exception>
     internal (CsiPlugin Plugin, CsiClient Client) FindNode(string name, IEnumerable<string> secrets) =>
         Find(name) is { NodeSocket: { } socket } plugin
@@ -97,8 +99,6 @@ internal sealed class CsiPlugins(string folder, Func<IEnumerable<CsiPlugin>> man
             return null;
         }
     }
-
-    private CsiPlugin? Find(string name) => List().FirstOrDefault(plugin => ClusterMounts.IsSamePlugin(plugin.Name, name));
 
     private IEnumerable<CsiPlugin> List() => managed()
         .Concat(Directory.Exists(folder) ? Directory.GetDirectories(folder).Select(InFolder) : [])

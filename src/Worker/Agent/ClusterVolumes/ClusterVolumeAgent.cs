@@ -117,9 +117,12 @@ internal sealed class ClusterVolumeAgent(CsiMounts mounts, Func<ServiceTask, boo
         string? name = null;
         for (var attempt = 1; ; attempt++)
         {
+            string? error = null;
+            if (Asked() is { } asked)
+                await work.TryAsync($"finding volume {volume}", () => mounts.RecoverAsync(asked, stop), stop, e => error = e.Message);
+
             // Also a mount of an earlier publication: the confirmation says that nothing of the volume is left here.
             var mount = mounts.All.GetValueOrDefault(volume) is { } found && found.Publication <= publication ? found : null;
-            string? error = null;
             if (mount is not null)
                 await work.TryAsync($"unmounting {mount.Name}", () => mounts.UnmountAsync(mount, stop), stop, e => error = e.Message);
 
@@ -134,9 +137,13 @@ internal sealed class ClusterVolumeAgent(CsiMounts mounts, Func<ServiceTask, boo
             await Task.Delay(Retry.Delay(attempt, loop.Jitter()), loop.Time, stop);
         }
 
-        Task ReportAsync(string? error) => assigned is { } now
-            && now.Volumes.GetValueOrDefault(volume) is { Status.State: PublishState.PendingNodeUnpublish } asked
+        ClusterVolumeAssignment? Asked() =>
+            assigned?.Volumes.GetValueOrDefault(volume) is { Status.State: PublishState.PendingNodeUnpublish } asked
             && asked.Publication == publication
+                ? asked
+                : null;
+
+        Task ReportAsync(string? error) => assigned is { } now && Asked() is not null
             ? dispatcher.ReportAsync(
                 new()
                 {

@@ -46,12 +46,15 @@ public sealed class ClusterVolumeAgentTests
     }
 
     [Theory]
-    [InlineData("db.1", "container db.1 still uses it")]
-    [InlineData(null, "is still mounted after NodeUnpublishVolume")]
-    public async Task A_new_daemon_confirms_only_when_the_mount_of_the_former_one_is_gone(string? user, string reason)
+    [InlineData("db.1", "container db.1 still uses it", false)]
+    [InlineData(null, "is still mounted after NodeUnpublishVolume", false)]
+    [InlineData(null, "is still mounted after NodeUnpublishVolume", true)]
+    public async Task A_new_daemon_confirms_only_when_the_mount_of_the_former_one_is_gone(string? user, string reason, bool isDamaged)
     {
         await using var host = await CsiHost.StartAsync();
         await host.OpenMounts().MountAsync(Assignment(PublishState.Published), Stop);
+        if (isDamaged)
+            host.DamageRecords();
         host.User = user;
         host.Plugin.Faults["NodeUnpublishVolume"] = () => Task.CompletedTask;
         var manager = new FakeManager();

@@ -54,6 +54,8 @@ internal sealed class CsiHost : IAsyncDisposable
 
     internal string ReadRecords() => string.Concat(Directory.GetFiles(Path.Combine(root, "records")).Select(File.ReadAllText));
 
+    internal void DamageRecords() => Array.ForEach(Directory.GetFiles(Path.Combine(root, "records")), path => File.WriteAllText(path, "{"));
+
     public async ValueTask DisposeAsync()
     {
         Plugins.Dispose();
