@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Csi.V1;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Csi;

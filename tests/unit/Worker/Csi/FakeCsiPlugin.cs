@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Csi.V1;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Rpc;
