@@ -26,8 +26,8 @@ internal sealed class VolumeGroup
         Users = [.. users.OrderBy(user => user.ServiceId).ThenBy(user => user.Slot)];
     }
 
-    private VolumeGroup(VolumeGroup whole, IReadOnlyList<VolumeUser> users) =>
-        (State, Volumes, Users) = (whole.State, whole.Volumes, users);
+    private VolumeGroup(VolumeGroup group, IReadOnlyList<VolumeUser> users) =>
+        (State, Volumes, Users) = (group.State, group.Volumes, users);
 
     internal ClusterState State { get; }
     internal IReadOnlyList<OwnedVolume> Volumes { get; }
