@@ -53,7 +53,7 @@ internal static class ClusterVolumeFeedPlan
         {
             Volume = isPublished
                 ? ClusterVolumeRules.ForPlugin(state, volume)
-                : new() { Id = volume.Id, Name = volume.Name, Driver = volume.Request.Driver },
+                : new() { Id = volume.Id, Name = volume.Name, Driver = volume.Request.Driver, Info = volume.Info },
             Status = own is null ? null : new() { NodeId = node, State = own.State, PublishContext = own.Context! },
             Publication = own?.Number ?? 0,
             Admitted = [.. tasks[true].Select(task => task.Id)],

@@ -44,6 +44,7 @@ public sealed class ClusterVolumePlanTests
         cluster.Run();
         AssertPublication(Two, PublishState.PendingNodeUnpublish);
         Assert.Empty(Assert.Single(ClusterVolumeFeedPlan.TableFor(cluster.Scene.State, One).Volumes).Admitted);
+        Assert.NotNull(Assert.Single(ClusterVolumeFeedPlan.TableFor(cluster.Scene.State, Two).Volumes).Volume.Info); // for a lost record
         cluster.ConfirmUnmount(One, Data);
         AssertPublication(Two, PublishState.PendingNodeUnpublish);
         cluster.ConfirmUnmount(Two, Data);
