@@ -32,7 +32,7 @@ internal sealed class ClusterVolumeFit(ClusterState state)
         return string.Join(", ", distinct.Take(MaxReasons)) + (distinct.Count > MaxReasons ? ", and others" : "");
     }
 
-    /// <summary>The node from which one of the task's own volumes would have to be detached first; null if there is none.</summary>
+    /// <summary>The node on which one of the task's own volumes is still published.</summary>
     internal NodeId? PreferredNode(ServiceTask task) => !ClusterMounts.AreIn(task.Spec) ? null : MountsOf(task)
         .Select(mount => mount.Choices is [{ Volume: { IsForOneNode: true, Publications: [var only] } }] ? only.NodeId : (NodeId?)null)
         .FirstOrDefault(node => node is not null);

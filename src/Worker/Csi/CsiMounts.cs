@@ -13,7 +13,7 @@ namespace Orchestrator.Worker.Csi;
 /// Has this host's plugins stage and publish cluster volumes, and undo that. A volume is published once, whatever the number of its tasks.
 /// Every step can be repeated, so nothing has to be known of how far an earlier daemon came, or of what a restart of the host has left.
 /// </summary>
-/// <param name="userOf">Returns the name of a running container that has this path of the host; null if there is none.</param>
+/// <param name="userOf">Returns the name of a running container that has this path of the host, or null.</param>
 internal sealed class CsiMounts(CsiPlugins plugins, CsiMountRecords records, Func<string, string?> userOf)
 {
     /// <summary>The specification allows one call at a time for each volume.</summary>

@@ -186,7 +186,7 @@ internal static class ClusterVolumeSteps
         return reference with { Secret = secret?.Spec.Name ?? reference.Secret };
     }
 
-    /// <summary>The first member but the availability in which two stored specs differ; null if there is none.</summary>
+    /// <summary>The first member but the availability in which two stored specs differ; null if they are equal.</summary>
     private static string? Difference(ClusterVolumeSpec a, ClusterVolumeSpec b)
     {
         (string Name, Func<ClusterVolumeSpec, ClusterVolumeSpec> Only)[] members =

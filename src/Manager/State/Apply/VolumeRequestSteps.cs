@@ -107,7 +107,7 @@ internal static class VolumeRequestSteps
         draft.RecordChange(new VolumeAction("restore", command.Name));
     }
 
-    /// <summary>The reason why a node is removed only by force; null if there is none.</summary>
+    /// <summary>The reason why a node is removed only by force; null if it has no such data.</summary>
     internal static string? DescribeOnlyCopies(ClusterState state, NodeId node) => VolumeCopies.DescribeOnlyCopies(
         state.VolumeIndex.OnNode(node).Select(name => state.Volumes[name]).Where(volume => volume.Follows(state)), node);
 

@@ -71,7 +71,7 @@ internal static class VolumeConditions
         internal IEnumerable<ServiceTask> Tasks(ClusterState state) => volume.Users
             .SelectMany(user => state.Tasks.InSlot(user.ServiceId, new(user.Slot))).Where(task => SlotVolumes.Mounts(task, volume.Name));
 
-        /// <summary>Whether a writer on the primary has been told to start, and has not ended.</summary>
+        /// <summary>Whether a writer on the primary may have started, and has not ended.</summary>
         internal bool MayBeWritten(ClusterState state) =>
             volume.Tasks(state).Any(task => task.MayRun && task.NodeId == volume.Primary && SlotVolumes.Writes(task, volume.Name));
     }

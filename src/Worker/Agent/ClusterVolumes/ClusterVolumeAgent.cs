@@ -30,7 +30,7 @@ internal sealed class ClusterVolumeAgent(CsiMounts mounts, Func<ServiceTask, boo
     }
 
     /// <summary>Completes when all of the task's volumes are mounted. It waits for the leader, and repeats calls that fail.</summary>
-    /// <param name="report">Receives the reason for which the task waits, and null when there is none.</param>
+    /// <param name="report">Receives the reason for which the task waits, and null when that has ended.</param>
     internal async Task MountAsync(ServiceTask task, Func<string?, ValueTask> report, CancellationToken stop)
     {
         foreach (var attached in hasStarted(task) ? [] : task.Volumes ?? [])

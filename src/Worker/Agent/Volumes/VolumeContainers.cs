@@ -8,8 +8,7 @@ internal sealed class VolumeContainers(VolumeContext volume)
     private readonly VolumeServices services = volume.Services;
 
     /// <summary>
-    /// The reason why a move should not stop the tasks yet; null if there is none. Nothing would start such a container again, so the
-    /// operator gets the chance to stop it.
+    /// Names a writer that was started by hand. Nothing would start it again, so a move waits until the operator has stopped it.
     /// </summary>
     internal async Task<string?> DescribeManualWriterAsync(CancellationToken stop) => (await ListWritersAsync(stop))
         .Select(services.Containers.TryFind).OfType<ContainerSnapshot>()

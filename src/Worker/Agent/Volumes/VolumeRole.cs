@@ -20,7 +20,7 @@ internal sealed record VolumeRole(NodeId Node, VolumeAssignment Assignment)
 
     internal IEnumerable<FormerCopy> FormerCopies => Record.FormerCopies.Where(copy => copy.Node == Node);
 
-    /// <summary>The leader's order to keep a copy that may be the last one; null if there is none, or it has been carried out.</summary>
+    /// <summary>The leader's pending order to keep a copy that may be the last one.</summary>
     internal FormerCopy? OrderToKeep => FormerCopies.LastOrDefault(copy => copy is { Kind: FormerCopyKind.Diverged, KeptAs: null });
 
     /// <summary>Whether both are of the same record and epoch, and so have the same primary.</summary>
