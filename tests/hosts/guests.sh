@@ -35,7 +35,7 @@ guest_runs() { [ -s "$work/$1/pid" ] && [ "/proc/$(<"$work/$1/pid")/ns/net" -ef 
 
 # Westmere has AES instructions but no AVX, which is slow to emulate.
 processor=(-accel "tcg,tb-size=512" -cpu Westmere -smp 1)
-[ ! -w /dev/kvm ] || processor=(-accel kvm -cpu host -smp 2)
+[ ! -w /dev/kvm ] || [ -n "${ORCH_NO_KVM-}" ] || processor=(-accel kvm -cpu host -smp 2)
 
 guest_power_on() { # N [QEMU-OPTION…]
     local folder=$work/$1 image
