@@ -41,10 +41,13 @@ public sealed class Replica
         return replica;
     }
 
-    /// <summary>Receives one copy from a <see cref="VolumeSender"/>. The stream stays open.</summary>
+    /// <summary>Receives one copy from a <see cref="VolumeSender"/>. The stream stays open, but cannot be read afterwards.</summary>
     /// <param name="admits">Gets the mark that the sender asks for: at the start, and again before the update commits.</param>
-    public Task ReceiveAsync(Stream duplex, Func<CopyMark, bool> admits, CancellationToken cancel) =>
-        ReceiveAsync(new CopyChannel(duplex, duplex, null, cancel), admits, keepsInstant: true, cancel);
+    public async Task ReceiveAsync(Stream duplex, Func<CopyMark, bool> admits, CancellationToken cancel)
+    {
+        using var input = new ReadAhead(duplex);
+        await ReceiveAsync(new CopyChannel(input.Stream, duplex, null, cancel), admits, keepsInstant: true, cancel);
+    }
 
     /// <summary>
     /// Renames the data durably to a path of the same file system that does not exist. The call can be repeated until the replica is
