@@ -1,0 +1,118 @@
+using System.Collections.Frozen;
+using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
+
+namespace Orchestrator.Shared.Model.Routes;
+
+/// <summary>A host name and a path whose HTTP requests the proxy forwards to a service's tasks.</summary>
+public sealed record HttpRoute
+{
+    /// <summary>In lower-case ASCII, without a port or a final dot. <c>*.shop.example</c> matches exactly one more label.</summary>
+    public string Host { get => field ?? ""; init; } = "";
+
+    /// <summary>Begins with a slash; null: every path. Of the routes of a host that match, the one with the longest path wins.</summary>
+    public string? Path { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public PathMatch Match { get; init; }
+
+    /// <summary>The tasks' port; null: the one that the program opens.</summary>
+    public int? Port { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public BackendProtocol Protocol { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public RouteSchemes Schemes { get; init; }
+
+    /// <summary>The name of a secret with a PEM chain, and with its key unless <see cref="Key"/> is set; null: orch gets one.</summary>
+    public string? Certificate { get; init; }
+
+    /// <summary>The name of a secret with the PEM key of <see cref="Certificate"/>.</summary>
+    public string? Key { get; init; }
+
+    /// <summary>A host name, which keeps the request's path and query, or a URL. A route that redirects forwards nothing.</summary>
+    public string? Redirect { get; init; }
+
+    /// <summary>The first of these that the path begins with is removed from it, and sent as <c>X-Forwarded-Prefix</c>.</summary>
+    public IReadOnlyList<string> StripPrefixes { get; init => field = value ?? []; } = [];
+
+    /// <summary>An empty value removes the header.</summary>
+    public IReadOnlyDictionary<string, string> RequestHeaders { get; init => field = value ?? NoHeaders; } = NoHeaders;
+
+    /// <summary>An empty value removes the header.</summary>
+    public IReadOnlyDictionary<string, string> ResponseHeaders { get; init => field = value ?? NoHeaders; } = NoHeaders;
+
+    public BasicAuthConfig? BasicAuth { get; init; }
+
+    /// <summary>The addresses and CIDR ranges of the clients that are served; empty: all.</summary>
+    public IReadOnlyList<string> Allow { get; init => field = value ?? []; } = [];
+
+    /// <summary>The largest request body in bytes; null: no limit.</summary>
+    public long? MaxBody { get; init; }
+
+    public RateLimitConfig? RateLimit { get; init; }
+
+    /// <summary>The name of the cookie that keeps a client on one task; null: no sticky sessions.</summary>
+    public string? StickyCookie { get; init; }
+
+    private static readonly IReadOnlyDictionary<string, string> NoHeaders = FrozenDictionary<string, string>.Empty;
+}
+
+/// <summary>The comparison of a request's path with a route's.</summary>
+[JsonConverter(typeof(StrictEnumConverter<PathMatch>))]
+public enum PathMatch
+{
+    /// <summary><c>/api</c> matches <c>/api</c> and <c>/api/users</c>, and not <c>/apis</c>.</summary>
+    [JsonStringEnumMemberName("segments")] Segments,
+
+    /// <summary><c>/api</c> also matches <c>/apis</c>, as Traefik's <c>PathPrefix</c> does.</summary>
+    [JsonStringEnumMemberName("prefix")] Prefix,
+
+    [JsonStringEnumMemberName("exact")] Exact,
+}
+
+/// <summary>The protocol between the proxy and a task.</summary>
+[JsonConverter(typeof(StrictEnumConverter<BackendProtocol>))]
+public enum BackendProtocol
+{
+    /// <summary>HTTP/1.1, and HTTP/2 without TLS for gRPC requests.</summary>
+    [JsonStringEnumMemberName("http")] Http,
+
+    [JsonStringEnumMemberName("h2c")] H2c,
+
+    /// <summary>The task's certificate is not verified: its address comes from the cluster, not from a name.</summary>
+    [JsonStringEnumMemberName("https")] Https,
+}
+
+/// <summary>The schemes by which clients reach a route.</summary>
+[JsonConverter(typeof(StrictEnumConverter<RouteSchemes>))]
+public enum RouteSchemes
+{
+    /// <summary>HTTP is redirected to HTTPS.</summary>
+    [JsonStringEnumMemberName("https")] Https,
+
+    [JsonStringEnumMemberName("http")] Http,
+
+    [JsonStringEnumMemberName("both")] Both,
+}
+
+/// <summary>The users of a route, as lines of an htpasswd file.</summary>
+public sealed record BasicAuthConfig
+{
+    /// <summary>The name of a secret with such lines.</summary>
+    public string? Secret { get; init; }
+
+    /// <summary>Lines from Traefik's labels.</summary>
+    public IReadOnlyList<string> Users { get; init => field = value ?? []; } = [];
+
+    public string? Realm { get; init; }
+}
+
+/// <summary>A token bucket for each client address, on each node.</summary>
+public sealed record RateLimitConfig
+{
+    public int Requests { get; init; }
+
+    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan Period { get; init; }
+
+    /// <summary>The size of the bucket; null: <see cref="Requests"/>.</summary>
+    public int? Burst { get; init; }
+}
