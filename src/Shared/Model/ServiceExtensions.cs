@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Shared.Model;
 
@@ -18,7 +19,10 @@ public sealed record ServiceExtension
     /// <summary>Each slot keeps its addresses. A label can say the same: read it through <see cref="Rules.KeptAddresses"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool StableAddresses { get; init; }
 
-    [JsonIgnore] public bool IsEmpty => this is { DependsOn.Count: 0, Canary: null, StableAddresses: false };
+    /// <summary>Labels can say the same: read them through <c>RouteLabels.Effective</c>.</summary>
+    public IReadOnlyList<HttpRoute> Routes { get; init => field = value ?? []; } = [];
+
+    [JsonIgnore] public bool IsEmpty => this is { DependsOn.Count: 0, Canary: null, StableAddresses: false, Routes.Count: 0 };
 }
 
 /// <summary>The canary of a service's updates: the new version runs in some slots first, and the others wait.</summary>
@@ -29,6 +33,12 @@ public sealed record CanaryConfig
 
     /// <summary>The time after which the update goes on by itself. Zero: it waits for <c>service promote</c>.</summary>
     [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan For { get; init; }
+
+    /// <summary>The canary's share of the requests to the service's routes, in percent. Null: every task gets the same share.</summary>
+    public int? Weight { get; init; }
+
+    /// <summary>The update fails if a larger share of the canary's requests fails, from 0 to 1. Null: requests are not judged.</summary>
+    public double? MaxErrorShare { get; init; }
 }
 
 /// <summary>A service that must meet a condition before the tasks of another service start.</summary>

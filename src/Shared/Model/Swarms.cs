@@ -62,6 +62,12 @@ public sealed record SwarmSpec
     /// repository ends them.
     /// </summary>
     public Volumes.VolumeBackupPolicy? Backup { get; init; }
+
+    /// <summary>Not in the Engine API. In an update, absent means unchanged, and an empty object restores the defaults.</summary>
+    public Routes.ProxyConfig? Proxy { get; init; }
+
+    /// <summary>Not in the Engine API. In an update, absent means unchanged, and an empty directory ends the orders.</summary>
+    public Routes.AcmeConfig? Acme { get; init; }
 }
 
 /// <summary>The <c>EncryptionConfig</c> of the swarm's spec, which turns autolock on or off.</summary>

@@ -98,6 +98,11 @@ public sealed record Assignments
     public IReadOnlyList<VolumeAssignment>? Volumes { get; init; }
     /// <summary>Null: unchanged, or none in a complete message. Releases before 0.11.0 do not read them.</summary>
     public ClusterVolumeTable? ClusterVolumes { get; init; }
+    /// <summary>
+    /// Null: unchanged, or in a complete message: the node runs no proxy. Nor does it after a complete table without routes. Releases
+    /// before 0.11.0 do not read it.
+    /// </summary>
+    public ProxyChanges? Proxy { get; init; }
     /// <summary>Removed nodes whose certificates may still be valid, and that were not sent in this session before.</summary>
     public IReadOnlyList<NodeId> RemovedNodes { get; init => field = value ?? []; } = [];
 }
