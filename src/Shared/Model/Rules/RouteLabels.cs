@@ -1,0 +1,85 @@
+using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Validation;
+
+namespace Orchestrator.Shared.Model.Rules;
+
+/// <summary>The routes of a service, from whichever source has them. Each is valid, and none occurs twice.</summary>
+/// <param name="Withheld">Routes that are claimed and not served, because their protection is not understood.</param>
+/// <param name="Problems">One sentence for each label that is not understood.</param>
+public sealed record EffectiveRoutes(IReadOnlyList<HttpRoute> Routes, IReadOnlyList<HttpRoute> Withheld, IReadOnlyList<string> Problems)
+{
+    public static EffectiveRoutes None { get; } = new([], [], []);
+}
+
+/// <summary>The service labels that set routes, for clients that drop <see cref="ServiceSpec.Orch"/>.</summary>
+/// <remarks>
+/// <c>orch.routes</c> lists routes in the short form, and <c>orch.routes.OPTION</c> applies to all of these. The labels
+/// <c>orch.routes.NAME.OPTION</c> are a further route in the long form.
+/// </remarks>
+public static class RouteLabels
+{
+    public const string Prefix = "orch.routes";
+
+    /// <summary>The service's own routes, else those of its labels, else those of Traefik's labels if the cluster reads them.</summary>
+    /// <returns><see cref="EffectiveRoutes.None"/> itself for a service without any.</returns>
+    public static EffectiveRoutes Effective(ServiceSpec spec, ProxyConfig? config)
+    {
+        if (spec.Orch is { Routes.Count: > 0 } own)
+            return new(own.Routes, [], []);
+        return AreUsedBy(spec) ? Parse(spec.Labels) : EffectiveRoutes.None;
+    }
+
+    public static bool AreUsedBy(ServiceSpec spec) => spec.Labels.Count > 0 && spec.Labels.Keys.Any(IsLabel);
+
+    /// <summary>A route with a problem is withheld, since the mistyped label may be its protection.</summary>
+    public static EffectiveRoutes Parse(IReadOnlyDictionary<string, string> labels)
+    {
+        var (routes, withheld, problems) = (new List<HttpRoute>(), new List<HttpRoute>(), new List<string>());
+        var claims = new HashSet<(string, string?)>();
+        var groups = labels.Where(label => IsLabel(label.Key)).OrderBy(label => label.Key, StringComparer.Ordinal)
+            .GroupBy(label => GroupLabel(label.Key), StringComparer.Ordinal);
+        foreach (var group in groups)
+        {
+            var options = group.Where(label => label.Key != group.Key)
+                .Select(label => KeyValuePair.Create(label.Key[(group.Key.Length + 1)..], label.Value ?? "")).ToList();
+            var addresses = RouteOptions.Split(group.Key == Prefix ? labels.GetValueOrDefault(Prefix) ?? "" : "");
+            if (addresses.Length == 0 && !options.Exists(option => option.Key == "host"))
+            {
+                problems.Add(DescribeMissingHost(group.Key));
+                continue;
+            }
+
+            foreach (var address in addresses.Select(RouteOptions.Expand).DefaultIfEmpty([]))
+            {
+                if (claims.Count == RouteValidation.MaxRoutes)
+                    return new(routes, withheld, [.. problems.Distinct(), $"a service has at most {RouteValidation.MaxRoutes} routes"]);
+                var found = new List<Problem>();
+                var route = RouteOptions.Parse([.. address, .. options], found);
+                found.AddRange(address.Where(part => options.Exists(option => option.Key == part.Key))
+                    .Select(part => new Problem(part.Key, $"'{part.Key}' is already set by the label {group.Key}")));
+                problems.AddRange(found.Select(problem => $"label '{Place(labels, group.Key, problem.Where)}': {problem.Message}"));
+                if (!claims.Add((route.Host, route.Path)))
+                    problems.Add($"label '{group.Key}': the route {route.Host}{route.Path} is listed twice");
+                else if (found.Count == 0)
+                    routes.Add(route);
+                else if (!found.Exists(problem => problem.Where is "host" or "path" or "match"))
+                    withheld.Add(new() { Host = route.Host, Path = route.Path, Match = route.Match, Schemes = route.Schemes });
+            }
+        }
+
+        return new(routes, withheld, [.. problems.Distinct()]);
+    }
+
+    private static bool IsLabel(string key) =>
+        key.StartsWith(Prefix, StringComparison.Ordinal) && (key.Length == Prefix.Length || key[Prefix.Length] == '.');
+
+    /// <summary>The common beginning of the labels that describe the same routes as this one.</summary>
+    private static string GroupLabel(string key) =>
+        key.Split('.', 4) is [_, _, var name, _] && !RouteOptions.Keys.Contains(name) ? $"{Prefix}.{name}" : Prefix;
+
+    private static string Place(IReadOnlyDictionary<string, string> labels, string group, string option) =>
+        labels.ContainsKey($"{group}.{option}") ? $"{group}.{option}" : group;
+
+    private static string DescribeMissingHost(string group) =>
+        $"the labels {group}.* need a host, as in {(group == Prefix ? Prefix : group + ".host")}=shop.example";
+}
