@@ -12,13 +12,14 @@ public sealed class DependencyTests
     [InlineData("Orchestrator.Shim", "Orchestrator.Linux", "Orchestrator.Runtime", "Orchestrator.Shared")]
     [InlineData("Orchestrator.Files", "Orchestrator.Linux", "Orchestrator.Runtime", "Orchestrator.Shared")]
     [InlineData("Orchestrator.Lab", "Orchestrator.Linux", "Orchestrator.Runtime", "Orchestrator.Shared")]
+    [InlineData("Orchestrator.Proxy", "Orchestrator.Linux", "Orchestrator.Shared")]
     [InlineData("Orchestrator.Dashboard", "Orchestrator.Shared")]
     [InlineData("Orchestrator.Worker", "Orchestrator.Files", "Orchestrator.Linux", "Orchestrator.Runtime", "Orchestrator.Shared")]
     [InlineData("Orchestrator.Manager", "Orchestrator.Shared")]
     [InlineData("Orchestrator.Daemon", "Orchestrator.Linux", "Orchestrator.Manager", "Orchestrator.Runtime", "Orchestrator.Shared",
         "Orchestrator.Worker")]
     [InlineData("orch", "Orchestrator.Daemon", "Orchestrator.Dashboard", "Orchestrator.Files", "Orchestrator.Lab", "Orchestrator.Linux",
-        "Orchestrator.Runtime", "Orchestrator.Shared", "Orchestrator.Shim")]
+        "Orchestrator.Proxy", "Orchestrator.Runtime", "Orchestrator.Shared", "Orchestrator.Shim")]
     [InlineData("orch-journal", "Orchestrator.Manager", "Orchestrator.Shared")]
     public void A_project_depends_only_on(string project, params string[] known)
     {

@@ -1,0 +1,80 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Proxy.Control;
+
+/// <summary>The calls of the control socket. Proxies and daemons of different releases meet there, so the numbers never change.</summary>
+internal enum ControlCall
+{
+    Apply = 1,
+    Status = 2,
+
+    /// <summary>Counts the requests in flight to an address.</summary>
+    InFlight = 3,
+    Log = 4,
+    Stop = 5,
+
+    /// <summary>Brings listening sockets that the proxy may not bind itself.</summary>
+    Listen = 6,
+
+    /// <summary>A successor asks for the table and the sockets.</summary>
+    Handover = 7,
+
+    /// <summary>The successor serves, so this proxy can retire.</summary>
+    Commit = 8,
+}
+
+internal sealed record ControlRequest(ControlCall Call)
+{
+    public ProxyChanges? Changes { get; init; }
+    public string? Address { get; init; }
+    public AccessLogQuery? Query { get; init; }
+}
+
+internal sealed record ControlReply
+{
+    public string? Error { get; init; }
+
+    /// <summary>A successor has taken over, and nothing was done. The caller connects again.</summary>
+    public bool Moved { get; init; }
+
+    /// <summary>The configured ports on which the proxy does not listen.</summary>
+    public IReadOnlyList<int> MissingPorts { get; init => field = value ?? []; } = [];
+
+    public ProxyStatus? Status { get; init; }
+    public int InFlight { get; init; }
+    public IReadOnlyList<AccessLogEntry> Entries { get; init => field = value ?? []; } = [];
+    public ProxyChanges? Table { get; init; }
+}
+
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(ControlRequest))]
+[JsonSerializable(typeof(ControlReply))]
+internal sealed partial class ControlJsonContext : JsonSerializerContext;
+
+/// <summary>The JSON of the control socket and of the table's files.</summary>
+internal static class ControlJson
+{
+    private static readonly JsonSerializerOptions Options = ModelJson.For(new ControlJsonContext());
+
+    internal static byte[] Write<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, Contract<T>());
+
+    /// <exception cref="IOException">The text is not the JSON of a <typeparamref name="T"/>.</exception>
+    internal static T Read<T>(ReadOnlySpan<byte> utf8)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(utf8, Contract<T>()) ?? throw new JsonException("the value is null");
+        }
+        catch (JsonException invalid)
+        {
+            throw new IOException($"invalid {typeof(T).Name}: {invalid.Message}", invalid);
+        }
+    }
+
+    private static JsonTypeInfo<T> Contract<T>() => (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T));
+}
