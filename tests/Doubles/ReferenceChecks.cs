@@ -44,7 +44,8 @@ internal static class ReferenceChecks
     {
         var made = ClusterState.Empty with
         {
-            Nodes = state.Nodes, Services = state.Services, Volumes = state.Volumes, ClusterVolumes = state.ClusterVolumes,
+            Swarm = state.Swarm, Registry = state.Registry, Nodes = state.Nodes, Services = state.Services, Volumes = state.Volumes,
+            ClusterVolumes = state.ClusterVolumes,
             Tasks = TaskTable.Empty.SetItems(state.Tasks.Scan()),
         };
         var (kept, fresh) = (state.Tasks, made.Tasks);
@@ -58,6 +59,8 @@ internal static class ReferenceChecks
         CompareMaps(state.ServiceIndex, made.ServiceIndex);
         CompareMaps(state.VolumeIndex, made.VolumeIndex);
         CompareMaps(state.ClusterVolumeIndex, made.ClusterVolumeIndex);
+        Compare("routes", state.RouteIndex.ByService, made.RouteIndex.ByService, (a, b) => a.HasSameContent(b));
+        CompareMaps(state.RouteIndex, made.RouteIndex);
     }
 
     internal static string Describe(IEnumerable<Command> commands) =>

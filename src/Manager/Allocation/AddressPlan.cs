@@ -9,7 +9,7 @@ namespace Orchestrator.Manager.Allocation;
 
 /// <summary>
 /// Gives every new task one address on each of its networks. A task without a network is on the ingress network if its service publishes
-/// ports.
+/// ports or has routes.
 /// </summary>
 /// <remarks>
 /// An address is free again when its task has been deleted or has ended on its node, never before. Only tasks of one slot can share one
@@ -50,7 +50,8 @@ internal static class AddressPlan
         if (MeshAddress.IsNeeded(state, task))
         {
             if (ingress.Value is null)
-                return ([], "the cluster has no ingress network for the published ports: create one with \"network create --driver overlay --ingress\"");
+                return ([], $"the cluster has no ingress network for the {(state.RouteIndex.Forwards(task.ServiceId) ? "routes" : "published ports")}: "
+                    + "create one with \"network create --driver overlay --ingress\"");
             wanted = [new() { Target = ingress.Value.Id.Value }];
         }
 

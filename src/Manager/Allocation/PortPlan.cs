@@ -20,7 +20,7 @@ internal static class PortPlan
         var open = services.Where(s => !IsSettled(state, s)).OrderBy(s => s.Id).ToList();
         if (open.Count == 0)
             return Decision.Nothing;
-        var taken = new HashSet<(string Protocol, int Port)>();
+        var taken = new HashSet<(string Protocol, int Port)>(state.RouteIndex.ReservedPorts.Select(port => ("tcp", port)));
         if (state.Registry?.Spec is { } registry)
             taken.Add(("tcp", registry.Port));
         return new(

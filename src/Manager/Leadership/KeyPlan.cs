@@ -30,6 +30,13 @@ internal static class KeyPlan
             AddTask(keys, after, change.Before, change.After);
         foreach (var change in after.Services.ChangesSince(before.Services))
             AddService(keys, after, change.Key, change.Before, change.After);
+        foreach (var change in after.RouteIndex.ByService.ChangesSince(before.RouteIndex.ByService))
+        {
+            // A task without a network needs an address for a route.
+            if (after.Services.ContainsKey(change.Key) && before.RouteIndex.Forwards(change.Key) != after.RouteIndex.Forwards(change.Key))
+                keys.Add(new SlotRangeKey(change.Key));
+        }
+
         foreach (var change in after.Nodes.ChangesSince(before.Nodes))
             AddNode(keys, after, change.Key);
         foreach (var change in after.Networks.ChangesSince(before.Networks))

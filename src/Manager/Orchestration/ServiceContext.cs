@@ -88,7 +88,7 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
 
     /// <summary>The task is as the service's spec wants it, so no update replaces it.</summary>
     internal bool IsUpToDate(ServiceTask task) =>
-        HasNewestVersion(task) && !(task.CreatedAt < RestartsSince) && !MeshAddress.IsMissing(service, task);
+        HasNewestVersion(task) && !(task.CreatedAt < RestartsSince) && !MeshAddress.IsMissing(state, service, task);
 
     /// <summary>The task has an old version, and its successor gets the same. Its networks, secrets and configs must still exist.</summary>
     internal bool KeepsVersionOf(ServiceTask task) => !HasNewestVersion(task) && KeepsVersions && FindRemoved(task.Spec) is null;

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
@@ -100,21 +101,31 @@ internal static class UpdatePlan
         return $"waits for a node for {name} ({SlotProgress.NewTask(new(context, slot))!.Status.Err})";
     }
 
-    /// <summary>A canary's failures are measured against the canary's slots, and pause an update that would otherwise continue.</summary>
     private static Command? ReactToFailures(ServiceContext context, UpdateProgress progress)
     {
-        var (service, rollout) = (context.Service, context.Rollout);
-        var isCanary = CanaryPlan.SlotsLeft(context, progress) is not null;
-        var slots = isCanary ? Math.Min(context.Canary!.Replicas, (ulong)progress.Included) : (ulong)progress.Included;
-        if ((rollout.OnFailure == FailureAction.Continue && !isCanary) || progress.Failed.Count == 0
-            || (double)progress.Failed.Count / slots <= rollout.MaxFailureRatio)
+        var service = context.Service;
+        if (FindFailure(context, progress) is not { } reason)
             return null;
-        var reason = $"due to failure or early termination of task {SlotProgress.FailedTask(new(context, progress.Failed.First()))!.Id}";
-        if (rollout.OnFailure != FailureAction.RollBack || service.PreviousSpec is not { } previous || context.IsRollingBack)
+        if (context.Rollout.OnFailure != FailureAction.RollBack || service.PreviousSpec is not { } previous || context.IsRollingBack)
             return Pause(context, reason);
-        return context.FindRemoved(previous.TaskTemplate) is { } removed
-            ? Pause(context, $"{reason}; it is not rolled back, because the previous spec needs the removed {removed}")
+        if (context.FindRemoved(previous.TaskTemplate) is { } removed)
+            return Pause(context, $"{reason}; it is not rolled back, because the previous spec needs the removed {removed}");
+        return RouteChecks.FindRollbackProblem(context.State, service) is { } conflict
+            ? Pause(context, $"{reason}; it is not rolled back, because of the previous spec: {conflict}")
             : new RollBackService(service.Id, service.SpecVersion.Index, "update rolled back " + reason) { At = context.Now };
+    }
+
+    /// <summary>A canary's failures are measured against the canary's slots, and pause an update that would otherwise continue.</summary>
+    private static string? FindFailure(ServiceContext context, UpdateProgress progress)
+    {
+        if (context is { Canary: not null, Service.UpdateStatus.CanaryFailure: { } requests })
+            return $"because {requests}";
+        var (rollout, isCanary) = (context.Rollout, CanaryPlan.SlotsLeft(context, progress) is not null);
+        var slots = isCanary ? Math.Min(context.Canary!.Replicas, (ulong)progress.Included) : (ulong)progress.Included;
+        return (rollout.OnFailure == FailureAction.Continue && !isCanary) || progress.Failed.Count == 0
+            || (double)progress.Failed.Count / slots <= rollout.MaxFailureRatio
+            ? null
+            : $"due to failure or early termination of task {SlotProgress.FailedTask(new(context, progress.Failed.First()))!.Id}";
     }
 
     /// <summary>

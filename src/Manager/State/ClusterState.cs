@@ -33,7 +33,7 @@ public sealed record ClusterState
     /// </summary>
     internal DateTimeOffset CountedFrom(DateTimeOffset stored) => stored > LeadsSince ? stored : LeadsSince;
 
-    public Swarm? Swarm { get; init; }
+    public Swarm? Swarm { get; init => (field, RouteIndex) = (value, RouteIndex.With(value?.Spec.Proxy, Services)); }
 
     /// <summary>
     /// The cluster's CA and tokens. Null before <c>swarm init</c>, and right after the update of a cluster that had none.
@@ -55,11 +55,19 @@ public sealed record ClusterState
     public BTreeMap<ServiceId, Service> Services
     {
         get;
-        init => (field, ServiceIndex) = (value, value.ChangesSince(field).Aggregate(ServiceIndex, (index, change) => index.With(change)));
+        init
+        {
+            foreach (var change in value.ChangesSince(field))
+                (ServiceIndex, RouteIndex) = (ServiceIndex.With(change), RouteIndex.With(change));
+            field = value;
+        }
     } = BTreeMap<ServiceId, Service>.Empty;
 
     /// <summary>Follows <see cref="Services"/>.</summary>
     internal ServiceIndex ServiceIndex { get; private init; } = ServiceIndex.Empty;
+
+    /// <summary>Follows <see cref="Services"/>, <see cref="Swarm"/> and <see cref="Registry"/>.</summary>
+    internal RouteIndex RouteIndex { get; private init; } = RouteIndex.Empty;
 
     public TaskTable Tasks { get; init; } = TaskTable.Empty;
 
@@ -129,7 +137,7 @@ public sealed record ClusterState
     public BTreeMap<ServiceId, RegistryLogin> RegistryLogins { get; init; } = BTreeMap<ServiceId, RegistryLogin>.Empty;
 
     /// <summary>The cluster's registry; null: it was never used.</summary>
-    public RegistrySetup? Registry { get; init; }
+    public RegistrySetup? Registry { get; init => (field, RouteIndex) = (value, RouteIndex.With(value?.Spec)); }
 
     /// <summary>The repositories of the cluster's registry, by name.</summary>
     public ImmutableSortedDictionary<string, Repository> Repositories { get; init; } = Repository.None;

@@ -18,6 +18,9 @@ public sealed record RegistrySpec
     /// <summary>Further names and addresses at which clients reach the nodes. They become part of the nodes' certificates.</summary>
     public IReadOnlyList<string> Names { get; init => field = value ?? []; } = [];
 
+    /// <summary>A host name at which the proxies serve the registry; null: it has no route.</summary>
+    public string? Route { get; init; }
+
     /// <summary>Other registries whose images this one fetches when somebody asks for them, and keeps.</summary>
     public IReadOnlyList<RegistryMirror> Mirrors { get; init => field = value ?? []; } = [];
 }

@@ -88,6 +88,9 @@ public static class ConditionTypes
     /// <summary>The node cannot retire its former copy of an owned volume.</summary>
     public const string VolumeStuck = "VolumeStuck";
 
+    /// <summary>The node's proxy does not run, cannot open a port, or does not serve a part of its table.</summary>
+    public const string ProxyFailing = "ProxyFailing";
+
     /// <summary>Work of the daemon fails again and again.</summary>
     public const string RepeatedFailure = "RepeatedFailure";
 
@@ -99,6 +102,7 @@ public static class ConditionTypes
     [
         TunnelDown, NetworkBroken, SocketLost, PortConflict, DiskPressure, ClockSkew, AppArmorFailed, FirewallBlocks, AddressNotLocal,
         AddressConflict, ManagerUnreachable, ManagerDegraded, CertificateStale, BackupFailing, RegistryDown, SettingsNotApplied,
-        RecordsUnreadable, RecoveryIncomplete, PluginDown, CsiPluginDown, VolumeStillMounted, ExportFailing, VolumeStuck, RepeatedFailure,
+        RecordsUnreadable, RecoveryIncomplete, PluginDown, CsiPluginDown, VolumeStillMounted, ExportFailing, VolumeStuck, ProxyFailing,
+        RepeatedFailure,
     ];
 }

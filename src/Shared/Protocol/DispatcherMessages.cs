@@ -103,6 +103,8 @@ public sealed record Assignments
     /// before 0.11.0 do not read it.
     /// </summary>
     public ProxyChanges? Proxy { get; init; }
+    /// <summary>Replaces the backends in <see cref="Proxy"/> for a node that accepts differences.</summary>
+    public IReadOnlyList<BackendChanges> BackendChanges { get; init => field = value ?? []; } = [];
     /// <summary>Removed nodes whose certificates may still be valid, and that were not sent in this session before.</summary>
     public IReadOnlyList<NodeId> RemovedNodes { get; init => field = value ?? []; } = [];
 }
@@ -121,6 +123,9 @@ public sealed record TaskAssignment
 
     /// <summary>The slot's next task is not prepared yet, perhaps has no node, and will need local volumes of this one.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool HoldsVolumes { get; init; }
+
+    /// <summary>Null unless a route leads to the task. Releases before 0.11.0 do not read it.</summary>
+    public RoutePorts? RoutePorts { get; init; }
 
     private static readonly IReadOnlyDictionary<string, string> NoLabels = System.Collections.Frozen.FrozenDictionary<string, string>.Empty;
 }
@@ -205,12 +210,14 @@ public sealed record HeartbeatRequest
 {
     public required NodeId NodeId { get; init; }
     public required string SessionId { get; init; }
-    /// <summary>The message (<see cref="Assignments.Sequence"/>) whose endpoints the node has applied; 0: none of this session's.</summary>
+    /// <summary>The message (<see cref="Assignments.Sequence"/>) whose endpoints and routes are in force; 0: none of this session.</summary>
     public ulong Endpoints { get; init; }
     /// <summary>The node's description, if it has changed since the node last sent it in this session.</summary>
     public NodeDescription? Description { get; init; }
     /// <summary>All of the node's conditions, if they have changed since the node last sent them in this session.</summary>
     public IReadOnlyList<NodeCondition>? Conditions { get; init; }
+    /// <summary>Null unless the node's proxy has sent requests to a canary. Releases before 0.11.0 do not read it.</summary>
+    public IReadOnlyList<CanarySample>? Canaries { get; init; }
 }
 
 /// <summary>The dispatcher's reply to a node's heartbeat, which schedules the next one.</summary>

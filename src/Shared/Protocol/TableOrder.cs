@@ -25,5 +25,8 @@ public static class TableOrder
 
     public static IComparer<RegistryNode> RegistryNodes { get; } = Comparer<RegistryNode>.Create(static (a, b) => a.Id.CompareTo(b.Id));
 
+    public static IComparer<RouteBackend> Backends { get; } = Comparer<RouteBackend>.Create(static (a, b) =>
+        string.CompareOrdinal(a.Address, b.Address).Then(Nullable.Compare(a.Port, b.Port)).Then(a.IsCanary.CompareTo(b.IsCanary)));
+
     private static int Then(this int first, int second) => first != 0 ? first : second;
 }

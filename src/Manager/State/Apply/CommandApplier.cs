@@ -62,6 +62,7 @@ internal static class CommandApplier
     {
         var draft = new Draft(state, index, command);
         var stack = step(draft, command);
+        RouteSteps.RefuseConflicts(draft, state, command);
         var refused = draft.Refused is not null;
         if (!refused)
             HistorySteps.Record(draft, state, command);
@@ -107,6 +108,7 @@ internal static class CommandApplier
             case CreateService create: ServiceSteps.Create(draft, create); break;
             case UpdateService update: ServiceSteps.Update(draft, update); break;
             case ControlUpdate control: UpdateSteps.Control(draft, control); break;
+            case FailCanary fail: UpdateSteps.FailCanary(draft, fail); break;
             case RemoveService remove: ServiceSteps.Remove(draft, remove); break;
             case SetUpdateStatus set: ServiceSteps.SetUpdateStatus(draft, set); break;
             case RollBackService back: ServiceSteps.RollBack(draft, back); break;

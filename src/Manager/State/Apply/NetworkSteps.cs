@@ -87,7 +87,8 @@ internal static class NetworkSteps
     private static void RefuseWhilePublished(Draft draft, Network ingress)
     {
         foreach (var service in draft.Services.Values.Where(
-            s => !s.PendingDelete && (s.Spec.EndpointSpec?.Ports ?? []).Any(p => p.PublishMode == "ingress")))
+            s => !s.PendingDelete && (MeshAddress.HasMeshPort(s) || (draft.Has(ClusterCapabilities.Routes)
+                && s.Spec.TaskTemplate.Networks.Count == 0 && draft.State.RouteIndex.Forwards(s.Id)))))
             draft.Refuse(RefusalKind.Conflict,
                 $"ingress network {ingress.Name} cannot be removed because service {service.Spec.Name} depends on it");
     }

@@ -94,7 +94,7 @@ internal static class PayloadSteps
                     && (stored is Secret
                         ? container.Secrets.Any(r => r.SecretId == version)
                         : container.Configs.Any(r => r.ConfigId == version))))
-            .DistinctBy(s => s.Id).Select(s => s.Spec.Name),
+            .Select(s => s.Spec.Name).Union(RouteSteps.Users(draft, stored), StringComparer.Ordinal),
     ];
 
     private static List<string> IdsWithRetired(Draft draft, StoredPayload stored) => draft.State.RetiredPayloads.ContainsKey(stored.Id)

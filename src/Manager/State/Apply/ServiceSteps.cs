@@ -118,7 +118,8 @@ internal static class ServiceSteps
 
     internal static void RollBack(Draft draft, RollBackService command)
     {
-        if (Current(draft, command.Id, command.SpecVersion) is { PreviousSpec: { } previous } service)
+        if (Current(draft, command.Id, command.SpecVersion) is { PreviousSpec: { } previous } service
+            && !(draft.Has(ClusterCapabilities.Routes) && RouteChecks.FindRollbackProblem(draft.State, service) is not null))
         {
             draft.Put(service with
             {
@@ -243,7 +244,8 @@ internal static class ServiceSteps
         var numbers = ports.Select(p => p.PublishedPort).ToHashSet();
         var held = numbers.SelectMany(number => draft.ServiceIndex.References.Publishing(number)).Distinct().Order()
             .Where(other => other != id).Select(other => draft.Services[other])
-            .SelectMany(s => HeldPorts(s).Where(p => numbers.Contains(p.PublishedPort)), (other, taken) => (Other: other, Taken: taken))
+            .SelectMany(s => ServiceEndpoints.HeldPorts(s).Where(p => numbers.Contains(p.PublishedPort)),
+                (other, taken) => (Other: other, Taken: taken))
             .ToLookup(h => h.Taken.PublishedPort);
         foreach (var port in ports)
         {
@@ -263,17 +265,8 @@ internal static class ServiceSteps
         }
     }
 
-    /// <summary>
-    /// The ports in the spec, and those that the allocator chose for it. Ports that were chosen for an earlier spec do not count.
-    /// </summary>
-    private static IEnumerable<PortConfig> HeldPorts(Service service)
-    {
-        var wanted = service.Spec.EndpointSpec?.Ports ?? [];
-        var open = wanted.Where(w => w.PublishedPort == 0).Select(w => (w.TargetPort, w.Protocol, w.PublishMode)).ToHashSet();
-        return wanted.Concat(service.Endpoint.Ports.Where(p => open.Contains((p.TargetPort, p.Protocol, p.PublishMode))));
-    }
-
-    private static Service? Current(Draft draft, ServiceId id, ulong specVersion) =>
+    /// <summary>Null if the service is gone, or has got another spec since the leader planned its command.</summary>
+    internal static Service? Current(Draft draft, ServiceId id, ulong specVersion) =>
         draft.Services.TryGetValue(id, out var service) && !service.PendingDelete && service.SpecVersion.Index == specVersion
             ? service
             : null;

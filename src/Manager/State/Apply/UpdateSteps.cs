@@ -35,6 +35,14 @@ internal static class UpdateSteps
         });
     }
 
+    /// <summary>Does nothing if the update that the leader has judged was promoted, paused or resumed in the meantime.</summary>
+    internal static void FailCanary(Draft draft, FailCanary command)
+    {
+        if (ServiceSteps.Current(draft, command.Id, command.SpecVersion) is
+                { UpdateStatus: { State: UpdateState.Updating, IsPromoted: false } status } service && status.ResumedAt == command.ResumedAt)
+            draft.Record(service with { UpdateStatus = status with { CanaryFailure = command.Reason } });
+    }
+
     /// <summary>
     /// Whether the spec asks for the same tasks as the service's unfinished update. That update then goes on, and keeps the spec to which
     /// it rolls back.
@@ -92,6 +100,7 @@ internal static class UpdateSteps
         IsResumed = true,
         ResumedAt = null,
         CanarySince = null,
+        CanaryFailure = null,
     };
 
     private static string? FindProblem(Service service, UpdateAction action) => (action, service.UpdateStatus) switch

@@ -59,6 +59,7 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(DeleteTasks), "tasks-delete")]
 [JsonDerivedType(typeof(ReportTasks), "tasks-report")]
 [JsonDerivedType(typeof(SetUpdateStatus), "service-update-status")]
+[JsonDerivedType(typeof(FailCanary), "service-fail-canary")]
 [JsonDerivedType(typeof(RollBackService), "service-rollback")]
 [JsonDerivedType(typeof(SetServicePorts), "service-ports")]
 [JsonDerivedType(typeof(SetVirtualAddresses), "service-addresses")]

@@ -7,6 +7,10 @@ namespace Orchestrator.Manager.State.Commands;
 /// <summary>Pauses, resumes or promotes a service's update. The spec stays as it is.</summary>
 internal sealed record ControlUpdate(ServiceId Id, UpdateAction Action) : Command;
 
+/// <summary>The leader's verdict that too many of a canary's requests have failed. The update's plan reacts to it.</summary>
+/// <param name="ResumedAt">That of the update's status when the requests were counted.</param>
+internal sealed record FailCanary(ServiceId Id, ulong SpecVersion, DateTimeOffset? ResumedAt, string Reason) : LeaderCommand;
+
 /// <summary>The request of a <see cref="ControlUpdate"/>.</summary>
 [JsonConverter(typeof(StrictEnumConverter<UpdateAction>))]
 internal enum UpdateAction

@@ -24,7 +24,7 @@ internal static class Preflight
             UpdateSwarm update =>
             [
                 .. SwarmValidation.CheckSpec(update.Spec), .. VolumeData(state, update.Spec),
-                .. SwarmBackupChecks.Check(state, update.Spec),
+                .. SwarmBackupChecks.Check(state, update.Spec), .. ProxySettings(state, update.Spec),
             ],
             CreateService create =>
                 [.. SingleService(state, create.Spec, null), .. FixedAddressAdmission.Check(state, create, create.Id, create.Spec)],
@@ -48,9 +48,9 @@ internal static class Preflight
                 .. ClusterCapabilities.PayloadVersions.Check(state.NodeIndex.Outdated.Values),
                 .. PayloadValidation.Check(replace.ToPayload().Content),
             ],
-            SetRegistry set => Registry(state, set.Spec is { } spec ? RegistryValidation.Check(spec) : []),
+            SetRegistry { Spec: { } spec } => Registry(state, [.. RegistryValidation.Check(spec), .. NeedsRoutes(state, spec.Route, "Route")]),
             CreateRegistryToken create => Registry(state, RegistryValidation.Check(create.Token)),
-            RemoveRegistryToken or PutManifest or RemoveManifest => Registry(state, []),
+            SetRegistry or RemoveRegistryToken or PutManifest or RemoveManifest => Registry(state, []),
             _ => [],
         };
         if (problems.Count == 0)
@@ -63,6 +63,15 @@ internal static class Preflight
         spec.Orchestration.VolumeData is { } wanted && wanted != (state.Swarm?.Spec.Orchestration.VolumeData ?? VolumeDataMode.Local)
             ? ClusterCapabilities.OwnedVolumes.Check(state.NodeIndex.Outdated.Values, "Orchestration.VolumeData")
             : [];
+
+    private static IReadOnlyList<Problem> ProxySettings(ClusterState state, SwarmSpec spec) =>
+    [
+        .. NeedsRoutes(state, state.Swarm?.Spec.Proxy is null ? spec.Proxy : null, "Proxy"),
+        .. NeedsRoutes(state, state.Swarm?.Spec.Acme is null ? spec.Acme : null, "Acme"),
+    ];
+
+    private static IReadOnlyList<Problem> NeedsRoutes(ClusterState state, object? setting, string where) =>
+        setting is null ? [] : ClusterCapabilities.Routes.Check(state.NodeIndex.Outdated.Values, where);
 
     /// <summary>The new spec with the settings that the service keeps when an update leaves them out.</summary>
     private static ServiceSpec Kept(ClusterState state, UpdateService update) =>

@@ -4,23 +4,25 @@ using Orchestrator.Shared.Model.Rules;
 namespace Orchestrator.Manager.State.Rules;
 
 /// <summary>
-/// Decides which tasks get an address on the ingress network: those that publish a port in the routing mesh and have no network of their
-/// own. A task that neither publishes a port nor joins a network uses its host's own bridge for connections and name look-ups, like a
-/// container that a user starts there.
+/// Decides which tasks get an address on the ingress network: those that have a route or a port in the routing mesh, and no network of
+/// their own. Any other task without a network uses its host's own bridge for connections and name look-ups, like a container that a user
+/// starts there.
 /// </summary>
 internal static class MeshAddress
 {
     /// <summary>While a manager could not replace a task that lacks an address, every task without a network gets one.</summary>
     internal static bool IsNeeded(ClusterState state, ServiceTask task) => task.Spec.Networks.Count == 0
-        && ((state.Services.TryGetValue(task.ServiceId, out var service) && IsPublished(service))
+        && ((state.Services.TryGetValue(task.ServiceId, out var service) && IsPublished(state, service))
             || !ClusterCapabilities.IngressOnDemand.IsAvailable(state.NodeIndex.Managers.Values));
 
     /// <summary>
-    /// The service had no published port when the task was attached, and has one now. A task cannot get an address later, so it has to be
-    /// replaced.
+    /// The service had no published port or route when the task was attached, and has one now. A task cannot get an address later, so it
+    /// has to be replaced.
     /// </summary>
-    internal static bool IsMissing(Service service, ServiceTask task) =>
-        task is { Status.State: > TaskState.New, NetworksAttachments.Count: 0, Spec.Networks.Count: 0 } && IsPublished(service);
+    internal static bool IsMissing(ClusterState state, Service service, ServiceTask task) =>
+        task is { Status.State: > TaskState.New, NetworksAttachments.Count: 0, Spec.Networks.Count: 0 } && IsPublished(state, service);
 
-    private static bool IsPublished(Service service) => (service.Spec.EndpointSpec?.Ports ?? []).Any(p => p.PublishMode == "ingress");
+    internal static bool HasMeshPort(Service service) => (service.Spec.EndpointSpec?.Ports ?? []).Any(p => p.PublishMode == "ingress");
+
+    private static bool IsPublished(ClusterState state, Service service) => HasMeshPort(service) || state.RouteIndex.Forwards(service.Id);
 }

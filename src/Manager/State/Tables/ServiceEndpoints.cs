@@ -45,6 +45,16 @@ internal sealed record ServiceEndpoints
         where address is not null
         select (entry.Network, address.Value);
 
+    /// <summary>
+    /// The ports in the spec, and those that the allocator chose for it. Ports that were chosen for an earlier spec do not count.
+    /// </summary>
+    internal static IEnumerable<PortConfig> HeldPorts(Service service)
+    {
+        var wanted = service.Spec.EndpointSpec?.Ports ?? [];
+        var open = wanted.Where(w => w.PublishedPort == 0).Select(w => (w.TargetPort, w.Protocol, w.PublishMode)).ToHashSet();
+        return wanted.Concat(service.Endpoint.Ports.Where(p => open.Contains((p.TargetPort, p.Protocol, p.PublishMode))));
+    }
+
     private static bool HasAllPorts(Service service)
     {
         var spec = service.Spec.EndpointSpec ?? new();

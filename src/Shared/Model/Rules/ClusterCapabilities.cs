@@ -285,6 +285,16 @@ public static class ClusterCapabilities
         StoredMembers = ["Status.OomKills"],
     });
 
+    /// <summary>An older manager takes the labels of routes for plain ones, and checks no claims of host names.</summary>
+    public static ClusterCapability Routes { get; } = Add(new("a route", Release11, Managers)
+    {
+        IsUsedBy = spec => RouteLabels.Effective(spec, null).Routes.Count > 0,
+        StoredMembers = ["Orch.Routes", "Spec.Proxy", "Spec.Acme", "Spec.Route", "CanaryFailure", "(kind=service-fail-canary)"],
+    });
+
+    /// <summary>An older node runs no proxy. The proxies of other nodes reach its tasks.</summary>
+    public static ClusterCapability Proxies { get; } = Add(new("running a proxy", Release11, OneNode));
+
     private static ClusterCapability Add(ClusterCapability capability)
     {
         Entries.Add(capability);

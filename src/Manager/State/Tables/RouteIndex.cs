@@ -1,0 +1,96 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Routes;
+
+namespace Orchestrator.Manager.State.Tables;
+
+/// <summary>
+/// The index of all routes. It follows the services, the proxies' settings and the registry's route. An entry keeps its instance while its
+/// content stays the same, so <c>ChangesSince</c> lists only the services and host names whose routes have changed.
+/// </summary>
+internal sealed record RouteIndex
+{
+    internal static RouteIndex Empty { get; } = new();
+
+    /// <summary>The swarm's settings, or the defaults.</summary>
+    internal ProxyConfig Config { get; private init; } = new();
+
+    internal BTreeMap<ServiceId, RoutedService> ByService { get; private init; } = BTreeMap<ServiceId, RoutedService>.Empty;
+
+    /// <summary>Each host name's routes by their service, with the withheld ones. A wildcard is listed as it is written.</summary>
+    internal BTreeMap<string, BTreeMap<ServiceId, IReadOnlyList<HttpRoute>>> ByHost { get; private init; } =
+        BTreeMap<string, BTreeMap<ServiceId, IReadOnlyList<HttpRoute>>>.Empty;
+
+    private BTreeMap<ServiceIndex.NameKey, bool> ByClaim { get; init; } = BTreeMap<ServiceIndex.NameKey, bool>.Empty;
+
+    private BTreeMap<ServiceIndex.NameKey, bool> BySecret { get; init; } = BTreeMap<ServiceIndex.NameKey, bool>.Empty;
+
+    internal bool IsEmpty => ByService.Count == 0;
+
+    /// <summary>The TCP ports that the proxies hold; none without routes.</summary>
+    internal IReadOnlyList<int> ReservedPorts => IsEmpty ? [] : [Config.HttpPort ?? 80, Config.HttpsPort ?? 443];
+
+    /// <summary>The routes of a host name, in the order of their services' ids.</summary>
+    internal IEnumerable<HttpRoute> OfHost(string host) => ByHost.GetValueOrDefault(host)?.Values.SelectMany(routes => routes) ?? [];
+
+    /// <summary>Whether a route leads to the service's tasks.</summary>
+    internal bool Forwards(ServiceId service) => ByService.GetValueOrDefault(service)?.Forwards ?? false;
+
+    /// <summary>The services that have a route with the same host and path as this one.</summary>
+    internal IEnumerable<RoutedService> Claiming(HttpRoute route) => Under(ByClaim, Claim(route));
+
+    /// <summary>The services whose routes name this secret.</summary>
+    internal IEnumerable<RoutedService> UsingSecret(string name) => Under(BySecret, name);
+
+    internal RouteIndex With(EntryChange<ServiceId, Service> change) =>
+        ReferenceEquals(change.Before?.Spec, change.After?.Spec) && change.Before?.PendingDelete == change.After?.PendingDelete
+            ? this
+            : With(change.Key, RoutedService.From(change.After, Config));
+
+    internal RouteIndex With(RegistrySpec? registry) => With(RoutedService.RegistryId, RoutedService.From(registry));
+
+    /// <summary>Passes over all services when Traefik's labels are switched on or off.</summary>
+    internal RouteIndex With(ProxyConfig? config, BTreeMap<ServiceId, Service> services)
+    {
+        if (ReferenceEquals(config ??= Empty.Config, Config))
+            return this;
+        return (config.TraefikLabels == Config.TraefikLabels ? [] : services.Values)
+            .Aggregate(this with { Config = config }, (index, service) => index.With(service.Id, RoutedService.From(service, config)));
+    }
+
+    /// <summary>A route for exactly one path takes nothing from the route for the paths below it, so the two claims differ.</summary>
+    private static string Claim(HttpRoute route) => route is { Match: PathMatch.Exact, Path: { } path }
+        ? $"{route.Host} ={path}"
+        : $"{route.Host} {route.Path?.TrimEnd('/')}";
+
+    private IEnumerable<RoutedService> Under(BTreeMap<ServiceIndex.NameKey, bool> map, string name) =>
+        map.From(new(name, default)).TakeWhile(entry => entry.Key.Name == name).Select(entry => ByService[entry.Key.Service]);
+
+    private RouteIndex With(ServiceId id, RoutedService? after)
+    {
+        var before = ByService.GetValueOrDefault(id);
+        if (before is null ? after is null : after is not null && before.HasSameContent(after))
+            return this;
+        var (byHost, batch) = (ByHost, new EditBatch());
+        var hosts = (after?.All ?? []).ToLookup(route => route.Host, StringComparer.Ordinal);
+        foreach (var host in (before?.All ?? []).Select(route => route.Host).Union(hosts.Select(h => h.Key), StringComparer.Ordinal))
+        {
+            var services = (byHost.GetValueOrDefault(host) ?? BTreeMap<ServiceId, IReadOnlyList<HttpRoute>>.Empty)
+                .SetOrRemove(id, hosts.Contains(host) ? hosts[host].ToList() : null);
+            byHost = byHost.SetOrRemove(host, services.Count == 0 ? null : services, batch);
+        }
+
+        return this with
+        {
+            ByService = ByService.SetOrRemove(id, after),
+            ByHost = byHost,
+            ByClaim = Edit(ByClaim, route => [Claim(route)]),
+            BySecret = Edit(BySecret, RoutedService.SecretsOf),
+        };
+
+        BTreeMap<ServiceIndex.NameKey, bool> Edit(BTreeMap<ServiceIndex.NameKey, bool> map, Func<HttpRoute, IEnumerable<string>> names)
+        {
+            map = (before?.All ?? []).SelectMany(names).Aggregate(map, (rest, name) => rest.Remove(new(name, id), batch));
+            return (after?.All ?? []).SelectMany(names).Aggregate(map, (rest, name) => rest.SetItem(new(name, id), true, batch));
+        }
+    }
+}
