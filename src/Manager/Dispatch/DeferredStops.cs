@@ -5,9 +5,9 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Dispatch;
 
 /// <summary>
-/// Defers the stop of tasks until they are deregistered. A task's node does not learn of the stop while ports, virtual addresses or service
-/// names on other nodes may still lead to it. On its own node a task loses its new connections by the message that stops it. (moby#30321
-/// shows what happens otherwise.) It has no clock: callers pass the time.
+/// Defers the stop of tasks until they are deregistered. A task's node does not learn of the stop while ports, routes, virtual addresses or
+/// service names on other nodes may still lead to it. On its own node a task loses its new connections by the message that stops it.
+/// (moby#30321 shows what happens otherwise.) It has no clock: callers pass the time.
 /// </summary>
 /// <remarks>
 /// Whenever nodes lose backends, a deregistration waits for just these nodes. A stop waits for the open deregistrations that may include
@@ -54,7 +54,8 @@ internal sealed class DeferredStops(NodeDirectory nodes, ILogger log)
                 nextWarning = now + MaxWait;
             }
 
-            foreach (var node in oldest.Nodes.ToList())
+            oldest.Late = [.. oldest.Nodes];
+            foreach (var node in oldest.Late)
                 Settle(node, entry => entry.Open == oldest);
         }
     }
@@ -69,6 +70,15 @@ internal sealed class DeferredStops(NodeDirectory nodes, ILogger log)
             return;
         byService.TryAdd(service, []);
         byService[service].Add(open);
+    }
+
+    /// <summary>Has the proxies of these nodes confirm their present table, as they do before a stop.</summary>
+    /// <param name="done">Gets the nodes that have not done so in time.</param>
+    internal void AwaitProxies(IEnumerable<NodeEntry> proxies, Action<IReadOnlyList<NodeId>> done)
+    {
+        var open = new Deregistration(null, HashRange.All, now + MaxWait) { Done = done };
+        if (!Begin(open, proxies, FeedParts.Confirmation))
+            done([]);
     }
 
     /// <summary>Defers the stop of a running task if other nodes may still lead to it. Returns whether it is deferred.</summary>
@@ -107,18 +117,22 @@ internal sealed class DeferredStops(NodeDirectory nodes, ILogger log)
     private Deregistration? Begin(ServiceId? service, HashRange range, IEnumerable<NodeEntry> clients)
     {
         var open = new Deregistration(service, range, now + MaxWait);
-        foreach (var node in clients.Where(node => node.Location.IsConnected))
+        return Begin(open, clients.Where(node => node.Location.IsConnected), FeedParts.Rows) ? open : null;
+    }
+
+    private bool Begin(Deregistration open, IEnumerable<NodeEntry> clients, FeedParts parts)
+    {
+        foreach (var node in clients)
         {
             open.Nodes.Add(node.Id);
             unconfirmed.TryAdd(node.Id, []);
             unconfirmed[node.Id].Add((open, Unsent));
-            node.Mark(FeedParts.Rows | FeedParts.Urgent);
+            node.Mark(parts | FeedParts.Urgent);
         }
 
-        if (open.Nodes.Count == 0)
-            return null;
-        byDeadline.Enqueue(open);
-        return open;
+        if (open.Nodes.Count > 0)
+            byDeadline.Enqueue(open);
+        return open.Nodes.Count > 0;
     }
 
     private bool Renumber(NodeId node, Func<ulong, bool> matches, ulong sequence)
@@ -162,6 +176,8 @@ internal sealed class DeferredStops(NodeDirectory nodes, ILogger log)
         open.Tasks.RemoveAll(task => !open.WaitsForOthersThan(task.Host));
         if (open is { Nodes.Count: 0, Service: { } service } && byService[service].Remove(open) && byService[service].Count == 0)
             byService.Remove(service);
+        if (open.Nodes.Count == 0)
+            open.Done?.Invoke(open.Late);
     }
 
     /// <summary>The removal of backends from the tables of some nodes.</summary>
@@ -174,6 +190,11 @@ internal sealed class DeferredStops(NodeDirectory nodes, ILogger log)
 
         /// <summary>The nodes that have not confirmed it.</summary>
         internal HashSet<NodeId> Nodes { get; } = [];
+
+        /// <summary>The nodes that had not confirmed it at its deadline.</summary>
+        internal IReadOnlyList<NodeId> Late { get; set; } = [];
+
+        internal Action<IReadOnlyList<NodeId>>? Done { get; init; }
 
         /// <summary>The tasks whose stop waits for it.</summary>
         internal List<(TaskId Id, NodeId Host)> Tasks { get; } = [];

@@ -24,4 +24,7 @@ internal static partial class DispatchLog
     [LoggerMessage(5, LogLevel.Warning,
         "Task {Task} is stopped although node {Node} may still send clients to it: the node has not confirmed that it no longer does")]
     public static partial void StoppedUnconfirmed(this ILogger log, TaskId task, NodeId node);
+
+    [LoggerMessage(7, LogLevel.Warning, "A canary's failure could not be stored, and is tried again with its next requests: {Reason}")]
+    public static partial void VerdictNotStored(this ILogger log, string reason);
 }

@@ -25,6 +25,9 @@ internal sealed class DispatchLoop(Cluster cluster, Func<bool> areReportsBehind,
     private readonly ConcurrentQueue<Action> inbox = [];
     private readonly Mailbox<bool> wake = new(1, OverflowPolicy.DropNewest);
 
+    /// <summary>The calls of <see cref="ConfirmProxiesAsync"/> that wait until the loop has read the newest state.</summary>
+    private readonly List<TaskCompletionSource<IReadOnlyList<NodeId>>> confirmations = [];
+
     private TimeSpan Now => time.GetElapsedTime(began);
 
     /// <summary>
@@ -61,6 +64,14 @@ internal sealed class DispatchLoop(Cluster cluster, Func<bool> areReportsBehind,
             dispatch.Stops.Confirm(feed.Node.Id, sequence);
     });
 
+    /// <inheritdoc cref="Dispatcher.ConfirmProxiesAsync"/>
+    internal Task<IReadOnlyList<NodeId>> ConfirmProxiesAsync()
+    {
+        var reply = new TaskCompletionSource<IReadOnlyList<NodeId>>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Post(() => confirmations.Add(reply));
+        return reply.Task;
+    }
+
     /// <summary>Forgets a session that has ended.</summary>
     internal void Close(Session session) => Post(() =>
     {
@@ -92,6 +103,8 @@ internal sealed class DispatchLoop(Cluster cluster, Func<bool> areReportsBehind,
                 stop.ThrowIfCancellationRequested();
             }
 
+            confirmations.ForEach(reply => dispatch.AwaitProxies(late => reply.TrySetResult(late)));
+            confirmations.Clear();
             dispatch.Queue.IsPaused = areReportsBehind();
             var served = 0;
             for (; served < FeedsPerTurn && dispatch.Queue.Take(Now) is { } feed; served++)

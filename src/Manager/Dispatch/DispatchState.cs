@@ -32,7 +32,7 @@ internal sealed class DispatchState
     internal DeferredStops Stops { get; }
     internal DelayedStops Delays { get; }
     internal RegistryNodes Registry { get; }
-    internal ListeningPorts Listening { get; } = new();
+    internal ListeningPorts Listening => Map.Listening;
     internal SendQueue Queue { get; } = new();
     internal MessageSplitter Splitter { get; } = new();
     internal PinnedSpecs Specs { get; } = new();
@@ -58,6 +58,14 @@ internal sealed class DispatchState
         nodes.Prune(feed.Node);
     }
 
+    /// <param name="done">Gets the nodes whose proxies have not confirmed the present state in time, or that are down.</param>
+    internal void AwaitProxies(Action<IReadOnlyList<NodeId>> done)
+    {
+        var proxies = Map.Proxies.Nodes.OrderBy(node => node.Id).ToList();
+        Stops.AwaitProxies(
+            proxies.Where(node => node.Location.IsUp), late => done([.. proxies.Where(n => !n.Location.IsUp).Select(n => n.Id).Union(late)]));
+    }
+
     /// <summary>
     /// Moves on to a newer state in steps of a limited size, and returns the number of changed tasks so far after each. The caller must
     /// enumerate all steps before it uses this object in any other way.
@@ -72,6 +80,7 @@ internal sealed class DispatchState
             var relocated = FollowNodes(before, state);
             FollowCluster(before, state);
             FollowServices(before, state);
+            FollowRoutes(before, state);
             foreach (var id in VolumeAssignments.ConcernedNodes(before, state))
                 nodes.Find(id)?.Mark(FeedParts.Volumes | FeedParts.Urgent);
             foreach (var id in ClusterVolumeFeedPlan.Concerned(before, state))
@@ -171,7 +180,7 @@ internal sealed class DispatchState
         var logins = state.RegistryLogins.ChangesSince(before.RegistryLogins).Select(change => change.Key).ToHashSet();
         foreach (var (id, old, service) in state.Services.ChangesSince(before.Services))
         {
-            Map.SetService(id, service);
+            Map.SetService(state, id);
             Delays.SetService(id, service);
             if (!ReferenceEquals(old?.Spec.TaskTemplate, service?.Spec.TaskTemplate) && state.RegistryLogins.ContainsKey(id))
                 logins.Add(id);
@@ -179,6 +188,19 @@ internal sealed class DispatchState
 
         foreach (var task in logins.SelectMany(before.Tasks.OfService))
             nodes.Find(task.NodeId)?.Mark(FeedParts.Payloads);
+    }
+
+    private void FollowRoutes(ClusterState before, ClusterState state)
+    {
+        Map.Proxies.Follow(before, state);
+        foreach (var (id, old, now) in state.RouteIndex.ByService.ChangesSince(before.RouteIndex.ByService))
+        {
+            if (old?.Ports == now?.Ports)
+                continue;
+            Map.SetService(state, id);
+            foreach (var task in state.Tasks.OfService(id).Where(task => task.IsLive && NodeFeed.IsAssigned(task)))
+                nodes.Find(task.NodeId)?.Feed?.Mark(task.Id, Priority(state, task));
+        }
     }
 
     /// <param name="stopping">Receives the task if its stop may have to wait.</param>
@@ -190,6 +212,9 @@ internal sealed class DispatchState
             nodes.Find(holder.NodeId)?.Feed?.Mark(holder.Id, FeedParts.None);
         if (old is null || task is null || old.NetworksAttachments.Count + task.NetworksAttachments.Count > 0)
             Map.SetTask(state, any.ServiceId, any.Id, task);
+        if (old is not null && task is not null && state.RouteIndex.Forwards(any.ServiceId)
+            && !old.Status.Listens.SequenceEqual(task.Status.Listens, StringComparer.Ordinal))
+            Map.FindEndpoints(any.ServiceId)?.WithNewPorts.Add(any.Id);
 
         // A task that has ended stays assigned until it is deleted from the state: its container is kept for its logs.
         (old, task) = (NodeFeed.IsAssigned(old) ? old : null, NodeFeed.IsAssigned(task) ? task : null);

@@ -1,6 +1,8 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Manager.Dispatch.Routes;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
@@ -28,6 +30,7 @@ internal sealed class Dispatcher : IDispatcher
     private readonly VolumeReportWriter volumeReports;
     private readonly VolumeLeases leases;
     private readonly HeartbeatMonitor watch;
+    private readonly CanaryMonitor canaries;
     private readonly RepositoryLease repositoryLock = new();
 
     /// <summary>The loop of the present term, or of the last one. It is set before the term's first session opens.</summary>
@@ -45,6 +48,7 @@ internal sealed class Dispatcher : IDispatcher
         volumeReports = new(cluster, sessions.NotLeading, time);
         leases = new(cluster, time);
         watch = new(cluster, sessions, time, log);
+        canaries = new(cluster, time, log);
     }
 
     /// <summary>The sessions of the nodes.</summary>
@@ -62,7 +66,7 @@ internal sealed class Dispatcher : IDispatcher
         [
             reports.RunAsync(term.Token), registration.WriteAsync(term.Token), registration.FollowDescriptionsAsync(term.Token),
             watch.RunAsync(term.Token), loop.WatchStateAsync(term.Token), loop.RunAsync(term.Token),
-            volumeReports.RunAsync(term.Token), leases.RunAsync(term.Token),
+            volumeReports.RunAsync(term.Token), leases.RunAsync(term.Token), canaries.RunAsync(term.Token),
         ];
         try
         {
@@ -75,6 +79,22 @@ internal sealed class Dispatcher : IDispatcher
             // The next term starts the loops again, and none may run twice.
             await Task.WhenAll(loops)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        }
+    }
+
+    /// <summary>
+    /// Waits until the proxies serve a state that is no older than the one at this call, for <see cref="DeferredStops.MaxWait"/> at most.
+    /// Returns the nodes that have not confirmed it, with those that are down.
+    /// </summary>
+    internal async Task<IReadOnlyList<NodeId>> ConfirmProxiesAsync(CancellationToken stop)
+    {
+        try
+        {
+            return await dispatch!.ConfirmProxiesAsync().WaitAsync(DeferredStops.MaxWait * 2, time, stop);
+        }
+        catch (TimeoutException)
+        {
+            return [.. ProxyNodes.Of(cluster.Current).Select(node => node.Id)]; // the loop that was asked has ended
         }
     }
 
@@ -118,6 +138,7 @@ internal sealed class Dispatcher : IDispatcher
         var session = sessions.Get(request.NodeId, request.SessionId);
         if (session.Confirm(request.Endpoints))
             dispatch!.Confirm(session, request.Endpoints);
+        canaries.Add(request.Canaries ?? []);
         var (lease, maxPeriod) = leases.Grant(request.NodeId);
         var delay = Heartbeats.NextDelay(sessions.Now, maxPeriod < period ? maxPeriod : period, options.Jitter());
         return Task.FromResult(new HeartbeatReply { Period = delay, Time = time.GetUtcNow(), Spread = Spread, VolumeLease = lease });

@@ -26,7 +26,13 @@ internal enum FeedParts
     /// <summary>The cluster volumes that are published on the node, or that its tasks wait for.</summary>
     ClusterVolumes = 512,
 
-    All = Cluster | Payloads | Networks | Peers | Rows | Volumes | ClusterVolumes,
+    /// <summary>The routes, certificates and settings of the node's proxy, or whether it runs one.</summary>
+    Proxy = 1024,
+
+    All = Cluster | Payloads | Networks | Peers | Rows | Volumes | ClusterVolumes | Proxy,
+
+    /// <summary>Not a part: the node's proxy gets a message to confirm, even if its table is the same.</summary>
+    Confirmation = 2048,
 
     /// <summary>Not a part: the message goes ahead of others in the <see cref="SendQueue"/>.</summary>
     Urgent = 32,

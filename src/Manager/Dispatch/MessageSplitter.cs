@@ -31,6 +31,7 @@ internal sealed class MessageSplitter
         message = message with { Tasks = Last(message.Tasks, t => Bytes(t, state), some => parts.Add(part with { Tasks = some })) };
         if (message.Volumes is { } volumes)
             message = message with { Volumes = Last(volumes, Bytes, some => parts.Add(part with { Volumes = some })) };
+        message = SplitProxy(message, parts);
         if (message.EndpointChanges is { } endpoints)
         {
             // All removals are applied before the first addition.
@@ -85,6 +86,25 @@ internal sealed class MessageSplitter
         Secrets = Last(message.Secrets, p => EntryBytes + p.Data.Length, some => parts.Add(Part(message) with { Secrets = some })),
         Configs = Last(message.Configs, p => EntryBytes + p.Data.Length, some => parts.Add(Part(message) with { Configs = some })),
     };
+
+    private static Assignments SplitProxy(Assignments message, List<Assignments> parts)
+    {
+        var (part, first) = (Part(message), parts.Count);
+        var proxy = message.Proxy is not { } all ? null : all with
+        {
+            Routes = Last(all.Routes, r => ModelJson.Write(r).Length, some => parts.Add(part with { Proxy = new() { Routes = some } })),
+            Certificates = Last(all.Certificates, c => EntryBytes + (c.Chain?.Length ?? 0) + (c.Key?.Length ?? 0),
+                some => parts.Add(part with { Proxy = new() { Certificates = some } })),
+        };
+        var backends = Last(message.BackendChanges, b => (long)EntryBytes * (1 + b.Added.Count + b.Removed.Count),
+            some => parts.Add(part with { BackendChanges = some }));
+        if (proxy is not { Complete: true } || parts.Count == first)
+            return message with { Proxy = proxy, BackendChanges = backends };
+
+        // The table is emptied before its first part, not after it.
+        parts.Insert(first, part with { Proxy = new() { Complete = true } });
+        return message with { Proxy = proxy with { Complete = false }, BackendChanges = backends };
+    }
 
     /// <summary>Returns the last chunk of the items, and passes those before it to <paramref name="send"/>.</summary>
     private static IReadOnlyList<T> Last<T>(IReadOnlyList<T> items, Func<T, long> bytes, Action<IReadOnlyList<T>> send)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using Orchestrator.Manager.Dispatch.Endpoints;
+using Orchestrator.Manager.Dispatch.Routes;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
@@ -20,6 +21,7 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
     internal const ulong OpeningSequence = 1;
 
     private readonly ClusterFeed cluster = new(dispatch, node.Id);
+    private readonly ProxyFeed proxy = new(dispatch.Map, node);
 
     /// <summary>Keeps the full tables for a node that does not accept differences.</summary>
     private readonly AssignmentAssembler? assembler = acceptsDifferences ? null : new();
@@ -94,7 +96,6 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
             : tables.Update(parts, pools ?? []);
         var volumes = parts.HasFlag(FeedParts.Volumes) && acceptsDifferences ? TakeVolumes(state) : null;
         var published = parts.HasFlag(FeedParts.ClusterVolumes) ? TakeClusterVolumes(state) : null;
-        (parts, tasks, pools) = (FeedParts.None, null, null);
         var message = new Assignments
         {
             SessionId = session, Sequence = Sequence + 1, Complete = isFirst, Tasks = assigned, RemovedTasks = removed,
@@ -102,17 +103,22 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
             Networks = isFirst || !ReferenceEquals(networks, tables.Networks) ? tables.Networks : null,
             EndpointChanges = endpoints, OverlayChanges = overlay, Volumes = volumes, ClusterVolumes = published,
         };
-        var isEmpty = plan.IsEmpty && volumes is null && published is null
+        message = proxy.AddChanges(message, parts, pools ?? []);
+        (parts, tasks, pools) = (FeedParts.None, null, null);
+        var isEmpty = plan.IsEmpty && volumes is null && published is null && !ChangesProxy(message)
             && message is { Tasks.Count: 0, RemovedTasks.Count: 0, Networks: null, EndpointChanges: null, OverlayChanges: null };
         var messages = (cluster.AddChanges(message) ?? (isEmpty ? null : message)) is { } due ? Split(due, state) : [];
         Sequence += (ulong)messages.Count;
         IsReady &= messages.Count == 0;
-        var at = messages.FindLastIndex(part => part.Endpoints is not null || part.EndpointChanges is not null);
+        var at = messages.FindLastIndex(part => part.Endpoints is not null || part.EndpointChanges is not null || ChangesProxy(part));
         var isAwaited = dispatch.Stops.Sent(Node.Id, at < 0 ? null : messages[at].Sequence);
+        isAwaited &= ChangesProxy(message) || (tables.HasPeers && HasEndpoints(state));
         if (at >= 0)
-            messages[at] = messages[at] with { NeedsConfirmation = isAwaited && tables.HasPeers && HasEndpoints(state) };
+            messages[at] = messages[at] with { NeedsConfirmation = isAwaited };
         return messages;
     }
+
+    private static bool ChangesProxy(Assignments message) => message.Proxy is not null || message.BackendChanges.Count > 0;
 
     /// <summary>False in a cluster in which no task has an address, so that no stop can wait.</summary>
     private static bool HasEndpoints(ClusterState state) => state.Tasks.ByNetwork.Count > 0;
@@ -174,6 +180,7 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
             : SharedAddresses.IsTaken(state, task) ? TimeSpan.Zero // its node was lost, and another task runs with its address
             : ServiceDefaults.ChangedGracePeriod(state.Services.GetValueOrDefault(task.ServiceId), task),
         HoldsVolumes = VolumeHolders.Includes(state, task),
+        RoutePorts = dispatch.Map.FindEndpoints(task.ServiceId)?.Rule?.PortsOf(task),
         ServiceLabels = state.Services.GetValueOrDefault(task.ServiceId)?.Spec.Labels!,
     };
 }

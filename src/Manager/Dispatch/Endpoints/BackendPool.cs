@@ -16,14 +16,17 @@ internal sealed record BackendSubset(IReadOnlyList<string> Backends, IReadOnlyLi
     /// <summary>The spec version of each backend's task. Null unless a published port has several targets.</summary>
     internal ILookup<string, ObjectVersion?>? Versions { get; init; }
 
+    /// <summary>The backends for the proxies, in <see cref="TableOrder"/>. Null unless a route leads to the pool.</summary>
+    internal RouteBackends? Routed { get; init; }
+
     /// <summary>The backends that have this target of a published port.</summary>
     internal BackendSubset For(PublishedEndpoint port) =>
         this with { Backends = [.. Backends.Where(address => Versions![address].Any(port.AppliesTo))] };
 }
 
 /// <summary>
-/// The backends behind a service's published ports or behind one of its virtual addresses, divided into subsets. When the ports or the
-/// address change, another pool takes the place of this one.
+/// The backends behind a service's published ports and routes, or behind one of its virtual addresses, divided into subsets. When the
+/// ports or the address change, another pool takes the place of this one.
 /// </summary>
 /// <param name="clients">The nodes that get a subset.</param>
 internal sealed class BackendPool(ServiceBackends service, HashOrderedSet<NodeEntry> clients)
@@ -77,6 +80,13 @@ internal sealed class BackendPool(ServiceBackends service, HashOrderedSet<NodeEn
             Sort(routed.SelectMany(Routes), known?.Routes, TableOrder.Endpoints),
             [.. routed.Select(task => task.Node).Distinct()])
         {
+            Routed = Address is not null || Service.Rule is not { } rule ? null : new()
+            {
+                ServiceId = Service.Id, CanaryWeight = rule.CanaryWeight,
+                Backends = Sort(
+                    tasks.Where(LeadsTo).Select(task => rule.ToBackend(state, state.Tasks.Find(task.Id)!, task.Peer)).OfType<RouteBackend>(),
+                    known?.Routed?.Backends, TableOrder.Backends),
+            },
             Versions = !Ports.Any(port => port.UntilVersion is not null) ? null : tasks.Where(LeadsTo)
                 .SelectMany(task => Backends(task, state), (task, cidr) => (task.Id, Address: PlacedTask.Plain(cidr)))
                 .ToLookup(backend => backend.Address, backend => state.Tasks.Find(backend.Id)?.SpecVersion, StringComparer.Ordinal),

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Dispatch.Routes;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
@@ -21,15 +22,20 @@ internal sealed class EndpointMap
     private readonly Dictionary<ServiceId, HashSet<TaskId>> hidden = [];
     private readonly PoolUpdater pools;
     private int maxBits;
+    private int maxProxyBits;
 
-    internal EndpointMap(NodeDirectory nodes, DeferredStops stops) => (Nodes, pools) = (nodes, new(this, stops));
+    internal EndpointMap(NodeDirectory nodes, DeferredStops stops) => (Nodes, Proxies, pools) = (nodes, new(nodes), new(this, stops));
 
     internal NodeDirectory Nodes { get; }
+
+    internal ProxyDirectory Proxies { get; }
+
+    internal ListeningPorts Listening { get; } = new();
 
     /// <summary>The state as of the last <see cref="Publish"/>.</summary>
     internal ClusterState State { get; private set; } = ClusterState.Empty;
 
-    /// <summary>The pools of published ports, which all nodes get.</summary>
+    /// <summary>The pools of published ports and routes, which all nodes get.</summary>
     internal HashSet<BackendPool> PortPools { get; } = [];
 
     internal PeerLists PeerLists { get; } = new();
@@ -66,10 +72,11 @@ internal sealed class EndpointMap
         Nodes.Set(node, location);
     }
 
-    internal void SetService(ServiceId id, Service? service)
+    internal void SetService(ClusterState state, ServiceId id)
     {
-        var isListed = service is { PendingDelete: false }
-            && service.Spec.TaskTemplate.Networks.Count + service.Endpoint.Ports.Count + service.Endpoint.VirtualIps.Count > 0;
+        var service = state.Services.GetValueOrDefault(id);
+        var isListed = service is { PendingDelete: false } && (state.RouteIndex.Forwards(id)
+            || service.Spec.TaskTemplate.Networks.Count + service.Endpoint.Ports.Count + service.Endpoint.VirtualIps.Count > 0);
         if (!isListed && !services.ContainsKey(id))
             return;
         var endpoints = Edit(id);
@@ -140,6 +147,10 @@ internal sealed class EndpointMap
             }
         }
 
+        (var formerProxyBits, maxProxyBits) = (maxProxyBits, HashRange.MaxBitsFor(Proxies.Nodes.Count));
+        if (formerProxyBits != maxProxyBits)
+            editedServices.UnionWith(PortPools.Select(pool => pool.Service));
+
         foreach (var network in editedNetworks.Where(n => n.MaxBits != HashRange.MaxBitsFor(n.Members.Count)))
         {
             network.MaxBits = HashRange.MaxBitsFor(network.Members.Count);
@@ -149,6 +160,7 @@ internal sealed class EndpointMap
         foreach (var service in editedServices)
         {
             service.ChooseBackends();
+            pools.SetRule(service, BackendRule.For(state, service.Id, Listening.For(service.Id)));
             if (redefined.Remove(service))
                 pools.Replace(service);
             pools.Update(service);
@@ -179,7 +191,7 @@ internal sealed class EndpointMap
             if (placed is null)
                 return;
             Edit(service);
-            SetService(service, state.Services.GetValueOrDefault(service));
+            SetService(state, service);
         }
 
         Edit(service).SetTask(id, placed);

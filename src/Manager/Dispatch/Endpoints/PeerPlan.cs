@@ -90,7 +90,7 @@ internal sealed class PeerPlan
         var served = new HashSet<HashRange>();
         foreach (var task in map.PortPools.Count == 0 || node.Networks.Count == 0 ? [] : map.State.Tasks.OnNode(node.Id))
         {
-            if (map.FindEndpoints(task.ServiceId) is { } service && service.Pools.Find(p => p.Address is null) is { } pool
+            if (map.FindEndpoints(task.ServiceId) is { } service && service.PortPool is { } pool
                 && service.Tasks.Find(task.Id.Value) is { } placed && BackendPool.IsRouted(placed, isLarge: true))
                 served.Add(pool.RangeOf(placed.Hash));
         }

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;
@@ -8,11 +9,27 @@ namespace Orchestrator.Manager.Dispatch.Endpoints;
 /// </summary>
 internal sealed class PoolUpdater(EndpointMap map, DeferredStops stops)
 {
+    /// <summary>Another rule may change every backend of the service's routes.</summary>
+    internal void SetRule(ServiceBackends service, BackendRule? rule)
+    {
+        if (rule is null ? service.Rule is null : rule.IsSame(service.Rule))
+            return;
+        service.Rule = rule;
+        if (service.PortPool is not { } pool)
+            return;
+        pool.Divide(pool.Bits);
+        Mark(pool, HashRange.All);
+        if (rule is null)
+            stops.Deregister(service.Id, HashRange.All, pool.Clients.All);
+    }
+
     /// <summary>Replaces the pools whose ports or address the service no longer has.</summary>
     internal void Replace(ServiceBackends service)
     {
         var (ports, addresses) = (service.Ports, service.VirtualAddresses);
-        foreach (var pool in service.Pools.FindAll(p => p.Address is { } own ? !addresses.Contains(own) : !p.Ports.SequenceEqual(ports)))
+        var isPublished = ports.Count > 0 || service.Rule is not null;
+        foreach (var pool in service.Pools.FindAll(
+            p => p.Address is { } own ? !addresses.Contains(own) : !isPublished || !p.Ports.SequenceEqual(ports)))
         {
             service.Pools.Remove(pool);
             Listing(pool).Remove(pool);
@@ -20,7 +37,7 @@ internal sealed class PoolUpdater(EndpointMap map, DeferredStops stops)
             stops.Deregister(service.Id, HashRange.All, pool.Clients.All);
         }
 
-        if (ports.Count > 0 && !service.Pools.Exists(pool => pool.Address is null))
+        if (isPublished && service.PortPool is null)
             Add(new(service, map.Nodes.Members) { Ports = ports });
         foreach (var address in addresses.Where(address => !service.Pools.Exists(pool => pool.Address == address)))
             Add(new(service, map.Edit(address.NetworkId).Members) { Address = address });
@@ -29,10 +46,9 @@ internal sealed class PoolUpdater(EndpointMap map, DeferredStops stops)
     /// <summary>Passes the changes of the service's tasks on to its pools.</summary>
     internal void Update(ServiceBackends service)
     {
-        var slots = map.State.Tasks.IndexFor(service.Id).Slots.Count;
         foreach (var pool in service.Pools)
         {
-            var bits = HashRange.BitsFor(slots, service.Backends, pool.Clients.Count);
+            var bits = BitsFor(pool);
             if (bits == pool.Bits)
             {
                 UpdateSubsets(pool);
@@ -48,7 +64,13 @@ internal sealed class PoolUpdater(EndpointMap map, DeferredStops stops)
         foreach (var id in NamedNetworks(service).Where(id => !service.Pools.Exists(pool => pool.Address?.NetworkId == id)))
             stops.Deregister(service.Id, HashRange.All, map.FindEndpoints(id)?.Members.All ?? []);
         service.Changes = [];
+        service.WithNewPorts.Clear();
     }
+
+    /// <summary>Every subset of a routed service needs proxies, and these may be only a few of the nodes.</summary>
+    private int BitsFor(BackendPool pool) => HashRange.BitsFor(
+        map.State.Tasks.IndexFor(pool.Service.Id).Slots.Count, pool.Service.Backends,
+        pool is { Address: null, Service.Rule: not null } ? map.Proxies.Nodes.Count : pool.Clients.Count);
 
     /// <summary>The networks on which the names of a backend have changed.</summary>
     private static IEnumerable<NetworkId> NamedNetworks(ServiceBackends service) => service.Changes
@@ -73,6 +95,8 @@ internal sealed class PoolUpdater(EndpointMap map, DeferredStops stops)
                 task.Node.Mark(FeedParts.Peers | FeedParts.Urgent);
         }
 
+        foreach (var task in pool.Address is null ? pool.Service.WithNewPorts : [])
+            losesBackend.TryAdd(pool.RangeOf(HashRange.Hash(task.Value)), false);
         foreach (var (range, loses) in losesBackend)
         {
             pool.Invalidate(range);
@@ -86,7 +110,7 @@ internal sealed class PoolUpdater(EndpointMap map, DeferredStops stops)
 
     private void Add(BackendPool pool)
     {
-        pool.Divide(HashRange.BitsFor(map.State.Tasks.IndexFor(pool.Service.Id).Slots.Count, pool.Service.Backends, pool.Clients.Count));
+        pool.Divide(BitsFor(pool));
         pool.Service.Pools.Add(pool);
         Listing(pool).Add(pool);
         Mark(pool, HashRange.All);

@@ -29,6 +29,15 @@ internal sealed class ServiceBackends(ServiceId id, Func<NetworkId, NetworkEndpo
 
     internal List<BackendPool> Pools { get; } = [];
 
+    /// <summary>The pool of its published ports and routes.</summary>
+    internal BackendPool? PortPool => Pools.Find(pool => pool.Address is null);
+
+    /// <summary>Null unless a route leads to its tasks.</summary>
+    internal BackendRule? Rule { get; set; }
+
+    /// <summary>The tasks of a routed service whose newly reported ports the pools do not reflect yet.</summary>
+    internal List<TaskId> WithNewPorts { get; } = [];
+
     /// <summary>The changes of tasks that the pools do not reflect yet.</summary>
     internal List<(PlacedTask? Before, PlacedTask? After)> Changes { get; set; } = [];
 

@@ -1,0 +1,33 @@
+using Orchestrator.Manager.Dispatch.Endpoints;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
+
+namespace Orchestrator.Manager.Dispatch.Routes;
+
+/// <summary>The nodes that run a proxy, and their common table. It marks the feeds that a change of either concerns.</summary>
+internal sealed class ProxyDirectory(NodeDirectory nodes)
+{
+    internal HashSet<NodeEntry> Nodes { get; } = [];
+
+    internal ProxyTable Table { get; private set; } = ProxyTable.Empty;
+
+    /// <summary>Passes over all nodes with the first route, with the last one, and when the proxies get another label.</summary>
+    internal void Follow(ClusterState before, ClusterState state)
+    {
+        var (old, index) = (before.RouteIndex, state.RouteIndex);
+        if (old.IsEmpty && index.IsEmpty)
+            return;
+        var changed = state.Nodes.ChangesSince(before.Nodes).Select(change => change.Key);
+        var concernsAll = (old.IsEmpty, old.Config.NodeLabel) != (index.IsEmpty, index.Config.NodeLabel);
+        foreach (var id in concernsAll ? changed.Union(state.Nodes.Keys) : changed)
+        {
+            var node = nodes[id];
+            if (ProxyNodes.Includes(state, state.Nodes.GetValueOrDefault(id)) ? Nodes.Add(node) : Nodes.Remove(node))
+                node.Mark(FeedParts.Proxy | FeedParts.Urgent);
+        }
+
+        (var former, Table) = (Table, Table.After(before, state));
+        foreach (var node in ReferenceEquals(former, Table) ? [] : Nodes.OrderBy(node => node.Id).ToList())
+            node.Mark(FeedParts.Proxy | FeedParts.Urgent);
+    }
+}

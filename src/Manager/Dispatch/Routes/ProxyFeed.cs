@@ -1,0 +1,56 @@
+using Orchestrator.Manager.Dispatch.Endpoints;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Manager.Dispatch.Routes;
+
+/// <summary>
+/// The table that one session's proxy has, as references to versions that it shares with other nodes. It finds the differences to the
+/// present versions.
+/// </summary>
+internal sealed class ProxyFeed(EndpointMap map, NodeEntry node)
+{
+    private static readonly RouteBackends OwnRegistry =
+        new() { ServiceId = RoutedService.RegistryId, Backends = [new() { Address = RouteTargets.Loopback }] };
+
+    private ProxyTable sent = ProxyTable.Empty;
+    private Dictionary<ServiceId, RouteBackends>? backends;
+
+    /// <summary>Adds the changes since the last call to the message.</summary>
+    /// <param name="pools">The pools in which the node's subset may have changed.</param>
+    internal Assignments AddChanges(Assignments message, FeedParts parts, IEnumerable<BackendPool> pools)
+    {
+        if (!map.Proxies.Nodes.Contains(node))
+        {
+            (var ran, sent, backends) = (!ReferenceEquals(sent, ProxyTable.Empty), ProxyTable.Empty, null);
+            return ran ? message with { Proxy = new() { Complete = true } } : message;
+        }
+
+        (var former, sent) = (sent, map.Proxies.Table);
+        var changes = ReferenceEquals(former, sent) ? null : sent.ChangesSince(former);
+        var services = parts.HasFlag(FeedParts.Networks) ? sent.Routes.Keys : pools.Select(pool => pool.Service.Id);
+        return message with
+        {
+            Proxy = changes ?? (parts.HasFlag(FeedParts.Confirmation) ? new() : null),
+            BackendChanges =
+                [.. services.Union((changes?.Routes ?? []).Select(entry => entry.ServiceId)).Order().Select(Compare).OfType<BackendChanges>()],
+        };
+    }
+
+    private BackendChanges? Compare(ServiceId id)
+    {
+        var now = !sent.Routes.ContainsKey(id) ? null
+            : id == RoutedService.RegistryId ? OwnRegistry
+            : map.FindEndpoints(id)?.PortPool?.SubsetFor(node, map.State, map.Nodes.IsLarge).Routed;
+        (backends ??= []).Remove(id, out var before);
+        if (now is not null)
+            backends[id] = now;
+        var (old, next) = (before?.Backends ?? [], now?.Backends ?? []);
+        var (removed, added) = (SortedLists.Except(old, next, TableOrder.Backends), SortedLists.Except(next, old, TableOrder.Backends));
+        return removed.Count + added.Count == 0 && before?.CanaryWeight == now?.CanaryWeight
+            ? null
+            : new() { ServiceId = id, Removed = removed, Added = added, CanaryWeight = now?.CanaryWeight };
+    }
+}

@@ -1,0 +1,48 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Manager.Dispatch.Routes;
+
+/// <summary>
+/// The part of the proxies' table that is the same on every node: everything but the backends. Its versions share their entries, so a
+/// session keeps the one that it has sent, and finds the difference at the cost of that difference.
+/// </summary>
+internal sealed record ProxyTable
+{
+    internal static ProxyTable Empty { get; } = new();
+
+    internal BTreeMap<ServiceId, ServiceRoutes> Routes { get; private init; } = BTreeMap<ServiceId, ServiceRoutes>.Empty;
+
+    private ProxyConfig? Config { get; init; }
+
+    private BTreeMap<string, HostCertificate> Certificates { get; init; } = BTreeMap<string, HostCertificate>.Empty;
+
+    private BTreeMap<string, HttpChallenge> Challenges { get; init; } = BTreeMap<string, HttpChallenge>.Empty;
+
+    /// <summary>The table of <paramref name="state"/>. This one is that of <paramref name="before"/>, and is returned if they are equal.</summary>
+    internal ProxyTable After(ClusterState before, ClusterState state)
+    {
+        var (index, routes) = (state.RouteIndex, Routes);
+        if (index.IsEmpty)
+            return Empty;
+        var withNewSecrets = state.Secrets.ChangesSince(before.Secrets)
+            .SelectMany(change => index.UsingSecret((change.After ?? change.Before)!.Spec.Name), (_, service) => service.Id);
+        foreach (var id in index.ByService.ChangesSince(before.RouteIndex.ByService).Select(change => change.Key).Union(withNewSecrets))
+            routes = routes.SetOrRemove(id, index.ByService.TryGetValue(id, out var service) ? ServedRoutes.From(state, service) : null);
+        var next = this with { Config = index.Config, Routes = routes };
+        return next == this ? this : next;
+    }
+
+    internal ProxyChanges ChangesSince(ProxyTable earlier) => new()
+    {
+        Complete = ReferenceEquals(earlier, Empty),
+        Config = ReferenceEquals(Config, earlier.Config) ? null : Config,
+        Routes = [.. Routes.ChangesSince(earlier.Routes).Select(change => change.After ?? new() { ServiceId = change.Key })],
+        Certificates = [.. Certificates.ChangesSince(earlier.Certificates).Select(change => change.After ?? new() { Host = change.Key })],
+        Challenges = [.. Challenges.ChangesSince(earlier.Challenges).Select(change => change.After ?? new(change.Key, null))],
+    };
+}
