@@ -1,6 +1,7 @@
 using System.Text;
 using Orchestrator.Cli.Commands;
 using Orchestrator.Linux;
+using Orchestrator.Proxy;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shim;
 
@@ -20,6 +21,8 @@ internal static class Program
         }
         if (args is ["shim", .. var shim])
             return ShimHost.RunAsync(shim, Release.Version).GetAwaiter().GetResult();
+        if (args is ["proxy", .. var proxy])
+            return ProxyHost.RunAsync(proxy).GetAwaiter().GetResult();
         var code = args is ["runtime", .. var runtime]
             ? RuntimeHost.Run(runtime, Release.Version)
             : CommandLine.RunAsync(args, Shell.FromProcess(), CancellationToken.None).GetAwaiter().GetResult();

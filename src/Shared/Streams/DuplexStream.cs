@@ -3,7 +3,7 @@ using System.IO.Pipelines;
 namespace Orchestrator.Shared.Streams;
 
 /// <summary>Combines a connection's two pipes into one stream.</summary>
-internal class DuplexStream(IDuplexPipe pipe) : AsyncForwardStream
+public class DuplexStream(IDuplexPipe pipe) : AsyncForwardStream
 {
     private readonly Stream input = pipe.Input.AsStream(leaveOpen: true);
     private readonly Stream output = pipe.Output.AsStream(leaveOpen: true);

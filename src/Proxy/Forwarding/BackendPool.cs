@@ -1,0 +1,148 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Routes;
+
+namespace Orchestrator.Proxy.Forwarding;
+
+/// <summary>The backends of one service: the choice among them, and the wait for one.</summary>
+internal sealed class BackendPool(ServiceId serviceId)
+{
+    internal const int MaxWaiting = 4_096;
+
+    /// <summary>A service that has been unavailable for this long is not restarting, so its requests fail at once.</summary>
+    internal static readonly TimeSpan MaxOutage = TimeSpan.FromSeconds(60);
+
+    private const long Available = -1;
+
+    private volatile Members members = new([], [], [], null);
+    private TaskCompletionSource? wakeUp;
+    private long outageBegan = Available;
+    private uint splitTurn;
+    private uint stableTurn;
+    private uint canaryTurn;
+    private int requests;
+    private int waiting;
+
+    internal ServiceId ServiceId => serviceId;
+
+    internal string ServiceName { get; set; } = "";
+
+    internal Backend[] Backends => members.All;
+
+    internal void Replace(Backend[] backends, int? canaryWeight)
+    {
+        members = canaryWeight is null
+            ? new(backends, backends, [], null)
+            : new(backends, Array.FindAll(backends, b => !b.IsCanary), Array.FindAll(backends, b => b.IsCanary), canaryWeight);
+        if (backends.Length > 0)
+            EndOutage();
+    }
+
+    /// <summary>Counts a request of the service in, unless it has too many.</summary>
+    internal bool TryEnter(int maxRequests)
+    {
+        if (Interlocked.Increment(ref requests) <= maxRequests)
+            return true;
+        Leave();
+        return false;
+    }
+
+    internal void Leave() => Interlocked.Decrement(ref requests);
+
+    /// <summary>Chooses a target, and counts the request in at its backend. Null: there is none now.</summary>
+    /// <param name="sticky">The value of the client's cookie.</param>
+    /// <param name="failed">The targets that have failed this request.</param>
+    internal BackendTarget? Acquire(HttpRoute route, string? sticky, List<BackendTarget> failed, TimeSpan now)
+    {
+        while (true)
+        {
+            // A backend is removed after it has left the members, so the next turn does not find it again.
+            var target = Choose(route, sticky, failed, now);
+            if (target is null || target.Backend.TryEnter())
+                return target;
+        }
+    }
+
+    internal void EndOutage()
+    {
+        Volatile.Write(ref outageBegan, Available);
+        Interlocked.Exchange(ref wakeUp, null)?.TrySetResult();
+    }
+
+    /// <summary>Notes that a target has responded. That costs nothing unless there was an outage.</summary>
+    internal void ReportResponse()
+    {
+        if (Volatile.Read(ref outageBegan) != Available)
+            EndOutage();
+    }
+
+    /// <summary>Waits for a change of the backends or for the next connect to them. False: the request should not wait.</summary>
+    internal async Task<bool> WaitAsync(TimeSpan now, TimeProvider time)
+    {
+        var began = Interlocked.CompareExchange(ref outageBegan, now.Ticks, Available);
+        if (began != Available && now.Ticks - began > MaxOutage.Ticks)
+            return false;
+        try
+        {
+            if (Interlocked.Increment(ref waiting) > MaxWaiting)
+                return false;
+
+            // The first waiter owns the timer for all of them.
+            var own = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            var shared = Interlocked.CompareExchange(ref wakeUp, own, null);
+            await using var timer = shared is null
+                ? time.CreateTimer(
+                    _ => Interlocked.Exchange(ref wakeUp, null)?.TrySetResult(), null, BackendHealth.RetryInterval, Timeout.InfiniteTimeSpan)
+                : null;
+            await (shared ?? own).Task;
+            return true;
+        }
+        finally
+        {
+            Interlocked.Decrement(ref waiting);
+        }
+    }
+
+    private BackendTarget? Choose(HttpRoute route, string? sticky, List<BackendTarget> failed, TimeSpan now)
+    {
+        var (all, stable, canaries, weight) = members;
+        if (sticky is not null && FindSticky(all, sticky)?.FindTarget(route) is { } kept && !failed.Contains(kept) && kept.Health.TryUse(now))
+            return kept;
+
+        // Of every 100 requests exactly the weight goes to the canaries, evenly spread. Each group stands in for the other.
+        var isCanary = canaries.Length > 0 && (long)(Interlocked.Increment(ref splitTurn) % 100) * weight % 100 < weight;
+        var chosen = isCanary ? Rotate(canaries, ref canaryTurn) ?? Rotate(stable, ref stableTurn)
+            : Rotate(stable, ref stableTurn) ?? Rotate(canaries, ref canaryTurn);
+        for (var i = 0; chosen is null && i < all.Length; i++)
+        {
+            var target = all[(stableTurn + i) % all.Length].FindTarget(route);
+            if (target is not null && !failed.Contains(target) && target.Health.TryUseAsLastResort(now))
+                chosen = target;
+        }
+
+        return chosen;
+
+        // Round robin, but the next backend is taken if it has fewer requests in flight. So a task that hangs collects few of them.
+        BackendTarget? Rotate(Backend[] group, ref uint turn)
+        {
+            var first = group.Length > 1 ? Interlocked.Increment(ref turn) : 0;
+            for (var i = 0; i < group.Length; i++)
+            {
+                var backend = group[(first + i) % group.Length];
+                if (backend.FindTarget(route) is not { } target || failed.Contains(target))
+                    continue;
+                var next = group[(first + i + 1) % group.Length];
+                if (next.InFlight < backend.InFlight && next.FindTarget(route) is { Health.IsHealthy: true } idler && !failed.Contains(idler))
+                    return idler;
+                if (target.Health.TryUse(now))
+                    return target;
+            }
+
+            return null;
+        }
+    }
+
+    private static Backend? FindSticky(Backend[] backends, string value) => Array.Find(backends, backend => backend.StickyValue == value);
+
+    /// <param name="Stable">All backends if the canaries have no weight.</param>
+    private sealed record Members(Backend[] All, Backend[] Stable, Backend[] Canaries, int? CanaryWeight);
+}

@@ -1,0 +1,69 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using Orchestrator.Shared.Hosting;
+
+namespace Orchestrator.Proxy.Forwarding;
+
+/// <summary>One port of a task, with its pool of connections and its health.</summary>
+internal sealed class BackendTarget(Backend backend, IPEndPoint endPoint, bool isTls, TimeSpan connectTimeout) : IDisposable
+{
+    /// <summary>Below the 5 seconds after which Node.js, Apache and uvicorn close an idle connection, also when it is checked late.</summary>
+    private static readonly TimeSpan IdleConnectionTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly Lock guard = new();
+    private volatile HttpMessageInvoker? client;
+
+    internal Backend Backend => backend;
+
+    internal IPEndPoint EndPoint => endPoint;
+
+    internal bool IsTls => isTls;
+
+    internal string Name { get; } = endPoint.ToString();
+
+    internal string Origin { get; } = $"{(isTls ? "https" : "http")}://{endPoint}";
+
+    internal BackendHealth Health { get; } = new();
+
+    /// <summary>For requests that the backend has counted in: it is disposed only when there is none.</summary>
+    internal HttpMessageInvoker Client => client ?? CreateClient();
+
+    public void Dispose() => client?.Dispose();
+
+    private HttpMessageInvoker CreateClient()
+    {
+        lock (guard)
+        {
+            return client ??= new(new SocketsHttpHandler
+            {
+                UseProxy = false, UseCookies = false, AllowAutoRedirect = false, ActivityHeadersPropagator = null,
+                EnableMultipleHttp2Connections = true, ConnectTimeout = connectTimeout, ConnectCallback = ConnectAsync,
+                PooledConnectionIdleTimeout = IdleConnectionTimeout, MaxResponseDrainSize = 0,
+                RequestHeaderEncodingSelector = (_, _) => Encoding.Latin1, ResponseHeaderEncodingSelector = (_, _) => Encoding.Latin1,
+#pragma warning disable CA5359, MA0039 // A task's address comes from the cluster, and no authority signs it.
+                SslOptions = { RemoteCertificateValidationCallback = (_, _, _, _) => true },
+#pragma warning restore CA5359, MA0039
+            });
+        }
+    }
+
+    private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken stop)
+    {
+        var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            socket.NoDelay = true;
+            TcpKeepAlive.ForClients.Apply(socket);
+            await socket.ConnectAsync(endPoint, stop);
+            return isTls || context.InitialRequestMessage.Version.Major > 1
+                ? new NetworkStream(socket, ownsSocket: true)
+                : new BackendStream(socket);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+}

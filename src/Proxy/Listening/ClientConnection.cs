@@ -1,0 +1,62 @@
+using System.Net;
+using Microsoft.AspNetCore.Connections;
+using Orchestrator.Proxy.Guards;
+using Orchestrator.Proxy.Routing;
+
+namespace Orchestrator.Proxy.Listening;
+
+/// <summary>The facts about a client's connection that its requests share.</summary>
+internal sealed class ClientConnection(ConnectionContext transport, ConnectionTable table)
+{
+    /// <summary>
+    /// The cancelled requests from which on a connection is closed, if they are most of its requests. A reset of an HTTP/2 stream costs a
+    /// client nothing, and a task a request and a connection.
+    /// </summary>
+    internal const int MaxCancelled = 500;
+
+    private int active;
+    private int balance;
+
+    /// <summary>The other end of the socket, or the client that its PROXY header names.</summary>
+    internal IPAddress Peer { get; private set; } = AddressRanges.Unmap((transport.RemoteEndPoint as IPEndPoint)?.Address ?? IPAddress.None);
+
+    internal string PeerText { get => field ??= Peer.ToString(); private set; }
+
+    internal bool HasProxyHeader { get; private set; }
+
+    /// <summary>The name in the TLS handshake.</summary>
+    internal string? ServerName { get; set; }
+
+    /// <summary>The certificate of the TLS handshake.</summary>
+    internal ServedCertificate? Certificate { get; set; }
+
+    internal bool IsTls => Certificate is not null;
+
+    internal bool IsRetiring => table.IsRetiring;
+
+    internal bool IsBusy => Volatile.Read(ref active) > 0;
+
+    /// <summary>Whether a request has ended since the table last looked for a connection to close.</summary>
+    internal bool WasUsed { get; set; }
+
+    /// <param name="client">Null: the load balancer speaks for itself, as in a health check.</param>
+    internal void AcceptProxyHeader(IPAddress? client)
+    {
+        (HasProxyHeader, Peer) = (true, client is null ? Peer : AddressRanges.Unmap(client));
+        PeerText = Peer.ToString();
+    }
+
+    internal void BeginRequest() => Interlocked.Increment(ref active);
+
+    internal void EndRequest(bool isCancelled)
+    {
+        WasUsed = true;
+        Interlocked.Decrement(ref active);
+        if (!isCancelled && Volatile.Read(ref balance) > 0)
+            Interlocked.Decrement(ref balance);
+        else if (isCancelled && Interlocked.Increment(ref balance) == MaxCancelled)
+            Abort("the client cancels most of its requests");
+    }
+
+    internal void Abort(string reason) => transport.Abort(new ConnectionAbortedException(reason));
+}

@@ -1,0 +1,93 @@
+using System.IO.Pipelines;
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using Orchestrator.Proxy.Routing;
+using Orchestrator.Shared.Streams;
+
+namespace Orchestrator.Proxy.Listening;
+
+/// <summary>TLS on a client's connection, with the certificate of the server name that the client asks for.</summary>
+internal sealed class ClientTls : IDuplexPipe, ITlsConnectionFeature, ITlsApplicationProtocolFeature, IAsyncDisposable
+{
+    private static readonly List<SslApplicationProtocol> Protocols = [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11];
+
+    /// <summary>A fatal alert unrecognized_name (RFC 6066, section 3), which <see cref="SslStream"/> cannot send.</summary>
+    private static readonly byte[] UnrecognizedName = [21, 3, 3, 0, 2, 2, 112];
+
+    private static readonly StreamPipeReaderOptions Reading = new(leaveOpen: true, useZeroByteReads: true);
+    private static readonly StreamPipeWriterOptions Writing = new(minimumBufferSize: 16 << 10, leaveOpen: true);
+
+    private readonly ConnectionContext connection;
+    private readonly IDuplexPipe plain;
+    private readonly SslStream tls;
+
+    internal ClientTls(ConnectionContext connection)
+    {
+        (this.connection, plain) = (connection, connection.Transport);
+        tls = new(new DuplexStream(plain));
+        (Input, Output) = (PipeReader.Create(tls, Reading), PipeWriter.Create(tls, Writing));
+    }
+
+    public PipeReader Input { get; }
+
+    public PipeWriter Output { get; }
+
+    public ReadOnlyMemory<byte> ApplicationProtocol => tls.NegotiatedApplicationProtocol.Protocol;
+
+    public X509Certificate2? ClientCertificate { get; set; }
+
+    internal bool IsHttp2 => tls.NegotiatedApplicationProtocol == SslApplicationProtocol.Http2;
+
+    public Task<X509Certificate2?> GetClientCertificateAsync(CancellationToken cancellationToken) => Task.FromResult(ClientCertificate);
+
+    /// <summary>A name without a certificate fails here, and leaves nothing behind.</summary>
+    internal async Task HandshakeAsync(ClientConnection client, CertificateTable certificates, CancellationToken stop)
+    {
+        await tls.AuthenticateAsServerAsync(SelectAsync, null, stop);
+        connection.Features.Set<ITlsConnectionFeature>(this);
+        connection.Features.Set<ITlsApplicationProtocolFeature>(this);
+        connection.Transport = this;
+
+        async ValueTask<SslServerAuthenticationOptions> SelectAsync(SslStream stream, SslClientHelloInfo hello, object? state, CancellationToken token)
+        {
+            client.ServerName = hello.ServerName.TrimEnd('.').ToLowerInvariant();
+            client.Certificate = certificates.Find(client.ServerName);
+            if (client.Certificate?.Load() is { } context)
+            {
+#pragma warning disable CA5398 // The host's OpenSSL may allow older versions.
+                return new()
+                {
+                    ServerCertificateContext = context, ApplicationProtocols = Protocols, AllowRenegotiation = false,
+                    EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
+                };
+#pragma warning restore CA5398
+            }
+
+            await plain.Output.WriteAsync(UnrecognizedName, token);
+            throw new AuthenticationException("the server name has no certificate");
+        }
+    }
+
+    /// <summary>Sends close_notify, by which a client tells the end of a response without a length from a cut.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        try
+        {
+            await Input.CompleteAsync();
+            await Output.CompleteAsync();
+            if (tls.IsAuthenticated)
+                await tls.ShutdownAsync();
+        }
+        catch (Exception gone) when (gone is IOException or InvalidOperationException or NotSupportedException or OperationCanceledException)
+        {
+            // The client has closed the connection, or it was aborted within a write.
+        }
+
+        connection.Transport = plain;
+        await tls.DisposeAsync();
+    }
+}

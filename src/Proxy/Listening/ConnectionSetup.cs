@@ -1,0 +1,90 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using System.Net;
+using System.Security.Authentication;
+using Microsoft.AspNetCore.Connections;
+using Orchestrator.Proxy.Telemetry;
+
+namespace Orchestrator.Proxy.Listening;
+
+/// <summary>The steps of a connection before its first request: the limit, the PROXY header, TLS, and the version of HTTP.</summary>
+internal sealed class ConnectionSetup(ProxyTable table, ConnectionTable connections, AccessLog log, TimeSpan timeout, TimeProvider time)
+{
+    private static ReadOnlySpan<byte> Http2Preface => "PRI "u8;
+
+    internal async Task RunAsync(ConnectionContext connection, ConnectionDelegate http1, ConnectionDelegate http2)
+    {
+        var client = new ClientConnection(connection, connections);
+        if (connections.TryAdd(client) is not { } entry)
+            return;
+        try
+        {
+            connection.Features.Set(client);
+            await using var tls = (connection.LocalEndPoint as IPEndPoint)?.Port == table.Settings.HttpsPort ? new ClientTls(connection) : null;
+            if (await NegotiateAsync(connection, client, tls) is { } isHttp2)
+                await (isHttp2 ? http2 : http1)(connection);
+        }
+        finally
+        {
+            connections.Remove(entry);
+        }
+    }
+
+    /// <summary>Returns whether the client speaks HTTP/2; null if it has failed or left.</summary>
+    private async Task<bool?> NegotiateAsync(ConnectionContext connection, ClientConnection client, ClientTls? tls)
+    {
+        using var deadline = new CancellationTokenSource(timeout, time);
+        try
+        {
+            // The header is required of a listed address and never read from another: a guess would let clients name any address.
+            if (table.Settings.ProxyProtocolFrom.Contains(client.Peer))
+                client.AcceptProxyHeader(await ReadProxyHeaderAsync(connection.Transport.Input, deadline.Token));
+            if (tls is null)
+                return await StartsWithPrefaceAsync(connection.Transport.Input, deadline.Token);
+            await tls.HandshakeAsync(client, table.Certificates, deadline.Token);
+            return tls.IsHttp2;
+        }
+        catch (Exception failure) when (failure is InvalidDataException or AuthenticationException)
+        {
+            var reason = failure is InvalidDataException ? failure.Message
+                : client is { ServerName: not null, Certificate: null } ? "the server name has no certificate"
+                : "the TLS handshake failed";
+            log.Add(new(
+                time.GetUtcNow(), TimeSpan.Zero, 400, client.PeerText, "-", tls is null ? "http" : "https",
+                AccessLog.Shorten(client.ServerName ?? ""), "", "-", null, null, reason));
+            return null;
+        }
+        catch (Exception gone) when (gone is IOException or OperationCanceledException)
+        {
+            // Health checks and port scans connect and send nothing.
+            return null;
+        }
+    }
+
+    private static async Task<IPAddress?> ReadProxyHeaderAsync(PipeReader input, CancellationToken stop)
+    {
+        while (true)
+        {
+            var read = await input.ReadAsync(stop);
+            var start = read.Buffer.Slice(0, Math.Min(read.Buffer.Length, ProxyProtocol.MaxHeaderBytes)).ToArray();
+            if (ProxyProtocol.Parse(start, out var client) is > 0 and var length)
+            {
+                input.AdvanceTo(read.Buffer.GetPosition(length));
+                return client;
+            }
+
+            input.AdvanceTo(read.Buffer.Start, read.Buffer.End);
+            if (read.IsCompleted)
+                throw new EndOfStreamException();
+        }
+    }
+
+    /// <summary>Without TLS, a client of HTTP/2 begins with its preface (RFC 9113, section 3.3). gRPC's clients do so.</summary>
+    private static async Task<bool> StartsWithPrefaceAsync(PipeReader input, CancellationToken stop)
+    {
+        var read = await input.ReadAtLeastAsync(Http2Preface.Length, stop);
+        var isHttp2 = new SequenceReader<byte>(read.Buffer).IsNext(Http2Preface);
+        input.AdvanceTo(read.Buffer.Start);
+        return isHttp2;
+    }
+}

@@ -1,0 +1,37 @@
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Hosting.Server.Abstractions;
+using Microsoft.AspNetCore.Http.Features;
+using Orchestrator.Proxy.Forwarding;
+using Orchestrator.Proxy.Telemetry;
+
+namespace Orchestrator.Proxy;
+
+/// <summary>Kestrel's entry for requests. It counts and logs each one after its response has ended.</summary>
+internal sealed class ProxyApplication(RequestHandler handler, AccessLog log, MonotonicClock clock) : IHttpApplication<Exchange>
+{
+    public Exchange CreateContext(IFeatureCollection contextFeatures)
+    {
+        var exchange = contextFeatures is IHostContextContainer<Exchange> container
+            ? container.HostContext ??= new(contextFeatures, clock)
+            : new(contextFeatures, clock);
+        exchange.Begin(contextFeatures);
+        exchange.Connection.BeginRequest();
+        return exchange;
+    }
+
+    public Task ProcessRequestAsync(Exchange context) => handler.HandleAsync(context);
+
+    public void DisposeContext(Exchange context, Exception? exception)
+    {
+        var (now, request, status) = (clock.Now, context.Http.Request, context.Http.Response.StatusCode);
+        var isBroken = exception is not null || context.Failure is { Kind: not FailureKind.Client };
+        context.Route?.Counters.Add(status, isBroken, (context.Responded ?? now) - context.Began);
+        var path = context.Target.Path ?? context.Http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?')[0];
+        log.Add(new(
+            clock.Time.GetUtcNow(), now - context.Began, status, context.ClientText, AccessLog.Shorten(request.Method), context.Scheme,
+            AccessLog.Shorten(context.Host), AccessLog.Shorten(path), request.Protocol, context.Route?.Pool.ServiceName,
+            context.Backend?.Name, context.Error));
+        context.Connection.EndRequest(ReferenceEquals(context.Failure, ForwardFailure.ClientLeft));
+        context.End();
+    }
+}

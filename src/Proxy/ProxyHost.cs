@@ -1,0 +1,109 @@
+using System.Collections;
+using System.Globalization;
+using System.Runtime.InteropServices;
+using Microsoft.Extensions.Logging;
+using Orchestrator.Linux;
+using Orchestrator.Shared.Hosting;
+
+namespace Orchestrator.Proxy;
+
+/// <summary><c>orch proxy --dir DIR</c>, started by the daemon: serves the cluster's routes on this node.</summary>
+public static class ProxyHost
+{
+    /// <summary>The user and group <c>nobody</c>.</summary>
+    private const uint Nobody = 65_534;
+
+    /// <summary>Marks the environment that <see cref="Restart"/> has made.</summary>
+    private const string PreparedVariable = "ORCH_PROXY_PREPARED";
+
+    /// <summary>Descriptors for the proxy's own files and for control calls.</summary>
+    private const int ReservedFiles = 256;
+
+    private const int MaxPollThreads = 16;
+
+    public static async Task<int> RunAsync(IReadOnlyList<string> arguments)
+    {
+        if (arguments is not ["--dir", [_, ..] directory])
+        {
+            await Console.Error.WriteLineAsync("usage: orch proxy --dir DIR (orch daemon starts it; there is no need to run it by hand)");
+            return 1;
+        }
+
+        try
+        {
+            if (Environment.GetEnvironmentVariable(PreparedVariable) is null || !Privileges.AreFrozen)
+                throw Restart();
+            await ServeAsync(directory);
+            return 0;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            await Console.Error.WriteLineAsync($"orch proxy: {failure.Message}");
+            return 1;
+        }
+    }
+
+    private static async Task ServeAsync(string directory)
+    {
+        var time = TimeProvider.System;
+        using var logs = new ConsoleLog(Console.Error, time).Factory(new LogFilter(LogLevel.Information));
+        using var stopping = new CancellationTokenSource();
+        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+
+        // A client's connection may need another one to a task.
+        var connections = (int)Math.Clamp((Privileges.RaiseOpenFileLimit() - ReservedFiles) / 2, 64, ProxyOptions.DefaultMaxConnections);
+        var options = new ProxyOptions(directory)
+        {
+            MaxConnections = connections, MaxServiceRequests = Math.Min(connections / 2, ProxyOptions.DefaultMaxServiceRequests),
+            DropPrivileges = Environment.IsPrivilegedProcess ? () => Privileges.BecomeUser(Nobody, Nobody) : null,
+        };
+        await using var server = await ProxyServer.StartAsync(options, time, logs);
+        var trimming = IdleMemoryTrimmer.RunAsync(IdleMemoryTrimmer.ShimBurst, time, stopping.Token);
+        await server.RunAsync(stopping.Token);
+        await stopping.CancelAsync();
+        await trimming.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // The second signal has its default action.
+        void Stop(PosixSignalContext signal)
+        {
+            signal.Cancel = !stopping.IsCancellationRequested;
+            stopping.Cancel();
+        }
+    }
+
+    /// <summary>
+    /// Executes this program again, in the same process. Only so do all threads get no_new_privs, and the runtime its settings. The daemon's
+    /// variables stay behind, because they may hold credentials. Returns only if it fails.
+    /// </summary>
+    private static LinuxException Restart()
+    {
+        var variables = new Dictionary<string, string>(StringComparer.Ordinal)
+        {
+            // The thread that polls a socket also handles its request, as in nginx.
+            ["DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS"] = "1",
+            ["DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"] = Math.Min(Environment.ProcessorCount, MaxPollThreads).ToString(CultureInfo.InvariantCulture),
+            ["DOTNET_gcConcurrent"] = "0",
+            ["DOTNET_GCgen0size"] = "0x400000",
+            ["DOTNET_EnableDiagnostics"] = "0",
+            ["MALLOC_ARENA_MAX"] = "2",
+
+            // The proxy verifies no certificate, and the host's roots would take megabytes.
+            ["SSL_CERT_FILE"] = "/dev/null",
+            ["SSL_CERT_DIR"] = "/dev/null",
+            ["HOME"] = "/nonexistent",
+            [PreparedVariable] = "1",
+        };
+        foreach (DictionaryEntry entry in Environment.GetEnvironmentVariables())
+        {
+            if (entry is { Key: string name, Value: string value }
+                && (name.StartsWith("DOTNET_", StringComparison.Ordinal) || name.StartsWith("OPENSSL_", StringComparison.Ordinal)
+                    || name == "LD_LIBRARY_PATH"))
+                variables.TryAdd(name, value);
+        }
+
+        Privileges.Freeze();
+        var words = File.ReadAllText("/proc/self/cmdline").Split('\0')[1..^1];
+        return CurrentProcess.Execute([Environment.ProcessPath!, .. words], [.. variables.Select(v => $"{v.Key}={v.Value}")]);
+    }
+}

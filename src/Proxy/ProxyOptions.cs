@@ -1,0 +1,44 @@
+using Microsoft.Win32.SafeHandles;
+using Orchestrator.Linux;
+
+namespace Orchestrator.Proxy;
+
+/// <summary>The directory of a proxy, its limits, and its ties to the process.</summary>
+internal sealed record ProxyOptions(string Directory)
+{
+    internal const int DefaultMaxConnections = 32_768;
+    internal const int DefaultMaxServiceRequests = 16_384;
+
+    internal static readonly TimeSpan DefaultHandshakeTimeout = TimeSpan.FromSeconds(10);
+    internal static readonly TimeSpan DefaultBackendWait = TimeSpan.FromSeconds(15);
+    internal static readonly TimeSpan DefaultConnectTimeout = TimeSpan.FromSeconds(3);
+    internal static readonly TimeSpan DefaultIdleTimeout = TimeSpan.FromMinutes(2);
+
+    internal int MaxConnections { get; init; } = DefaultMaxConnections;
+
+    /// <summary>The requests of one service in flight. It is below the connections, so a service that hangs leaves some to the others.</summary>
+    internal int MaxServiceRequests { get; init; } = DefaultMaxServiceRequests;
+
+    /// <summary>The time for a connection's PROXY header, TLS handshake and first bytes.</summary>
+    internal TimeSpan HandshakeTimeout { get; init; } = DefaultHandshakeTimeout;
+
+    /// <summary>The time that a request waits for a task that accepts it.</summary>
+    internal TimeSpan BackendWait { get; init; } = DefaultBackendWait;
+
+    internal TimeSpan ConnectTimeout { get; init; } = DefaultConnectTimeout;
+
+    /// <summary>The time that a request may pass without a byte in either direction, unless it is a stream.</summary>
+    internal TimeSpan IdleTimeout { get; init; } = DefaultIdleTimeout;
+
+    /// <summary>
+    /// The time that idle connections stay open after a handover. Closing one loses a request that is just on its way, so busy clients are
+    /// told in a response to connect again.
+    /// </summary>
+    internal TimeSpan Linger { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>Opens the listening socket of a port.</summary>
+    internal Func<int, SafeFileHandle> Listen { get; init; } = TcpListeners.Open;
+
+    /// <summary>Called when the files and ports are open, before the first byte of a client is read.</summary>
+    internal Action? DropPrivileges { get; init; }
+}

@@ -1,0 +1,79 @@
+using Orchestrator.Proxy.Forwarding;
+using Orchestrator.Proxy.Guards;
+using Orchestrator.Proxy.Routing;
+using Orchestrator.Proxy.Storage;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Proxy;
+
+/// <summary>Everything that the daemon has sent, in the forms in which connections and requests read it. One caller at a time changes it.</summary>
+internal sealed class ProxyTable(TimeSpan connectTimeout)
+{
+    private volatile ProxySettings settings = new(new());
+
+    internal TableState State { get; } = new();
+
+    internal RouteTable Routes { get; } = new();
+
+    internal BackendTable Backends { get; } = new(connectTimeout);
+
+    internal CertificateTable Certificates { get; } = new();
+
+    internal ProxySettings Settings => settings;
+
+    /// <summary>None before the first change: the default ports may belong to another program.</summary>
+    internal int[] Ports => State.Config is null ? [] : [settings.HttpPort, settings.HttpsPort];
+
+    /// <summary>Backends and certificates come first, so a new route never lacks them.</summary>
+    /// <exception cref="InvalidDataException">A backend is invalid. Nothing has changed.</exception>
+    internal void Apply(ProxyChanges sent)
+    {
+        if (sent.Backends.SelectMany(service => service.Backends)
+            .FirstOrDefault(backend => !AddressText.TryRead(backend.Address, out _) || backend.Port is < 1 or > 65535) is { } invalid)
+            throw new InvalidDataException($"backend '{invalid.Address}' with port '{invalid.Port}' is invalid");
+        var changes = State.Apply(sent);
+        if (!ReferenceEquals(changes.Config, settings.Config))
+            settings = new(changes.Config!);
+        foreach (var backends in changes.Backends)
+            Backends.Apply(backends);
+        foreach (var certificate in changes.Certificates)
+            Certificates.Apply(certificate);
+        Routes.Apply(changes.Routes, Backends.GetPool);
+        foreach (var service in changes.Routes.Select(routes => routes.ServiceId).Concat(changes.Backends.Select(b => b.ServiceId)))
+        {
+            if (!Routes.Has(service))
+                Backends.Prune(service);
+        }
+    }
+
+    internal IEnumerable<RouteTraffic> ReadTraffic() =>
+        from route in Routes.All.DistinctBy(route => route.Counters)
+        let traffic = route.Counters.Read()
+        where traffic is not null
+        select traffic with
+        {
+            ServiceId = route.Pool.ServiceId, ServiceName = route.Pool.ServiceName, Host = route.Spec.Host, Path = route.Spec.Path,
+        };
+
+    internal IEnumerable<string> FindProblems(MonotonicClock clock) =>
+    [
+        .. Routes.All.Where(route => route.Problem is not null).Select(route => $"route {route}: {route.Problem}"),
+        .. Certificates.FindProblems(clock.Time.GetUtcNow()), .. Backends.FindProblems(clock.Now),
+    ];
+}
+
+/// <summary>A <see cref="ProxyConfig"/> with its defaults filled in and its ranges parsed.</summary>
+internal sealed class ProxySettings(ProxyConfig config)
+{
+    internal ProxyConfig Config => config;
+
+    internal int HttpPort => config.HttpPort ?? 80;
+
+    internal int HttpsPort => config.HttpsPort ?? 443;
+
+    internal AddressRanges Trusted { get; } = AddressRanges.Parse(config.TrustedProxies);
+
+    internal AddressRanges ProxyProtocolFrom { get; } = AddressRanges.Parse(config.ProxyProtocolFrom);
+}

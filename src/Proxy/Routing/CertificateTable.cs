@@ -1,0 +1,72 @@
+using System.Collections.Concurrent;
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Proxy.Routing;
+
+/// <summary>The certificates by host name. Handshakes read it without a lock.</summary>
+internal sealed class CertificateTable
+{
+    private readonly ConcurrentDictionary<string, ServedCertificate> hosts = new(StringComparer.Ordinal);
+
+    internal ServedCertificate? Find(string host) =>
+        hosts.GetValueOrDefault(host) ?? (RouteTable.WildcardFor(host) is { } wildcard ? hosts.GetValueOrDefault(wildcard) : null);
+
+    internal void Apply(HostCertificate change)
+    {
+        if (change.Chain is null)
+            hosts.TryRemove(change.Host, out _);
+        else if (hosts.GetValueOrDefault(change.Host)?.Pem != change)
+            hosts[change.Host] = new(change);
+    }
+
+    internal IEnumerable<string> FindProblems(DateTimeOffset now) => hosts.Select(host => host.Value.FindProblem(now)).OfType<string>();
+}
+
+/// <summary>A certificate that is parsed at its first handshake: OpenSSL's form of it takes ten times the memory of its PEM.</summary>
+internal sealed class ServedCertificate(HostCertificate pem)
+{
+    private readonly Lock guard = new();
+    private SslStreamCertificateContext? context;
+    private string? defect;
+    private DateTimeOffset notAfter = DateTimeOffset.MaxValue;
+
+    internal HostCertificate Pem => pem;
+
+    /// <summary>Null: the chain or the key is invalid.</summary>
+    internal SslStreamCertificateContext? Load()
+    {
+        lock (guard)
+        {
+            if (context is not null || defect is not null)
+                return context;
+            try
+            {
+                var leaf = X509Certificate2.CreateFromPem(pem.Chain, pem.Key);
+                var chain = new X509Certificate2Collection();
+                chain.ImportFromPem(pem.Chain);
+                chain.RemoveAt(0);
+                notAfter = leaf.NotAfter.ToUniversalTime();
+                return context = SslStreamCertificateContext.Create(leaf, chain, offline: true);
+            }
+            catch (Exception invalid) when (invalid is CryptographicException or ArgumentException or NotSupportedException)
+            {
+                defect = invalid.Message;
+                return null;
+            }
+        }
+    }
+
+    /// <summary>An expired certificate is still presented: a client's error then names the cause.</summary>
+    internal string? FindProblem(DateTimeOffset now)
+    {
+        lock (guard)
+        {
+            return defect is not null ? $"the certificate of {pem.Host} cannot be used: {defect}"
+                : notAfter < now ? $"the certificate of {pem.Host} expired at {notAfter:u}"
+                : null;
+        }
+    }
+}

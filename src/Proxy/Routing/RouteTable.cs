@@ -1,0 +1,74 @@
+using System.Collections.Concurrent;
+using Orchestrator.Proxy.Forwarding;
+using Orchestrator.Proxy.Telemetry;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Proxy.Routing;
+
+/// <summary>All routes by host. Requests read it without a lock, and one caller at a time changes it.</summary>
+internal sealed class RouteTable
+{
+    private readonly ConcurrentDictionary<string, HostRoutes> hosts = new(StringComparer.Ordinal);
+    private readonly Dictionary<ServiceId, ServedRoute[]> services = [];
+
+    internal IEnumerable<ServedRoute> All => services.Values.SelectMany(routes => routes);
+
+    internal bool Has(ServiceId service) => services.ContainsKey(service);
+
+    /// <summary>The wildcard that matches a name. Null: the name has one label.</summary>
+    internal static string? WildcardFor(string host) =>
+        host.IndexOf('.', StringComparison.Ordinal) is > 0 and var dot ? string.Concat("*", host.AsSpan(dot)) : null;
+
+    /// <summary>Looks among the routes of the host, then of its wildcard, then of all hosts.</summary>
+    /// <param name="guards">As in <see cref="HostRoutes.Find"/>.</param>
+    internal ServedRoute? Find(string host, RequestTarget target, RouteSchemes scheme, List<ServedRoute> guards)
+    {
+        return FindAt(host) ?? FindAt(WildcardFor(host)) ?? FindAt(HostNames.Any);
+
+        ServedRoute? FindAt(string? name) =>
+            name is not null && hosts.TryGetValue(name, out var routes) ? routes.Find(target, scheme, guards) : null;
+    }
+
+    /// <summary>The routes of a host change in one step, so a path that moves to another service is never without its route.</summary>
+    /// <param name="changes">At most one for each service.</param>
+    internal void Apply(IEnumerable<ServiceRoutes> changes, Func<ServiceId, BackendPool> findPool)
+    {
+        var (removed, added) = (new HashSet<ServedRoute>(), new List<ServedRoute>());
+        foreach (var change in changes)
+        {
+            var before = services.Remove(change.ServiceId, out var known) ? known : [];
+            removed.UnionWith(before);
+            if (change.Routes.Count + change.Withheld.Count > 0)
+                added.AddRange(services[change.ServiceId] = Compile(change, before, findPool(change.ServiceId)));
+        }
+
+        var addedByHost = added.ToLookup(route => route.Spec.Host, StringComparer.Ordinal);
+        foreach (var host in added.Concat(removed).Select(route => route.Spec.Host).Distinct(StringComparer.Ordinal))
+        {
+            if (HostRoutes.Change(hosts.GetValueOrDefault(host), removed, addedByHost[host]) is { } routes)
+                hosts[host] = routes;
+            else
+                hosts.TryRemove(host, out _);
+        }
+    }
+
+    /// <summary>A host and path keep their counters, and with them their rate limit's buckets.</summary>
+    private static ServedRoute[] Compile(ServiceRoutes service, ServedRoute[] before, BackendPool pool)
+    {
+        pool.ServiceName = service.ServiceName;
+        var counters = new Dictionary<string, RouteCounters>(StringComparer.Ordinal);
+        foreach (var route in before)
+            counters[route.ToString()] = route.Counters;
+        return [.. service.Routes.Select(spec => Make(spec, false)), .. service.Withheld.Select(spec => Make(spec, true))];
+
+        ServedRoute Make(HttpRoute spec, bool isWithheld)
+        {
+            if (!counters.TryGetValue(spec.Host + spec.Path, out var kept))
+                counters[spec.Host + spec.Path] = kept = new();
+            return new(spec, pool, kept, isWithheld);
+        }
+    }
+}

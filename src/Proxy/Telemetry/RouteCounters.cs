@@ -1,0 +1,41 @@
+using Orchestrator.Shared.Model.Routes;
+
+namespace Orchestrator.Proxy.Telemetry;
+
+/// <summary>The counters of one route. They take memory from its first request on.</summary>
+internal sealed class RouteCounters
+{
+    private const int ClientErrors = 0;
+    private const int Errors = 1;
+    private const int Ticks = 2;
+    private const int FirstBucket = 3;
+
+    private static readonly long[] Limits = [.. RouteTraffic.LatencyLimits.Select(limit => (long)(limit * TimeSpan.TicksPerSecond))];
+
+    private long[]? values;
+
+    internal void Add(int status, bool isBroken, TimeSpan latency)
+    {
+        var all = values ?? LazyInitializer.EnsureInitialized(ref values, () => new long[FirstBucket + Limits.Length + 1]);
+        var bucket = 0;
+        while (bucket < Limits.Length && latency.Ticks > Limits[bucket])
+            bucket++;
+        Interlocked.Increment(ref all[FirstBucket + bucket]);
+        Interlocked.Add(ref all[Ticks], latency.Ticks);
+        if (isBroken || status >= 400)
+            Interlocked.Increment(ref all[isBroken || status >= 500 ? Errors : ClientErrors]);
+    }
+
+    /// <summary>The counters without the route's names. Null: it has had no request.</summary>
+    internal RouteTraffic? Read()
+    {
+        if (values is null)
+            return null;
+        long[] all = [.. values];
+        return new()
+        {
+            Requests = all[FirstBucket..].Sum(), ClientErrors = all[ClientErrors], Errors = all[Errors], Latency = all[FirstBucket..],
+            LatencySum = new(all[Ticks]),
+        };
+    }
+}
