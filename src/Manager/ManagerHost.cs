@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Collections.Immutable;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Manager.Acme;
 using Orchestrator.Manager.Certificates;
 using Orchestrator.Manager.Csi;
 using Orchestrator.Manager.Dispatch;
@@ -191,6 +192,7 @@ public sealed class ManagerHost : IAsyncDisposable
     {
         ManagerMetrics.Cluster(to, cluster.Current, Failures);
         VolumeMetrics.Write(to, cluster.Current, options.Time.GetUtcNow());
+        CertificateMetrics.Write(to, cluster.Current, options.Time.GetUtcNow());
         ManagerMetrics.Raft(to, raft, options.Commits, cluster);
         ManagerMetrics.Dispatcher(to, dispatcher.Sessions);
     }

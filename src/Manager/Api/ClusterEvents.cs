@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Volumes;
@@ -74,8 +75,19 @@ public static class ClusterEvents
             (ChangeKind.Created, _, StoredPayload p) => Message(p.Noun, "create", p.Id, p.Content.Name),
             (ChangeKind.Updated, _, StoredPayload p) => Message(p.Noun, "update", p.Id, p.Content.Name),
             (ChangeKind.Removed, StoredPayload p, _) => Message(p.Noun, "remove", p.Id, p.Content.Name),
+            (_, _, CertificateEvent happened) => Certificate(happened),
             _ => null,
         };
+    }
+
+    private static EventMessage Certificate(CertificateEvent happened)
+    {
+        var attributes = new Dictionary<string, string>(StringComparer.Ordinal);
+        if (happened.NotAfter is { } end)
+            attributes["notafter"] = FormattableString.Invariant($"{end.UtcDateTime:s}Z");
+        if (happened.Error is { } error)
+            attributes["error"] = error;
+        return Message("certificate", happened.Action, happened.Name, happened.Name, attributes);
     }
 
     private static EventMessage? Updated(Service before, Service after)

@@ -21,7 +21,7 @@ internal sealed class WorkQueue
     private readonly Queue<ServiceWork> fresh = [];
     private readonly Queue<ServiceWork> busy = [];
     private readonly Dictionary<Resource, HashSet<WorkKey>> waiters = [];
-    private readonly WakeTimes timers = new();
+    private readonly WakeTimes<WorkKey> timers = new();
 
     /// <summary>The newest state whose keys are here. During a turn and after it, this is the state that the turn will lead to.</summary>
     internal ClusterState State { get; private set; } = ClusterState.Empty;

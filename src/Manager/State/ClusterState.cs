@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Sites;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -123,6 +124,18 @@ public sealed record ClusterState
 
     /// <summary>Follows <see cref="ClusterVolumes"/>.</summary>
     internal ClusterVolumeIndex ClusterVolumeIndex { get; private init; } = ClusterVolumeIndex.Empty;
+
+    /// <summary>The certificates of routes, by host name.</summary>
+    internal BTreeMap<string, SiteCertificate> SiteCertificates { get; init; } = BTreeMap<string, SiteCertificate>.Empty;
+
+    /// <summary>By the URL of the authority's directory.</summary>
+    internal BTreeMap<string, AcmeAccount> AcmeAccounts { get; init; } = BTreeMap<string, AcmeAccount>.Empty;
+
+    /// <summary>Holds at most one: <see cref="PrivateCa"/>.</summary>
+    internal BTreeMap<string, PrivateCa> PrivateCas { get; init; } = BTreeMap<string, PrivateCa>.Empty;
+
+    /// <summary>The CA for private host names; null until one is needed.</summary>
+    internal PrivateCa? PrivateCa => PrivateCas.Values.FirstOrDefault();
 
     /// <summary>Earlier versions of secrets and configs that a spec, a history or a task still needs, by id.</summary>
     internal BTreeMap<string, RetiredPayload> RetiredPayloads { get; init; } = BTreeMap<string, RetiredPayload>.Empty;

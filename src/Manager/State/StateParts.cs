@@ -16,4 +16,10 @@ internal enum StateParts
 
     /// <summary>The cluster volumes, which are also part of <see cref="Work"/>.</summary>
     ClusterVolumes = 8,
+
+    /// <summary>The certificates of routes, the accounts at their authorities, and the private CA.</summary>
+    Certificates = 16,
+
+    /// <summary>Services without their tasks. They are also part of <see cref="Work"/>.</summary>
+    Services = 32,
 }

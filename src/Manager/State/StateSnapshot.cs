@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Sites;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
@@ -32,6 +33,9 @@ internal sealed record SnapshotRecord
     public ServiceHistory? ServiceHistory { get; init; }
     public StackHistory? StackHistory { get; init; }
     public OwnedVolume? OwnedVolume { get; init; }
+    public SiteCertificate? SiteCertificate { get; init; }
+    public AcmeAccount? AcmeAccount { get; init; }
+    public PrivateCa? PrivateCa { get; init; }
     public StoredTask? Task { get; init; }
     public StoredRequest? Request { get; init; }
 

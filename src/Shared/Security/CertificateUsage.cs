@@ -6,9 +6,9 @@ namespace Orchestrator.Shared.Security;
 /// The extended key usages of TLS (RFC 5280, 4.2.1.12). <c>SslStream</c> demands the peer's usage from every chain that it builds; a
 /// chain that orch builds itself has to name it.
 /// </summary>
-internal static class CertificateUsage
+public static class CertificateUsage
 {
-    internal static Oid Server => new("1.3.6.1.5.5.7.3.1");
+    public static Oid Server => new("1.3.6.1.5.5.7.3.1");
 
-    internal static Oid Client => new("1.3.6.1.5.5.7.3.2");
+    public static Oid Client => new("1.3.6.1.5.5.7.3.2");
 }

@@ -157,6 +157,8 @@ internal static class CommandApplier
             case HoldClusterVolume hold: PublicationSteps.Hold(draft, hold); break;
             case BeginPublication begin: PublicationSteps.Begin(draft, begin); break;
             case AdvancePublication advance: PublicationSteps.Advance(draft, advance); break;
+            case EditCertificates edit: CertificateSteps.Edit(draft, edit); break;
+            case SetPrivateCa set: CertificateSteps.SetCa(draft, set); break;
             case AddPart add: PartSteps.Add(draft, add.Part); break;
             case ApplyParts: PartSteps.RefuseIncomplete(draft); break; // Run has not found its parts
             case DiscardParts: PartSteps.Discard(draft); break;

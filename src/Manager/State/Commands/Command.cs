@@ -47,6 +47,8 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(HoldClusterVolume), "csi-hold")]
 [JsonDerivedType(typeof(BeginPublication), "csi-begin")]
 [JsonDerivedType(typeof(AdvancePublication), "csi-advance")]
+[JsonDerivedType(typeof(EditCertificates), "certificates-edit")]
+[JsonDerivedType(typeof(SetPrivateCa), "private-ca-set")]
 [JsonDerivedType(typeof(AddPart), "part-add")]
 [JsonDerivedType(typeof(ApplyParts), "parts-apply")]
 [JsonDerivedType(typeof(DiscardParts), "parts-discard")]

@@ -35,6 +35,7 @@ internal static class Preflight
             ],
             ControlUpdate => ClusterCapabilities.ResumableUpdates.Check(state.NodeIndex.Outdated.Values),
             VolumeCommand => ClusterCapabilities.OwnedVolumes.Check(state.NodeIndex.Outdated.Values),
+            SetPrivateCa => ClusterCapabilities.SiteCertificates.Check(state.NodeIndex.Outdated.Values),
             CreateSecret create => PayloadValidation.Check(create.Spec),
             RemoveSecret remove =>
                 [.. VolumeSettingChecks.CheckRemoval(state, remove.Id), .. SwarmBackupChecks.CheckRemoval(state, remove.Id)],
@@ -53,6 +54,8 @@ internal static class Preflight
             SetRegistry or RemoveRegistryToken or PutManifest or RemoveManifest => Registry(state, []),
             _ => [],
         };
+        if (problems.Count == 0)
+            problems = [.. RouteCertificateChecks.Check(state, command)];
         if (problems.Count == 0)
             return TaskAdmission.Check(state, command) is { } excess ? new(RefusalKind.Invalid, [excess]) : null;
         var also = CommandApplier.DryRun(state, command).Outcome.Refusal?.Problems ?? [];

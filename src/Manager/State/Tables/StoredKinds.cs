@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Sites;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -65,7 +66,8 @@ internal static class StoredKinds
     internal static readonly StoredKind<ServiceId, Service> Services = new()
     {
         Key = s => s.Id, Get = state => state.Services, Set = (state, table) => state with { Services = table },
-        ToRecord = s => new() { Service = s }, FromRecord = record => record.Service, Part = StateParts.Work, IsWatched = true,
+        ToRecord = s => new() { Service = s }, FromRecord = record => record.Service, Part = StateParts.Work | StateParts.Services,
+        IsWatched = true,
     };
 
     internal static readonly StoredKind<ServiceId, RegistryLogin> RegistryLogins = new()
@@ -98,6 +100,24 @@ internal static class StoredKinds
         ToRecord = v => new() { OwnedVolume = v }, FromRecord = record => record.OwnedVolume, Part = StateParts.Work, IsWatched = true,
     };
 
+    internal static readonly StoredKind<string, SiteCertificate> SiteCertificates = new()
+    {
+        Key = c => c.Host, Get = state => state.SiteCertificates, Set = (state, table) => state with { SiteCertificates = table },
+        ToRecord = c => new() { SiteCertificate = c }, FromRecord = record => record.SiteCertificate, Part = StateParts.Certificates,
+    };
+
+    internal static readonly StoredKind<string, AcmeAccount> AcmeAccounts = new()
+    {
+        Key = a => a.Directory, Get = state => state.AcmeAccounts, Set = (state, table) => state with { AcmeAccounts = table },
+        ToRecord = a => new() { AcmeAccount = a }, FromRecord = record => record.AcmeAccount, Part = StateParts.Certificates,
+    };
+
+    internal static readonly StoredKind<string, PrivateCa> PrivateCas = new()
+    {
+        Key = c => c.Id, Get = state => state.PrivateCas, Set = (state, table) => state with { PrivateCas = table },
+        ToRecord = c => new() { PrivateCa = c }, FromRecord = record => record.PrivateCa, Part = StateParts.Certificates,
+    };
+
     internal static readonly StoredKind<int, CommandPart> CommandParts = new()
     {
         Key = p => p.Number, Get = state => state.CommandParts, Set = (state, table) => state with { CommandParts = table },
@@ -108,6 +128,6 @@ internal static class StoredKinds
     internal static readonly ImmutableArray<StoredKind> All =
     [
         Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins, CommandParts,
-        RetiredPayloads, ServiceHistories, StackHistories, Volumes, ClusterVolumes,
+        RetiredPayloads, ServiceHistories, StackHistories, Volumes, ClusterVolumes, SiteCertificates, AcmeAccounts, PrivateCas,
     ];
 }

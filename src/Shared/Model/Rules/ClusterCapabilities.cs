@@ -157,6 +157,15 @@ public static class ClusterCapabilities
     public static ClusterCapability VolumeSettings { get; } = Add(
         new("a volume that follows, or has copies or backups", Release11, Managers));
 
+    /// <summary>The cluster keeps the certificates of routes, its accounts at ACME authorities, and a CA for private names.</summary>
+    public static ClusterCapability SiteCertificates { get; } = Add(new("a certificate for a route", Release11, Managers)
+    {
+        StoredMembers =
+        [
+            "snapshot.SiteCertificate", "snapshot.AcmeAccount", "snapshot.PrivateCa", "(kind=certificates-edit)", "(kind=private-ca-set)",
+        ],
+    });
+
     /// <summary>An older leader would start a prepared task beside the one that it is to follow.</summary>
     public static ClusterCapability Handovers { get; } = Add(new("a task that is prepared before the old one stops", Release11, Managers)
     {

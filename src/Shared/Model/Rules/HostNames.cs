@@ -15,7 +15,7 @@ public static class HostNames
     private const int MaxLabelLength = 63;
 
     // RFC 6761, 6762 (with its appendix G) and 8375, and ICANN's .internal. ".example" is missing: it stands for a public name.
-    private static readonly string[] PrivateDomains =
+    public static IReadOnlyList<string> PrivateDomains { get; } =
         ["localhost", "test", "internal", "invalid", "local", "localdomain", "home.arpa", "lan", "home", "corp", "intranet", "private"];
 
     /// <summary>The normal form of a name as a user writes it, with Punycode for international labels; null if it is invalid.</summary>

@@ -1,18 +1,18 @@
-namespace Orchestrator.Manager.Leadership;
+namespace Orchestrator.Manager.State;
 
 /// <summary>
 /// The earliest time at which each key has to be planned again. A time is never taken back: an idle plan costs less than that.
 /// </summary>
-internal sealed class WakeTimes
+internal sealed class WakeTimes<TKey> where TKey : class
 {
-    private readonly Dictionary<WorkKey, DateTimeOffset> earliest = [];
+    private readonly Dictionary<TKey, DateTimeOffset> earliest = [];
 
     /// <summary>Has every entry of <see cref="earliest"/>, and the later times that those replaced.</summary>
-    private readonly PriorityQueue<WorkKey, DateTimeOffset> order = new();
+    private readonly PriorityQueue<TKey, DateTimeOffset> order = new();
 
     internal DateTimeOffset? Next => order.TryPeek(out _, out var time) ? time : null;
 
-    internal void Set(WorkKey key, DateTimeOffset time)
+    internal void Set(TKey key, DateTimeOffset time)
     {
         if (earliest.TryGetValue(key, out var known) && known <= time)
             return;
@@ -20,7 +20,7 @@ internal sealed class WakeTimes
         order.Enqueue(key, time);
     }
 
-    internal WorkKey? TakeDue(DateTimeOffset now)
+    internal TKey? TakeDue(DateTimeOffset now)
     {
         while (order.TryPeek(out var key, out var time) && time <= now)
         {

@@ -1,0 +1,22 @@
+using System.Text;
+using Orchestrator.Manager.Acme;
+using Orchestrator.Shared.Http;
+
+namespace Orchestrator.Manager.Api;
+
+/// <summary><c>GET /orch/routes/ca</c>: the root certificate for private host names.</summary>
+internal sealed class PrivateCaApi(ClusterAccess access)
+{
+    internal void Map(ClusterRoutes router) => router.Map("GET", "/orch/routes/ca", GetAsync);
+
+    /// <summary>The CA is made at its first use, so that clients can be set up before the first route.</summary>
+    private async Task GetAsync(ApiRequest request)
+    {
+        if (PrivateCaIssuer.CreateIfNeeded(access.State, access.Now) is { } create)
+            await access.ProposeAsync(create, request);
+        var pem = Encoding.ASCII.GetBytes(access.State.PrivateCa!.Certificate);
+        request.Http.Response.ContentType = "application/x-pem-file";
+        request.Http.Response.ContentLength = pem.Length;
+        await request.Http.Response.Body.WriteAsync(pem, request.Stop);
+    }
+}

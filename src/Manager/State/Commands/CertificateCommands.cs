@@ -1,0 +1,16 @@
+using Orchestrator.Manager.State.Sites;
+
+namespace Orchestrator.Manager.State.Commands;
+
+/// <summary>Stores the leader's progress on certificates. A record that is no longer at the revision that it names is left alone.</summary>
+internal sealed record EditCertificates : LeaderCommand
+{
+    /// <summary>A record with nothing but its host and revision deletes the stored one.</summary>
+    public IReadOnlyList<SiteCertificate> Certificates { get; init => field = value ?? []; } = [];
+
+    public AcmeAccount? Account { get; init; }
+}
+
+/// <summary>Sets the CA for private host names, unless another proposer came first.</summary>
+/// <param name="Replaces">The id of the present CA; null if there is none.</param>
+internal sealed record SetPrivateCa(PrivateCa Ca, string? Replaces) : Command;
