@@ -118,6 +118,8 @@ public sealed class ManagerHost : IAsyncDisposable
                 ("cluster volumes", stop => clusterVolumes?.RunAsync(stop) ?? Task.Delay(Timeout.InfiniteTimeSpan, options.Time, stop)),
                 ("parts of commands", stop => cluster.DiscardAbandonedPartsAsync(options.Time, stop)),
                 ("roles", new RoleLoop(cluster, managers, options.Time, log).RunAsync),
+                ("certificates of routes", new CertificateLoop(
+                    cluster, new(), dispatcher.ConfirmProxiesAsync, options.Time, options.Logs.CreateLogger<CertificateLoop>()).RunAsync),
                 ("rotation of the CA",
                     new RotationLoop(cluster, options.Random, options.Time, options.Logs.CreateLogger<RotationLoop>()).RunAsync),
             ],

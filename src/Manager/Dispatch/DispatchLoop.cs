@@ -84,7 +84,7 @@ internal sealed class DispatchLoop(Cluster cluster, Func<bool> areReportsBehind,
     /// <summary>Wakes the loop for each new state. Configs are sent with the tasks that use them, so they need no turn.</summary>
     internal async Task WatchStateAsync(CancellationToken stop)
     {
-        const StateParts Parts = StateParts.Members | StateParts.Work | StateParts.Secrets;
+        const StateParts Parts = StateParts.Members | StateParts.Work | StateParts.Secrets | StateParts.Certificates;
         for (var seen = cluster.Current; ; seen = await cluster.NewerThanAsync(seen, Parts, stop))
             wake.TrySend(true);
     }

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Acme;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
@@ -33,7 +34,14 @@ internal sealed record ProxyTable
             .SelectMany(change => index.UsingSecret((change.After ?? change.Before)!.Spec.Name), (_, service) => service.Id);
         foreach (var id in index.ByService.ChangesSince(before.RouteIndex.ByService).Select(change => change.Key).Union(withNewSecrets))
             routes = routes.SetOrRemove(id, index.ByService.TryGetValue(id, out var service) ? ServedRoutes.From(state, service) : null);
-        var next = this with { Config = index.Config, Routes = routes };
+        var (certificates, challenges) = CertificateFeedPlan.Plan(before, state);
+        var next = this with
+        {
+            Config = index.Config,
+            Routes = routes,
+            Certificates = certificates.Aggregate(Certificates, (all, c) => all.SetOrRemove(c.Host, c.Chain is null ? null : c)),
+            Challenges = challenges.Aggregate(Challenges, (all, c) => all.SetOrRemove(c.Token, c.KeyAuthorization is null ? null : c)),
+        };
         return next == this ? this : next;
     }
 
