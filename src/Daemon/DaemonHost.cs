@@ -10,6 +10,7 @@ using Orchestrator.Daemon.Metrics.Otlp;
 using Orchestrator.Daemon.NodeProxy;
 using Orchestrator.Daemon.Registry;
 using Orchestrator.Daemon.Roots;
+using Orchestrator.Daemon.Routes;
 using Orchestrator.Daemon.Settings;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Raft.Storage;
@@ -195,19 +196,24 @@ public sealed class DaemonHost
             logs,
             stop);
         parts.Add("worker", worker.DisposeAsync);
+        var proxy = new ProxySupervisor(
+            new(options, options.Self ?? SelfCommand(), worker.InstanceGroup, time), worker.ProxyPorts, worker.Conditions,
+            new(time, logs.CreateLogger<ProxySupervisor>()));
+        parts.Add("proxy", proxy.DisposeAsync);
+        proxy.Resume();
 
         var channel = new RpcChannel(new RpcChannelOptions { Connect = RpcConnects.Unix(ClusterSocket), Time = time });
         parts.Add("cluster channel", channel);
         var membership = new NodeMembership();
         var monitor = new ConditionMonitor(worker.Conditions, membership, logs, options.DataRoot);
-        var (node, router) = Map(worker, membership, monitor, DispatcherRpc.Client(channel));
+        var (node, router) = Map(worker, proxy, membership, monitor, DispatcherRpc.Client(channel));
         await listeners.ListenClusterAsync(ClusterSocket, membership, stop);
         parts.Add("cluster node", node.DisposeAsync);
         await node.ResumeAsync(stop);
         await listeners.ListenApiAsync(router, sockets, worker.Conditions, stop);
         await listeners.ListenMetricsAsync(router, stop);
         StartBackups(membership);
-        StartExport(new(worker, membership, router.Requests), worker.Conditions);
+        StartExport(new(worker, proxy, membership, router.Requests), worker.Conditions);
         StartLoop("conditions", token => monitor.RunAsync(time, log, token));
         parts.Add("leadership", node.TransferLeadershipAsync);
         return (Task.WhenAny(worker.Failed, node.Failed).Unwrap(), worker);
@@ -259,7 +265,7 @@ public sealed class DaemonHost
     /// </summary>
     /// <param name="local">The dispatcher of this process's own manager.</param>
     private (SwarmNode Node, ApiRouter Router) Map(
-        WorkerHost worker, NodeMembership membership, ConditionMonitor monitor, IDispatcher local)
+        WorkerHost worker, ProxySupervisor proxy, NodeMembership membership, ConditionMonitor monitor, IDispatcher local)
     {
         var router = new ApiRouter(Release.Version, time, logs.CreateLogger<ApiRouter>());
         var networks = new HostNetworkList(worker.Networks, worker.Containers, options.DataRoot, worker.Unreadable, time)
@@ -294,12 +300,14 @@ public sealed class DaemonHost
             Logs = logs,
         });
         new SnapshotApi(membership, new(options.DataRoot, time), time).Map(router);
+        new ProxyApi(proxy, time).Map(router);
         var node = new SwarmNode(
             new()
             {
                 Worker = worker,
                 Local = local,
                 ProxyServer = new NodeProxyServer(router, new SharedImages(worker.Images), time, log),
+                RouteProxy = proxy,
                 Options = options,
                 Time = time,
                 Logs = logs,
@@ -309,8 +317,9 @@ public sealed class DaemonHost
         (clusterVolumes = new(node, time)).Map(router);
         new NodeProxyApi(node, () => membership.ProxyClient, worker.Containers, time, log).Wrap(router);
         new StorageApi(node, () => membership.ProxyClient, time).Map(router);
+        new RouteTrafficApi(node, () => membership.ProxyClient, time).Map(router);
         new RegistryNodesApi(membership, time).Map(router);
-        new MonitoringRoutes(new(worker, membership, router.Requests), membership).Map(router);
+        new MonitoringRoutes(new(worker, proxy, membership, router.Requests), membership).Map(router);
         return (node, router);
     }
 

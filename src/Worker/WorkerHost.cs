@@ -78,7 +78,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
             Cluster = attached,
             Images = images,
             Events = events,
-            Facts = HostReader.Read(HostReader.CgroupRoot(options.CgroupParent, InstanceId.FromDataRoot(options.DataRoot))) with
+            Facts = HostReader.Read(InstanceGroup) with
             {
                 Remap = options.Remap, DefaultLog = options.DefaultLog, DefaultUlimits = options.DefaultUlimits,
                 Defaults = options.Defaults,
@@ -121,6 +121,12 @@ public sealed partial class WorkerHost : IAsyncDisposable
     public INetworks Networks => networks;
     public IBuildRunner BuildRunner { get; }
     public AppArmorHost AppArmor { get; }
+
+    /// <summary>The proxy's ports on this host.</summary>
+    public ProxyPortAccess ProxyPorts => new(networks.Firewall);
+
+    /// <summary>The cgroup of the shim, the proxy and all containers.</summary>
+    public string InstanceGroup => HostReader.CgroupRoot(options.CgroupParent, InstanceId.FromDataRoot(options.DataRoot));
 
     /// <summary>The faults of this host that its operator has to see.</summary>
     public NodeConditions Conditions { get; }
@@ -222,7 +228,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     /// <summary>Runs the node's agent until cancelled. The containers keep running.</summary>
     /// <param name="managers">Registries of the managers, which are asked for a missing image before the image's own registry.</param>
     public async Task RunAgentAsync(
-        IDispatcher dispatcher, NodeId node, Func<ImmutableArray<RegistryEndpoint>> managers, VolumePeerConnect peers,
+        IDispatcher dispatcher, NodeId node, Func<ImmutableArray<RegistryEndpoint>> managers, VolumePeerConnect peers, INodeProxy proxy,
         CancellationToken stop)
     {
         var log = logs.CreateLogger<NodeAgent>();
@@ -239,6 +245,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 Volumes = (OwnedVolumes, peers),
                 CsiPlugins = clusterVolumes.Plugins.DescribeAsync,
                 ClusterVolumes = clusterVolumes.CreateAgent(new(options.Time, log) { Jitter = Jitter }),
+                Proxy = proxy,
                 RecordsRoot = Path.Combine(agentRoot, "tasks"),
                 Unreadable = Unreadable,
                 Conditions = Conditions,

@@ -111,7 +111,7 @@ internal sealed class SwarmMember : IAsyncDisposable
         parts.Worker.UseClusterPort(own.Address, listen.Port);
         loops.Start("agent",
             token => parts.Worker.RunAgentAsync(
-                Managers.Dispatcher, own.NodeId, () => Managers.ImageSources, Managers.ToVolumePeerAsync, token),
+                Managers.Dispatcher, own.NodeId, () => Managers.ImageSources, Managers.ToVolumePeerAsync, parts.RouteProxy, token),
             LoopFailurePolicy.Restart);
         loops.Start("certificate", renewal.RunAsync, LoopFailurePolicy.Restart);
         loops.Start("registry", Registry.RunAsync, LoopFailurePolicy.Restart);

@@ -58,6 +58,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
             if (files.Identity.Read() is not { } found)
             {
                 // Init and join write the identity last. Without it the other files belong to a node that never became a member.
+                await parts.RouteProxy.RemoveAsync();
                 files.Forget();
                 return;
             }
@@ -176,6 +177,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         {
             await member.LeaveAsync();
             await EndAsync(member);
+            await parts.RouteProxy.RemoveAsync();
             files.Forget();
             throw;
         }
@@ -225,8 +227,8 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
 
     /// <remarks>
     /// In this order: the agent stops, because its next message would say that the node is still there; the managers are informed; the
-    /// manager stops; the tasks' containers are removed; identity; the other files. Once the identity is deleted, a start finishes the
-    /// rest.
+    /// manager stops; the proxy and the tasks' containers are removed; identity; the other files. Once the identity is deleted, a start
+    /// finishes the rest.
     /// </remarks>
     public async Task LeaveAsync(bool force, CancellationToken stop)
     {
@@ -235,6 +237,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         {
             if (!force)
                 throw new ApiException(503, damage);
+            await parts.RouteProxy.RemoveAsync();
             await parts.Worker.RemoveTasksAsync(CancellationToken.None);
             await parts.Worker.Images.ForgetRegistryAsync();
             files.Forget();
@@ -253,6 +256,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         await member.StopLoopsAsync();
         await member.LeaveAsync();
         await EndAsync(member);
+        await parts.RouteProxy.RemoveAsync();
         await parts.Worker.RemoveTasksAsync(CancellationToken.None);
         await parts.Worker.Images.ForgetRegistryAsync();
         files.Forget();

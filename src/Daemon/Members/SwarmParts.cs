@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.NodeProxy;
+using Orchestrator.Daemon.Routes;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker;
 
@@ -19,6 +20,9 @@ internal sealed record SwarmParts
 
     /// <summary>Serves calls of other nodes to this host's Engine API.</summary>
     public required NodeProxyServer ProxyServer { get; init; }
+
+    /// <summary>Runs the process that serves the cluster's routes on this host.</summary>
+    public required ProxySupervisor RouteProxy { get; init; }
 
     public required DaemonOptions Options { get; init; }
     public required TimeProvider Time { get; init; }

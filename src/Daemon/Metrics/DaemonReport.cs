@@ -1,4 +1,5 @@
 using Orchestrator.Daemon.Members;
+using Orchestrator.Daemon.Routes;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Metrics;
@@ -7,7 +8,7 @@ using Orchestrator.Worker;
 namespace Orchestrator.Daemon.Metrics;
 
 /// <summary>Reads the metrics of all parts of the daemon.</summary>
-internal sealed class DaemonReport(WorkerHost worker, NodeMembership membership, RequestCounts requests)
+internal sealed class DaemonReport(WorkerHost worker, ProxySupervisor proxy, NodeMembership membership, RequestCounts requests)
 {
     internal async Task<MetricList> ReadAsync(CancellationToken stop)
     {
@@ -26,6 +27,8 @@ internal sealed class DaemonReport(WorkerHost worker, NodeMembership membership,
             member.Manager.Host?.WriteMetrics(metrics);
         }
 
+        if (await proxy.TryStatusAsync(stop) is { } status)
+            RouteMetrics.Write(metrics, status);
         requests.Write(metrics);
         ProcessReport.Write(metrics);
         return metrics;

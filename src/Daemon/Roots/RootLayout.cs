@@ -24,7 +24,7 @@ internal sealed record RootLayout
         Names =
         [
             "agent", "build", "build-cache", "build-history", "cache-mounts", "containers", "content", "engine-id", "layers", "manager",
-            "network", "plugins", "registry", "restic", "swarm", "unreadable", "volumes", "cgroup-root", "daemon.lock",
+            "network", "plugins", "proxy", "registry", "restic", "swarm", "unreadable", "volumes", "cgroup-root", "daemon.lock",
         ],
         LegacyMarkers = ["cgroup-root"],
         LegacyFirstFiles = ["daemon.lock"],
@@ -43,7 +43,7 @@ internal sealed record RootLayout
         Names =
         [
             "bridges", "build", "containers", "csi", "files", "forwarding", "netns", "plugins", "userns", "tunnel.key", "cluster.sock",
-            "orch.sock", "registry.sock", "shim.sock", "shim.log", "shim.lock", "orch.pid",
+            "orch.sock", "registry.sock", "shim.sock", "shim.log", "shim.lock", "orch.pid", "proxy.log", "proxy.build",
         ],
         LegacyMarkers = ["shim.lock", "orch.pid"],
         LegacyFirstFiles = ["shim.log", "orch.sock"],

@@ -93,15 +93,30 @@ public readonly partial struct NftExpressions
     public void DecryptedToPortForIptables(int port)
     {
         Protocol(Udp);
-        var udp = new byte[16]; // struct xt_udp: the ranges of source and destination ports
-        BinaryPrimitives.WriteUInt16LittleEndian(udp.AsSpan(2), ushort.MaxValue);
-        BinaryPrimitives.WriteUInt16LittleEndian(udp.AsSpan(4), (ushort)port);
-        BinaryPrimitives.WriteUInt16LittleEndian(udp.AsSpan(6), (ushort)port);
-        IptablesMatch("udp", udp);
+        IptablesPort("udp", port);
         var policy = new byte[XtMatchReader.PolicyFlags + 8]; // struct xt_policy_info with one element that matches every association
         policy[XtMatchReader.PolicyFlags] = XtMatchReader.PolicyInbound;
         policy[XtMatchReader.PolicyFlags + 2] = 1;
         IptablesMatch("policy", policy);
+    }
+
+    /// <param name="forIptables">As in <see cref="DecryptedToPortForIptables"/>.</param>
+    public void ToTcpPort(int port, bool forIptables)
+    {
+        Protocol(Tcp);
+        if (forIptables)
+            IptablesPort("tcp", port);
+        else
+            DestinationPort(port);
+    }
+
+    private void IptablesPort(string protocol, int port)
+    {
+        var info = new byte[16]; // struct xt_udp and struct xt_tcp begin with the ranges of source and destination ports
+        BinaryPrimitives.WriteUInt16LittleEndian(info.AsSpan(2), ushort.MaxValue);
+        BinaryPrimitives.WriteUInt16LittleEndian(info.AsSpan(4), (ushort)port);
+        BinaryPrimitives.WriteUInt16LittleEndian(info.AsSpan(6), (ushort)port);
+        IptablesMatch(protocol, info);
     }
 
     /// <summary>No IPsec policy applies to the packet. Needs a kernel with IPsec.</summary>

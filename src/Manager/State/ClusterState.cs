@@ -164,6 +164,9 @@ public sealed record ClusterState
     /// <summary>The newest changes by clients.</summary>
     public AuditTrail Audit { get; init; } = AuditTrail.Empty;
 
+    /// <summary>Passes over all nodes.</summary>
+    public IEnumerable<Node> NodesWithProxy => Rules.ProxyNodes.Of(this);
+
     internal Network? NetworkNamed(string name) => NetworkNames.Find(name) is { } id ? Networks[new(id)] : null;
 
     internal Secret? SecretNamed(string name) => SecretNames.Find(name) is { } id ? Secrets[id] : null;

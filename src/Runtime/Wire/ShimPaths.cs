@@ -5,11 +5,14 @@ public static class ShimPaths
 {
     public const string ReadyVariable = "ORCH_SHIM_READY_FD";
 
-    /// <summary>The variable with the cgroup that contains only this instance's containers and its shim.</summary>
+    /// <summary>The variable with the cgroup that contains only this instance's containers, its shim and its proxy.</summary>
     public const string GroupVariable = "ORCH_SHIM_INSTANCE_GROUP";
 
     /// <summary>The name of the shim's own cgroup in the instance's.</summary>
     public const string GroupName = "shim";
+
+    /// <summary>The name of the cgroup beside it that has one child for each process of the proxy. The shim leaves it alone.</summary>
+    public const string ProxyGroupName = "proxy";
 
     /// <summary>The socket on which the shim of an exec root listens.</summary>
     public static string SocketPath(string execRoot) => Path.Combine(execRoot, "shim.sock");

@@ -56,6 +56,13 @@ public sealed class MetricList
     public MetricList Counters(string name, string help, string label, IEnumerable<(string Label, double Value)> values) =>
         Add(name, MetricKind.Counter, help, Points(label, values));
 
+    /// <summary>A counter whose values have several labels.</summary>
+    public MetricList Counters(string name, string help, IEnumerable<MetricPoint> points) => Add(name, MetricKind.Counter, help, [.. points]);
+
+    /// <summary>Histograms that were counted elsewhere.</summary>
+    public MetricList Histograms(string name, string help, IEnumerable<MetricPoint> points) =>
+        Add(name, MetricKind.Histogram, help, [.. points]);
+
     public MetricList Histogram(string name, string help, Histogram durations) =>
         Add(name, MetricKind.Histogram, help, [Point([], durations)]);
 

@@ -39,6 +39,8 @@ public static class NodeProxyRoutes
     [
         new("GET", "/system/df"), // nodes of release 0.1.0 respond with 404
         new("POST", "/orch/snapshots/list"), // only the node that can reach the repository is asked
+        new("GET", "/orch/proxy/traffic"), // only nodes that run a proxy are asked
+        new("GET", "/orch/proxy/logs"),
     ];
 
     /// <summary>

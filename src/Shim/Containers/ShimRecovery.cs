@@ -126,7 +126,7 @@ internal sealed class ShimRecovery(string directory, Launcher launcher, CgroupPa
     {
         var found = layout.Legacy.Select(h => h.MountPoint).Append(layout.Unified).OfType<string>().Select(mount => mount + root)
             .Where(Directory.Exists).SelectMany(Directory.EnumerateDirectories).Select(d => $"{root}/{Path.GetFileName(d)}")
-            .Where(path => path != $"{root}/{ShimPaths.GroupName}").Distinct(StringComparer.Ordinal).ToList();
+            .Except([$"{root}/{ShimPaths.GroupName}", $"{root}/{ShimPaths.ProxyGroupName}"], StringComparer.Ordinal).ToList();
         foreach (var path in found)
         {
             if (kept.Contains(path))

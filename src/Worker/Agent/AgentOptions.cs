@@ -38,6 +38,9 @@ internal sealed record AgentOptions
     /// <summary>Null: the host mounts no cluster volumes (the simulation).</summary>
     public ClusterVolumeAgent? ClusterVolumes { get; init; }
 
+    /// <summary>Null: the node serves no routes (most simulations).</summary>
+    public INodeProxy? Proxy { get; init; }
+
     public string Address { get; init; } = "";
 
     /// <summary>The host's conditions, which the agent reports and adds to. Null: it reports none (the simulation).</summary>
@@ -69,7 +72,7 @@ internal sealed record AgentOptions
 
     /// <summary>
     /// The maximum time between the end of new connections to a task and its stop signal, while the connected clients have all their
-    /// responses: one of them may be about to send another request. Only for tasks behind a published port or a virtual address.
+    /// responses: one of them may be about to send another request. Only for the backends of ports, routes and virtual addresses.
     /// </summary>
     public TimeSpan IdleDrainTimeout
     {

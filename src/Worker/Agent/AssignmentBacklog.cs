@@ -50,8 +50,9 @@ internal static class AssignmentBacklog
         Overlay = later.Overlay ?? earlier.Overlay,
         ClusterVolumes = later.ClusterVolumes ?? (later.Complete ? null : earlier.ClusterVolumes),
         Endpoints = later.Endpoints is null || earlier.Endpoints?.Version > later.Endpoints.Version ? earlier.Endpoints : later.Endpoints,
-        NeedsConfirmation = earlier.Endpoints is null ? later.NeedsConfirmation
-            : later.Endpoints is null ? earlier.NeedsConfirmation
+        Proxy = later.Complete ? later.Proxy : ProxyChangeSet.Merge(earlier.Proxy, later.Proxy),
+        NeedsConfirmation = earlier is { Endpoints: null, Proxy: null } ? later.NeedsConfirmation
+            : later is { Endpoints: null, Proxy: null } ? earlier.NeedsConfirmation
             : earlier.NeedsConfirmation | later.NeedsConfirmation,
     };
 

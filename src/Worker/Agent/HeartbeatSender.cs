@@ -53,7 +53,7 @@ internal sealed class HeartbeatSender(
                 var heartbeat = new HeartbeatRequest
                 {
                     NodeId = options.Node, SessionId = id, Endpoints = endpoints, Description = ReferenceEquals(now, known) ? null : now,
-                    Conditions = ReferenceEquals(current, reported) ? null : current,
+                    Conditions = ReferenceEquals(current, reported) ? null : current, Canaries = options.Proxy?.TakeCanarySamples(),
                 };
                 var leaseBegan = options.Volumes?.Agent.BeginHeartbeat();
                 var reply = await dispatcher.HeartbeatAsync(heartbeat, session.Token);

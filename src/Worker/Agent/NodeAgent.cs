@@ -46,6 +46,7 @@ internal sealed class NodeAgent(
         var services = new TaskRunnerServices(executor, reporter, records, inUse, () => endpoints, options, slots, time, log)
         {
             Work = work,
+            Routes = new(options, work, time),
         };
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var reporting = work.UntilDoneAsync("reporting tasks", () => reporter.RunAsync(ends.Token), ends.Token);
@@ -69,7 +70,8 @@ internal sealed class NodeAgent(
         finally
         {
             ends.Cancel();
-            await Task.WhenAll([reporting, offering, unpublishing, attaching, owning, repairing, .. runners.Values.Select(r => r.Loop)])
+            var running = runners.Values.Select(r => r.Loop);
+            await Task.WhenAll([reporting, offering, unpublishing, attaching, owning, repairing, services.Routes.Settled, .. running])
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             conditions.Clear();
         }
@@ -212,26 +214,30 @@ internal sealed class NodeAgent(
             await DispatchTaskAsync(task, TaskArrival.Assigned, services, stop);
 
         var isAwaited = assignments.NeedsConfirmation ?? !isAlone;
-        if (!await applying)
+        var isApplied = await applying;
+        services.Routes.Apply(assignments, stop); // after the endpoints, which may free the proxy's ports
+        if (!isApplied)
             Repair("applying endpoints", async () =>
             {
                 await executor.ApplyEndpointsAsync(endpoints!, stop);
+                await services.Routes.Settled;
                 heartbeats.InForce(assignments.Sequence, isAwaited);
             }, stop);
-        else if (assignments.Endpoints is not null)
-            heartbeats.InForce(assignments.Sequence, isAwaited);
+        else if (assignments.Endpoints is not null || (assignments.Proxy is not null && repairing.IsCompleted))
+            services.Routes.WhenSettled(() => heartbeats.InForce(assignments.Sequence, isAwaited));
         if (assignments.Endpoints is not null)
             (backends, inDns) = (NetworkTables.Backends(endpoints), NetworkTables.DnsAddresses(endpoints));
         // A task got its last connections through this table or, if other nodes had to apply its removal first, through an earlier one.
         var here = runners.Values.SelectMany(r => r.Runner.Addresses).ToList();
         served = backends.Union(served.Intersect(here));
         named = inDns.Union(named.Intersect(here));
-        inUse.Set(backends, named);
+        inUse.Set(backends.Union(here.Where(services.Routes.LeadsTo)), named);
         foreach (var task in assignments.Tasks.Where(t => t.Task.DesiredState >= TaskState.Shutdown))
         {
             if (runners.TryGetValue(task.Task.Id, out var known))
             {
-                var hadConnections = known.Runner.Addresses.Any(a => served.Contains(a) && !backends.Contains(a));
+                var hadConnections = task.RoutePorts is not null
+                    || known.Runner.Addresses.Any(a => served.Contains(a) && !backends.Contains(a));
                 await DispatchTaskAsync(task, hadConnections ? TaskArrival.NeedsDrain : TaskArrival.Assigned, services, stop);
             }
             else if (!task.Task.Status.State.IsTerminal())

@@ -37,12 +37,7 @@ internal sealed record ShimCommand
 /// <summary>Finds the host's shim, or starts one, and calls it through one connection.</summary>
 internal sealed partial class ShimProcess(ShimCommand command, ILogger log) : IShimCaller, IAsyncDisposable
 {
-    private const int ReadyDescriptor = 3;
-    private const int SetMask = 2;
-    private const int MaskSize = 8;
     private const int MaxAttempts = 3;
-    private const int CloseOnExecOnly = 4;
-    private const int SetDescriptorFlags = 2;
 
     private readonly SemaphoreSlim connecting = new(1, 1);
     private ShimConnection? connection;
@@ -191,48 +186,18 @@ internal sealed partial class ShimProcess(ShimCommand command, ILogger log) : IS
 
     private int Spawn(AnonymousPipeServerStream ready)
     {
-        using var nothing = KernelFile.Open("/dev/null", KernelFile.ReadWrite);
-        File.AppendAllText(LogPath, ""); // creates it
-        using var output = KernelFile.Open(LogPath, KernelFile.WriteOnly | KernelFile.Append); // the shim empties the file when it is full
-        var groups = CgroupPlan.For(CgroupLayout.Discover(), command.CgroupPath, new OciResources());
-        Cgroup.Adopt(groups).Remove(); // including programs that the last shim was launching when it died
-        var cgroup = Cgroup.Create(groups);
-        var joins = cgroup.OpenJoinFiles().ToList();
-        using var unified = cgroup.OpenUnified();
+        // Including programs that the last shim was launching when it died.
+        Cgroup.Adopt(CgroupPlan.For(CgroupLayout.Discover(), command.CgroupPath, new OciResources())).Remove();
         var inputs = Inputs();
         try
         {
-            var files = new Dictionary<string, int>
+            var numbers = inputs.Select(i => (i.Id, Number: (int)i.File.DangerousGetHandle())).ToList();
+            string[] environment = [.. Environment(ready: DetachedProgram.ReadyDescriptor), ShimInputs.Variable(numbers)];
+            var process = new DetachedProgram(command.Arguments, environment, command.CgroupPath, LogPath)
             {
-                ["null"] = (int)nothing.DangerousGetHandle(),
-                ["log"] = (int)output.DangerousGetHandle(),
-                ["ready"] = (int)ready.ClientSafePipeHandle.DangerousGetHandle(),
-            };
-            foreach (var (name, file) in joins)
-                files.Add(name, (int)file.DangerousGetHandle());
-            using var program = new LaunchProgram(
-                [
-                    .. joins.Select(j => new LaunchStep($"join cgroup {j.Name}", SystemCall.write, SyscallArgument.File(j.Name), "0", 1)),
-                    new LaunchStep("setsid", SystemCall.setsid),
-                    new LaunchStep("chdir /", SystemCall.chdir, "/"),
-                    Step.Duplicate("redirect stdin", "null", 0),
-                    Step.Duplicate("redirect stdout", "log", 1),
-                    Step.Duplicate("redirect stderr", "log", 2),
-                    Step.Duplicate("keep the ready pipe", "ready", ReadyDescriptor),
-                    new LaunchStep("close descriptors", SystemCall.close_range, ReadyDescriptor + 1, uint.MaxValue, CloseOnExecOnly),
-                    .. inputs.Select(
-                        i => new LaunchStep(
-                            $"pass on the input of {i.Id}", SystemCall.fcntl, (int)i.File.DangerousGetHandle(), SetDescriptorFlags, 0)),
-                    .. ExecPlan.ResetSignals,
-                    new LaunchStep(
-                        "unblock signals", SystemCall.rt_sigprocmask, SetMask, SyscallArgument.Bytes([.. new byte[MaskSize]]), 0, MaskSize),
-                    new LaunchStep(
-                        $"exec {command.Arguments[0]}", SystemCall.execve, command.Arguments[0], SyscallArgument.Texts(command.Arguments), 
-                        SyscallArgument.Texts([.. Environment(ready: ReadyDescriptor),
-                            ShimInputs.Variable(inputs.Select(i => (i.Id, (int)i.File.DangerousGetHandle())))])),
-                ],
-                files);
-            var process = program.Run(0, unified is null ? null : (int)unified.DangerousGetHandle());
+                Ready = ready.ClientSafePipeHandle,
+                Inherited = [.. numbers.Select(input => input.Number)],
+            }.Start();
             if (child is { } before)
             {
                 _ = PidFd.TryWait(before); // the one that died
@@ -243,8 +208,6 @@ internal sealed partial class ShimProcess(ShimCommand command, ILogger log) : IS
         }
         finally
         {
-            foreach (var (_, file) in joins)
-                file.Dispose();
             foreach (var (_, file) in inputs)
                 file.Dispose();
         }

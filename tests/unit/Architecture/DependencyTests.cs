@@ -16,8 +16,8 @@ public sealed class DependencyTests
     [InlineData("Orchestrator.Dashboard", "Orchestrator.Shared")]
     [InlineData("Orchestrator.Worker", "Orchestrator.Files", "Orchestrator.Linux", "Orchestrator.Runtime", "Orchestrator.Shared")]
     [InlineData("Orchestrator.Manager", "Orchestrator.Shared")]
-    [InlineData("Orchestrator.Daemon", "Orchestrator.Linux", "Orchestrator.Manager", "Orchestrator.Runtime", "Orchestrator.Shared",
-        "Orchestrator.Worker")]
+    [InlineData("Orchestrator.Daemon", "Orchestrator.Linux", "Orchestrator.Manager", "Orchestrator.Proxy", "Orchestrator.Runtime",
+        "Orchestrator.Shared", "Orchestrator.Worker")]
     [InlineData("orch", "Orchestrator.Daemon", "Orchestrator.Dashboard", "Orchestrator.Files", "Orchestrator.Lab", "Orchestrator.Linux",
         "Orchestrator.Proxy", "Orchestrator.Runtime", "Orchestrator.Shared", "Orchestrator.Shim")]
     [InlineData("orch-journal", "Orchestrator.Manager", "Orchestrator.Shared")]

@@ -203,6 +203,8 @@ internal sealed partial class ShortJsonContext : JsonSerializerContext;
 [JsonSerializable(typeof(VolumeMoveRequest))]
 [JsonSerializable(typeof(VolumeRestoreRequest))]
 [JsonSerializable(typeof(IReadOnlyList<Routes.RouteOverview>))]
+[JsonSerializable(typeof(IReadOnlyList<Routes.RouteTraffic>))]
+[JsonSerializable(typeof(Routes.AccessLogEntry))]
 [JsonSerializable(typeof(ContainerPruneReply))]
 [JsonSerializable(typeof(ImagePruneReply))]
 [JsonSerializable(typeof(BuildPruneReply))]

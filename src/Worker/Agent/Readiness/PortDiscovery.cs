@@ -13,7 +13,7 @@ internal static class PortDiscovery
     {
         var began = services.Time.GetTimestamp();
         IReadOnlyList<string> known = [];
-        while (ReadinessPlan.NeedsSiblingPorts(task.Task, services.Endpoints())
+        while (ReadinessPlan.NeedsSiblingPorts(task.Task, services.Endpoints(), task.RoutePorts)
             && await services.Executor.ReadListeningPortsAsync(task, stop) is { } listened)
         {
             if (ReadinessPlan.Reported(listened) is { Count: > 0 } ports && !ports.SequenceEqual(known))

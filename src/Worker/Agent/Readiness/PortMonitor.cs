@@ -21,9 +21,10 @@ internal static class PortMonitor
 
     internal static async Task<PortScan> ScanAsync(TaskRunnerServices services, TaskAssignment task, CancellationToken stop)
     {
-        if (!ReadinessPlan.HasClients(task.Task) || services.Endpoints() is not { } table
-            || ReadinessPlan.Published(task.Task, table) is not { IsEmpty: false } published
-            || await services.Executor.ReadListeningPortsAsync(task, stop) is not { } open)
+        if (!ReadinessPlan.HasClients(task.Task) || services.Endpoints() is not { } table)
+            return new(null, []);
+        var (published, isAsked) = (ReadinessPlan.Published(task.Task, table, task.RoutePorts), task.RoutePorts is { HasUnnamed: true });
+        if ((published.IsEmpty && !isAsked) || await services.Executor.ReadListeningPortsAsync(task, stop) is not { } open)
             return new(null, []);
         var closed = published.Except(open);
         var mismatch = closed.IsEmpty ? null : new PortMismatch
@@ -34,18 +35,19 @@ internal static class PortMonitor
             IsTotal = closed.Count == published.Count,
             IsOnFormerTarget = ReadinessPlan.ChangedTargets(task.Task, table).Any(c => closed.Contains(c.Own) && open.Contains(c.Former)),
         };
-        return new(mismatch, task.Task.Slot <= ReportingSlots ? ReadinessPlan.Reported(open) : []);
+        return new(mismatch, isAsked || task.Task.Slot <= ReportingSlots ? ReadinessPlan.Reported(open) : []);
     }
 
     /// <summary>
     /// Returns the mismatch of a program that listens on a wrong port, if an earlier task of its service listened on one of the routing
-    /// mesh. Such a task must not get traffic: it would refuse every client, and an update would stop the tasks that do not.
+    /// mesh or of a route. Such a task must not get traffic: it would refuse every client, and an update would stop the tasks that do not.
     /// </summary>
     /// <remarks>A program whose open ports the earlier task had too has not moved: it may be a standby.</remarks>
     internal static async Task<PortMismatch?> FindRegressionAsync(TaskRunnerServices services, TaskAssignment task, CancellationToken stop)
     {
         var earlier = ReadinessPlan.Read(task.OthersListen);
-        return services.Targets.For(task.Task.ServiceId).Any(p => earlier.Contains(new(NetworkTables.From(p.Protocol), p.Port)))
+        var targets = services.Targets.For(task.Task.ServiceId).Concat((task.RoutePorts?.Named ?? []).Select(p => (Protocol: "tcp", Port: p)));
+        return targets.Any(p => earlier.Contains(new(NetworkTables.From(p.Protocol), p.Port)))
             && await ScanAsync(services, task, stop) is { Mismatch: { IsWrongPort: true } mismatch }
             && (mismatch.LocalOnly.Count > 0 || mismatch.Open.Except(task.OthersListen, StringComparer.Ordinal).Any())
             ? mismatch
@@ -53,28 +55,34 @@ internal static class PortMonitor
     }
 
     /// <summary>
-    /// Reports each change of the mismatch. While all ports are open, it scans only when the service's ports change: a port that is
-    /// published later replaces no task.
+    /// Reports each change of the mismatch, and of the open ports if a route names none. While all ports are open, it scans only when the
+    /// service's ports or routes change: one that is added later replaces no task.
     /// </summary>
-    /// <param name="known">The mismatch that was last reported.</param>
+    /// <param name="current">Returns the task's newest assignment.</param>
+    /// <param name="reported">The mismatch that was last reported.</param>
     internal static async Task WatchAsync(
-        TaskRunnerServices services, TaskAssignment task, PortMismatch? known, Func<PortMismatch?, Task> report, CancellationToken stop)
+        TaskRunnerServices services, Func<TaskAssignment> current, PortMismatch? reported, Func<PortScan, Task> report, CancellationToken stop)
     {
-        var (service, began) = (task.Task.ServiceId, services.Time.GetTimestamp());
+        var (service, began, known) = (current().Task.ServiceId, services.Time.GetTimestamp(), new PortScan(reported, []));
         while (true)
         {
-            var targets = services.Targets.For(service);
-            var found = (await ScanAsync(services, task, stop)).Mismatch;
-            if (found != known && services.Endpoints() is not null)
+            var (task, targets) = (current(), services.Targets.For(service));
+            var isAsked = task.RoutePorts is { HasUnnamed: true } && ReadinessPlan.HasClients(task.Task);
+            var found = await ScanAsync(services, task, stop);
+            found = isAsked ? found : found with { Listens = [] };
+            if ((found.Mismatch != known.Mismatch || !found.Listens.SequenceEqual(known.Listens)) && services.Endpoints() is not null)
             {
                 await report(known = found);
                 began = services.Time.GetTimestamp();
             }
 
             var unchanged = services.Time.GetElapsedTime(began);
-            var delay = TimeSpan.FromTicks(Math.Clamp(unchanged.Ticks / 8, MinScanDelay.Ticks, MaxScanDelay.Ticks));
+            var delay = known.Mismatch is null && !(isAsked && ReadinessPlan.LacksRoutePort(task.RoutePorts, ReadinessPlan.Read(known.Listens)))
+                ? Timeout.InfiniteTimeSpan
+                : TimeSpan.FromTicks(Math.Clamp(unchanged.Ticks / 8, MinScanDelay.Ticks, MaxScanDelay.Ticks));
             await services.Targets.WaitForChangeAsync(
-                service, targets, known is null ? Timeout.InfiniteTimeSpan : delay, services.Time, stop);
+                () => !services.Targets.For(service).SequenceEqual(targets) || current().RoutePorts != task.RoutePorts,
+                delay, services.Time, stop);
         }
     }
 }

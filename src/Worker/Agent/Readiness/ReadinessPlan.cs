@@ -32,12 +32,13 @@ internal static class ReadinessPlan
     internal static bool HasClients(ServiceTask task) =>
         task.JobIteration is null && !task.NetworksAttachments.Any(a => a.Network?.Name is "host" or "none");
 
-    /// <summary>The target ports of everything that the service publishes, as this task has them.</summary>
-    internal static ImmutableHashSet<ContainerPort> Published(ServiceTask task, EndpointTable table) =>
+    /// <summary>The target ports of everything that the service publishes, and those that its routes name, as this task has them.</summary>
+    internal static ImmutableHashSet<ContainerPort> Published(ServiceTask task, EndpointTable table, RoutePorts? routes = null) =>
     [
         .. table.Ports.Where(p => p.ServiceId == task.ServiceId && p.AppliesTo(task.SpecVersion)).Select(Target)
             .Concat(task.HostPorts.Select(p => new ContainerPort(NetworkTables.From(p.Protocol), p.TargetPort)))
             .Where(p => p.Protocol != PortProtocol.Sctp), // the kernel does not list the sockets that listen there
+        .. (routes?.Named ?? []).Select(port => new ContainerPort(PortProtocol.Tcp, port)),
     ];
 
     /// <summary>The task's target ports that an update is changing, each with one that older tasks have for the same port.</summary>
@@ -51,12 +52,12 @@ internal static class ReadinessPlan
     ];
 
     /// <summary>
-    /// Whether only the service's other tasks can show which ports the program will open: clients reach it by its service's name alone, or
-    /// the service publishes several ports.
+    /// Whether only the service's other tasks can show which ports the program will open: clients reach it by its service's name alone, the
+    /// service publishes several ports, or a route names no port.
     /// </summary>
     /// <param name="table">Null: no manager has sent it yet.</param>
-    internal static bool NeedsSiblingPorts(ServiceTask task, EndpointTable? table) =>
-        HasClients(task) && (table is null || Published(task, table).Count switch
+    internal static bool NeedsSiblingPorts(ServiceTask task, EndpointTable? table, RoutePorts? routes) =>
+        HasClients(task) && (table is null || routes is { HasUnnamed: true } || Published(task, table, routes).Count switch
         {
             0 => task.Spec.Networks.Count > 0,
             1 => false,
@@ -71,6 +72,10 @@ internal static class ReadinessPlan
     internal static ImmutableHashSet<ContainerPort> Missing(
         ImmutableHashSet<ContainerPort> published, ImmutableHashSet<ContainerPort> siblings, ImmutableHashSet<ContainerPort> open) =>
         (published.IsEmpty ? siblings : published.Overlaps(open) ? published.Intersect(siblings) : published).Except(open);
+
+    /// <summary>Whether a route leads to the port that the program opens, and the program has opened none yet.</summary>
+    internal static bool LacksRoutePort(RoutePorts? routes, ImmutableHashSet<ContainerPort> open) =>
+        routes is { HasUnnamed: true } && !StablePorts(open).Any(port => port.Protocol == PortProtocol.Tcp);
 
     /// <summary>The number of open ports that clients may use.</summary>
     internal static int CountOpen(ImmutableHashSet<ContainerPort> published, ImmutableHashSet<ContainerPort> open) =>
@@ -119,7 +124,7 @@ internal static class ReadinessPlan
 
     /// <summary>The text that <c>service ps</c> shows for a waiting task.</summary>
     internal static string WaitMessage(IReadOnlyCollection<ContainerPort> missing) =>
-        $"waiting for a program to listen on port {List(missing)}";
+        $"waiting for a program to listen on {(missing.Count == 0 ? "a port for its route" : $"port {List(missing)}")}";
 
     /// <summary>Shortened: a service can publish a range of thousands of ports, and every manager stores the text.</summary>
     internal static string List(IReadOnlyCollection<ContainerPort> ports) =>

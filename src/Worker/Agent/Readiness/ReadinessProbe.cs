@@ -45,7 +45,7 @@ internal sealed class ReadinessProbe(
     {
         if (!ReadinessPlan.HasClients(task.Task))
             return null;
-        var expectedPorts = ReadinessPlan.NeedsSiblingPorts(task.Task, services.Endpoints())
+        var expectedPorts = ReadinessPlan.NeedsSiblingPorts(task.Task, services.Endpoints(), task.RoutePorts)
             ? await ExpectedPortsAsync(services, task, stop)
             : [];
         // The program is expected to follow a target port that the other tasks have open.
@@ -53,7 +53,7 @@ internal sealed class ReadinessProbe(
             ReadinessPlan.ChangedTargets(task.Task, services.Endpoints()).Where(c => expectedPorts.Contains(c.Former)).Select(c => c.Own));
         var age = services.Time.GetUtcNow() - started;
         var watch = new ReadinessProbe(services, task, expectedPorts, age > TimeSpan.Zero ? age : TimeSpan.Zero);
-        return watch.Published() is { IsEmpty: true } && expectedPorts.IsEmpty ? null : watch;
+        return watch.Published() is { IsEmpty: true } && expectedPorts.IsEmpty && task.RoutePorts is null ? null : watch;
     }
 
     /// <summary>
@@ -77,8 +77,8 @@ internal sealed class ReadinessProbe(
             var missing = published is null ? null : ReadinessPlan.Missing(published, expectedPorts, listened);
             if (published is not null && ReadinessPlan.CountOpen(published, listened) is var count && count > openCount)
                 (openCount, lastOpened) = (count, Waited);
-            if (missing is not { IsEmpty: true } && ReadinessPlan.MayOpenMore(Waited, lastOpened, services.Options)
-                && await MayStillListenAsync(stop))
+            if ((missing is not { IsEmpty: true } || ReadinessPlan.LacksRoutePort(task.RoutePorts, listened))
+                && ReadinessPlan.MayOpenMore(Waited, lastOpened, services.Options) && await MayStillListenAsync(stop))
             {
                 if (missing is not null && Waited >= ReportDelay && ReadinessPlan.WaitMessage(missing) is var waits && waits != reported)
                     yield return new(reported = waits, []);
@@ -113,7 +113,7 @@ internal sealed class ReadinessProbe(
     {
         // The first checks are a millisecond apart, and the table has the ports of all services.
         if (services.Endpoints() is { } table && !ReferenceEquals(table.Ports, known.From))
-            known = (table.Ports, ReadinessPlan.Published(task.Task, table));
+            known = (table.Ports, ReadinessPlan.Published(task.Task, table, task.RoutePorts));
         return known.Ports;
     }
 }

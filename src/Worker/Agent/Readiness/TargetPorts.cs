@@ -26,15 +26,21 @@ internal sealed class TargetPorts
 
     internal Task WaitForFirstTableAsync(CancellationToken stop) => changed.UntilAsync(() => byService, stop);
 
-    /// <summary>Waits until the service's target ports differ from <paramref name="known"/>, or until the time is over.</summary>
-    internal async Task WaitForChangeAsync(
-        ServiceId service, IReadOnlyList<(string Protocol, int Port)> known, TimeSpan timeout, TimeProvider time, CancellationToken stop)
+    /// <summary>The ports of a task's routes come with its assignment, and not with a table.</summary>
+    internal void FollowRoutes(TaskAssignment before, TaskAssignment now)
+    {
+        if (before.RoutePorts != now.RoutePorts)
+            changed.NotifyAll();
+    }
+
+    /// <summary>Waits until the ports differ from those that the caller knows, or until the time is over.</summary>
+    internal async Task WaitForChangeAsync(Func<bool> differ, TimeSpan timeout, TimeProvider time, CancellationToken stop)
     {
         using var late = new CancellationTokenSource(timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
         try
         {
-            await changed.UntilAsync(() => For(service) is var now && !now.SequenceEqual(known) ? now : null, either.Token);
+            await changed.UntilAsync(() => differ() ? this : null, either.Token);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

@@ -15,10 +15,20 @@ internal static class ConnectionDrain
         TaskRunnerServices services, TaskAssignment task, IReadOnlyCollection<string> addresses, CancellationToken stop)
     {
         var (time, options) = (services.Time, services.Options);
+        if (task.RoutePorts is not null)
+            await WaitForProxyAsync(services, stop);
         var began = time.GetTimestamp();
         await Task.Delay(services.Backends.WereInDns(addresses) ? options.DnsDrainDelay : options.MinDrainDelay, time, stop);
         while (time.GetElapsedTime(began) < TimeoutFor(await services.Executor.ReadClientsAsync(task, stop), options))
             await Task.Delay(PollInterval, time, stop);
+    }
+
+    /// <summary>The managers have waited for the proxies of the other nodes. One that hangs must not keep the task for ever.</summary>
+    private static async Task WaitForProxyAsync(TaskRunnerServices services, CancellationToken stop)
+    {
+        await services.Routes.Settled.WaitAsync(services.Options.BusyDrainTimeout * 2, services.Time, stop)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        stop.ThrowIfCancellationRequested();
     }
 
     private static TimeSpan TimeoutFor(ClientActivity clients, AgentOptions options) => clients switch

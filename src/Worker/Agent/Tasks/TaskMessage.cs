@@ -1,4 +1,3 @@
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Agent.Readiness;
@@ -15,8 +14,7 @@ internal sealed record TaskMessage
     public TaskHealth? Health { get; init; }
     public ReadinessVerdict? Readiness { get; init; }
     public HooksResult? Hooks { get; init; }
-    public bool Scanned { get; init; }
-    public PortMismatch? Mismatch { get; init; }
+    public PortScan? Scan { get; init; }
     public PullStatus? Image { get; init; }
     public ReadinessUpdate? Listening { get; init; }
 }

@@ -187,7 +187,8 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     private ValueTask<bool> ReportStartAsync(TaskContainerStatus? container, CancellationToken stop)
     {
         var runs = hookState == HookState.Done && health.State is HealthState.Unchecked or HealthState.Healthy && listening is null
-            && readiness.IsReady && ReadinessPlan.ChangedTargets(assignment.Task, services.Endpoints()).IsEmpty;
+            && readiness.IsReady && assignment.RoutePorts is null
+            && ReadinessPlan.ChangedTargets(assignment.Task, services.Endpoints()).IsEmpty;
         var next = runs
             ? Status(TaskState.Running, "started")
             : Status(TaskState.Starting, hookState == HookState.Done ? "starting" : "running post_start hooks");
@@ -313,7 +314,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     private Task WatchPortsAsync(CancellationToken stop) => services.Work.UntilDoneAsync(
         $"comparing the ports of task {Id}",
         () => PortMonitor.WatchAsync(
-            services, assignment, mismatch, now => inbox.SendAsync(new() { Scanned = true, Mismatch = now }, stop).AsTask(), stop),
+            services, () => assignment, mismatch, now => inbox.SendAsync(new() { Scan = now }, stop).AsTask(), stop),
         stop);
 
     private async Task WatchAsync(CancellationToken stop)
@@ -332,7 +333,8 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
             if (message.Assigned is { } next)
             {
                 // What was observed here is newer than what the manager has stored.
-                assignment = next;
+                (var before, assignment) = (assignment, next);
+                services.Targets.FollowRoutes(before, next);
                 desired = (TaskState)Math.Max((int)desired, (int)next.Task.DesiredState);
                 drains |= message.DrainFirst;
                 services.Records.Save(Current());
@@ -347,10 +349,10 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                 pendingExit = exit;
             if (message.Listening is { } update)
                 (listening, listenWait) = (update.WaitReason is null ? null : listening, update.WaitReason);
-            if (message.Listening is { Ports: { Count: > 0 } ports })
+            if ((message.Listening?.Ports ?? message.Scan?.Listens) is { Count: > 0 } ports)
                 listens = ports;
-            if (message.Scanned || message.Listening is { Mismatch: not null })
-                mismatch = message.Mismatch ?? message.Listening?.Mismatch;
+            if (message.Scan is not null || message.Listening is { Mismatch: not null })
+                mismatch = message.Scan?.Mismatch ?? message.Listening?.Mismatch;
             if (message.Hooks is { } end)
                 (hookState, hookFailure) = (end.Failure is null ? HookState.Succeeded : HookState.Failed, end.Failure);
             if (message.Image is { } image)

@@ -14,5 +14,7 @@ internal sealed record TaskRunnerServices(
 {
     internal required LoopWork Work { get; init; }
 
+    internal required ProxyUpdates Routes { get; init; }
+
     internal TargetPorts Targets { get; } = new();
 }

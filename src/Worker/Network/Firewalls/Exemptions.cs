@@ -6,7 +6,7 @@ using Orchestrator.Linux.Netlink;
 namespace Orchestrator.Worker.Network.Firewalls;
 
 /// <summary>A rule that accepts this instance's packets in another program's table.</summary>
-/// <param name="Field">The name of the input or output interface, or the port of decrypted datagrams.</param>
+/// <param name="Field">The name of the input or output interface, or a port of the host.</param>
 /// <param name="Value">The port, a name, or a beginning of names and a plus sign.</param>
 /// <param name="Packet">A packet that the rule has to let pass.</param>
 internal sealed record Exemption(NftField Field, string Value, FirstPacket Packet);
@@ -22,6 +22,9 @@ internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, str
     private const string DockerChain = "DOCKER-USER";
 
     private const string UfwLogChains = "ufw-after-logging-";
+
+    /// <summary>The protocol of the rules for ports: UDP for decrypted datagrams, or TCP for the proxy. The other one's rules stay.</summary>
+    internal byte Protocol { get; init; } = NftExpressions.Udp;
 
     /// <summary>Adds and moves the wanted rules of the hook, and deletes others. Returns the chains that got a rule.</summary>
     /// <param name="refused">Receives a table that could not be changed, and the error. The other tables are still changed.</param>
@@ -59,7 +62,7 @@ internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, str
     private NetlinkBatch Changes(NftChainInfo table, NftHook hook, List<RulePosition> added, IEnumerable<ExistingRule> deleted)
     {
         var forIptables = hook == NftHook.Input && firewall.IsOfIptables(table);
-        var batch = new NftBatch(table.Table, table.Family) { IptablesProtocol = forIptables ? NftExpressions.Udp : null };
+        var batch = new NftBatch(table.Table, table.Family) { IptablesProtocol = forIptables ? Protocol : null };
         foreach (var (chain, before, key) in added)
         {
             if (before is not null || chain.Name == DockerChain)
@@ -73,7 +76,7 @@ internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, str
         return batch.Finish();
     }
 
-    private static void Write(NftExpressions rule, (NftField Field, string Value) key, bool forIptables)
+    private void Write(NftExpressions rule, (NftField Field, string Value) key, bool forIptables)
     {
         switch (key.Field, key.Value)
         {
@@ -81,6 +84,9 @@ internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, str
             case (NftField.InputName, var name): rule.InputName(NftExpressions.Equal, name); break;
             case (NftField.OutputName, [.. var prefix, '+']): rule.OutputNamePrefix(NftExpressions.Equal, prefix); break;
             case (NftField.OutputName, var name): rule.OutputName(NftExpressions.Equal, name); break;
+            case (_, var port) when Protocol == NftExpressions.Tcp:
+                rule.ToTcpPort(int.Parse(port, CultureInfo.InvariantCulture), forIptables);
+                break;
             case (_, var port) when forIptables: rule.DecryptedToPortForIptables(int.Parse(port, CultureInfo.InvariantCulture)); break;
             default: rule.DecryptedToPort(int.Parse(key.Value, CultureInfo.InvariantCulture)); break;
         }
@@ -106,12 +112,15 @@ internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, str
         ulong? before = null;
         foreach (var rule in firewall.Rules(chain).Reverse())
         {
-            if (rule.Comment == comment)
+            if (rule.Comment == comment && !IsOfOtherProtocol(rule))
                 yield return new(chain, before, KeyOf(rule), rule.Handle);
             else if (!Firewall.IsOwn(rule.Comment))
                 before = rule.Handle;
         }
     }
+
+    private bool IsOfOtherProtocol(NftRuleInfo rule) =>
+        rule.Conditions.Any(c => c is { Field: NftField.Protocol, Ranges: [{ First: [var own] }] } && own != Protocol);
 
     private static (NftField Field, string Value) KeyOf(NftRuleInfo rule) =>
         rule.Conditions.FirstOrDefault(c => c.Field is NftField.InputName or NftField.OutputName or NftField.DestinationPort) switch

@@ -85,6 +85,15 @@ public sealed class FirewallCheck(Firewall firewall, HostLinks host)
         ? tunnels.Peers.SelectMany(peer => Packets(DecryptedFlow(tunnels.EncryptedPort), peer, Own(tunnels.Local)))
         : [];
 
+    /// <summary>The connections of clients to the proxy's ports.</summary>
+    internal IEnumerable<FirstPacket> ProxyClients(IEnumerable<int> ports) =>
+        ports.SelectMany(port => Packets(ProxyFlow(port), source: null, destination: null));
+
+    internal IEnumerable<BlockedTraffic> ToProxy(IEnumerable<int> ports) => ports.Select(ProxyFlow)
+        .Select(flow => Dropped(flow, source: null, destination: null) is { } drop ? Report(flow, drop, "") : null).OfType<BlockedTraffic>();
+
+    private static Flow ProxyFlow(int port) => new("tcp", NftExpressions.Tcp, port, $"connections to port {port}/tcp", "routes need it");
+
     private static Flow EspFlow => new("esp", NftExpressions.Esp, Port: null, "ESP packets", "encrypted networks need them");
 
     private static Flow ClusterFlow(int port) =>

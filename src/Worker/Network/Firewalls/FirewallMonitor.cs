@@ -11,9 +11,9 @@ using Orchestrator.Worker.Network.Overlay;
 namespace Orchestrator.Worker.Network.Firewalls;
 
 /// <summary>
-/// The loop that follows the host's firewall: it admits containers through firewalld and decrypted datagrams through any firewall, and
-/// raises a condition for each kind of traffic that is still dropped. It sleeps until rules or peers change, and works beside the network
-/// thread, with sockets of its own.
+/// The loop that follows the host's firewall: it admits containers through firewalld, and decrypted datagrams and the proxy's clients
+/// through any firewall. It raises a condition for each kind of traffic that is still dropped. It sleeps until rules or peers change, and
+/// works beside the network thread, with sockets of its own.
 /// </summary>
 internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options, TimeProvider time, ILogger log)
 {
@@ -29,6 +29,7 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
     private readonly FirewalldZones zones = new(kernel.Names, options.SystemBus, time);
     private ImmutableDictionary<string, long> droppedSince = ImmutableDictionary<string, long>.Empty;
     private volatile IPEndPoint? cluster;
+    private volatile IReadOnlyList<int>? proxyPorts; // null: not known yet
     private TunnelTable tunnels = TunnelTable.None; // of the network thread
     private string? lastFailure;
 
@@ -38,6 +39,14 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
     internal void UseClusterPort(string address, int port)
     {
         cluster = IPAddress.TryParse(address, out var own) && own.AddressFamily == AddressFamily.InterNetwork ? new(own, port) : null;
+        Changed.Set();
+    }
+
+    internal void UseProxyPorts(IReadOnlyList<int> ports)
+    {
+        if (proxyPorts?.SequenceEqual(ports) == true)
+            return;
+        proxyPorts = ports;
         Changed.Set();
     }
 
@@ -78,6 +87,7 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
                     .. check.Forwarded(kernel.Names.Bridge(""), kernel.Names.Prefix + "+"),
                     .. host.Named.SelectMany(bridge => check.Forwarded(bridge, bridge)),
                     .. check.FromPeers(host.Tunnels, cluster),
+                    .. check.ToProxy(proxyPorts ?? []),
                 ],
                 failure);
         }
@@ -110,7 +120,18 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
         new Exemptions(host.Netfilter, firewall, kernel.Names.Table).Reconcile(
             NftHook.Input, [.. decrypted.Select(packet => new Exemption(NftField.DestinationPort, $"{packet.Port}", packet))],
             (table, error) => failure = $"table {table}: {error.Message}");
-        return await zones.ReconcileAsync(firewall, links, decrypted, stop) is { } refusal ? $"firewalld: {refusal}" : failure;
+        var refusal = await zones.ReconcileAsync(firewall, links, decrypted, stop);
+        if (proxyPorts is { } ports)
+        {
+            // The packet has no port, so the operator's own rules about the proxy's ports stay ahead of the exemption.
+            var clients = new FirewallCheck(firewall, links).ProxyClients(ports).ToList();
+            new Exemptions(host.Netfilter, firewall, kernel.Names.Table) { Protocol = NftExpressions.Tcp }.Reconcile(
+                NftHook.Input, [.. clients.Select(packet => new Exemption(NftField.DestinationPort, $"{packet.Port}", packet with { Port = null }))],
+                (table, error) => failure = $"table {table}: {error.Message}");
+            refusal ??= await zones.ReconcileProxyAsync(firewall, clients, stop);
+        }
+
+        return refusal is null ? failure : $"firewalld: {refusal}";
     }
 
     private TimeSpan Report(ImmutableArray<BlockedTraffic> blocked, string? failure)

@@ -16,6 +16,9 @@ internal sealed class Firewalld : IDisposable
     /// <summary>The beginning of the rule for decrypted datagrams. Its priority puts it after the operator's rules, and marks it.</summary>
     private const string DecryptedRule = "rule priority=\"32047\" family=\"ipv4\" port ";
 
+    /// <summary>The beginning of the rules for the proxy's ports, which hold for IPv4 and IPv6.</summary>
+    private const string ProxyRule = "rule priority=\"32047\" port ";
+
     /// <summary>firewalld does not answer while it reloads.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
@@ -60,24 +63,35 @@ internal sealed class Firewalld : IDisposable
 
     /// <summary>Opens the port of encrypted tunnels. firewalld cannot match IPsec, but the kernel drops other packets there.</summary>
     /// <param name="zone">Empty: the default zone.</param>
-    internal async Task OpenDecryptedAsync(string zone, int port)
+    internal Task OpenDecryptedAsync(string zone, int port) => AddRuleAsync(zone, $"{DecryptedRule}port=\"{port}\" protocol=\"udp\" accept");
+
+    /// <summary>Removes the rules of <see cref="OpenDecryptedAsync"/> from all zones.</summary>
+    internal Task CloseDecryptedAsync() => RemoveRulesAsync(DecryptedRule, kept: []);
+
+    /// <param name="zone">Empty: the default zone.</param>
+    internal Task OpenProxyPortAsync(string zone, int port) => AddRuleAsync(zone, RuleOfProxy(port));
+
+    /// <summary>Removes the rules of <see cref="OpenProxyPortAsync"/> for all other ports from all zones.</summary>
+    internal Task CloseProxyPortsAsync(IEnumerable<int> kept) => RemoveRulesAsync(ProxyRule, [.. kept.Select(RuleOfProxy)]);
+
+    public void Dispose() => bus.Dispose();
+
+    private static string RuleOfProxy(int port) => $"{ProxyRule}port=\"{port}\" protocol=\"tcp\" accept";
+
+    private async Task AddRuleAsync(string zone, string rule)
     {
-        var rule = $"{DecryptedRule}port=\"{port}\" protocol=\"udp\" accept";
         if (!(await ListAsync("getRichRules", zone)).Contains(rule, StringComparer.Ordinal))
             await bus.CallMethodAsync(Call("addRichRule", [zone, rule], seconds: 0));
     }
 
-    /// <summary>Removes the rules of <see cref="OpenDecryptedAsync"/> from all zones.</summary>
-    internal async Task CloseDecryptedAsync()
+    private async Task RemoveRulesAsync(string prefix, string[] kept)
     {
         foreach (var zone in await ListAsync("getZones"))
         {
-            foreach (var rule in (await ListAsync("getRichRules", zone)).Where(r => r.StartsWith(DecryptedRule, StringComparison.Ordinal)))
+            foreach (var rule in (await ListAsync("getRichRules", zone)).Where(r => r.StartsWith(prefix, StringComparison.Ordinal)).Except(kept))
                 await bus.CallMethodAsync(Call("removeRichRule", [zone, rule]));
         }
     }
-
-    public void Dispose() => bus.Dispose();
 
     private Task<string> ZoneOfAsync(string links) =>
         bus.CallMethodAsync(Call("getZoneOfInterface", [links]), static (reply, _) => reply.GetBodyReader().ReadString());

@@ -13,21 +13,18 @@ internal sealed class FirewalldZones(LinkNames names, string? bus, TimeProvider 
 {
     private ImmutableHashSet<string> bridges = [];
     private bool wasEncrypted;
+    private ImmutableHashSet<int> proxyPorts = [];
 
     /// <summary>Returns the reason if firewalld was needed and has failed.</summary>
     /// <param name="decrypted">Datagrams of encrypted tunnels that have to pass.</param>
     internal async Task<string?> ReconcileAsync(
         Firewall firewall, HostLinks host, IReadOnlyList<FirstPacket> decrypted, CancellationToken stop)
     {
-        IEnumerable<FirewallDrop> Drops(NftHook hook, FirstPacket packet) =>
-            firewall.Drops(hook, packet, without: names.Table).Where(drop => drop.Chain.Table == Firewall.FirewalldTable);
-
         var own = NamedBridges(host);
         var bind = own.Select(name => (Links: name, Bridge: name)).Append((Links: names.Prefix + "+", Bridge: names.Bridge("")))
-            .Where(link => Drops(NftHook.Forward, FirstPacket.Outbound(link.Bridge, host.Uplink)).Any())
+            .Where(link => Drops(firewall, NftHook.Forward, FirstPacket.Outbound(link.Bridge, host.Uplink)).Any())
             .Select(link => link.Links).ToList();
-        var open = decrypted.SelectMany(packet => Drops(NftHook.Input, packet).Where(drop => firewall.HasOwner(drop.Chain))
-            .Select(drop => (Zone: FirewallAdvice.ZoneOf(drop) ?? "", Port: packet.Port!.Value))).Distinct().ToList();
+        var open = ClosedPorts(firewall, decrypted);
         var (unbind, close) = (bridges.Except(own), wasEncrypted && decrypted.Count == 0);
         var failure = !IsPresent(firewall) || (bind.Count + open.Count + unbind.Count == 0 && !close) ? null : await Firewalld.UseAsync(
             bus,
@@ -47,6 +44,23 @@ internal sealed class FirewalldZones(LinkNames names, string? bus, TimeProvider 
         return failure;
     }
 
+    /// <summary>Opens the proxy's ports, and closes its former ones. Returns the reason if firewalld was needed and has failed.</summary>
+    internal async Task<string?> ReconcileProxyAsync(Firewall firewall, IReadOnlyList<FirstPacket> clients, CancellationToken stop)
+    {
+        var (open, ports) = (ClosedPorts(firewall, clients), clients.Select(packet => packet.Port!.Value).ToImmutableHashSet());
+        var failure = !IsPresent(firewall) || (open.Count == 0 && proxyPorts.IsSubsetOf(ports)) ? null : await Firewalld.UseAsync(
+            bus,
+            async firewalld =>
+            {
+                foreach (var (zone, port) in open)
+                    await firewalld.OpenProxyPortAsync(zone, port);
+                await firewalld.CloseProxyPortsAsync(ports);
+            },
+            time, stop);
+        proxyPorts = failure is null ? ports : proxyPorts.Union(ports);
+        return failure;
+    }
+
     /// <summary>Undoes all changes, also those of earlier daemons. Returns the reason if that fails.</summary>
     internal async Task<string?> WithdrawAsync(Firewall firewall, HostLinks host, CancellationToken stop) =>
         !IsPresent(firewall) ? null : await Firewalld.UseAsync(
@@ -56,8 +70,19 @@ internal sealed class FirewalldZones(LinkNames names, string? bus, TimeProvider 
                 foreach (var links in NamedBridges(host).Add(names.Prefix + "+"))
                     await firewalld.UnbindAsync(links);
                 await firewalld.CloseDecryptedAsync();
+                await firewalld.CloseProxyPortsAsync([]);
             },
             time, stop);
+
+    private IEnumerable<FirewallDrop> Drops(Firewall firewall, NftHook hook, FirstPacket packet) =>
+        firewall.Drops(hook, packet, without: names.Table).Where(drop => drop.Chain.Table == Firewall.FirewalldTable);
+
+    /// <summary>The ports at which firewalld drops the packets in a table that only it can change, each with its zone.</summary>
+    private List<(string Zone, int Port)> ClosedPorts(Firewall firewall, IReadOnlyList<FirstPacket> packets) =>
+    [
+        .. packets.SelectMany(packet => Drops(firewall, NftHook.Input, packet).Where(drop => firewall.HasOwner(drop.Chain))
+            .Select(drop => (FirewallAdvice.ZoneOf(drop) ?? "", packet.Port!.Value))).Distinct(),
+    ];
 
     private static bool IsPresent(Firewall firewall) =>
         firewall.BaseChains(NftHook.Forward).Any(chain => chain.Table == Firewall.FirewalldTable);

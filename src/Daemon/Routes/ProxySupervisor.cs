@@ -1,0 +1,225 @@
+using Microsoft.Extensions.Logging;
+using Orchestrator.Linux;
+using Orchestrator.Proxy;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Agent;
+using Orchestrator.Worker.Network;
+
+namespace Orchestrator.Daemon.Routes;
+
+/// <summary>
+/// Keeps the node's proxy running with the managers' table: starts it with the first route, takes over the one of an earlier daemon,
+/// upgrades and restarts it, and stops it with the last route. Its loop begins with the first route, and owns the process.
+/// </summary>
+internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess ports, NodeConditions conditions, LoopServices loop)
+    : INodeProxy, IAsyncDisposable
+{
+    /// <summary>A proxy that has not responded for this long is killed. A shorter time would kill one that is only overloaded.</summary>
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMinutes(1);
+
+    private static readonly TimeSpan StatusInterval = TimeSpan.FromSeconds(5);
+
+    /// <summary>After a change, and while the table has a canary.</summary>
+    private static readonly TimeSpan ShortStatusInterval = TimeSpan.FromSeconds(1);
+
+    private static readonly Backoff Restarts = new() { First = TimeSpan.FromMilliseconds(20), Max = TimeSpan.FromSeconds(5) };
+
+    private readonly Lock guard = new();
+    private readonly PendingChanges pending = new();
+    private readonly CanarySampler canaries = new();
+    private readonly Mailbox<bool> wake = new(1, OverflowPolicy.DropNewest);
+    private readonly CancellationTokenSource stopping = new();
+    private volatile Task? running;
+
+    // Of the loop.
+    private ProxyProcess? process;
+    private bool hasTable;
+    private string? upgradeFailure;
+    private long lastStatus;
+
+    internal ProxyClient Client { get; } = new(launcher.Folder, loop.Time);
+
+    /// <summary>Null if no proxy responds soon. The loop finds such a failure too, and raises it as a condition.</summary>
+    internal async Task<ProxyStatus?> TryStatusAsync(CancellationToken stop)
+    {
+        if (running is null)
+            return null;
+        using var late = new CancellationTokenSource(StatusInterval, loop.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        try
+        {
+            return await Client.StatusAsync(either.Token);
+        }
+        catch (Exception failure) when (failure is IOException or OperationCanceledException && !stop.IsCancellationRequested)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Takes over the proxy of an earlier daemon or, after a reboot, starts it with the table on its disk.</summary>
+    internal void Resume()
+    {
+        if (Directory.Exists(launcher.Folder))
+            Wake();
+    }
+
+    public Task ApplyAsync(ProxyChanges changes, CancellationToken stop)
+    {
+        if (running is null && changes is { Complete: true, Routes.Count: 0 })
+            return Task.CompletedTask;
+        canaries.Follow(changes);
+        var done = pending.Add(changes);
+        Wake();
+        return done.WaitAsync(stop);
+    }
+
+    /// <summary>Stops the proxy and deletes its table, because the node leaves its cluster.</summary>
+    internal Task RemoveAsync() => ApplyAsync(new() { Complete = true }, stopping.Token);
+
+    public async Task DrainAsync(string address, CancellationToken stop)
+    {
+        try
+        {
+            await Client.DrainAsync(address, stop);
+        }
+        catch (ProxyNotRunningException)
+        {
+            // It has no requests.
+        }
+    }
+
+    public IReadOnlyList<CanarySample>? TakeCanarySamples() => running is null ? null : canaries.Take();
+
+    /// <summary>The proxy goes on serving.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await stopping.CancelAsync();
+        await (running ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        stopping.Dispose();
+    }
+
+    private void Wake()
+    {
+        lock (guard)
+            running ??= RunAsync(stopping.Token);
+        wake.TrySend(true);
+    }
+
+    private async Task RunAsync(CancellationToken stop)
+    {
+        var (work, failures) = (new LoopWork("proxy", loop.Time, loop.Log), 0);
+        await Task.Yield();
+        while (true)
+        {
+            wake.Reader.TryRead(out _);
+            var (changes, isWanted, done) = pending.Take();
+            var isDone = await work.TryAsync(
+                "running the proxy", () => WithTimeoutAsync(limit => isWanted ? KeepAsync(changes, done, limit) : StopAsync(limit), stop), stop,
+                failure => conditions.SetAll(ConditionTypes.ProxyFailing, [("process", $"the proxy does not work: {failure.Message}")]));
+
+            // Stops in the whole cluster wait for this node. A proxy that has failed gets the whole table when it works again.
+            done?.TrySetResult();
+            (failures, hasTable) = isDone ? (0, hasTable) : (failures + 1, false);
+            await WaitAsync(
+                !isDone ? Restarts.Delay(failures, 0)
+                : !isWanted ? Timeout.InfiniteTimeSpan
+                : changes is not null || canaries.IsActive ? ShortStatusInterval : StatusInterval,
+                isDone ? process : null, stop);
+        }
+    }
+
+    private async Task WithTimeoutAsync(Func<CancellationToken, Task> step, CancellationToken stop)
+    {
+        using var late = new CancellationTokenSource(ResponseTimeout, loop.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        try
+        {
+            await step(either.Token);
+        }
+        catch (ProxyNotRunningException)
+        {
+            launcher.KillAll(); // a process without its control socket cannot hand over, and would keep the ports
+            throw;
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            launcher.KillAll();
+            process = null;
+            throw new TimeoutException($"it has not responded for {ResponseTimeout.TotalSeconds:0} seconds, and was killed");
+        }
+    }
+
+    private async Task KeepAsync(ProxyChanges? changes, TaskCompletionSource? done, CancellationToken stop)
+    {
+        if (process is not { Ended.IsCompleted: false })
+            await FindOrStartAsync(stop);
+        var whole = hasTable ? null : pending.Whole();
+        if ((whole ?? changes) is { } due)
+            await Client.ApplyAsync(due, stop);
+        hasTable |= whole is not null;
+        done?.TrySetResult();
+        if (changes is { Config: null } && whole is null && loop.Time.GetElapsedTime(lastStatus) < ShortStatusInterval)
+            return;
+        Report(await Client.StatusAsync(stop) ?? throw new ProxyNotRunningException(launcher.Folder));
+    }
+
+    private async Task FindOrStartAsync(CancellationToken stop)
+    {
+        if (process is not null)
+            loop.Log.ProxyEnded(process.Pid);
+        (process, hasTable, upgradeFailure) = (null, false, null);
+        var found = await Client.StatusAsync(stop);
+        try
+        {
+            if (found is null || found.Version != Release.Version || launcher.IsOutdated)
+                loop.Log.ProxyStarted((process = await launcher.StartAsync(Client, stop)).Pid);
+        }
+        catch (IOException failure) when (found is not null)
+        {
+            upgradeFailure = $"the proxy still runs its former program, because the new one failed: {failure.Message}";
+        }
+
+        process ??= ProxyProcess.Adopt(found!.Pid);
+    }
+
+    private void Report(ProxyStatus status)
+    {
+        lastStatus = loop.Time.GetTimestamp();
+        canaries.Count(status);
+        ports.Admit(ProxyConditionPlan.OpenPorts(status));
+        var holders = new List<(int, string)>();
+        foreach (var port in ProxyConditionPlan.ClosedPorts(status, pending.Config))
+        {
+            if (ProxyPortAccess.DescribeHolder(port) is { } holder)
+                holders.Add((port, holder));
+        }
+
+        var faults = ProxyConditionPlan.Plan(status, holders);
+        conditions.SetAll(ConditionTypes.ProxyFailing, upgradeFailure is null ? faults : faults.Append(("upgrade", upgradeFailure)));
+    }
+
+    private async Task StopAsync(CancellationToken stop)
+    {
+        if (Directory.Exists(launcher.Folder))
+        {
+            await Client.StopAsync(stop);
+            FileTree.Delete(launcher.Folder);
+            loop.Log.ProxyStopped();
+        }
+
+        (process, hasTable) = (null, false);
+        ports.Admit([]);
+        conditions.SetAll(ConditionTypes.ProxyFailing, []);
+    }
+
+    /// <summary>Waits for changes, for the end of the process, or for the time.</summary>
+    private async Task WaitAsync(TimeSpan delay, ProxyProcess? watched, CancellationToken stop)
+    {
+        using var timer = loop.Time.CreateTimer(_ => wake.TrySend(true), null, delay, Timeout.InfiniteTimeSpan);
+        var woken = wake.Reader.WaitToReadAsync(stop).AsTask();
+        if (watched is null || await Task.WhenAny(woken, watched.Ended) == woken)
+            await woken;
+    }
+}

@@ -1,0 +1,58 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Orchestrator.Daemon.NodeProxy;
+using Orchestrator.Manager.Api;
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Routes;
+
+namespace Orchestrator.Daemon.Routes;
+
+/// <summary><c>/orch/routes/traffic</c> and <c>/orch/routes/logs</c>: the manager asks every node that runs a proxy, also itself.</summary>
+internal sealed class RouteTrafficApi(ISwarmNode node, Func<NodeProxyClient?> nodeClient, TimeProvider time)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    internal void Map(ApiRouter router)
+    {
+        router.Map("GET", "/orch/routes/traffic", async request =>
+        {
+            var (cluster, client) = Manager();
+            var state = cluster.Current;
+            var asked = state.NodesWithProxy.Where(n => n.Status.State != NodeState.Down).Select(n => AskAsync(client, state, n, request.Stop));
+            await request.ReplyAsync(RouteMetrics.Sum((await Task.WhenAll(asked)).SelectMany(some => some)));
+        });
+        router.Map("GET", "/orch/routes/logs", async request =>
+        {
+            var (cluster, client) = Manager();
+            var query = ProxyApi.ReadQuery(request, time.GetUtcNow());
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(request.Stop, client.Stopping);
+            var lines = await request.LinesAsync();
+            await foreach (var entry in new ClusterAccessLog(() => cluster.Current, client.Engine.ReadLinesAsync, time).ReadAsync(query, either.Token))
+                await lines.WriteAsync(entry, request.Stop);
+        });
+    }
+
+    private (ICluster Cluster, NodeProxyClient Client) Manager() => node.Manager is { } manager && nodeClient() is { } client
+        ? (manager.Cluster, client)
+        : throw new ApiException(StatusCodes.Status503ServiceUnavailable, node.NoManagerReason);
+
+    /// <summary>A node that does not respond is left out of the sums. Its state and its conditions show why.</summary>
+    private async Task<IReadOnlyList<RouteTraffic>> AskAsync(NodeProxyClient client, ClusterState state, Node asked, CancellationToken stop)
+    {
+        using var late = new CancellationTokenSource(Timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        try
+        {
+            var response = await client.Engine.AskAsync(state, asked.Id, HttpMethod.Get, ProxyApi.TrafficPath, body: null, either.Token);
+            return response.Status == StatusCodes.Status200OK ? ModelJson.Read<IReadOnlyList<RouteTraffic>>(response.Body) : [];
+        }
+        catch (Exception failure) when (failure is NodeUnreachableException or JsonException or OperationCanceledException
+            && !stop.IsCancellationRequested)
+        {
+            return [];
+        }
+    }
+}
