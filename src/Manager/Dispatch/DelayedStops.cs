@@ -34,7 +34,7 @@ internal sealed class DelayedStops(EndpointMap map)
     /// <remarks>If no other task serves, the proxy's next poll finds none. A delay would then only prolong the outage.</remarks>
     internal bool Hold(ServiceTask task, TimeSpan now)
     {
-        var delay = proxies.DelayFor(task.ServiceId);
+        var delay = proxies.DelayFor(task.ServiceId, map.State.RouteIndex.Config);
         if (delay == TimeSpan.Zero || task.Status.Err is not null || map.FindEndpoints(task.ServiceId) is not { Serving: > 0 })
             return false;
         held.TryAdd(task.ServiceId, []);

@@ -34,10 +34,15 @@ internal static class ServiceQueries
         var volumes = await VolumeQueries.UsedByAsync(
             tasks.Select(t => t.ServiceId).Distinct().Where(services.ContainsKey).Select(id => services[id]),
             call.Client.OwnedVolumesAsync, stop);
+
+        // The swarm's settings can only take a delay away, so they are read only if there is one.
+        var proxy = StopDelayPlan.Explain(tasks, services.Values, nodes).Any()
+            ? (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Proxy
+            : null;
         return (rows, rows.GroupBy(r => r.Task.ServiceId, r => r.Task).Where(own => services.ContainsKey(own.Key))
             .SelectMany(own => PortWarningPlan.Find(services[own.Key], own, troubled)
                 .Concat(QuorumWaitPlan.Explain(services[own.Key], own, nodes)))
-            .Concat(StopDelayPlan.Explain(tasks, services.Values, nodes))
+            .Concat(StopDelayPlan.Explain(tasks, services.Values, nodes, proxy))
             .Concat(volumes.Where(v => VolumeText.Progress(v) is not null).Select(v => $"Volume {v.Volume.Name}: {VolumeText.Progress(v)}"))
             .Concat(VolumeText.Warnings(volumes)));
     }

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Tasks;
@@ -8,7 +9,8 @@ internal static class StopDelayPlan
 {
     /// <param name="services">All of the cluster: a proxy's own service may set the delay of the others.</param>
     internal static IEnumerable<string> Explain(
-        IReadOnlyList<ServiceTask> tasks, IEnumerable<Service> services, IReadOnlyDictionary<NodeId, Node> nodes)
+        IReadOnlyList<ServiceTask> tasks, IEnumerable<Service> services, IReadOnlyDictionary<NodeId, Node> nodes,
+        ProxyConfig? config = null)
     {
         var running = tasks.Where(t => t.Status is { State: TaskState.Running, Err: null }
             && nodes.GetValueOrDefault(t.NodeId)?.Status.State == NodeState.Ready).ToList();
@@ -20,9 +22,9 @@ internal static class StopDelayPlan
         var proxies = new PollingProxies();
         foreach (var service in services)
             proxies.Set(service.Id, service.Spec);
-        foreach (var task in stopping.DistinctBy(t => t.ServiceId).Where(t => proxies.DelayFor(t.ServiceId) > TimeSpan.Zero))
+        foreach (var task in stopping.DistinctBy(t => t.ServiceId).Where(t => proxies.DelayFor(t.ServiceId, config) > TimeSpan.Zero))
         {
-            var delay = HumanDuration.Format(proxies.DelayFor(task.ServiceId)).ToLowerInvariant();
+            var delay = HumanDuration.Format(proxies.DelayFor(task.ServiceId, config)).ToLowerInvariant();
             yield return $"{task.ServiceName}: a task that has to stop runs on for {delay}, "
                 + $"so that a proxy that polls the API notices first. The label {DeregistrationDelay.Label} sets this time.";
         }

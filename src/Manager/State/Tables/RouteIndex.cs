@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Tables;
 
@@ -24,6 +25,9 @@ internal sealed record RouteIndex
 
     private BTreeMap<ServiceIndex.NameKey, bool> BySecret { get; init; } = BTreeMap<ServiceIndex.NameKey, bool>.Empty;
 
+    /// <summary>Empty unless Traefik's labels are read.</summary>
+    private MiddlewareIndex Middlewares { get; init; } = MiddlewareIndex.Empty;
+
     internal bool IsEmpty => ByService.Count == 0;
 
     /// <summary>The TCP ports that the proxies hold; none without routes.</summary>
@@ -41,10 +45,22 @@ internal sealed record RouteIndex
     /// <summary>The services whose routes name this secret.</summary>
     internal IEnumerable<RoutedService> UsingSecret(string name) => Under(BySecret, name);
 
-    internal RouteIndex With(EntryChange<ServiceId, Service> change) =>
-        ReferenceEquals(change.Before?.Spec, change.After?.Spec) && change.Before?.PendingDelete == change.After?.PendingDelete
-            ? this
-            : With(change.Key, RoutedService.From(change.After, Config));
+    /// <summary>The routes in a service's spec, with the middlewares of other services. A service that is being removed has none.</summary>
+    internal EffectiveRoutes Read(Service? service) => service is { PendingDelete: false }
+        ? RouteLabels.Effective(service.Spec, Config, Config.TraefikLabels ? Middlewares.Find : null)
+        : EffectiveRoutes.None;
+
+    internal RouteIndex With(EntryChange<ServiceId, Service> change)
+    {
+        if (ReferenceEquals(change.Before?.Spec, change.After?.Spec) && change.Before?.PendingDelete == change.After?.PendingDelete)
+            return this;
+        if (!Config.TraefikLabels)
+            return WithService(change.Key, change.After);
+        var middlewares = Middlewares.WithDefinitions(change.Key, change.Before, change.After, out var changed);
+        var index = (changed.Count == 0 ? this : this with { Middlewares = middlewares }).WithService(change.Key, change.After);
+        return changed.SelectMany(index.Middlewares.UsersOf).DistinctBy(user => user.Id)
+            .Aggregate(index, (rest, user) => rest.WithService(user.Id, user));
+    }
 
     internal RouteIndex With(RegistrySpec? registry) => With(RoutedService.RegistryId, RoutedService.From(registry));
 
@@ -53,8 +69,20 @@ internal sealed record RouteIndex
     {
         if (ReferenceEquals(config ??= Empty.Config, Config))
             return this;
-        return (config.TraefikLabels == Config.TraefikLabels ? [] : services.Values)
-            .Aggregate(this with { Config = config }, (index, service) => index.With(service.Id, RoutedService.From(service, config)));
+        if (config.TraefikLabels == Config.TraefikLabels)
+            return this with { Config = config };
+        var middlewares = (config.TraefikLabels ? services.Values : [])
+            .Aggregate(MiddlewareIndex.Empty, (rest, service) => rest.WithDefinitions(service.Id, null, service, out _));
+        return services.Values.Aggregate(
+            this with { Config = config, Middlewares = middlewares }, (index, service) => index.WithService(service.Id, service));
+    }
+
+    private RouteIndex WithService(ServiceId id, Service? service)
+    {
+        var found = Read(service);
+        var middlewares = Middlewares.WithUses(id, service, found.SharedMiddlewares);
+        return (ReferenceEquals(middlewares, Middlewares) ? this : this with { Middlewares = middlewares })
+            .With(id, RoutedService.From(service, found));
     }
 
     /// <summary>A route for exactly one path takes nothing from the route for the paths below it, so the two claims differ.</summary>

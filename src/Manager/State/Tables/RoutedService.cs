@@ -25,10 +25,9 @@ internal sealed record RoutedService(
     /// <summary>The subject of messages.</summary>
     internal string Owner => Id == RegistryId ? "the cluster's registry" : $"service '{Name}'";
 
-    /// <summary>Null for a service without routes, and for one that is being removed.</summary>
-    internal static RoutedService? From(Service? service, ProxyConfig? config) =>
-        service is { PendingDelete: false } && RouteLabels.Effective(service.Spec, config) is var found
-        && found.Routes.Count + found.Withheld.Count > 0
+    /// <summary>Null for a service without routes.</summary>
+    internal static RoutedService? From(Service? service, EffectiveRoutes found) =>
+        service is not null && found.Routes.Count + found.Withheld.Count > 0
             ? new(service.Id, service.Spec.Name, found.Routes, found.Withheld, found.Problems)
             : null;
 

@@ -8,6 +8,7 @@ namespace Orchestrator.Shared.Model.Routes;
 public sealed record HttpRoute
 {
     /// <summary>In lower-case ASCII, without a port or a final dot. <c>*.shop.example</c> matches exactly one more label.</summary>
+    /// <remarks>Without TLS it may also be an IPv4 address, or <c>*</c> for the requests that match no other route.</remarks>
     public string Host { get => field ?? ""; init; } = "";
 
     /// <summary>Begins with a slash; null: every path. Of the routes of a host that match, the one with the longest path wins.</summary>

@@ -44,8 +44,9 @@ public sealed partial class PollingProxies
     }
 
     /// <summary>A shorter interval than the default does not count: another Traefik may run outside the cluster's services.</summary>
-    public TimeSpan DelayFor(ServiceId id) =>
-        delays.TryGetValue(id, out var delay) ? delay ?? (intervals.Values.Append(TraefikInterval).Max() + Margin) : TimeSpan.Zero;
+    /// <param name="config">If the cluster's own proxies read Traefik's labels, these labels are no sign of a Traefik.</param>
+    public TimeSpan DelayFor(ServiceId id, Routes.ProxyConfig? config = null) => !delays.TryGetValue(id, out var delay) ? TimeSpan.Zero
+        : delay ?? (config is { TraefikLabels: true } ? TimeSpan.Zero : intervals.Values.Append(TraefikInterval).Max() + Margin);
 
     /// <summary>Traefik cannot route to a service without a label: it needs at least the port.</summary>
     private static bool IsBehindTraefik(IReadOnlyDictionary<string, string> labels)

@@ -1,4 +1,6 @@
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Routes.Traefik;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Shared.Model.Rules;
@@ -9,6 +11,13 @@ namespace Orchestrator.Shared.Model.Rules;
 public sealed record EffectiveRoutes(IReadOnlyList<HttpRoute> Routes, IReadOnlyList<HttpRoute> Withheld, IReadOnlyList<string> Problems)
 {
     public static EffectiveRoutes None { get; } = new([], [], []);
+
+    /// <summary>The names of Traefik's middlewares that were looked up among the other services. The routes change with them.</summary>
+    public IReadOnlyList<string> SharedMiddlewares { get; init; } = [];
+
+    /// <summary>The route's claim without its options, which may be invalid.</summary>
+    internal static HttpRoute Withhold(HttpRoute route) =>
+        new() { Host = route.Host, Path = route.Path, Match = route.Match, Schemes = route.Schemes };
 }
 
 /// <summary>The service labels that set routes, for clients that drop <see cref="ServiceSpec.Orch"/>.</summary>
@@ -21,12 +30,16 @@ public static class RouteLabels
     public const string Prefix = "orch.routes";
 
     /// <summary>The service's own routes, else those of its labels, else those of Traefik's labels if the cluster reads them.</summary>
+    /// <param name="middlewares">The definitions of one of Traefik's middlewares in the labels of all services, by its name.</param>
     /// <returns><see cref="EffectiveRoutes.None"/> itself for a service without any.</returns>
-    public static EffectiveRoutes Effective(ServiceSpec spec, ProxyConfig? config)
+    public static EffectiveRoutes Effective(
+        ServiceSpec spec, ProxyConfig? config, Func<string, IEnumerable<TraefikSection>>? middlewares = null)
     {
         if (spec.Orch is { Routes.Count: > 0 } own)
             return new(own.Routes, [], []);
-        return AreUsedBy(spec) ? Parse(spec.Labels) : EffectiveRoutes.None;
+        return AreUsedBy(spec) ? Parse(spec.Labels)
+            : config is { TraefikLabels: true } && !spec.Mode.IsJob && TraefikLabels.AreUsedBy(spec) ? TraefikRoutes.Read(spec, middlewares)
+            : EffectiveRoutes.None;
     }
 
     public static bool AreUsedBy(ServiceSpec spec) => spec.Labels.Count > 0 && spec.Labels.Keys.Any(IsLabel);
@@ -35,7 +48,7 @@ public static class RouteLabels
     public static EffectiveRoutes Parse(IReadOnlyDictionary<string, string> labels)
     {
         var (routes, withheld, problems) = (new List<HttpRoute>(), new List<HttpRoute>(), new List<string>());
-        var claims = new HashSet<(string, string?)>();
+        var (claims, count, length) = (new HashSet<RouteClaim>(), 0, 0L);
         var groups = labels.Where(label => IsLabel(label.Key)).OrderBy(label => label.Key, StringComparer.Ordinal)
             .GroupBy(label => GroupLabel(label.Key), StringComparer.Ordinal);
         foreach (var group in groups)
@@ -51,26 +64,30 @@ public static class RouteLabels
 
             foreach (var address in addresses.Select(RouteOptions.Expand).DefaultIfEmpty([]))
             {
-                if (claims.Count == RouteValidation.MaxRoutes)
-                    return new(routes, withheld, [.. problems.Distinct(), $"a service has at most {RouteValidation.MaxRoutes} routes"]);
+                if (++count > RouteValidation.MaxRoutes)
+                    return new([], [], [$"a service has at most {RouteValidation.MaxRoutes} routes"]);
+                if ((length += address.Concat(options).Sum(o => (long)o.Key.Length + o.Value.Length)) > RouteValidation.MaxTotalLength)
+                    return new([], [], [RouteValidation.TooLong]);
                 var found = new List<Problem>();
                 var route = RouteOptions.Parse([.. address, .. options], found);
                 found.AddRange(address.Where(part => options.Exists(option => option.Key == part.Key))
                     .Select(part => new Problem(part.Key, $"'{part.Key}' is already set by the label {group.Key}")));
                 problems.AddRange(found.Select(problem => $"label '{Place(labels, group.Key, problem.Where)}': {problem.Message}"));
-                if (!claims.Add((route.Host, route.Path)))
-                    problems.Add($"label '{group.Key}': the route {route.Host}{route.Path} is listed twice");
+                if (found.Exists(problem => problem.Where is "host" or "path" or "match"))
+                    continue;
+                if (!claims.Add(RouteClaim.From(route)))
+                    problems.Add($"label '{Place(labels, group.Key, "host")}': route {RouteClaim.From(route)} is listed twice");
                 else if (found.Count == 0)
                     routes.Add(route);
-                else if (!found.Exists(problem => problem.Where is "host" or "path" or "match"))
-                    withheld.Add(new() { Host = route.Host, Path = route.Path, Match = route.Match, Schemes = route.Schemes });
+                else
+                    withheld.Add(EffectiveRoutes.Withhold(route));
             }
         }
 
-        return new(routes, withheld, [.. problems.Distinct()]);
+        return new(routes, withheld, [.. problems.Distinct().Select(ControlCharacters.Escape)]);
     }
 
-    private static bool IsLabel(string key) =>
+    public static bool IsLabel(string key) =>
         key.StartsWith(Prefix, StringComparison.Ordinal) && (key.Length == Prefix.Length || key[Prefix.Length] == '.');
 
     /// <summary>The common beginning of the labels that describe the same routes as this one.</summary>

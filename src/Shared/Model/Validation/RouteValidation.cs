@@ -12,6 +12,9 @@ public static class RouteValidation
     public const int MaxHeaders = 64;
     public const int MaxListItems = 1_000;
     public const int MaxTextLength = 8_192;
+    public const int MaxTotalLength = 1 << 20;
+
+    internal static readonly string TooLong = $"the routes of a service have at most {MaxTotalLength} characters in all their options";
 
     private static readonly TimeSpan MaxRatePeriod = TimeSpan.FromDays(1);
 
@@ -30,7 +33,10 @@ public static class RouteValidation
         if (route.Path is { } path)
         {
             Path(found, "path", path);
-            found.When(RouteOptions.NormalizePath(path, route.Match) != path, "path", $"write the path '{path}' without its final slash");
+            found.When(
+                RouteOptions.NormalizePath(path, route.Match) != path, "path",
+                path == "/" ? "leave out the path '/': a route without a path takes all"
+                    : $"write the path '{path}' without its final slash");
         }
 
         found.When(route is { Path: null, Match: PathMatch.Exact }, "match", "an exact match needs a path");
@@ -63,7 +69,8 @@ public static class RouteValidation
         foreach (var text in Limited(found, where, addresses))
         {
             found.When(
-                text.Contains('%', StringComparison.Ordinal) || !(AddressText.TryRead(text, out _) || AddressText.TryReadNetwork(text, out _)),
+                text.Contains('%', StringComparison.Ordinal)
+                    || !(AddressText.TryRead(text, out _) || AddressText.TryReadNetwork(text, out _)),
                 where, $"'{text}' is not an IP address or a range such as 10.0.0.0/8");
         }
     }
@@ -87,6 +94,12 @@ public static class RouteValidation
 
     private static void Path(ProblemCollector found, string where, string path)
     {
+        if (FindPathMistake(path) is { } mistake)
+            found.Add(where, mistake);
+    }
+
+    internal static string? FindPathMistake(string path)
+    {
         var mistake = path switch
         {
             not ['/', ..] => "it must begin with a slash",
@@ -98,7 +111,7 @@ public static class RouteValidation
                 "it cannot have an empty segment, '.' or '..'",
             _ => null,
         };
-        found.When(mistake is not null, where, $"'{path}' is not a path for a route: {mistake}");
+        return mistake is null ? null : $"'{path}' is not a path for a route: {mistake}";
     }
 
     private static void Certificate(ProblemCollector found, HttpRoute route)
@@ -106,7 +119,8 @@ public static class RouteValidation
         Secret(found, "certificate", route.Certificate);
         Secret(found, "key", route.Key);
         found.When(route is { Key: not null, Certificate: null }, "key", "a key needs its certificate");
-        found.When(route is { Certificate: not null, Schemes: RouteSchemes.Http }, "certificate", "a route without TLS uses no certificate");
+        found.When(
+            route is { Certificate: not null, Schemes: RouteSchemes.Http }, "certificate", "a route without TLS uses no certificate");
     }
 
     // The value is not repeated: it may be a key or a password that was written in place of its secret's name.

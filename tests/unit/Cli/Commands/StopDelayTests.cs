@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 
@@ -25,6 +26,17 @@ public sealed class StopDelayTests
         Assert.Empty(Explain("tier", NodeState.Ready, Serving, Stopping));
         Assert.Empty(Explain("traefik.enable", NodeState.Ready, Stopping));
         Assert.Empty(Explain("traefik.enable", NodeState.Down, Serving, Stopping));
+    }
+
+    [Fact]
+    public void Labels_for_Traefik_delay_no_stop_once_the_cluster_reads_them_itself()
+    {
+        var proxies = new PollingProxies();
+        var labels = new Dictionary<string, string> { ["traefik.enable"] = "true" };
+        proxies.Set(new("web"), new() { Labels = labels });
+        proxies.Set(new("own"), new() { Labels = new Dictionary<string, string>(labels) { [DeregistrationDelay.Label] = "9s" } });
+        Assert.Equal(TimeSpan.Zero, proxies.DelayFor(new("web"), new() { TraefikLabels = true }));
+        Assert.Equal(TimeSpan.FromSeconds(9), proxies.DelayFor(new("own"), new() { TraefikLabels = true }));
     }
 
     private static IEnumerable<string> Explain(string label, NodeState state, params ServiceTask[] tasks) => StopDelayPlan.Explain(

@@ -1,0 +1,156 @@
+using System.Globalization;
+using Orchestrator.Shared.Model.Formats;
+
+namespace Orchestrator.Shared.Model.Routes.Traefik;
+
+/// <summary>Turns the middlewares of one router into the options of a route.</summary>
+/// <param name="find">The definitions of a middleware by its name.</param>
+internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection>> find, TraefikProblems problems)
+{
+    internal const int MaxMiddlewares = 32;
+
+    private readonly HashSet<string> applied = new(StringComparer.Ordinal);
+    private readonly TraefikHeaders headers = new(problems);
+    private readonly List<TraefikRedirect> redirects = [];
+    private readonly List<(string Key, string Reason)> blockers = [];
+    private HttpRoute route = new();
+
+    /// <summary>The route, without its host and path.</summary>
+    internal HttpRoute Route => route with { RequestHeaders = headers.Request, ResponseHeaders = headers.Response };
+
+    internal IReadOnlyList<TraefikRedirect> Redirects => redirects;
+
+    /// <summary>The labels without which the route would be open to more clients, or would lead to other paths of the tasks.</summary>
+    internal IReadOnlyList<(string Key, string Reason)> Blockers => blockers;
+
+    /// <summary>The name of a router's service or middleware without the provider, if that is the one of labels.</summary>
+    internal static string LocalName(string reference) =>
+        reference.ToLowerInvariant() is var name && name.Split('@') is [var local, "docker" or "swarm"] ? local : name;
+
+    /// <param name="list">A router's or a chain's list of middlewares. Each is applied once, which also ends a cycle of chains.</param>
+    internal void Apply(TraefikLabel list)
+    {
+        foreach (var name in list.Items.Select(LocalName).Where(applied.Add))
+        {
+            if (applied.Count > MaxMiddlewares)
+            {
+                Block(list, $"a router has at most {MaxMiddlewares} middlewares");
+                return;
+            }
+
+            if (name.Contains('@', StringComparison.Ordinal))
+                Block(list, $"the middleware {name} is not defined by labels");
+            else if (find(name).ToList() is not [var first, .. var others])
+                Block(list, $"no service defines the middleware {name}");
+            else if (!others.TrueForAll(first.IsSame))
+                Block(list, $"other services define the middleware {name} in different ways");
+            else
+                Apply(first);
+        }
+    }
+
+    private void Apply(TraefikSection middleware)
+    {
+        foreach (var label in middleware.Labels)
+            Apply(label, middleware);
+        var first = middleware.Labels[0];
+        var needed = first.Name.Split('.')[0] switch
+        {
+            "basicauth" when middleware.Find("basicauth.usersfile") is null => "basicauth.users",
+            ("ipallowlist" or "ipwhitelist") and var kind => kind + ".sourcerange",
+            "redirectscheme" => "redirectscheme.scheme",
+            _ => null,
+        };
+        if (needed is not null && middleware.Find(needed) is not { Items.Length: > 0 })
+            Block(first, $"the middleware needs {needed}");
+    }
+
+    private void Apply(TraefikLabel label, TraefikSection middleware)
+    {
+        switch (label.Name.Split('.', 2))
+        {
+            case ["chain", "middlewares"]:
+                Apply(label);
+                break;
+            case ["redirectscheme", "scheme"] when label.Value == "https":
+            case ["headers", "sslredirect" or "ssltemporaryredirect"] when label.Flag == true:
+                redirects.Add(new("http", [], "", ""));
+                break;
+            case ["redirectregex", "regex"]:
+                if (TraefikRedirect.Parse(label.Value, middleware.Find("redirectregex.replacement")?.Value ?? "") is { } redirect)
+                    redirects.Add(redirect);
+                else
+                    problems.Ignore(label, "a route redirects only from one host name to another, with the same path");
+                break;
+            case ["redirectscheme", "permanent"] or ["redirectregex", "permanent" or "replacement"] or ["stripprefix", "forceslash"]:
+            case ["redirectscheme", "port"] when label.Value == "443":
+            case ["headers", "sslredirect" or "ssltemporaryredirect"] or ["basicauth", "realm"] or ["ratelimit", "period" or "burst"]:
+                break; // read with another option of the middleware, or the proxy's own behaviour
+            case ["stripprefix", "prefixes"] when route.StripPrefixes.Count == 0:
+                route = route with { StripPrefixes = label.Items };
+                break;
+            case ["basicauth", "users"] when route.BasicAuth is null:
+                route = route with { BasicAuth = new() { Users = label.Items, Realm = middleware.Find("basicauth.realm")?.Value } };
+                break;
+            case ["basicauth", "removeheader"]:
+                if (label.Flag != false)
+                    headers.Request["Authorization"] = "";
+                break;
+            case ["ipallowlist" or "ipwhitelist", "sourcerange"] when route.Allow.Count == 0:
+                route = route with { Allow = label.Items };
+                break;
+            case ["stripprefix", "prefixes"] or ["basicauth", "users"] or ["ipallowlist" or "ipwhitelist", "sourcerange"]:
+                Block(label, "the router has two middlewares of this kind, and a route can have one");
+                break;
+            case ["ratelimit", "average"] when route.RateLimit is null:
+                RateLimit(label, middleware);
+                break;
+            case ["buffering", "maxrequestbodybytes"]:
+                if (Number(label) is > 0 and var bytes)
+                    route = route with { MaxBody = Math.Min(bytes, route.MaxBody ?? bytes) };
+                break;
+            case ["headers", not "allowedhosts"]:
+                headers.Add(label, middleware);
+                break;
+            case ["ratelimit" or "buffering" or "compress" or "retry" or "errors" or "circuitbreaker" or "inflightreq", ..]:
+            case ["contenttype" or "grpcweb", ..] or ["redirectscheme", "port"] or ["ipallowlist", "rejectstatuscode"]:
+                problems.Ignore(label);
+                break;
+            case ["basicauth", "usersfile"]:
+                Block(label, "the file is in Traefik's container; use basicauth.users, or basic_auth under x-orch.routes");
+                break;
+            default:
+                Block(label, "orch has no such option, and the route may need it as a protection");
+                break;
+        }
+    }
+
+    /// <summary>Traefik's defaults are a period of one second and a burst of one request.</summary>
+    private void RateLimit(TraefikLabel average, TraefikSection middleware)
+    {
+        var time = middleware.Find("ratelimit.period");
+        if ((time is null ? TimeSpan.FromSeconds(1) : GoDuration.Parse(time.Value) ?? GoDuration.Parse(time.Value + "s")) is not { } period)
+        {
+            Block(time!, $"'{time!.Value}' is not a duration");
+            return;
+        }
+
+        var burst = middleware.Find("ratelimit.burst") is { } size ? Math.Max(1, Number(size)) : 1;
+        if (Number(average) is > 0 and var requests)
+        {
+            route = route with
+            {
+                RateLimit = new() { Requests = int.CreateSaturating(requests), Period = period, Burst = int.CreateSaturating(burst) },
+            };
+        }
+    }
+
+    private long Number(TraefikLabel label)
+    {
+        if (!long.TryParse(label.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+            Block(label, $"'{label.Value}' is not a whole number");
+        return number;
+    }
+
+    private void Block(TraefikLabel label, string reason) => blockers.Add((label.Key, reason));
+}
