@@ -2,6 +2,7 @@ using System.Text.Json;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Manager.Api;
 
@@ -45,6 +46,7 @@ internal static class ChangedSettings
         var rest = spec with
         {
             Labels = spec.Labels.Where(label => label.Key != StackSpec.ImageLabel).ToDictionary(StringComparer.Ordinal), // repeats Image
+            Orch = spec.Orch is { } own ? own with { Routes = [] } : null,
             TaskTemplate = spec.TaskTemplate with
             {
                 ContainerSpec = container with
@@ -57,6 +59,12 @@ internal static class ChangedSettings
         var values = new OrderedDictionary<string, Value>(StringComparer.Ordinal);
         using var json = JsonDocument.Parse(ModelJson.Write(rest));
         Add(values, "", json.RootElement);
+        foreach (var route in spec.Orch?.Routes ?? [])
+        {
+            var name = $"Routes.{RouteClaim.From(route)}{(route.Match == PathMatch.Exact ? " (exact)" : "")}";
+            values[name] = new(string.Join(',', RouteText.Options(route).Select(option => $"{option.Key}={option.Value}")));
+        }
+
         foreach (var (key, value) in container.Labels)
             values[$"ContainerLabels.{key}"] = new(value ?? "");
 

@@ -86,6 +86,7 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         var warnings = Warnings(spec);
         var create = new CreateService(id, spec) { At = access.Now, Registry = Credentials(request, spec, warnings) };
         await access.ProposeAsync(await new TagResolver(access.State, pin, warnings).ResolveAsync(create, request.Stop), request);
+        warnings.AddRange(RouteWarnings.Find(access.State, [spec.Name]));
         await request.ReplyAsync(new ServiceCreateReply { Id = id, Warnings = warnings }, 201);
     }
 
@@ -117,6 +118,7 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
             ?? (isFromPrevious ? login?.PreviousFor(spec.TaskTemplate)?.Credentials : null);
         var update = new UpdateService(service.Id, version, spec, rollback) { At = access.Now, Registry = credentials };
         await access.ProposeAsync(await new TagResolver(access.State, pin, warnings).ResolveAsync(update, request.Stop), request);
+        warnings.AddRange(RouteWarnings.Find(access.State, [spec.Name]));
         await request.ReplyAsync(new ServiceUpdateReply { Warnings = rollback ? [] : warnings });
     }
 

@@ -92,6 +92,7 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
         var warnings = new List<string>();
         var deploy = await ReadAsync(request, warnings);
         var outcome = Unchanging(access.State, deploy) ?? await access.ProposeAsync(deploy, request);
+        warnings.AddRange(RouteWarnings.Find(access.State, deploy.Spec.Services.Select(service => service.Name)));
         warnings.AddRange(await MtuWarning.BuildAsync(host, deploy.Spec.Networks, request.Stop));
         await request.ReplyAsync((outcome.Stack ?? new StackReply()) with { Warnings = warnings });
     }
@@ -110,7 +111,7 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
         await request.ReplyAsync(new StackPreview
         {
             Changes = dryRun.Outcome.Stack?.Changes ?? [],
-            Warnings = warnings,
+            Warnings = [.. warnings, .. RouteWarnings.Find(dryRun.State, deploy.Spec.Services.Select(service => service.Name))],
             Before = Find(state, deploy.Name),
             After = Find(dryRun.State, deploy.Name),
         });

@@ -22,5 +22,7 @@ public static class WireNames
 
     public static string ToWireName(this VolumeAvailability availability) => SnakeCase(availability.ToString());
 
+    public static string ToWireName(this Routes.CertificateSource source) => SnakeCase(source.ToString());
+
     private static string SnakeCase(string name) => JsonNamingPolicy.SnakeCaseLower.ConvertName(name);
 }

@@ -9,6 +9,8 @@ public static class CanaryLabels
     public const string Prefix = "orch.canary";
     public const string Replicas = Prefix + ".replicas";
     public const string For = Prefix + ".for";
+    public const string Weight = Prefix + ".weight";
+    public const string MaxErrors = Prefix + ".max_errors";
 
     /// <summary>The service's canary, from its own setting or else from its labels; null if it has none.</summary>
     public static CanaryConfig? Effective(ServiceSpec spec) => spec.Orch?.Canary ?? Parse(spec.Labels);
@@ -18,12 +20,20 @@ public static class CanaryLabels
         service.UpdateStatus is { State: UpdateState.Updating, CanarySince: not null, IsPromoted: false }
         && Effective(service.Spec)?.For == TimeSpan.Zero;
 
-    /// <summary>Null if neither label is set, or if one is invalid. A time alone means one replica.</summary>
+    /// <summary>Null if no label is set, or if the count or the time is invalid. Without a count, the canary is one replica.</summary>
     public static CanaryConfig? Parse(IReadOnlyDictionary<string, string> labels)
     {
         var (replicas, time) = (labels.GetValueOrDefault(Replicas), labels.GetValueOrDefault(For));
-        return (replicas ?? time) is not null && ParseReplicas(replicas ?? "1") is { } count && GoDuration.Parse(time ?? "0") is { } length
-            ? new() { Replicas = count, For = length }
+        var (weight, errors) = (labels.GetValueOrDefault(Weight), labels.GetValueOrDefault(MaxErrors));
+        return (replicas ?? time ?? weight ?? errors) is not null
+            && ParseReplicas(replicas ?? "1") is { } count && GoDuration.Parse(time ?? "0") is { } length
+            ? new()
+            {
+                Replicas = count,
+                For = length,
+                Weight = weight is null ? null : Percentage.ParseInteger(weight),
+                MaxErrorShare = errors is null ? null : Percentage.ParseShare(errors),
+            }
             : null;
     }
 

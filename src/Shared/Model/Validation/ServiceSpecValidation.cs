@@ -31,6 +31,7 @@ public static class ServiceSpecValidation
         Rollout(found, spec.UpdateConfig, "UpdateConfig");
         Rollout(found, spec.RollbackConfig, "RollbackConfig");
         CanaryValidation.Check(found, spec);
+        ServiceRouteValidation.Check(found, spec);
         ReadinessValidation.Check(found, spec);
         StableAddressValidation.Check(found, spec);
         Endpoint(found, spec);

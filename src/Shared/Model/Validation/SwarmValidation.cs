@@ -52,6 +52,7 @@ public static class SwarmValidation
 
     private static void Spec(SwarmSpec spec, string path, ProblemCollector found)
     {
+        ProxyValidation.Check(found, spec, path);
         found.When(spec.Dispatcher.HeartbeatPeriod < TimeSpan.FromMilliseconds(100), path + "Dispatcher.HeartbeatPeriod",
             "the heartbeat period must be at least 100ms");
         found.When(spec.Dispatcher.NodeLostAfter < TimeSpan.FromSeconds(1), path + "Dispatcher.NodeLostAfter",

@@ -1,0 +1,49 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Routes.Traefik;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Manager.Api;
+
+/// <summary>Warns the client of a change about routes that will not work as they were written.</summary>
+internal static class RouteWarnings
+{
+    private const int MaxNames = 5;
+
+    /// <param name="state">The state with the change.</param>
+    /// <param name="services">The names of the services that the request has.</param>
+    internal static IReadOnlyList<string> Find(ClusterState state, IEnumerable<string> services)
+    {
+        var (warnings, routes) = (new List<string>(), new List<HttpRoute>());
+        foreach (var service in services.Select(state.ServiceIndex.Named).OfType<Service>())
+        {
+            var found = state.RouteIndex.Read(service);
+            warnings.AddRange(found.Problems.Select(problem => $"WARNING: {service.Spec.Name}: {problem}"));
+            routes.AddRange(found.Routes);
+            if (state.RouteIndex.Config.TraefikLabels && TraefikLabels.HasRouters(service.Spec)
+                && RouteLabels.Effective(service.Spec, null).Routes.Count > 0)
+                warnings.Add($"WARNING: {service.Spec.Name}: Traefik's labels are ignored, because the service has routes of its own");
+        }
+
+        var hosts = routes.Where(route => route.Schemes != RouteSchemes.Http && !HostNames.IsPrivate(route.Host))
+            .Select(route => route.Host).Distinct(StringComparer.Ordinal)
+            .Where(host => state.RouteIndex.OfHost(host).All(route => route.Certificate is null)).ToList();
+        var acme = state.Swarm?.Spec.Acme;
+        if (acme is null && hosts.Count > 0)
+        {
+            warnings.Add($"WARNING: no certificate is ordered for {List(hosts)}, because no certificate authority is named. "
+                + "Name one with: orch swarm update --acme-directory letsencrypt");
+        }
+        else if (acme is { DnsHook: null } && hosts.FindAll(HostNames.IsWildcard) is [_, ..] wildcards)
+        {
+            warnings.Add($"WARNING: no certificate is ordered for {List(wildcards)}, because a wildcard needs a DNS hook. "
+                + "Name one with: orch swarm update --acme-dns-hook NAME");
+        }
+
+        return warnings;
+    }
+
+    private static string List(List<string> hosts) =>
+        string.Join(", ", hosts.Take(MaxNames)) + (hosts.Count > MaxNames ? $" and {hosts.Count - MaxNames} more" : "");
+}

@@ -1,0 +1,83 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Routes;
+
+namespace Orchestrator.Shared.Model.Validation;
+
+/// <summary>Checks the cluster's settings for its proxies and for their certificate authority.</summary>
+public static class ProxyValidation
+{
+    public const int MaxRootsLength = 256 << 10;
+
+    /// <param name="path">The place of <paramref name="spec"/> in the request, with a final dot.</param>
+    internal static void Check(ProblemCollector found, SwarmSpec spec, string path)
+    {
+        var own = new ProblemCollector();
+        if (spec.Proxy is { } proxy)
+            Proxy(own, proxy);
+        if (spec.Acme is { } acme)
+            Acme(own, acme);
+        found.Add(own.Problems.Select(problem => new Problem(path + problem.Where, ControlCharacters.Escape(problem.Message))));
+    }
+
+    private static void Proxy(ProblemCollector found, ProxyConfig proxy)
+    {
+        found.When(proxy.HttpPort is < 1 or > 65535, "Proxy.HttpPort", $"port {proxy.HttpPort} is outside 1-65535");
+        found.When(proxy.HttpsPort is < 1 or > 65535, "Proxy.HttpsPort", $"port {proxy.HttpsPort} is outside 1-65535");
+        found.When((proxy.HttpPort ?? 80) == (proxy.HttpsPort ?? 443), "Proxy.HttpsPort", "HTTP and HTTPS need different ports");
+        found.When(
+            proxy.NodeLabel is { } label && (label is "" or ['=', ..] || label.Contains("==", StringComparison.Ordinal)
+                || label.Length > RouteValidation.MaxTextLength || label.Any(ControlCharacters.Includes)),
+            "Proxy.NodeLabel", $"'{proxy.NodeLabel}' is not a label of nodes: write KEY or KEY=VALUE");
+        RouteValidation.Addresses(found, "Proxy.TrustedProxies", proxy.TrustedProxies);
+        RouteValidation.Addresses(found, "Proxy.ProxyProtocolFrom", proxy.ProxyProtocolFrom);
+    }
+
+    private static void Acme(ProblemCollector found, AcmeConfig acme)
+    {
+        if (acme.Directory.Length == 0)
+        {
+            found.When(acme != new AcmeConfig(), "Acme.Directory", "the settings for certificates need an authority: name its directory");
+            return;
+        }
+
+        // RFC 8555, section 6.1. The URL is not repeated, because it may have a password.
+        found.When(
+            acme.Directory.Length > RouteValidation.MaxTextLength || !Uri.TryCreate(acme.Directory, UriKind.Absolute, out var url)
+                || url is not { Scheme: "https", UserInfo: "" } || acme.Directory.Any(c => c is <= ' ' or > '~'),
+            "Acme.Directory", "the directory must be a URL with https:// and without a user, such as https://ca.example/acme/directory");
+        found.When(
+            acme.Email is { } email && (email.Length > 254 || email.Split('@') is not [not "", not ""]
+                || email.Any(c => c is <= ' ' or > '~' or ',' or '?' or ':' or '<' or '>')),
+            "Acme.Email", $"'{acme.Email}' is not one e-mail address such as admin@shop.example");
+        if (acme.TrustedRoots is { } roots && FindRootsMistake(roots) is { } mistake)
+            found.Add("Acme.TrustedRoots", mistake);
+        found.When(
+            acme.DnsHook is { } hook && (hook.Length == 0 || !PayloadValidation.IsName(hook)), "Acme.DnsHook",
+            $"'{acme.DnsHook}' is not the name of a program in the folder of hooks: use letters, digits, '.', '_' and '-', and no path");
+    }
+
+    private static string? FindRootsMistake(string pem)
+    {
+        if (pem.Length > MaxRootsLength)
+            return $"the authority's roots are longer than {MaxRootsLength} characters";
+        if (pem.Contains("PRIVATE KEY", StringComparison.Ordinal))
+            return "the authority's roots contain a private key, and every client can read them: give only certificates";
+        var roots = new X509Certificate2Collection();
+        try
+        {
+            roots.ImportFromPem(pem);
+            return roots.Count == 0 ? "the authority's roots contain no certificate in PEM form" : null;
+        }
+        catch (CryptographicException e)
+        {
+            return $"the authority's roots cannot be read: {e.Message}";
+        }
+        finally
+        {
+            foreach (var root in roots)
+                root.Dispose();
+        }
+    }
+}
