@@ -66,6 +66,7 @@ internal sealed record ComposeService
     public IReadOnlyList<ComposeDependency> DependsOn { get; init; } = [];
     public CanaryConfig? Canary { get; init; }
     public bool StableAddresses { get; init; }
+    public IReadOnlyList<ComposeRoute> Routes { get; init; } = [];
 }
 
 /// <summary>One entry of <c>depends_on</c>: the other service by its key in the file.</summary>

@@ -19,6 +19,7 @@ internal static class ComposeReader
         {
             var read = new ComposeFileParser(context).Read(source);
             VolumeChecks.Check(read, problems);
+            RouteFileChecks.Check(read, problems);
             SpecChecks.Check(read, problems);
             return problems.Any ? null : read with { Source = context.Types.Apply(StandaloneFile.Build(read, context.Absolute)) };
         });

@@ -56,12 +56,15 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
             .Add("logging", new YamlMap().Add("driver", task.LogDriver?.Name).Add("options", task.LogDriver?.Options))
             .Add("labels", RecoveredFile.Own(container.Labels))
             .Add("deploy", Deploy())
-            .Add("x-orch", new YamlMap().Add("canary", Canary()).Add("readiness", Health(own.Readiness))
+            .Add("x-orch", new YamlMap()
+                .Add("routes", YamlMap.List((service.Orch?.Routes ?? []).Select(r => RecoveredRoute.Write(r, file))))
+                .Add("canary", Canary()).Add("readiness", Health(own.Readiness))
                 .Add("addresses", service.Orch?.StableAddresses == true ? KeptAddresses.Stable : null));
     }
 
-    private YamlMap Canary() =>
-        service.Orch?.Canary is { } canary ? new YamlMap().Add("replicas", canary.Replicas).AddSet("for", canary.For) : new();
+    private YamlMap Canary() => service.Orch?.Canary is not { } canary ? new() : new YamlMap()
+        .Add("replicas", canary.Replicas).AddSet("for", canary.For).Add("weight", canary.Weight is { } weight ? $"{weight}%" : null)
+        .Add("max_errors", canary.MaxErrorShare is { } share ? Percentage.Format(share) : null);
 
     /// <summary>The image as the file named it, unless the service was given another one since.</summary>
     private string Image()

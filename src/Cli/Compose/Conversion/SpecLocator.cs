@@ -1,3 +1,4 @@
+using Orchestrator.Cli.Compose.Parsing.Services;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
 
@@ -64,6 +65,7 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
         ("EndpointSpec.Ports", ["ports"]),
         ("Orch.DependsOn", ["depends_on"]),
         ("Orch.Canary", ["x-orch.canary"]),
+        ("Orch.Routes", ["x-orch.routes", "deploy.labels", "labels"]),
         ("Orch.StableAddresses", ["x-orch.addresses"]),
         ("Labels", ["deploy.labels"]),
     ];
@@ -160,10 +162,15 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
     /// <summary>The location of the item or key in the value that the message names.</summary>
     private SourceLocation? Named(ComposeNode value, string message) => value switch
     {
-        SequenceNode list => list.Items.OfType<ScalarNode>().FirstOrDefault(i => IsNamed(i.Text, message))?.At,
+        SequenceNode list => list.Items.FirstOrDefault(item => IsNamed(item, message))?.At,
         MappingNode map => map.Entries.FirstOrDefault(e => IsNamed(e.Key, message))?.At,
         _ => null,
     };
+
+    private bool IsNamed(ComposeNode item, string message) =>
+        (RouteParser.Address(item) is { } route && message.Contains($"route {route} ", StringComparison.Ordinal))
+        || (item is ScalarNode { Text: var text }
+            && (IsNamed(text, message) || message.StartsWith($"label '{text.Split('=')[0]}'", StringComparison.Ordinal)));
 
     private bool IsNamed(string text, string message) =>
         (text.Length > 0 && message.Contains(text, StringComparison.Ordinal)

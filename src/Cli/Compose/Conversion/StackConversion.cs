@@ -120,8 +120,10 @@ internal static class StackConversion
             Mode = service.Mode,
             UpdateConfig = service.UpdateConfig,
             RollbackConfig = service.RollbackConfig,
-            Orch = service is { DependsOn.Count: 0, Canary: null, StableAddresses: false } ? null : new ServiceExtension
+            Orch = service is { DependsOn.Count: 0, Canary: null, StableAddresses: false, Routes.Count: 0 } ? null : new ServiceExtension
             {
+                Routes = [.. service.Routes
+                    .Select(r => ComposeRoute.RenameSecrets(r.Route, key => payloads.Secrets.GetValueOrDefault(key, key)))],
                 Canary = service.Canary,
                 StableAddresses = service.StableAddresses,
                 DependsOn = [.. service.DependsOn.OrderBy(d => d.Service, StringComparer.Ordinal).Select(d => new ServiceDependency

@@ -1,4 +1,5 @@
 using Orchestrator.Cli.Compose.Parsing.Services;
+using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 
@@ -17,7 +18,7 @@ internal static class ExtensionParser
     {
         if (body.Map(Key) is not { } map)
             return service;
-        service = service with { Canary = map.Map("canary") is { } canary ? Canary(canary) : null };
+        service = service with { Canary = map.Map("canary") is { } canary ? Canary(canary) : null, Routes = RouteParser.Read(map) };
         service = WithMemberSettings(map, service);
         map.Close();
         return service;
@@ -33,7 +34,13 @@ internal static class ExtensionParser
 
     private static CanaryConfig Canary(MapReader map)
     {
-        var canary = new CanaryConfig { Replicas = map.Count("replicas") ?? 1, For = map.Duration("for") ?? TimeSpan.Zero };
+        var canary = new CanaryConfig
+        {
+            Replicas = map.Count("replicas") ?? 1,
+            For = map.Duration("for") ?? TimeSpan.Zero,
+            Weight = map.Parse("weight", Percentages.ParseInteger),
+            MaxErrorShare = map.Parse("max_errors", Percentages.ParseShare),
+        };
         if (canary.Replicas == 0)
             map.Problems.Add(map.Take("replicas")!.At, $"{map.Subject}.replicas must be at least 1: without a canary, leave the key out");
         map.Close();
