@@ -18,6 +18,7 @@ internal static class AllowedCalls
         "GET /api/nodes", "GET /api/nodes/{id}",
         "GET /api/containers/json", "GET /api/containers/{id}/json", "GET /api/containers/{id}/logs", "GET /api/containers/{id}/stats",
         "GET /api/networks", "GET /api/networks/{id}",
+        "GET /api/orch/routes", "GET /api/orch/routes/traffic",
         "GET /api/images/json",
         "GET /api/volumes", "GET /api/volumes/{name}", "GET /api/orch/volumes",
         "GET /api/secrets", "GET /api/secrets/{id}", "GET /api/configs", "GET /api/configs/{id}",

@@ -26,6 +26,7 @@ const pages = {
     '/stacks': () => import('./pages/stacks.js'),
     '/stacks/:id': () => import('./pages/stack.js'),
     '/deploy': () => import('./pages/stack.js'),
+    '/routes': () => import('./pages/routes.js'),
     '/networks': () => import('./pages/networks.js'),
     '/images': () => import('./pages/images.js'),
     '/volumes': () => import('./pages/volumes.js'),

@@ -11,7 +11,7 @@ const words = [
     ['TaskTemplate.Networks', 'networks'], ['TaskTemplate.Placement.Platforms', null], ['TaskTemplate.Placement', 'placement'], ['TaskTemplate.RestartPolicy', 'restart_policy'],
     ['TaskTemplate.LogDriver', 'logging'], ['TaskTemplate.ForceUpdate', null], ['TaskTemplate', ''],
     ['Mode.Replicated.Replicas', 'replicas'], ['Mode', 'mode'], ['EndpointSpec.Ports', 'ports'], ['EndpointSpec.Mode', 'endpoint_mode'],
-    ['UpdateConfig', 'update_config'], ['RollbackConfig', 'rollback_config'], ['Orch.DependsOn', 'depends_on'],
+    ['UpdateConfig', 'update_config'], ['RollbackConfig', 'rollback_config'], ['Orch.DependsOn', 'depends_on'], ['Orch.Routes', 'routes'],
     ['Labels.com.docker.stack.image', null], ['Labels', 'deploy.labels'], ['Data', 'content'], ['Options', 'driver_opts'],
 ];
 
@@ -42,7 +42,13 @@ function fieldOf(path) {
 function* leaves(value, path) {
     if (value === null || value === undefined || value === '' || value === 0 || value === false)
         return;
-    if (Array.isArray(value)) {
+    if (path === 'Orch.Routes') {
+        for (const { Host: host, Path: below = '', ...options } of value) {
+            const name = `${path}.${host}${below}${options.Match === 'exact' ? ' (exact)' : ''}`;
+            yield [name, host + below];
+            yield* leaves(options, name);
+        }
+    } else if (Array.isArray(value)) {
         const isCommand = /\.(Args|Command|Test)$/.test(path);
         if (isCommand || value.length === 0)
             yield* leaves(value.join(' '), path);

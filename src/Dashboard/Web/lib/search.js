@@ -7,7 +7,7 @@ import { image } from './words.js';
 
 const mostFound = 30;
 
-const pages = [['Cluster', '/'], ['Services', '/services'], ['Stacks', '/stacks'], ['Containers', '/containers'], ['Networks', '/networks'], ['Images', '/images'], ['Volumes', '/volumes'], ['Secrets', '/secrets'], ['Configs', '/configs'], ['Deploy a new stack', '/deploy']];
+const pages = [['Cluster', '/'], ['Services', '/services'], ['Stacks', '/stacks'], ['Containers', '/containers'], ['Routes', '/routes'], ['Networks', '/networks'], ['Images', '/images'], ['Volumes', '/volumes'], ['Secrets', '/secrets'], ['Configs', '/configs'], ['Deploy a new stack', '/deploy']];
 
 /** What the watch does not bring: asked for when somebody begins to search. A list that cannot be read is left out. */
 export async function readOthers(signal) {

@@ -40,7 +40,7 @@ const ports = () => table('published', published(), [
     { name: 'Open on', by: ({ port }) => port.PublishMode, show: ({ port }) => port.PublishMode === 'host' ? 'the nodes that run a task' : 'every node' },
     { name: 'Leads to', by: ({ service }) => service.Spec.Name, show: ({ port, service }) => h('span', link(service), `, port ${port.TargetPort}`) },
     { name: 'Answered by', class: 'wide', show: ({ service }) => tiles(slotsOf(live.tasksOf(service.ID)).filter(slot => isRunning(slot.task)), { small: true, label: `Tasks of ${service.Spec.Name} that run` }) },
-], { key: ({ port, service }) => `${service.ID} ${port.PublishedPort} ${port.Protocol}`, label: 'Published ports', empty: 'No service publishes a port, so nothing here can be reached from outside.' });
+], { key: ({ port, service }) => `${service.ID} ${port.PublishedPort} ${port.Protocol}`, label: 'Published ports', empty: 'No service publishes a port.' });
 
 /** What one service reaches, and what it does not. */
 function reach(view, page) {

@@ -10,6 +10,7 @@ import { count, image, size, span, time } from '../lib/words.js';
 import { act, ask } from '../parts/dialog.js';
 import { facts } from '../parts/facts.js';
 import { log } from '../parts/log.js';
+import { followRoutes, mayHaveRoutes, routeTable } from '../parts/routes.js';
 import { table } from '../parts/table.js';
 import { legend, tiles } from '../parts/tile.js';
 import { trail } from '../parts/trail.js';
@@ -27,12 +28,14 @@ export function open(view) {
         view.refresh();
     }, () => null); // without their names, networks are shown by their ids
     const changes = trail(view, view.params.id);
+    const routes = followRoutes(view, () => find(view.params.id) && mayHaveRoutes(find(view.params.id)));
     view.show(() => {
         const service = find(view.params.id);
         if (!service)
             return waiting() ?? [h('h1', view.params.id), h('p', 'There is no such service. It may have been removed.')];
         const tasks = live.tasksOf(service.ID);
         const slots = slotsOf(tasks);
+        const own = mayHaveRoutes(service) && routes.rows?.filter(row => row.ServiceID === service.ID) || [];
         return [
             head(service),
             progress(service, slots),
@@ -40,6 +43,7 @@ export function open(view) {
                 h('h2', { id: 'replicas' }, 'Replicas'),
                 slots.length > 0 ? tiles(slots, { showsNode: true, small: slots.length > 200, label: `Replicas of ${service.Spec.Name}`, isOld: slot => isUpdating(service) && !isNew(service, slot) }) : h('p.soft', 'None'),
                 reasons(slots)),
+            own.length > 0 && h('section', { key: 'routes', 'aria-labelledby': 'routes' }, h('h2', { id: 'routes' }, 'Routes'), routeTable(own, routes.problem, '')),
             h('section', { 'aria-labelledby': 'log' }, h('h2', { id: 'log' }, 'Log'),
                 log(`/services/${service.ID}/logs`, { name: details => writer(details['com.docker.swarm.task.id']) })),
             h('section.columns',

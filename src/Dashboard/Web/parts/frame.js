@@ -11,6 +11,7 @@ const places = [
     { address: '/services', name: 'Services', number: () => live.services.size, also: ['/tasks'] },
     { address: '/stacks', name: 'Stacks', also: ['/deploy'] },
     { address: '/containers', name: 'Containers' },
+    { address: '/routes', name: 'Routes' },
     { address: '/networks', name: 'Networks' },
     { address: '/images', name: 'Images' },
     { address: '/volumes', name: 'Volumes' },
