@@ -17,6 +17,7 @@ using Orchestrator.Cli.Commands.Nodes;
 using Orchestrator.Cli.Commands.Payloads;
 using Orchestrator.Cli.Commands.Plugins;
 using Orchestrator.Cli.Commands.Registries;
+using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Commands.Stacks;
 using Orchestrator.Cli.Commands.Swarms;
@@ -34,7 +35,7 @@ internal static class CommandTable
 
     internal static IReadOnlyList<string> Names { get; } =
     [
-        "stack", "service", "node", "swarm", "container", "image", "network", "secret", "config", "volume",
+        "stack", "service", "node", "swarm", "container", "image", "network", "secret", "config", "volume", "route",
         "plugin", "cp", "diff", "export",
         "commit", "ps", "logs", "inspect", "run", "create", "exec", "attach", "start", "restart", "rename", "port", "stop", "kill", "wait",
         "rm", "pause", "unpause", "update", "top", "stats", "images", "build", "builder", "load", "import", "save", "tag", "rmi",
@@ -84,6 +85,7 @@ internal static class CommandTable
         "secret" => PayloadCommands.Secrets(shell),
         "config" => PayloadCommands.Configs(shell),
         "volume" => VolumeCommands.Create(shell),
+        "route" => RouteCommands.Create(shell),
         "plugin" => PluginCommands.Create(shell),
         "cp" => CopyCommand.Create(shell),
         "diff" => FileCommands.Diff(shell),

@@ -1,5 +1,8 @@
 using System.CommandLine;
 using System.Net;
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Cli.Client;
 using Orchestrator.Dashboard;
 using Orchestrator.Shared.Hosting;
@@ -26,13 +29,15 @@ internal static class DashboardCommand
         var key = Flags.Text(TlsFiles.KeyFlag, "Private key of the certificate, in PEM", "file");
         var password = Flags.Text(
             "--password-file", $"File with the password that opens the dashboard, {MinPasswordLength} characters or more", "file");
+        var selfSigned = Flags.Switch("--self-signed", "Make a certificate for https at the start, for a route with \"protocol: https\"");
         return new Command("dashboard", "Show the cluster in a browser")
-            .WithAction(shell, [listen, readOnly, certificate, key, password], async (call, stop) =>
+            .WithAction(shell, [listen, readOnly, certificate, key, selfSigned, password], async (call, stop) =>
         {
-            var options = Read(call, call.Get(listen), (call.Get(certificate), call.Get(key)), call.Get(password)) with
-            {
-                ReadOnly = call.Get(readOnly),
-            };
+            if (call.Get(selfSigned) && (call.Has(certificate) || call.Has(key)))
+                throw new CommandException($"{selfSigned.Name} conflicts with {certificate.Name} and {key.Name}");
+            var options = Read(
+                call, new() { ReadOnly = call.Get(readOnly), Certificate = call.Get(selfSigned) ? SignOwnCertificate(call.Now) : null },
+                call.Get(listen), (call.Get(certificate), call.Get(key)), call.Get(password));
             await call.Client.SendAsync(HttpMethod.Get, "/_ping", stop); // reports a wrong address here, not in the browser
             using var log = new ConsoleLog(shell.Error, shell.Time);
             using var logs = log.Factory(new LogFilter(Microsoft.Extensions.Logging.LogLevel.Error));
@@ -82,11 +87,19 @@ internal static class DashboardCommand
         _ => null,
     };
 
+    /// <summary>The proxy does not verify a task's certificate. This one only encrypts the password between the nodes.</summary>
+    private static SslStreamCertificateContext SignOwnCertificate(DateTimeOffset now)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=orch dashboard", key, HashAlgorithmName.SHA256);
+        return SslStreamCertificateContext.Create(request.CreateSelfSigned(now.AddDays(-1), now.AddYears(10)), null, offline: true);
+    }
+
     /// <exception cref="CommandException">Names every flag that is wrong.</exception>
-    private static DashboardOptions Read(Invocation call, string? listen, (string? Certificate, string? Key) files, string? password)
+    private static DashboardOptions Read(
+        Invocation call, DashboardOptions options, string? listen, (string? Certificate, string? Key) files, string? password)
     {
         var problems = new List<Problem>();
-        var options = new DashboardOptions();
         if (listen is not null && (!IPEndPoint.TryParse(listen, out var address) || !listen.Contains(':', StringComparison.Ordinal)))
             problems.Add(new("--listen", $"'{listen}' is not an address: write IP:PORT, for example 127.0.0.1:8080"));
         else if (listen is not null)
@@ -103,7 +116,8 @@ internal static class DashboardCommand
             problems.Add(
                 new("--password-file",
                     $"{password} holds a password of {options.Password.Length} characters: use {MinPasswordLength} or more"));
-        if (!IPAddress.IsLoopback(options.Listen.Address) && (files.Certificate is null || password is null))
+        var hasTls = files.Certificate is not null || options.Certificate is not null;
+        if (!IPAddress.IsLoopback(options.Listen.Address) && (!hasTls || password is null))
             problems.Add(new("--listen", $"other hosts can reach {options.Listen}, so {TlsFiles.CertificateFlag}, {TlsFiles.KeyFlag} and --password-file are required: without them, everybody there could read and change the cluster"));
         return problems.Count == 0 ? options : throw new CommandException(string.Join('\n', problems));
 

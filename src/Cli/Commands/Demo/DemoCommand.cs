@@ -53,12 +53,15 @@ internal static class DemoCommand
                 await PrintAsync(shell, $"Starting a daemon in {DemoHost.DataRoot} and {DemoHost.ExecRoot} (log: {DemoHost.LogFile})");
                 await host.StartAsync(client, stop);
             }
+            await InitializeAsync(inside, stop);
+            var route = await DemoRoute.PrepareAsync(client, port, stop);
             var code = await DeployAsync(inside, port, stop);
             if (code != 0)
                 return code;
             await FetchAsync(shell, port, stop);
+            await PrintAsync(shell, $"GET {route} -> {Heading(await DemoRoute.FetchAsync(client, route, shell.Time, stop))}");
             await ScaleAsync(inside, 5, stop);
-            await PrintAsync(shell, Next(port));
+            await PrintAsync(shell, Next(port, route));
             return 0;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested && started)
@@ -99,18 +102,22 @@ internal static class DemoCommand
         throw new CommandException($"no port from {first} to 65535 is free");
     }
 
-    private static async Task<int> DeployAsync(Invocation call, int port, CancellationToken stop)
+    private static async Task InitializeAsync(Invocation call, CancellationToken stop)
     {
-        var shell = call.Shell;
         var info = await call.Client.GetAsync<InfoReply>("/info", stop);
         if (info.Swarm.LocalNodeState != LocalNodeState.Active)
         {
-            await PrintAsync(shell, "Initializing a swarm on this host");
+            await PrintAsync(call.Shell, "Initializing a swarm on this host");
             await call.Client.SendAsync<SwarmInitRequest, string>(
                 HttpMethod.Post, "/swarm/init", new SwarmInitRequest { ListenAddr = "0.0.0.0:2377" }, stop);
         }
+    }
+
+    private static async Task<int> DeployAsync(Invocation call, int port, CancellationToken stop)
+    {
+        var shell = call.Shell;
         await LoadBaseAsync(call, stop);
-        var path = await DemoFiles.WriteAsync(DemoHost.Example, stop);
+        var paths = await DemoFiles.WriteAsync(DemoHost.Example, stop);
         var at = new Shell
         {
             Out = shell.Out,
@@ -119,12 +126,12 @@ internal static class DemoCommand
             RawOut = shell.RawOut,
             RawError = shell.RawError,
             Environment = new Dictionary<string, string>(shell.Environment) { ["PORT"] = port.ToString(CultureInfo.InvariantCulture) },
-            Folder = Path.GetDirectoryName(path)!,
+            Folder = Path.GetDirectoryName(paths[0])!,
             Time = shell.Time,
             IsTerminal = shell.IsTerminal,
         };
         await PrintAsync(shell, "Deploying the stack 'hello'");
-        return await StackDeploy.RunAsync(call, await StackFiles.ReadAsync(at, [path]), Stack,
+        return await StackDeploy.RunAsync(call, await StackFiles.ReadAsync(at, paths), Stack,
             new StackImages(call, "never", sendsCredentials: false), new() { Monitor = TimeSpan.Zero }, stop); // it fetches the page
     }
 
@@ -157,10 +164,9 @@ internal static class DemoCommand
         {
             try
             {
-                var page = await http.GetStringAsync(new Uri($"http://localhost:{port}/"), stop);
-                var line = page.Split('\n').FirstOrDefault(l => l.Contains("<h1>", StringComparison.Ordinal)) ?? page;
+                var line = Heading(await http.GetStringAsync(new Uri($"http://localhost:{port}/"), stop));
                 if (seen.Add(line))
-                    await PrintAsync(shell, $"GET http://localhost:{port}/ -> {line.Replace("<h1>", "", StringComparison.Ordinal).Replace("</h1>", "", StringComparison.Ordinal)}");
+                    await PrintAsync(shell, $"GET http://localhost:{port}/ -> {line}");
             }
             catch (HttpRequestException e)
             {
@@ -171,6 +177,8 @@ internal static class DemoCommand
         if (seen.Count < 3)
             throw new CommandException($"only {seen.Count} of 3 replicas answered requests for the page{(last is null ? "" : $" (last failure: {last.Message})")}");
     }
+
+    private static string Heading(string page) => page.Split(["<h1>", "</h1>"], StringSplitOptions.None) is [_, var text, ..] ? text : page;
 
     private static async Task ScaleAsync(Invocation call, ulong replicas, CancellationToken stop)
     {
@@ -186,14 +194,17 @@ internal static class DemoCommand
             throw new CommandException($"{ServiceName} could not be scaled");
     }
 
-    private static string Next(int port) => $"""
+    private static string Next(int port, Uri route) => $"""
 
         The demo is running: http://localhost:{port}/   (reload it: another replica answers)
+        With HTTPS:          {route}   (its certificate is from the CA that "./orch route ca" prints)
 
           export ORCH_HOST=unix://{DemoHost.Socket}
           ./orch service ps {ServiceName}
           ./orch service logs {ServiceName}
           ./orch service scale {ServiceName}=2
+          ./orch route ls
+          ./orch route logs
           ./orch ps
           docker -H $ORCH_HOST service ls      docker's own client works too
 

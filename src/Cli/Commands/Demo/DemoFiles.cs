@@ -1,14 +1,15 @@
 namespace Orchestrator.Cli.Commands.Demo;
 
 /// <summary>
-/// The stack that the demo deploys, embedded in the binary: <c>examples/stacks/hello.yml</c> and the build context of its image.
+/// The stack that the demo deploys, embedded in the binary: <c>examples/stacks/hello.yml</c>, its route and the build context of its image.
 /// </summary>
 internal static class DemoFiles
 {
-    private static readonly string[] Names = ["stacks/hello.yml", "images/hello/Dockerfile", "images/hello/serve"];
+    private static readonly string[] Names =
+        ["stacks/hello.yml", "stacks/hello.route.yml", "images/hello/Dockerfile", "images/hello/serve"];
 
-    /// <summary>Writes the files below a folder and returns the path of the stack file.</summary>
-    internal static async Task<string> WriteAsync(string folder, CancellationToken stop)
+    /// <summary>Writes the files below a folder and returns the paths of the stack files.</summary>
+    internal static async Task<string[]> WriteAsync(string folder, CancellationToken stop)
     {
         foreach (var name in Names)
         {
@@ -21,6 +22,6 @@ internal static class DemoFiles
             if (name.EndsWith("/serve", StringComparison.Ordinal))
                 File.SetUnixFileMode(path, (UnixFileMode)Convert.ToInt32("755", 8));
         }
-        return Path.Combine(folder, Names[0]);
+        return [.. Names.Where(name => name.EndsWith(".yml", StringComparison.Ordinal)).Select(name => Path.Combine(folder, name))];
     }
 }

@@ -2,6 +2,9 @@ using System.Globalization;
 using System.Text;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Inspection;
 
@@ -63,6 +66,10 @@ internal sealed class ServiceText
         Rollout("RollbackConfig:", "Rollback", spec.RollbackConfig);
         if (spec.Orch?.Canary is { } canary)
             Line($"Canary:\n Replicas:\t{canary.Replicas}" + (canary.For.Ticks > 0 ? $"\n For:\t\t{Humanized.Span(canary.For)}" : ""));
+        if (spec.Orch?.Canary?.Weight is { } weight)
+            Line($" Weight:\t{weight}%");
+        if (spec.Orch?.Canary?.MaxErrorShare is { } share)
+            Line($" Max errors:\t{Percentage.Format(share)}");
         Container(spec.TaskTemplate.ContainerSpec ?? new ContainerSpec());
         if (spec.TaskTemplate.LogDriver is { Name.Length: > 0 } log)
         {
@@ -81,6 +88,8 @@ internal sealed class ServiceText
             Line("Ports:");
         foreach (var port in service.Endpoint.Ports)
             Line($" PublishedPort = {port.PublishedPort}\n  Protocol = {port.Protocol}\n  TargetPort = {port.TargetPort}\n  PublishMode = {port.PublishMode}{(string.IsNullOrEmpty(port.HostIp) ? "" : "\n  HostIp = " + port.HostIp)}");
+        Block("Routes:", RouteLabels.Effective(spec, null).Routes.Select(route => $" {route.Host}{route.Path}" + string.Concat(
+            RouteText.Options(route).Where(option => option.Key is not ("host" or "path")).Select(o => $"\n  {o.Key} = {o.Value}"))));
         if (spec.Orch?.StableAddresses == true)
             Line("Addresses:\tstable");
         Health(" Healthcheck:", spec.TaskTemplate.ContainerSpec?.Healthcheck);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Cli.Commands.Progress;
 
@@ -34,6 +35,18 @@ internal static class ServiceAddressPlan
         var listens = running.SelectMany(t => t.Status.Listens).Distinct(StringComparer.Ordinal);
         if (service.Endpoint.Ports.Count == 0 && List(listens.Select(port => $"{name}:{WithoutTcp(port)}")) is { } inside)
             yield return $"{name} answers at {inside} (in its networks)";
+    }
+
+    /// <summary>One line for the routes that are served, and one for those that still lack a certificate.</summary>
+    /// <param name="routes">Those of one service.</param>
+    internal static IEnumerable<string> Describe(IReadOnlyList<RouteOverview> routes)
+    {
+        var served = routes.Where(route => route.Backends.Count > 0 || route.Route.Redirect is not null)
+            .ToLookup(route => route.Certificate is { NotAfter: null, Source: not CertificateSource.Private }, route => route.Url);
+        if (List(served[false].Distinct()) is { } ready)
+            yield return $"{routes[0].ServiceName} answers at {ready}";
+        if (List(served[true].Distinct()) is { } waiting)
+            yield return $"{routes[0].ServiceName} will answer at {waiting} once it has a certificate. See: orch route ls";
     }
 
     /// <summary>Whether the service has only ports of the routing mesh, and other programs hold each of them on every node.</summary>

@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Logs;
+using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Cli.Commands.Top;
 using Orchestrator.Shared.Model;
@@ -29,6 +30,7 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
         var nodes = await ReadNodesAsync(services, watch.Nodes, stop);
         foreach (var line in Quiet ? [] : services.SelectMany(s => ServiceAddressPlan.Describe(s, [.. tasksOf[s.Id]], nodes)))
             await call.Shell.Out.WriteLineAsync($"{line}");
+        await WriteRoutesAsync(watch.Services, stop);
         await call.WarnAsync(services.SelectMany(s => PortWarningPlan.Find(s, tasksOf[s.Id], nodes)));
         await call.WarnAsync(watch.Services.Where(s => baseline.LeftOnPausedNodes(s, tasksOf[s.Id]).Count > 0)
             .Select(s => $"WARNING: {s.Spec.Name} keeps its old version on paused nodes, until they are active. See: orch node ls"));
@@ -55,6 +57,20 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
         await call.WarnAsync(open.Select(o => o.Progress.Outcome == ConvergenceState.Failed
             ? $"{OutagePlan.Describe(baseline.WithoutOldUpdate(o.Service), [.. tasksOf[o.Service.Id]])} {Remedy(o.Service, watch)}"
             : $"{o.Progress.Name} has not settled yet: {o.Progress.Text}"));
+    }
+
+    /// <summary>The problems of labels are left out: the manager's response to the change has named them.</summary>
+    private async Task WriteRoutesAsync(IEnumerable<Service> services, CancellationToken stop)
+    {
+        var ids = services.Where(RouteQueries.MayHaveRoutes).Select(s => s.Id).ToHashSet();
+        if (ids.Count == 0)
+            return;
+        var routes = (await ReadOptionalAsync(() => call.Client.RoutesAsync(stop))).Where(route => ids.Contains(route.ServiceId))
+            .OrderBy(route => route.ServiceName, StringComparer.Ordinal).ToList();
+        foreach (var line in Quiet ? [] : routes.GroupBy(route => route.ServiceId).SelectMany(own => ServiceAddressPlan.Describe([.. own])))
+            await call.Shell.Out.WriteLineAsync($"{line}");
+        await call.WarnAsync(
+            routes.SelectMany(route => route.Problems.Where(p => !RouteRow.IsAboutLabel(p)).Select(p => $"WARNING: {route.Url}: {p}")));
     }
 
     private string Remedy(Service service, ClusterWatch watch) => IsRollback
@@ -106,12 +122,15 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
         return [.. nodes.OrderBy(ClusterSnapshot.NameOf, StringComparer.Ordinal)];
     }
 
+    private Task<IReadOnlyList<T>> ReadOptionalAsync<T>(string path, CancellationToken stop) =>
+        ReadOptionalAsync(() => call.Client.GetAsync<IReadOnlyList<T>>(path, stop));
+
     /// <summary>Reads details that must not change the verdict. A failure is a warning.</summary>
-    private async Task<IReadOnlyList<T>> ReadOptionalAsync<T>(string path, CancellationToken stop)
+    private async Task<IReadOnlyList<T>> ReadOptionalAsync<T>(Func<Task<IReadOnlyList<T>>> read)
     {
         try
         {
-            return await call.Client.GetAsync<IReadOnlyList<T>>(path, stop);
+            return await read();
         }
         catch (Exception e) when (e is EngineException or EngineUnreachableException)
         {

@@ -1,10 +1,12 @@
 using System.CommandLine;
 using System.Globalization;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Registries;
 
@@ -25,19 +27,27 @@ internal static class HostedRegistryCommands
         var port = Flags.Integer("--port", $"Port that every node opens (default {RegistrySpec.DefaultPort})");
         var copies = Flags.Integer("--copies", $"Number of nodes that keep each image (default {RegistrySpec.DefaultCopies})");
         var names = Flags.List("--name", "Further name or address at which clients reach the nodes, for the nodes' certificates", "host");
+        var route = Flags.Text("--route", "Host name at which the proxies serve the registry with their certificate, or none", "host");
         return new Command("enable", "Switch the registry on, or change its settings")
-            .WithAction(shell, [port, copies, names], async (call, stop) =>
+            .WithAction(shell, [port, copies, names, route], async (call, stop) =>
         {
             var now = (await call.Client.GetAsync<RegistryStatus>(Route, stop)).Spec ?? new();
             var spec = now with
             {
                 Port = call.Get(port) ?? now.Port, Copies = call.Get(copies) ?? now.Copies,
                 Names = call.Has(names) ? call.Get(names)! : now.Names,
+                Route = call.Get(route) is not { } host ? now.Route
+                    : host == "none" ? null
+                    : HostNames.Normalize(host, out var problem) ?? throw new CommandException($"{route.Name}: {problem}"),
             };
+            if (spec.Route != now.Route)
+                await call.Client.RequireRoutesAsync(stop);
             await call.Client.SendAsync(HttpMethod.Put, Route, spec, stop);
             var nodes = await OpenedAsync(call, spec.Port, stop);
             await call.Shell.Out.WriteLineAsync(string.Create(
                 CultureInfo.InvariantCulture, $"The registry is on. From any node: docker push {ShellQuoting.Quote(nodes.FirstOrDefault(n => n.Open)?.Hostname ?? "NODE")}:{spec.Port}/NAME"));
+            if (spec.Route is not null && (await call.Client.RoutesAsync(stop)).FirstOrDefault(r => r.Route.Host == spec.Route) is { } own)
+                await call.Shell.Out.WriteLineAsync($"Its route is {own.Url}. See: orch route ls");
             foreach (var node in nodes.Where(n => n.Problem is not null))
                 await call.Shell.Error.WriteLineAsync($"warning: node {node.Hostname}: {node.Problem}");
             return 0;

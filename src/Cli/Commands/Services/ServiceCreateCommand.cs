@@ -17,6 +17,7 @@ internal static class ServiceCreateCommand
         var flags = new ServiceFlags(add: "");
         var refused = new RefusedFlags(("--generic-resource", NoGenericResources));
         var payloads = PayloadFlags.ForCreate();
+        var routes = RouteFlags.ForCreate();
         var name = Flags.Text("--name", "Service name");
         var mode = Flags.Text("--mode", "Service mode (replicated, global, replicated-job, global-job)");
         var envFile = Flags.List("--env-file", "Read in a file of environment variables", "list");
@@ -28,7 +29,7 @@ internal static class ServiceCreateCommand
         var words = new Argument<string[]>("COMMAND") { Arity = ArgumentArity.ZeroOrMore };
         return new Command("create", "Create a new service").WithAction(
             shell, [name, mode, envFile, detach, quiet, resolve, auth, .. flags.All, .. payloads.All, .. refused.All,
-                .. NoOpFlags.ForServices, image, words], async (call, stop) =>
+                .. routes.All, .. NoOpFlags.ForServices, image, words], async (call, stop) =>
         {
             refused.Refuse(call);
             var spec = new ServiceSpec
@@ -44,6 +45,7 @@ internal static class ServiceCreateCommand
                 TaskTemplate = new TaskSpec { ContainerSpec = new ContainerSpec { Image = call.Get(image), Args = call.Get(words) } },
             };
             spec = payloads.Apply(call, flags.Apply(call, spec, EnvFileFlag.Read(call, call.Get(envFile))));
+            spec = await routes.ApplyAsync(call, spec, stop);
             if (!call.Get(resolve))
                 spec = spec.WithImage(await call.ResolveAsync(call.Get(image), stop));
             var asked = call.Get(auth) ? RegistryHeader.From(await call.CredentialsAsync(call.Get(image), stop)) : null;

@@ -18,6 +18,7 @@ internal static class ServiceUpdateCommand
             ("--generic-resource-add", ServiceCreateCommand.NoGenericResources),
             ("--generic-resource-rm", ServiceCreateCommand.NoGenericResources));
         var payloads = PayloadFlags.ForUpdate();
+        var routes = RouteFlags.ForUpdate();
         var image = Flags.Text("--image", "Service image tag");
         var args = Flags.Text("--args", "Service command args", "command");
         var force = Flags.Switch("--force", "Force update even if no changes require it");
@@ -27,7 +28,7 @@ internal static class ServiceUpdateCommand
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the service to converge", "-d");
         var quiet = Flags.Quiet("Suppress progress output");
         var name = Flags.One("SERVICE");
-        Option[] changes = [image, args, force, resolve, auth, .. removals.All, .. flags.All, .. payloads.All];
+        Option[] changes = [image, args, force, resolve, auth, .. removals.All, .. flags.All, .. payloads.All, .. routes.All];
         return new Command("update", "Update a service")
             .WithAction(shell, [rollback, detach, quiet, .. changes, .. refused.All, .. NoOpFlags.ForServices, name], async (call, stop) =>
         {
@@ -59,6 +60,7 @@ internal static class ServiceUpdateCommand
                     },
                 },
             }, []));
+            spec = await routes.ApplyAsync(call, spec, stop);
             if (call.Get(image) is { } wanted && !call.Get(resolve))
                 spec = spec.WithImage(await call.ResolveAsync(wanted, stop));
             var asked = call.Get(auth)

@@ -2,6 +2,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Cli.Commands.Services;
+using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
@@ -68,6 +69,8 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
     internal async Task<StackSpec> ResolveAsync(StackSpec spec, ComposeFile file, string stack, CancellationToken stop)
     {
         await VolumeQueries.RequireSupportAsync(call.Client, file, spec, stop);
+        if (file.Services.Any(service => service.Routes.Count > 0))
+            await call.Client.RequireRoutesAsync(stop);
         var policies = file.Services.ToDictionary(s => StackConversion.NameOf(s, stack), s => s.Pull, StringComparer.Ordinal);
         var pinned = resolve == "always" ? [] : await PinnedAsync(stack, stop);
         var images = new Dictionary<(string Image, PullPolicy Policy), ServiceImage>();

@@ -15,19 +15,22 @@ internal sealed class SwarmSpecFlags
         "--snapshot-interval", "Number of log entries between Raft snapshots (default 10000)", "uint");
     private readonly Option<string?> volumes = Flags.Text(
         "--volumes", "Whether the data of a volume moves with its task, unless the volume sets it (follow, local)");
+    private readonly ProxyFlags proxy = new();
 
-    internal IEnumerable<Option> All => [externalCa, maxSnapshots, interval, volumes];
+    internal IEnumerable<Option> All => [externalCa, maxSnapshots, interval, volumes, .. proxy.All];
 
-    /// <exception cref="CommandException">The manager has dropped <c>--volumes</c>, as releases before 0.11.0 do.</exception>
+    /// <exception cref="CommandException">The manager has dropped a setting, as releases before 0.11.0 do.</exception>
     internal async Task VerifyAsync(Invocation call, CancellationToken stop)
     {
         if (call.Get(volumes) == "follow"
             && (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Orchestration.VolumeData != VolumeDataMode.Follow)
             throw new CommandException("--volumes follow had no effect: it needs orch 0.11.0 on every manager");
+        await proxy.VerifyAsync(call, stop);
     }
 
     internal SwarmSpec Apply(Invocation call, SwarmSpec spec)
     {
+        spec = proxy.Apply(call, spec);
         if (call.Has(externalCa))
             spec = spec with { CaConfig = spec.CaConfig with { ExternalCas = [.. call.Get(externalCa)!.Select(Authority)] } };
         if (FlagValues.OneOf(call, volumes, "follow", "local") is { } mode)

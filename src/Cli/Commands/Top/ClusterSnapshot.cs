@@ -10,6 +10,8 @@ internal sealed record ClusterSnapshot(IReadOnlyList<Node> Nodes, IReadOnlyList<
 
     internal IReadOnlyList<VolumeOverview> Volumes { get; init; } = [];
 
+    internal IReadOnlyList<RouteLoad> Routes { get; init; } = [];
+
     internal ILookup<ServiceId, ServiceTask> TasksOf { get; } = Tasks.ToLookup(t => t.ServiceId);
 
     internal static string NameOf(Node node) => node.Description?.Hostname is { Length: > 0 } host ? host : node.Id.Value;

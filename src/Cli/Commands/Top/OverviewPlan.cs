@@ -7,7 +7,10 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Cli.Commands.Top;
 
 /// <summary>The overview of <c>orch top</c>: the cluster's tables, unfiltered, and the snapshot that they were built from.</summary>
-internal sealed record Overview(ClusterSnapshot Snapshot, string Summary, TopTable Failing, TopTable Nodes, TopTable Services);
+internal sealed record Overview(ClusterSnapshot Snapshot, string Summary, TopTable Failing, TopTable Nodes, TopTable Services)
+{
+    internal TopTable Routes { get; } = RouteTablePlan.Build(Snapshot.Routes);
+}
 
 /// <summary>Builds the tables of the first page from a snapshot of the cluster.</summary>
 internal static class OverviewPlan

@@ -33,6 +33,9 @@ internal sealed class TopLoop(Invocation call, ClusterWatch watch, VolumePoll vo
     /// <summary>Written by the loop that measures.</summary>
     private volatile FrozenDictionary<NodeId, NodeLoad> loads = TaskUsage.Unknown;
 
+    /// <summary>Written by the loop that measures.</summary>
+    private volatile IReadOnlyList<RouteLoad> routes = [];
+
     internal async Task RunAsync(CancellationToken stop)
     {
         using var leaving = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -95,7 +98,7 @@ internal sealed class TopLoop(Invocation call, ClusterWatch watch, VolumePoll vo
                 try
                 {
                     await watch.WaitForChangeAsync(RedrawInterval, call.Shell.Time, stop);
-                    snapshot = await TopCommand.SnapshotAsync(watch, volumes, stop);
+                    snapshot = await TopCommand.SnapshotAsync(watch, volumes, stop) with { Routes = routes };
                     await inbox.Writer.WriteAsync(new TopMessage.OverviewUpdated(OverviewPlan.Build(snapshot, loads, call.Now)), stop);
                     await Task.Delay(MinUpdateInterval, call.Shell.Time, stop);
                 }
@@ -115,13 +118,14 @@ internal sealed class TopLoop(Invocation call, ClusterWatch watch, VolumePoll vo
 
     private async Task MeasureAsync(CancellationToken stop)
     {
-        var usage = new TaskUsage(call.Client);
+        var (usage, requests) = (new TaskUsage(call.Client), new RouteUsage(call.Client, call.Shell.Time));
         try
         {
             while (true)
             {
                 try
                 {
+                    routes = await requests.MeasureAsync(snapshot, stop);
                     loads = await usage.MeasureAsync(snapshot, stop);
                 }
                 catch (Exception away) when (!stop.IsCancellationRequested && (away is EngineUnreachableException or IOException))

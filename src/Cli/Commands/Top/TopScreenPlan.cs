@@ -44,6 +44,7 @@ internal static class TopScreenPlan
         "",
         "A filter also finds services by their nodes, and nodes by their services.",
         "CPU and MEMORY are what the tasks of a node use now; RESERVED is what their services set aside.",
+        "REQUESTS, ERRORS (status 500 and above), P50 and P99 of a route count from the start of the proxies.",
     ];
 
     /// <returns>As many lines as the terminal has, and what the next key acts on.</returns>

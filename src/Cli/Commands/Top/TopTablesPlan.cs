@@ -20,6 +20,8 @@ internal static class TopTablesPlan
             },
             overview.Nodes with { Rows = Sorted(Matching(overview.Nodes, view), view.Order) },
             overview.Services with { Rows = Sorted(Matching(overview.Services, view), view.Order) },
+            .. new[] { overview.Routes }.Where(routes => !routes.Rows.IsEmpty)
+                .Select(routes => routes with { Rows = Sorted(Matching(routes, view), view.Order) }),
         ],
         { Page: TopPage.Tasks, Subject: { } subject } => [TasksOf(subject, view, overview.Snapshot, now)],
         _ => [],

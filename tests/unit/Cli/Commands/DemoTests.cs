@@ -36,7 +36,8 @@ public sealed class DemoTests
         try
         {
             var stack = await DemoFiles.WriteAsync(folder, TestContext.Current.CancellationToken);
-            Assert.Equal(0, (await Run.OrchAsync(["stack", "config", "-c", stack])).Code);
+            var merged = await Run.OrchAsync(["stack", "config", "-c", stack[0], "-c", stack[1]]);
+            Assert.Contains("hello.localhost", merged.Out, StringComparison.Ordinal);
             Assert.True(File.GetUnixFileMode(Path.Combine(folder, "images/hello/serve")).HasFlag(UnixFileMode.UserExecute));
         }
         finally

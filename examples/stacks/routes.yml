@@ -1,0 +1,34 @@
+# Two services behind one name, without a published port or a shared network. docs/routes.md explains the keys.
+#   USERS="$(htpasswd -nB admin)" orch stack deploy -c examples/stacks/routes.yml shop
+#   orch route ca >ca.pem
+#   curl --cacert ca.pem https://shop.localhost/
+#   curl --cacert ca.pem -u admin https://shop.localhost/admin/
+# For a public name, point it to the nodes, set DOMAIN, and name an authority once:
+#   orch swarm update --acme-directory letsencrypt
+services:
+  web:
+    build: ../images/hello
+    image: hello:latest
+    init: true
+    deploy:
+      replicas: 3
+      update_config: {order: start-first}
+    x-orch:
+      routes:
+        - ${DOMAIN:-shop.localhost}
+        - {host: "www.${DOMAIN:-shop.localhost}", redirect: "${DOMAIN:-shop.localhost}"}
+      canary: {replicas: 1, for: 1m, weight: 10%, max_errors: 5%}
+  admin:
+    build: ../images/hello
+    image: hello:latest
+    init: true
+    x-orch:
+      routes:
+        - host: ${DOMAIN:-shop.localhost}
+          path: /admin
+          strip_prefix: true
+          basic_auth: users
+          rate_limit: 10/s
+          response_headers: {Cache-Control: no-store}
+secrets:
+  users: {environment: USERS}

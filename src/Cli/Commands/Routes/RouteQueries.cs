@@ -1,0 +1,63 @@
+using System.Text;
+using Orchestrator.Cli.Client;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Routes.Traefik;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Cli.Commands.Routes;
+
+/// <summary>Asks a manager for the cluster's routes.</summary>
+internal static class RouteQueries
+{
+    internal const string All = "/orch/routes";
+
+    /// <summary>False if the service has no routes, whatever the cluster's settings are. The manager need not be asked then.</summary>
+    internal static bool MayHaveRoutes(Service service) =>
+        service.Spec.Orch is { Routes.Count: > 0 } || RouteLabels.AreUsedBy(service.Spec) || TraefikLabels.AreUsedBy(service.Spec);
+
+    /// <summary>Empty if the manager is of a release without routes, or if a proxy in front of the API hides them.</summary>
+    internal static async Task<IReadOnlyList<RouteOverview>> RoutesAsync(this EngineClient client, CancellationToken stop)
+    {
+        try
+        {
+            return await client.GetAsync<IReadOnlyList<RouteOverview>>(All, stop);
+        }
+        catch (EngineException e) when (e.Status is 403 or 404)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>The root certificate for private host names, in PEM.</summary>
+    internal static Task<string> PrivateRootAsync(this EngineClient client, CancellationToken stop) =>
+        client.SendRawAsync(HttpMethod.Get, $"{All}/ca", null, static pem => Encoding.ASCII.GetString(pem), stop);
+
+    /// <exception cref="CommandException">The manager is of a release that silently drops a service's routes.</exception>
+    internal static async Task RequireRoutesAsync(this EngineClient client, CancellationToken stop)
+    {
+        try
+        {
+            await client.SendAsync(HttpMethod.Get, All, stop);
+        }
+        catch (EngineException e) when (e.Status == 404)
+        {
+            throw new CommandException("routes need orch 0.11.0 on every manager: upgrade the managers first");
+        }
+    }
+
+    /// <summary>Names Traefik's labels that are not understood, also those of services that get no route at all.</summary>
+    internal static async Task<IReadOnlyList<string>> LabelWarningsAsync(
+        this EngineClient client, ProxyConfig? config, CancellationToken stop)
+    {
+        if (config is not { TraefikLabels: true })
+            return [];
+        var specs = (await client.GetAsync<IReadOnlyList<Service>>("/services", stop)).Select(service => service.Spec).ToList();
+        var middlewares = specs.SelectMany(TraefikLabels.MiddlewaresOf).ToLookup(section => section.Name, StringComparer.Ordinal);
+        return
+        [
+            .. specs.OrderBy(spec => spec.Name, StringComparer.Ordinal).SelectMany(
+                spec => RouteLabels.Effective(spec, config, name => middlewares[name]).Problems.Select(p => $"WARNING: {spec.Name}: {p}")),
+        ];
+    }
+}

@@ -1,0 +1,103 @@
+using System.CommandLine;
+using System.Text;
+using Orchestrator.Cli.Commands.Routes;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Cli.Commands.Services;
+
+/// <summary>The flags for a service's routes: <c>--route</c>, or in an update <c>--route-add</c> and <c>--route-rm</c>.</summary>
+internal sealed class RouteFlags
+{
+    private const string Syntax = "HOST[/PATH][,OPTION=VALUE…]";
+
+    private readonly Option<string[]> add;
+    private readonly Option<string[]>? remove;
+
+    private RouteFlags(Option<string[]> add, Option<string[]>? remove) => (this.add, this.remove) = (add, remove);
+
+    internal IEnumerable<Option> All => remove is null ? [add] : [add, remove];
+
+    internal static RouteFlags ForCreate() => new(Flags.List("--route", $"Serve a host name by HTTPS ({Syntax})", "route"), null);
+
+    internal static RouteFlags ForUpdate() => new(
+        Flags.List("--route-add", $"Add a route, or replace the one of its host and path ({Syntax})", "route"),
+        Flags.List("--route-rm", "Remove a route by its host and path", "route"));
+
+    /// <summary>An extension without routes removes the old ones; none at all would keep them.</summary>
+    internal async Task<ServiceSpec> ApplyAsync(Invocation call, ServiceSpec spec, CancellationToken stop)
+    {
+        if (!All.Any(call.Has))
+            return spec;
+        if (RouteLabels.AreUsedBy(spec) && spec.Orch is not { Routes.Count: > 0 })
+            throw new CommandException($"the labels {RouteLabels.Prefix}* set the service's routes: change or remove them");
+        var problems = new List<string>();
+        var added = (call.Get(add) ?? []).Select(text => Parse(add, text, problems)).ToList();
+        var routes = (spec.Orch?.Routes ?? []).ToList();
+        foreach (var text in remove is null ? [] : call.Get(remove) ?? [])
+        {
+            // The option "match" is needed only to choose between two routes with one host and path.
+            var gone = RouteClaim.From(Parse(remove!, text, []));
+            if (routes.RemoveAll(route => RouteClaim.From(route) == gone) == 0
+                && routes.RemoveAll(route => route.Host == gone.Host && (route.Path?.TrimEnd('/') ?? "") == (gone.Path ?? "")) == 0)
+                problems.Add($"{remove!.Name} '{text}': the service has no such route of its own");
+        }
+
+        if (problems.Count > 0)
+            throw new CommandException(string.Join('\n', problems));
+        await call.Client.RequireRoutesAsync(stop);
+        var replaced = added.Select(RouteClaim.From).ToHashSet();
+        routes.RemoveAll(route => replaced.Contains(RouteClaim.From(route)));
+        return spec with { Orch = (spec.Orch ?? new()) with { Routes = [.. routes, .. added] } };
+    }
+
+    private static HttpRoute Parse(Option flag, string text, List<string> problems)
+    {
+        var (options, found) = (new List<KeyValuePair<string, string>>(), new List<Problem>());
+        foreach (var (index, field) in Fields(text).Index())
+        {
+            if (field.Split('=', 2) is [var key, var value] && !key.Contains('/', StringComparison.Ordinal))
+                options.Add(new(key, value));
+            else if (index == 0)
+                options.AddRange(RouteOptions.Expand(field));
+            else if (field is "strip_prefix" or "sticky")
+                options.Add(new(field, "true"));
+            else
+                found.Add(new("", $"'{field}' is not OPTION=VALUE: repeat the option for a list, and put a field with a comma in double quotes"));
+        }
+
+        var route = RouteOptions.Parse(options, found);
+        var subject = route.Host.Length > 0 ? route.Host : Fields(text)[0];
+        problems.AddRange(found.Select(problem => $"{flag.Name} '{subject}': {problem.Message}"));
+        return route;
+    }
+
+    /// <summary>As in docker's other flags, commas separate the fields, except between double quotes. Two quotes there are one.</summary>
+    private static List<string> Fields(string text)
+    {
+        var (fields, field, isQuoted) = (new List<string>(), new StringBuilder(), false);
+        for (var at = 0; at < text.Length; at++)
+        {
+            if (text[at] == '"' && isQuoted && text.AsSpan(at + 1) is ['"', ..])
+            {
+                field.Append(text[at++]);
+            }
+            else if (text[at] == '"' && (isQuoted || field.Length == 0))
+            {
+                isQuoted = !isQuoted;
+            }
+            else if (text[at] == ',' && !isQuoted)
+            {
+                fields.Add(field.ToString());
+                field.Clear();
+            }
+            else
+            {
+                field.Append(text[at]);
+            }
+        }
+
+        return isQuoted ? throw new CommandException("a route lacks a closing double quote") : [.. fields, field.ToString()];
+    }
+}

@@ -1,0 +1,107 @@
+using System.CommandLine;
+using Orchestrator.Cli.Commands.Routes;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Streams;
+
+namespace Orchestrator.Cli.Commands.Swarms;
+
+/// <summary>The flags for the cluster's proxies and their certificate authority. A flag that is absent changes nothing.</summary>
+internal sealed class ProxyFlags
+{
+    private const string Off = "none";
+
+    private readonly Option<string?> directory = Flags.Text(
+        "--acme-directory", $"Order the routes' certificates here, and accept the terms of service (URL, letsencrypt, letsencrypt-staging, {Off})", "url");
+    private readonly Option<string?> email = Flags.Text("--acme-email", $"Contact for the certificate authority, or {Off}", "address");
+    private readonly Option<string?> roots = Flags.Text(
+        "--acme-ca", $"Root certificates in PEM for the authority's own HTTPS ({Off}: the host's)", "file");
+    private readonly Option<string?> hook = Flags.Text(
+        "--acme-dns-hook", $"Program in the managers' folder of hooks that sets DNS records for wildcards, or {Off}", "name");
+    private readonly Option<int?> httpPort = Flags.Integer("--proxy-http-port", "Port of the routes for HTTP (default 80)", "port");
+    private readonly Option<int?> httpsPort = Flags.Integer("--proxy-https-port", "Port of the routes for HTTPS (default 443)", "port");
+    private readonly Option<string?> nodeLabel = Flags.Text(
+        "--proxy-node-label", $"Run a proxy only on the nodes with this label ({Off}: on all)", "key[=value]");
+    private readonly Option<string[]> trusted = Flags.List(
+        "--proxy-trusted", $"Addresses of load balancers whose X-Forwarded-* headers are believed, or {Off}", "cidr");
+    private readonly Option<string[]> protocolFrom = Flags.List(
+        "--proxy-protocol-from", $"Addresses of load balancers that send the PROXY protocol, or {Off}", "cidr");
+    private readonly Option<bool?> traefik = new("--traefik-labels")
+    {
+        Description = "Make routes from the services' labels for Traefik (true|false)", Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    internal IEnumerable<Option> All => [.. ForAcme, .. ForProxy];
+
+    private IEnumerable<Option> ForAcme => [directory, email, roots, hook];
+
+    private IEnumerable<Option> ForProxy => [httpPort, httpsPort, nodeLabel, trusted, protocolFrom, traefik];
+
+    internal SwarmSpec Apply(Invocation call, SwarmSpec spec) => spec with
+    {
+        Proxy = ForProxy.Any(call.Has) ? Proxy(call, spec.Proxy ?? new()) : spec.Proxy,
+        Acme = ForAcme.Any(call.Has) ? Acme(call, spec.Acme) : spec.Acme,
+    };
+
+    /// <summary>Also names the labels that are not understood, when Traefik's labels have been switched on.</summary>
+    /// <exception cref="CommandException">The manager has dropped the settings, as releases before 0.11.0 do.</exception>
+    internal async Task VerifyAsync(Invocation call, CancellationToken stop)
+    {
+        if (All.FirstOrDefault(call.Has) is not { } given)
+            return;
+        var spec = (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec;
+        if ((ForProxy.Any(call.Has) && spec.Proxy is null) || (ForAcme.Any(call.Has) && call.Get(directory) != Off && spec.Acme is null))
+            throw new CommandException($"{given.Name} had no effect: it needs orch 0.11.0 on every manager");
+        if (call.Has(traefik))
+            await call.WarnAsync(await call.Client.LabelWarningsAsync(spec.Proxy, stop));
+    }
+
+    private ProxyConfig Proxy(Invocation call, ProxyConfig old) => new()
+    {
+        HttpPort = call.Get(httpPort) ?? old.HttpPort,
+        HttpsPort = call.Get(httpsPort) ?? old.HttpsPort,
+        NodeLabel = Text(call, nodeLabel, old.NodeLabel),
+        TrustedProxies = Addresses(call, trusted, old.TrustedProxies),
+        ProxyProtocolFrom = Addresses(call, protocolFrom, old.ProxyProtocolFrom),
+        TraefikLabels = call.Has(traefik) ? call.Get(traefik) ?? true : old.TraefikLabels,
+    };
+
+    private AcmeConfig? Acme(Invocation call, AcmeConfig? old)
+    {
+        var url = call.Get(directory) switch
+        {
+            null => old?.Directory
+                ?? throw new CommandException($"{ForAcme.First(call.Has).Name} needs an authority: add {directory.Name}"),
+            "" => throw new CommandException($"{directory.Name} is empty: give a URL, letsencrypt, or {Off} to end the orders"),
+            "letsencrypt" => "https://acme-v02.api.letsencrypt.org/directory",
+            "letsencrypt-staging" => "https://acme-staging-v02.api.letsencrypt.org/directory",
+            var given => given,
+        };
+        if (url == Off)
+        {
+            if (ForAcme.Count(call.Has) > 1)
+                throw new CommandException($"{directory.Name} {Off} conflicts with the other --acme-* options");
+            return old is null ? null : new(); // an empty directory removes the authority; no settings at all would keep it
+        }
+
+        // The roots belong to one authority, so another authority does not inherit them.
+        return new()
+        {
+            Directory = url,
+            Email = Text(call, email, old?.Email),
+            TrustedRoots = call.Get(roots) switch
+            {
+                null => url == old?.Directory ? old.TrustedRoots : null,
+                Off => null,
+                var file => InputFile.ReadText(call.Shell.PathOf(file)),
+            },
+            DnsHook = Text(call, hook, old?.DnsHook),
+        };
+    }
+
+    private static string? Text(Invocation call, Option<string?> option, string? old) =>
+        call.Get(option) == Off ? null : call.Get(option) ?? old;
+
+    private static IReadOnlyList<string> Addresses(Invocation call, Option<string[]> option, IReadOnlyList<string> old) =>
+        !call.Has(option) ? old : call.Get(option) is [Off] ? [] : [.. call.Get(option)!.SelectMany(RouteOptions.Split)];
+}
