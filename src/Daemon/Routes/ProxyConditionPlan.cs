@@ -25,6 +25,6 @@ internal static class ProxyConditionPlan
             .ToList();
         var more = others.Count > MaxListed ? FormattableString.Invariant($"; and {others.Count - MaxListed} more") : "";
         if (others.Count > 0)
-            yield return ("routes", string.Join("; ", others.Take(MaxListed)) + more);
+            yield return (ProxySubjects.Routes, string.Join("; ", others.Take(MaxListed)) + more);
     }
 }

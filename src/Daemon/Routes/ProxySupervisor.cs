@@ -3,6 +3,7 @@ using Orchestrator.Linux;
 using Orchestrator.Proxy;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent;
 using Orchestrator.Worker.Network;
@@ -117,7 +118,7 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
             var (changes, isWanted, done) = pending.Take();
             var isDone = await work.TryAsync(
                 "running the proxy", () => WithTimeoutAsync(limit => isWanted ? KeepAsync(changes, done, limit) : StopAsync(limit), stop), stop,
-                failure => conditions.SetAll(ConditionTypes.ProxyFailing, [("process", $"the proxy does not work: {failure.Message}")]));
+                failure => conditions.SetAll(ConditionTypes.ProxyFailing, [(ProxySubjects.Process, $"the proxy does not work: {failure.Message}")]));
 
             // Stops in the whole cluster wait for this node. A proxy that has failed gets the whole table when it works again.
             done?.TrySetResult();
@@ -197,7 +198,7 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
         }
 
         var faults = ProxyConditionPlan.Plan(status, holders);
-        conditions.SetAll(ConditionTypes.ProxyFailing, upgradeFailure is null ? faults : faults.Append(("upgrade", upgradeFailure)));
+        conditions.SetAll(ConditionTypes.ProxyFailing, upgradeFailure is null ? faults : faults.Append((ProxySubjects.Upgrade, upgradeFailure)));
     }
 
     private async Task StopAsync(CancellationToken stop)

@@ -35,7 +35,7 @@ public static class ClusterApi
         new StackApi(access, host, pin).Map(deploys);
         new HistoryApi(access).Map(routes);
         new OwnedVolumeApi(access).Map(routes);
-        new PrivateCaApi(access).Map(routes);
+        new RouteApi(access).Map(routes);
         new WatchApi(access, time).Map(routes);
         new AuditApi(access).Map(router);
         new RegistryApi(access).Map(routes);

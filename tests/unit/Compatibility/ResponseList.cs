@@ -5,6 +5,7 @@ using Orchestrator.Shared.Http.Json;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Tests.Unit.Shared.Http;
 using Orchestrator.Worker.Images;
@@ -29,6 +30,11 @@ internal static class ResponseList
         ["GET /orch/registry/nodes"] = typeof(IReadOnlyList<RegistryNodeStatus>),
         ["GET /orch/registry/tokens"] = typeof(IReadOnlyList<RegistryToken>),
         ["POST /orch/registry/tokens"] = typeof(RegistryTokenReply),
+        ["GET /orch/routes"] = typeof(IReadOnlyList<RouteOverview>),
+        ["GET /orch/routes/traffic"] = typeof(IReadOnlyList<RouteTraffic>),
+        ["GET /orch/routes/logs"] = typeof(AccessLogEntry),
+        ["GET /orch/proxy/traffic"] = typeof(IReadOnlyList<RouteTraffic>),
+        ["GET /orch/proxy/logs"] = typeof(AccessLogEntry),
         ["GET /orch/stacks"] = typeof(IReadOnlyList<StackSummary>),
         ["GET /orch/stacks/{name}"] = typeof(StackSpec),
         ["PUT /orch/stacks/{name}"] = typeof(StackReply),

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Daemon.Metrics;
 using Orchestrator.Daemon.NodeProxy;
 using Orchestrator.Daemon.Registry;
+using Orchestrator.Daemon.Routes;
 using Orchestrator.Manager.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Worker.Api;
@@ -41,6 +42,8 @@ internal static class RouteList
         ClusterApi.Map(router, null!, new(null!, null!), time, NullLoggerFactory.Instance);
         new ClusterVolumeApi(null!, time).Map(router);
         new StorageApi(null!, null!, time).Map(router);
+        new ProxyApi(null!, time).Map(router);
+        new RouteTrafficApi(null!, null!, time).Map(router);
         new RegistryNodesApi(null!, time).Map(router);
         new MonitoringRoutes(null!, null!).Map(router);
         return router;

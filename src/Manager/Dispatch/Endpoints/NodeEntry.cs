@@ -1,7 +1,5 @@
-using System.Net;
-using System.Net.Sockets;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;
@@ -21,16 +19,11 @@ internal readonly record struct NodeLocation(NodeState? State, string? Address, 
 
     internal static NodeLocation From(Node? node) => node is null
         ? default
-        : new(node.Status.State, DataAddress(node), node.Description?.TunnelKey, ClusterCapabilities.TunnelProbes.IsSupportedBy(node))
+        : new(
+            node.Status.State, TunnelAddress.From(node), node.Description?.TunnelKey, ClusterCapabilities.TunnelProbes.IsSupportedBy(node))
         {
             IsSilent = node.Status is { State: NodeState.Down, SilentSince: not null },
         };
-
-    private static string? DataAddress(Node node) =>
-        AddressText.TryRead(node.DataPathAddr ?? node.Status.Addr, out var address) && address.AddressFamily == AddressFamily.InterNetwork
-            && !IPAddress.IsLoopback(address)
-            ? address.ToString()
-            : null;
 }
 
 /// <summary>The dispatch loop's record of a node, with or without a session.</summary>

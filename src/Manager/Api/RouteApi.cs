@@ -4,13 +4,17 @@ using Orchestrator.Shared.Http;
 
 namespace Orchestrator.Manager.Api;
 
-/// <summary><c>GET /orch/routes/ca</c>: the root certificate for private host names.</summary>
-internal sealed class PrivateCaApi(ClusterAccess access)
+/// <summary><c>/orch/routes</c>: the routes with their state, and the root certificate for private host names.</summary>
+internal sealed class RouteApi(ClusterAccess access)
 {
-    internal void Map(ClusterRoutes router) => router.Map("GET", "/orch/routes/ca", GetAsync);
+    internal void Map(ClusterRoutes router)
+    {
+        router.Map("GET", "/orch/routes", request => request.ReplyAsync(RouteOverviews.List(access.State, access.Now)));
+        router.Map("GET", "/orch/routes/ca", GetCaAsync);
+    }
 
     /// <summary>The CA is made at its first use, so that clients can be set up before the first route.</summary>
-    private async Task GetAsync(ApiRequest request)
+    private async Task GetCaAsync(ApiRequest request)
     {
         if (PrivateCaIssuer.CreateIfNeeded(access.State, access.Now) is { } create)
             await access.ProposeAsync(create, request);
