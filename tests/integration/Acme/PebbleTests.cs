@@ -12,6 +12,7 @@ using Orchestrator.Tests.Integration.Fixtures;
 namespace Orchestrator.Tests.Integration.Acme;
 
 /// <summary>The client and the leader's loop against Pebble, which checks every signature and refuses a quarter of the nonces.</summary>
+[Trait("Suite", "routes")]
 public sealed class PebbleTests : IAsyncDisposable
 {
     private const string Shop = "shop.example";

@@ -19,6 +19,9 @@ namespace Orchestrator.Tests.Simulation.Liveness;
 /// </summary>
 internal sealed class FakeHost : ITaskExecutor
 {
+    /// <summary>The port that the program of a routed task opens.</summary>
+    internal const int RoutedPort = 3000;
+
     private readonly VirtualTime time;
     private readonly SeededRandom random;
     private readonly TaskImages images;
@@ -27,12 +30,14 @@ internal sealed class FakeHost : ITaskExecutor
 
     internal FakeHost(VirtualTime time, SeededRandom random)
     {
-        (this.time, this.random) = (time, random);
+        (this.time, this.random, Proxy) = (time, random, new(time));
         Pulls = new(time, () => random.Below(1000) / 1000.0);
         images = new(new(image => Registry is null || Images.Contains(image), AskRegistryAsync), Pulls, NullLogger.Instance);
     }
 
     internal PullBackoff Pulls { get; }
+
+    internal SimulatedProxy Proxy { get; }
 
     /// <summary>Answers for the registry of all images; null: every image is here.</summary>
     internal Func<string, ImageException?>? Registry { get; set; }
@@ -142,7 +147,8 @@ internal sealed class FakeHost : ITaskExecutor
     /// <summary>Every program listens on all that is published.</summary>
     public Task<ImmutableHashSet<ContainerPort>?> ReadListeningPortsAsync(TaskAssignment task, CancellationToken stop) => Task.FromResult(
         running.ContainsKey(task.Task.Id)
-            ? (Endpoints?.Ports ?? []).Select(p => new ContainerPort(PortProtocol.Tcp, p.TargetPort)).ToImmutableHashSet()
+            ? (Endpoints?.Ports ?? []).Select(p => p.TargetPort).Concat(task.RoutePorts is null ? [] : [RoutedPort])
+                .Select(port => new ContainerPort(PortProtocol.Tcp, port)).ToImmutableHashSet()
             : null);
 
     public Task<TimeSpan> ReadCpuTimeAsync(TaskAssignment task, CancellationToken stop) => Task.FromResult(TimeSpan.Zero);

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Tests.Simulation.Planning;
@@ -25,7 +26,7 @@ internal sealed class RandomSpecs(SeededRandom random)
         return spec;
     }
 
-    internal ServiceSpec Change(ServiceSpec spec) => random.Below(16) switch
+    internal ServiceSpec Change(ServiceSpec spec) => random.Below(17) switch
     {
         0 or 1 => Scale(spec),
         2 => spec with { UpdateConfig = Rollout(), RollbackConfig = random.Chance(50) ? Rollout() : null },
@@ -34,6 +35,7 @@ internal sealed class RandomSpecs(SeededRandom random)
         6 when !spec.Mode.IsJob => spec with { Orch = (spec.Orch ?? new()) with { Canary = random.Chance(80) ? Canary() : null } },
         14 when !spec.Mode.IsJob => spec with { Orch = (spec.Orch ?? new()) with { StableAddresses = random.Chance(80) } },
         15 when !spec.Mode.IsJob => spec with { TaskTemplate = AsMember(spec.TaskTemplate) },
+        16 when !spec.Mode.IsJob => spec with { Orch = (spec.Orch ?? new()) with { Routes = random.Chance(75) ? [Route()] : [] } },
         5 => spec with { Labels = new Dictionary<string, string> { ["n"] = $"{random.Below(9)}" } },
         _ => spec with { TaskTemplate = Change(spec.TaskTemplate) },
     };
@@ -101,6 +103,8 @@ internal sealed class RandomSpecs(SeededRandom random)
     private PortConfig Port() => random.Chance(50)
         ? new() { TargetPort = 80, PublishedPort = 9000, PublishMode = "host" }
         : new() { TargetPort = Pick(80, 81), PublishedPort = Pick(0, 8000, 8000) };
+
+    private HttpRoute Route() => new() { Host = Pick("a.test", "b.test", "c.test"), Redirect = random.Chance(25) ? "d.test" : null };
 
     private ServiceDependency Dependency() => new()
     {

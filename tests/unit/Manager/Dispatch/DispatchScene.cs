@@ -61,12 +61,14 @@ internal sealed class DispatchScene(Func<ClusterState> current)
 internal sealed class SceneSession(DispatchScene scene, NodeFeed feed)
 {
     private readonly AssignmentAssembler assembler = new();
+    private readonly ProxyChangeSet proxy = new();
     private ulong sequence = NodeFeed.OpeningSequence;
 
     internal NodeFeed Feed { get; } = feed;
     internal EndpointTable Endpoints { get; private set; } = new() { Version = 0 };
     internal OverlayTable Overlay { get; private set; } = new() { Port = 0 };
     internal RegistryTable? Registry { get; private set; }
+    internal ProxyChanges Proxy => proxy.ToChanges();
     internal Dictionary<TaskId, TaskState> DesiredStates { get; } = [];
 
     /// <summary>The messages of the last <see cref="Next"/> that had any, as they were sent.</summary>
@@ -85,6 +87,7 @@ internal sealed class SceneSession(DispatchScene scene, NodeFeed feed)
             Assert.Equal(++sequence, part.Sequence);
             message = assembler.Assemble(ModelJson.Read<Assignments>(ModelJson.Write(part)));
             (Endpoints, Overlay, Registry) = (message.Endpoints ?? Endpoints, message.Overlay ?? Overlay, message.Registry ?? Registry);
+            proxy.Add(message.Proxy ?? new());
             foreach (var task in message.Tasks)
                 DesiredStates[task.Task.Id] = task.Task.DesiredState;
             foreach (var id in message.RemovedTasks)
