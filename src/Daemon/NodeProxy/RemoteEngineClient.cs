@@ -49,7 +49,8 @@ internal sealed class RemoteEngineClient(NodeLinks links)
         using var request = Request(HttpMethod.Get, path);
         using var response = await OrBrokenAsync(http.SendAsync(request, stop));
         if (!response.IsSuccessStatusCode)
-            throw new NodeUnreachableException(ModelJson.Read<ErrorReply>(await OrBrokenAsync(response.Content.ReadAsByteArrayAsync(stop))).Message);
+            throw new NodeUnreachableException(
+                ModelJson.Read<ErrorReply>(await OrBrokenAsync(response.Content.ReadAsByteArrayAsync(stop))).Message);
         using var lines = new StreamReader(await OrBrokenAsync(response.Content.ReadAsStreamAsync(stop)));
         while (await OrBrokenAsync(lines.ReadLineAsync(stop).AsTask()) is { } line)
             yield return line;

@@ -16,7 +16,8 @@ namespace Orchestrator.Daemon.Routes;
 /// </summary>
 /// <param name="readLines">See <see cref="RemoteEngineClient.ReadLinesAsync"/>.</param>
 internal sealed class ClusterAccessLog(
-    Func<ClusterState> current, Func<ClusterState, NodeId, string, CancellationToken, IAsyncEnumerable<string>> readLines, TimeProvider time)
+    Func<ClusterState> current, Func<ClusterState, NodeId, string, CancellationToken, IAsyncEnumerable<string>> readLines,
+    TimeProvider time)
 {
     private static readonly TimeSpan PastTimeout = TimeSpan.FromSeconds(10);
 

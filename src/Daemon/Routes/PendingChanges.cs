@@ -3,7 +3,7 @@ using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Daemon.Routes;
 
-/// <summary>The proxy's table as the managers have sent it, and the changes that the proxy does not have yet. Any thread may use it.</summary>
+/// <summary>The proxy's table as the managers have sent it, and the changes that the proxy lacks. Any thread may use it.</summary>
 internal sealed class PendingChanges
 {
     private readonly Lock guard = new();

@@ -14,7 +14,8 @@ internal sealed class ProxyApi(ProxySupervisor proxy, TimeProvider time)
 
     internal void Map(ApiRouter router)
     {
-        router.Map("GET", TrafficPath, async request => await request.ReplyAsync((await proxy.TryStatusAsync(request.Stop))?.Traffic ?? []));
+        router.Map("GET", TrafficPath,
+            async request => await request.ReplyAsync((await proxy.TryStatusAsync(request.Stop))?.Traffic ?? []));
         router.Map("GET", LogPath, LogAsync);
     }
 

@@ -19,9 +19,11 @@ internal static class ProxyConditionPlan
     {
         foreach (var (port, holder) in holders)
             yield return (FormattableString.Invariant($"{port}/tcp"),
-                $"the proxy cannot serve its routes here: {holder}; stop that program, or give the proxy other ports with \"orch swarm update\"");
+                $"the proxy cannot serve its routes here: {holder}; "
+                + "stop that program, or give the proxy other ports with \"orch swarm update\"");
         var others = status.Problems
-            .Where(problem => !holders.Any(h => problem.Contains(FormattableString.Invariant($"listen on port {h.Port}:"), StringComparison.Ordinal)))
+            .Where(problem => !holders.Any(
+                h => problem.Contains(FormattableString.Invariant($"listen on port {h.Port}:"), StringComparison.Ordinal)))
             .ToList();
         var more = others.Count > MaxListed ? FormattableString.Invariant($"; and {others.Count - MaxListed} more") : "";
         if (others.Count > 0)

@@ -67,7 +67,8 @@ internal sealed class ProxyLauncher(DaemonOptions options, IReadOnlyList<string>
     private static List<string> Environment() =>
     [
         .. System.Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().Select(entry => $"{entry.Key}={entry.Value}")
-            .Where(entry => new[] { "DOTNET_", "OPENSSL_", "LD_LIBRARY_PATH=", "PATH=" }.Any(p => entry.StartsWith(p, StringComparison.Ordinal))),
+            .Where(entry => new[] { "DOTNET_", "OPENSSL_", "LD_LIBRARY_PATH=", "PATH=" }
+                .Any(p => entry.StartsWith(p, StringComparison.Ordinal))),
     ];
 
     private string Build() => new FileInfo(self[^1]) is { Exists: true } file

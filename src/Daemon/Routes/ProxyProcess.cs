@@ -15,7 +15,8 @@ internal sealed class ProxyProcess
                 using (pidFd)
                     wait(pidFd);
             },
-            CancellationToken.None, TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously, TaskScheduler.Default);
+            CancellationToken.None, TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
+            TaskScheduler.Default);
     }
 
     internal int Pid { get; }

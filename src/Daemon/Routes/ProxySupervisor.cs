@@ -117,8 +117,10 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
             wake.Reader.TryRead(out _);
             var (changes, isWanted, done) = pending.Take();
             var isDone = await work.TryAsync(
-                "running the proxy", () => WithTimeoutAsync(limit => isWanted ? KeepAsync(changes, done, limit) : StopAsync(limit), stop), stop,
-                failure => conditions.SetAll(ConditionTypes.ProxyFailing, [(ProxySubjects.Process, $"the proxy does not work: {failure.Message}")]));
+                "running the proxy",
+                () => WithTimeoutAsync(limit => isWanted ? KeepAsync(changes, done, limit) : StopAsync(limit), stop), stop,
+                failure => conditions.SetAll(
+                    ConditionTypes.ProxyFailing, [(ProxySubjects.Process, $"the proxy does not work: {failure.Message}")]));
 
             // Stops in the whole cluster wait for this node. A proxy that has failed gets the whole table when it works again.
             done?.TrySetResult();
@@ -198,7 +200,8 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
         }
 
         var faults = ProxyConditionPlan.Plan(status, holders);
-        conditions.SetAll(ConditionTypes.ProxyFailing, upgradeFailure is null ? faults : faults.Append((ProxySubjects.Upgrade, upgradeFailure)));
+        conditions.SetAll(
+            ConditionTypes.ProxyFailing, upgradeFailure is null ? faults : faults.Append((ProxySubjects.Upgrade, upgradeFailure)));
     }
 
     private async Task StopAsync(CancellationToken stop)

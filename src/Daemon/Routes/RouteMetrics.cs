@@ -17,7 +17,8 @@ internal static class RouteMetrics
         to.Gauge("orch_proxy_connections", "The open connections of its clients", status.Connections);
         to.Counters("orch_route_requests_total", "The requests of a route that have ended", Points(route => route.Requests));
         to.Counters("orch_route_client_errors_total", "Those with a status of 400 to 499", Points(route => route.ClientErrors));
-        to.Counters("orch_route_errors_total", "Those with a status of 500 or more, or broken off by the task", Points(route => route.Errors));
+        to.Counters(
+            "orch_route_errors_total", "Those with a status of 500 or more, or broken off by the task", Points(route => route.Errors));
         to.Histograms("orch_route_response_seconds", "The time until the headers of a route's responses",
             traffic.Where(route => route.Latency.Count == Limits.Length + 1)
                 .Select(route => new MetricPoint(Labels(route), route.LatencySum.TotalSeconds, new(Limits, [.. route.Latency]))));

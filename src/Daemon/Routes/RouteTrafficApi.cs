@@ -21,7 +21,8 @@ internal sealed class RouteTrafficApi(ISwarmNode node, Func<NodeProxyClient?> no
         {
             var (cluster, client) = Manager();
             var state = cluster.Current;
-            var asked = state.NodesWithProxy.Where(n => n.Status.State != NodeState.Down).Select(n => AskAsync(client, state, n, request.Stop));
+            var asked = state.NodesWithProxy.Where(n => n.Status.State != NodeState.Down)
+                .Select(n => AskAsync(client, state, n, request.Stop));
             await request.ReplyAsync(RouteMetrics.Sum((await Task.WhenAll(asked)).SelectMany(some => some)));
         });
         router.Map("GET", "/orch/routes/logs", async request =>
@@ -30,7 +31,8 @@ internal sealed class RouteTrafficApi(ISwarmNode node, Func<NodeProxyClient?> no
             var query = ProxyApi.ReadQuery(request, time.GetUtcNow());
             using var either = CancellationTokenSource.CreateLinkedTokenSource(request.Stop, client.Stopping);
             var lines = await request.LinesAsync();
-            await foreach (var entry in new ClusterAccessLog(() => cluster.Current, client.Engine.ReadLinesAsync, time).ReadAsync(query, either.Token))
+            var log = new ClusterAccessLog(() => cluster.Current, client.Engine.ReadLinesAsync, time);
+            await foreach (var entry in log.ReadAsync(query, either.Token))
                 await lines.WriteAsync(entry, request.Stop);
         });
     }

@@ -50,7 +50,8 @@ internal static class AddressPlan
         if (MeshAddress.IsNeeded(state, task))
         {
             if (ingress.Value is null)
-                return ([], $"the cluster has no ingress network for the {(state.RouteIndex.Forwards(task.ServiceId) ? "routes" : "published ports")}: "
+                return ([], "the cluster has no ingress network for the "
+                    + $"{(state.RouteIndex.Forwards(task.ServiceId) ? "routes" : "published ports")}: "
                     + "create one with \"network create --driver overlay --ingress\"");
             wanted = [new() { Target = ingress.Value.Id.Value }];
         }

@@ -63,7 +63,8 @@ internal static class RouteOverviews
     {
         var tasks = state.RouteIndex.Forwards(id)
             ? state.Tasks.OfService(id)
-                .Where(task => task.IsServing && state.Nodes.GetValueOrDefault(task.NodeId) is { Status.State: not NodeState.Down }).ToList()
+                .Where(task => task.IsServing && state.Nodes.GetValueOrDefault(task.NodeId) is { Status.State: not NodeState.Down })
+                .ToList()
             : [];
         var newest = tasks.Where(task => task.Status.Listens.Count > 0).MaxBy(task => task.RunningSince);
         return BackendRule.For(state, id, newest?.Status.Listens ?? []) is not { } rule ? [] :
@@ -106,7 +107,8 @@ internal static class RouteOverviews
         var failing = (from node in nodes
                        where node.Status.State != NodeState.Down
                        from condition in node.Status.Conditions.Where(StopsProxy).Take(1)
-                       select $"on node {VolumeReasons.Hostname(state, node.Id)}, {condition.Message}").Order(StringComparer.Ordinal).ToList();
+                       select $"on node {VolumeReasons.Hostname(state, node.Id)}, {condition.Message}")
+            .Order(StringComparer.Ordinal).ToList();
         if (failing.Count > 0)
             yield return failing.Count == 1 ? failing[0] : $"{failing[0]} (the proxies of {failing.Count} nodes fail)";
     }

@@ -63,7 +63,8 @@ internal sealed class DispatchState
     {
         var proxies = Map.Proxies.Nodes.OrderBy(node => node.Id).ToList();
         Stops.AwaitProxies(
-            proxies.Where(node => node.Location.IsUp), late => done([.. proxies.Where(n => !n.Location.IsUp).Select(n => n.Id).Union(late)]));
+            proxies.Where(node => node.Location.IsUp),
+            late => done([.. proxies.Where(n => !n.Location.IsUp).Select(n => n.Id).Union(late)]));
     }
 
     /// <summary>

@@ -5,7 +5,7 @@ using Orchestrator.Runtime.Spec;
 
 namespace Orchestrator.Runtime.Launch;
 
-/// <summary>A program that outlives the daemon. It gets a session and a new cgroup, so stopping the daemon's cgroup does not stop it.</summary>
+/// <summary>A program that outlives the daemon. It gets a session and a new cgroup, so the end of the daemon's does not end it.</summary>
 /// <param name="Environment">Each as <c>NAME=VALUE</c>.</param>
 /// <param name="LogPath">Its output is appended to this file.</param>
 public sealed record DetachedProgram(IReadOnlyList<string> Arguments, IReadOnlyList<string> Environment, string CgroupPath, string LogPath)
@@ -57,11 +57,13 @@ public sealed record DetachedProgram(IReadOnlyList<string> Arguments, IReadOnlyL
         Step.Duplicate("redirect stdout", "log", 1),
         Step.Duplicate("redirect stderr", "log", 2),
         .. Ready is null ? [] : new[] { Step.Duplicate("keep the ready pipe", "ready", ReadyDescriptor) },
-        new LaunchStep("close descriptors", SystemCall.close_range, ReadyDescriptor + (Ready is null ? 0 : 1), uint.MaxValue, CloseOnExecOnly),
+        new LaunchStep(
+            "close descriptors", SystemCall.close_range, ReadyDescriptor + (Ready is null ? 0 : 1), uint.MaxValue, CloseOnExecOnly),
         .. Inherited.Select(file => new LaunchStep("pass on a descriptor", SystemCall.fcntl, file, SetDescriptorFlags, 0)),
         .. ExecPlan.ResetSignals,
         new LaunchStep("unblock signals", SystemCall.rt_sigprocmask, SetMask, SyscallArgument.Bytes([.. new byte[MaskSize]]), 0, MaskSize),
         new LaunchStep(
-            $"exec {Arguments[0]}", SystemCall.execve, Arguments[0], SyscallArgument.Texts([.. Arguments]), SyscallArgument.Texts([.. Environment])),
+            $"exec {Arguments[0]}", SystemCall.execve, Arguments[0], SyscallArgument.Texts([.. Arguments]),
+            SyscallArgument.Texts([.. Environment])),
     ];
 }

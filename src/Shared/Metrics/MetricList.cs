@@ -57,7 +57,8 @@ public sealed class MetricList
         Add(name, MetricKind.Counter, help, Points(label, values));
 
     /// <summary>A counter whose values have several labels.</summary>
-    public MetricList Counters(string name, string help, IEnumerable<MetricPoint> points) => Add(name, MetricKind.Counter, help, [.. points]);
+    public MetricList Counters(string name, string help, IEnumerable<MetricPoint> points) =>
+        Add(name, MetricKind.Counter, help, [.. points]);
 
     /// <summary>Histograms that were counted elsewhere.</summary>
     public MetricList Histograms(string name, string help, IEnumerable<MetricPoint> points) =>

@@ -23,7 +23,10 @@ public sealed class AssignmentAssembler
         overlay = message.OverlayChanges?.ApplyTo(overlay) ?? overlay;
         registry = message.RegistryChanges?.ApplyTo(registry) ?? registry;
         AddToProxy(message);
-        var plain = message with { EndpointChanges = null, OverlayChanges = null, RegistryChanges = null, Proxy = null, BackendChanges = [] };
+        var plain = message with
+        {
+            EndpointChanges = null, OverlayChanges = null, RegistryChanges = null, Proxy = null, BackendChanges = [],
+        };
         if (message.Partial)
         {
             (tasks ??= []).AddRange(message.Tasks);
@@ -59,7 +62,8 @@ public sealed class AssignmentAssembler
     private RouteBackends Apply(BackendChanges changes)
     {
         (backends ??= []).Remove(changes.ServiceId, out var before);
-        var now = SortedLists.Union(SortedLists.Except(before ?? [], changes.Removed, TableOrder.Backends), changes.Added, TableOrder.Backends);
+        var now = SortedLists.Union(
+            SortedLists.Except(before ?? [], changes.Removed, TableOrder.Backends), changes.Added, TableOrder.Backends);
         if (now.Count > 0)
             backends[changes.ServiceId] = now;
         return new() { ServiceId = changes.ServiceId, Backends = now, CanaryWeight = changes.CanaryWeight };

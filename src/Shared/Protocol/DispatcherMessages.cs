@@ -210,7 +210,7 @@ public sealed record HeartbeatRequest
 {
     public required NodeId NodeId { get; init; }
     public required string SessionId { get; init; }
-    /// <summary>The message (<see cref="Assignments.Sequence"/>) whose endpoints and routes are in force; 0: none of this session.</summary>
+    /// <summary>The message (<see cref="Assignments.Sequence"/>) whose endpoints and routes are in force; 0: none so far.</summary>
     public ulong Endpoints { get; init; }
     /// <summary>The node's description, if it has changed since the node last sent it in this session.</summary>
     public NodeDescription? Description { get; init; }

@@ -30,7 +30,8 @@ public sealed class ProxyChangeSet
         Edit(challenges, changes.Challenges, entry => entry.Token, entry => entry.KeyAuthorization is null);
         return this;
 
-        void Edit<TKey, T>(Dictionary<TKey, T> entries, IReadOnlyList<T> edits, Func<T, TKey> key, Func<T, bool> removes) where TKey : notnull
+        void Edit<TKey, T>(Dictionary<TKey, T> entries, IReadOnlyList<T> edits, Func<T, TKey> key, Func<T, bool> removes)
+            where TKey : notnull
         {
             if (changes.Complete)
                 entries.Clear();

@@ -14,7 +14,8 @@ public sealed class FirstRouteTests
         await site.ServesAsync();
         var redirect = await site.CurlAsync("-o", "/dev/null", "-w", "%{redirect_url}", "http://shop.test/cart?id=1");
         Assert.Equal("https://shop.test/cart?id=1", redirect.Output);
-        var status = await File.ReadAllLinesAsync($"/proc/{(await site.ProxyPidsAsync())[0]}/status", TestContext.Current.CancellationToken);
+        var status = await File.ReadAllLinesAsync(
+            $"/proc/{(await site.ProxyPidsAsync())[0]}/status", TestContext.Current.CancellationToken);
         Assert.Contains("Uid:\t65534\t65534\t65534\t65534", status);
         Assert.Contains("CapPrm:\t0000000000000000", status);
 

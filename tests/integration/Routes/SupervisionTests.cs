@@ -12,7 +12,8 @@ public sealed class SupervisionTests
     {
         await using var site = await ServingAsync();
         var pid = Assert.Single(await site.ProxyPidsAsync());
-        Assert.Contains("/proxy/", await File.ReadAllTextAsync($"/proc/{pid}/cgroup", TestContext.Current.CancellationToken), StringComparison.Ordinal);
+        Assert.Contains(
+            "/proxy/", await File.ReadAllTextAsync($"/proc/{pid}/cgroup", TestContext.Current.CancellationToken), StringComparison.Ordinal);
         await site.Host.KillDaemonAsync();
         Assert.Equal("hello\n", (await site.CurlAsync("https://shop.test/")).Output);
 
@@ -67,7 +68,8 @@ public sealed class SupervisionTests
         }
 
         await site.ServesAsync();
-        await Shell.EventuallyAsync("no problem", () => site.OrchAsync("route", "ls", "--format", "{{.Problem}}"), text => text.Trim() == "");
+        await Shell.EventuallyAsync(
+            "no problem", () => site.OrchAsync("route", "ls", "--format", "{{.Problem}}"), text => text.Trim() == "");
     }
 
     [Fact]
@@ -81,7 +83,8 @@ public sealed class SupervisionTests
 
         await site.OrchAsync("registry", "enable", "--route", "registry.test");
         await Shell.EventuallyAsync(
-            "the registry's demand for a token", () => site.CurlAsync("-o", "/dev/null", "-w", "%{http_code}", "https://registry.test:8443/v2/"),
+            "the registry's demand for a token",
+            () => site.CurlAsync("-o", "/dev/null", "-w", "%{http_code}", "https://registry.test:8443/v2/"),
             result => result.Output == "401");
 
         await site.OrchAsync("swarm", "leave", "--force");
@@ -98,6 +101,7 @@ public sealed class SupervisionTests
             "system", "teardown", "--keep-data", "--yes", "--data-root", $"{site.Host.Root}/data", "--exec-root", $"{site.Host.Root}/exec"))
             .Succeeded();
         Assert.Empty(await site.ProxyPidsAsync());
+        Assert.Empty(StockNetwork.OrchRules((await site.Host.InsideAsync("nft", "list", "ruleset")).Output));
         await site.Host.StartDaemonAsync();
         await site.ServesAsync();
     }

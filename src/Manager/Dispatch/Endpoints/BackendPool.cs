@@ -84,7 +84,8 @@ internal sealed class BackendPool(ServiceBackends service, HashOrderedSet<NodeEn
             {
                 ServiceId = Service.Id, CanaryWeight = rule.CanaryWeight,
                 Backends = Sort(
-                    tasks.Where(LeadsTo).Select(task => rule.ToBackend(state, state.Tasks.Find(task.Id)!, task.Peer)).OfType<RouteBackend>(),
+                    tasks.Where(LeadsTo).Select(task => rule.ToBackend(state, state.Tasks.Find(task.Id)!, task.Peer))
+                        .OfType<RouteBackend>(),
                     known?.Routed?.Backends, TableOrder.Backends),
             },
             Versions = !Ports.Any(port => port.UntilVersion is not null) ? null : tasks.Where(LeadsTo)

@@ -24,7 +24,8 @@ internal sealed class CanaryTally
     {
         var (n, share) = ((double)requests, (double)errors / requests);
         return requests >= MinRequests && errors > 0
-            && (share + (Z * Z / (2 * n)) - (Z * Math.Sqrt((share * (1 - share) / n) + (Z * Z / (4 * n * n))))) / (1 + (Z * Z / n)) > maxShare;
+            && (share + (Z * Z / (2 * n)) - (Z * Math.Sqrt((share * (1 - share) / n) + (Z * Z / (4 * n * n)))))
+                / (1 + (Z * Z / n)) > maxShare;
     }
 
     /// <summary>Returns the verdict if the canary has failed, and the state does not say so yet.</summary>
@@ -36,8 +37,11 @@ internal sealed class CanaryTally
             return null;
         var before = sums.GetValueOrDefault(attempt);
         var (requests, errors) = sums[attempt] = (before.Requests + sample.Requests, before.Errors + sample.Errors);
-        var reason = FormattableString.Invariant($"{errors} of the canary's {requests} requests have failed, more than {maxShare * 100:0.##}%");
-        return Exceeds(requests, errors, maxShare) ? new(service.Id, service.SpecVersion.Index, attempt.ResumedAt, reason) { At = now } : null;
+        var reason = FormattableString.Invariant(
+            $"{errors} of the canary's {requests} requests have failed, more than {maxShare * 100:0.##}%");
+        return Exceeds(requests, errors, maxShare)
+            ? new(service.Id, service.SpecVersion.Index, attempt.ResumedAt, reason) { At = now }
+            : null;
     }
 
     private static (Attempt Attempt, Service Service, double MaxShare)? Find(ClusterState state, ServiceId id) =>

@@ -35,7 +35,7 @@ internal sealed class ProxyFeed(EndpointMap map, NodeEntry node)
         {
             Proxy = changes ?? (parts.HasFlag(FeedParts.Confirmation) ? new() : null),
             BackendChanges =
-                [.. services.Union((changes?.Routes ?? []).Select(entry => entry.ServiceId)).Order().Select(Compare).OfType<BackendChanges>()],
+                [.. services.Union((changes?.Routes ?? []).Select(r => r.ServiceId)).Order().Select(Compare).OfType<BackendChanges>()],
         };
     }
 

@@ -24,7 +24,7 @@ internal sealed record ProxyTable
 
     private BTreeMap<string, HttpChallenge> Challenges { get; init; } = BTreeMap<string, HttpChallenge>.Empty;
 
-    /// <summary>The table of <paramref name="state"/>. This one is that of <paramref name="before"/>, and is returned if they are equal.</summary>
+    /// <summary>The table of <paramref name="state"/>. This one is that of <paramref name="before"/>, and is kept if it is equal.</summary>
     internal ProxyTable After(ClusterState before, ClusterState state)
     {
         var (index, routes) = (state.RouteIndex, Routes);

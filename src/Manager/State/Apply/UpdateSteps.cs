@@ -39,7 +39,8 @@ internal static class UpdateSteps
     internal static void FailCanary(Draft draft, FailCanary command)
     {
         if (ServiceSteps.Current(draft, command.Id, command.SpecVersion) is
-                { UpdateStatus: { State: UpdateState.Updating, IsPromoted: false } status } service && status.ResumedAt == command.ResumedAt)
+                { UpdateStatus: { State: UpdateState.Updating, IsPromoted: false } status } service
+            && status.ResumedAt == command.ResumedAt)
             draft.Record(service with { UpdateStatus = status with { CanaryFailure = command.Reason } });
     }
 

@@ -49,7 +49,8 @@ internal static class Preflight
                 .. ClusterCapabilities.PayloadVersions.Check(state.NodeIndex.Outdated.Values),
                 .. PayloadValidation.Check(replace.ToPayload().Content),
             ],
-            SetRegistry { Spec: { } spec } => Registry(state, [.. RegistryValidation.Check(spec), .. NeedsRoutes(state, spec.Route, "Route")]),
+            SetRegistry { Spec: { } spec } =>
+                Registry(state, [.. RegistryValidation.Check(spec), .. NeedsRoutes(state, spec.Route, "Route")]),
             CreateRegistryToken create => Registry(state, RegistryValidation.Check(create.Token)),
             SetRegistry or RemoveRegistryToken or PutManifest or RemoveManifest => Registry(state, []),
             _ => [],

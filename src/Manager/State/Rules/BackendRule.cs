@@ -49,7 +49,8 @@ internal sealed class BackendRule
         };
 
     internal bool IsSame(BackendRule? other) =>
-        other is not null && (ports, former?.Ports, usualPort, CanaryWeight) == (other.ports, other.former?.Ports, other.usualPort, other.CanaryWeight)
+        other is not null
+        && (ports, former?.Ports, usualPort, CanaryWeight) == (other.ports, other.former?.Ports, other.usualPort, other.CanaryWeight)
         && ReferenceEquals(former?.Template, other.former?.Template) && ReferenceEquals(canary, other.canary);
 
     private static int? OnlyPort(RoutePorts? ports) => ports is { HasUnnamed: false, Named: [var only] } ? only : null;

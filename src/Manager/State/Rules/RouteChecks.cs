@@ -29,7 +29,8 @@ internal static class RouteChecks
     private static IEnumerable<RouteConflict> OfRoutes(ClusterState before, ClusterState after)
     {
         var reported = new HashSet<(string Address, ServiceId First, ServiceId Second)>();
-        foreach (var service in after.RouteIndex.ByService.ChangesSince(before.RouteIndex.ByService).Select(c => c.After).OfType<RoutedService>())
+        var changed = after.RouteIndex.ByService.ChangesSince(before.RouteIndex.ByService).Select(change => change.After);
+        foreach (var service in changed.OfType<RoutedService>())
         {
             var name = service.Id == RoutedService.RegistryId ? null : service.Name;
             foreach (var route in service.All.Where(route => !before.RouteIndex.Claiming(route).Any(old => old.Id == service.Id)))
@@ -37,14 +38,16 @@ internal static class RouteChecks
                 var address = route.Host + route.Path;
                 if (after.RouteIndex.Claiming(route).FirstOrDefault(other => other.Id != service.Id) is { } holder
                     && !reported.Contains((address, holder.Id, service.Id)) && reported.Add((address, service.Id, holder.Id)))
-                    yield return new(RefusalKind.Conflict, $"route {address} of {service.Owner} is already in use by {holder.Owner}", name, RoutesMember);
+                    yield return new(RefusalKind.Conflict, $"route {address} of {service.Owner} is already in use by {holder.Owner}",
+                        name, RoutesMember);
             }
 
             // The name is not repeated: it may be a password or a key itself.
             foreach (var route in service.Routes)
             {
                 foreach (var key in MissingSecrets(after, route))
-                    yield return new(RefusalKind.Invalid, $"'{key}' of route {route.Host}{route.Path}: there is no secret of that name", name, RoutesMember);
+                    yield return new(RefusalKind.Invalid, $"'{key}' of route {route.Host}{route.Path}: there is no secret of that name",
+                        name, RoutesMember);
             }
         }
     }

@@ -55,7 +55,8 @@ internal static class RouteTargets
     internal static CanaryConfig? CanaryOf(ClusterState state, Service service) =>
         service.UpdateStatus is { State: UpdateState.Updating or UpdateState.Paused, IsPromoted: false }
         && CanaryLabels.Effective(service.Spec) is { } canary && (canary.Weight is not null || canary.MaxErrorShare is not null)
-        && state.Tasks.IndexFor(service.Id).Templates.Any(t => t.Tasks.Serving > 0 && !ReferenceEquals(t.Template, service.Spec.TaskTemplate))
+        && state.Tasks.IndexFor(service.Id).Templates
+            .Any(t => t.Tasks.Serving > 0 && !ReferenceEquals(t.Template, service.Spec.TaskTemplate))
             ? canary
             : null;
 

@@ -34,7 +34,8 @@ public sealed record RouteTraffic
 
 /// <summary>The attempts to forward a request to one canary task, since it became a backend of the proxy.</summary>
 /// <param name="Errors">Attempts that failed or had a status of 500 or more.</param>
-public sealed record CanaryTraffic([property: JsonPropertyName("ServiceID")] ServiceId ServiceId, string Address, long Requests, long Errors);
+public sealed record CanaryTraffic(
+    [property: JsonPropertyName("ServiceID")] ServiceId ServiceId, string Address, long Requests, long Errors);
 
 /// <summary>One request in the access log. Its texts are printable ASCII, and it has neither the query nor credentials.</summary>
 public sealed record AccessLogEntry

@@ -19,7 +19,8 @@ public static class RegistryValidation
         found.When(spec.Names.Count > MaxNames, "Names", $"{spec.Names.Count} names are too many: at most {MaxNames}");
         foreach (var name in spec.Names.Where(n => Uri.CheckHostName(n) == UriHostNameType.Unknown))
             found.Add("Names", $"'{name}' is neither a host's name nor an address");
-        found.When(spec.Route is { } host && !(HostNames.IsValid(host) && HostNames.AllowsTls(host) && !HostNames.IsWildcard(host)), "Route",
+        found.When(
+            spec.Route is { } host && !(HostNames.IsValid(host) && HostNames.AllowsTls(host) && !HostNames.IsWildcard(host)), "Route",
             $"'{ControlCharacters.Escape(spec.Route ?? "")}' is not a host name in lower case, such as registry.shop.example");
         found.When(spec.Mirrors.Count > MaxMirrors, "Mirrors", $"{spec.Mirrors.Count} mirrors are too many: at most {MaxMirrors}");
         foreach (var mirror in spec.Mirrors)

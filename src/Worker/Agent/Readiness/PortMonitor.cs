@@ -46,7 +46,8 @@ internal static class PortMonitor
     internal static async Task<PortMismatch?> FindRegressionAsync(TaskRunnerServices services, TaskAssignment task, CancellationToken stop)
     {
         var earlier = ReadinessPlan.Read(task.OthersListen);
-        var targets = services.Targets.For(task.Task.ServiceId).Concat((task.RoutePorts?.Named ?? []).Select(p => (Protocol: "tcp", Port: p)));
+        var targets = services.Targets.For(task.Task.ServiceId)
+            .Concat((task.RoutePorts?.Named ?? []).Select(p => (Protocol: "tcp", Port: p)));
         return targets.Any(p => earlier.Contains(new(NetworkTables.From(p.Protocol), p.Port)))
             && await ScanAsync(services, task, stop) is { Mismatch: { IsWrongPort: true } mismatch }
             && (mismatch.LocalOnly.Count > 0 || mismatch.Open.Except(task.OthersListen, StringComparer.Ordinal).Any())
@@ -61,7 +62,8 @@ internal static class PortMonitor
     /// <param name="current">Returns the task's newest assignment.</param>
     /// <param name="reported">The mismatch that was last reported.</param>
     internal static async Task WatchAsync(
-        TaskRunnerServices services, Func<TaskAssignment> current, PortMismatch? reported, Func<PortScan, Task> report, CancellationToken stop)
+        TaskRunnerServices services, Func<TaskAssignment> current, PortMismatch? reported, Func<PortScan, Task> report,
+        CancellationToken stop)
     {
         var (service, began, known) = (current().Task.ServiceId, services.Time.GetTimestamp(), new PortScan(reported, []));
         while (true)
@@ -77,7 +79,8 @@ internal static class PortMonitor
             }
 
             var unchanged = services.Time.GetElapsedTime(began);
-            var delay = known.Mismatch is null && !(isAsked && ReadinessPlan.LacksRoutePort(task.RoutePorts, ReadinessPlan.Read(known.Listens)))
+            var delay = known.Mismatch is null
+                && !(isAsked && ReadinessPlan.LacksRoutePort(task.RoutePorts, ReadinessPlan.Read(known.Listens)))
                 ? Timeout.InfiniteTimeSpan
                 : TimeSpan.FromTicks(Math.Clamp(unchanged.Ticks / 8, MinScanDelay.Ticks, MaxScanDelay.Ticks));
             await services.Targets.WaitForChangeAsync(

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Protocol;
 namespace Orchestrator.Worker.Agent.Tasks;
 
 /// <summary>
-/// Passes the managers' changes on to the node's proxy, and knows when they have settled: they are in force, and the requests to the removed
+/// Passes the managers' changes on to the node's proxy, and knows when they have settled: they are in force, and the requests to removed
 /// backends have ended. Confirmations and stops wait for that. The agent's loop does not, so a slow proxy delays no other task.
 /// </summary>
 internal sealed class ProxyUpdates(AgentOptions options, LoopWork work, TimeProvider time)

@@ -23,7 +23,7 @@ internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, str
 
     private const string UfwLogChains = "ufw-after-logging-";
 
-    /// <summary>The protocol of the rules for ports: UDP for decrypted datagrams, or TCP for the proxy. The other one's rules stay.</summary>
+    /// <summary>The protocol of the rules for ports: UDP for decrypted datagrams, or TCP for the proxy. The other's rules stay.</summary>
     internal byte Protocol { get; init; } = NftExpressions.Udp;
 
     /// <summary>Adds and moves the wanted rules of the hook, and deletes others. Returns the chains that got a rule.</summary>

@@ -90,7 +90,8 @@ public sealed class FirewallCheck(Firewall firewall, HostLinks host)
         ports.SelectMany(port => Packets(ProxyFlow(port), source: null, destination: null));
 
     internal IEnumerable<BlockedTraffic> ToProxy(IEnumerable<int> ports) => ports.Select(ProxyFlow)
-        .Select(flow => Dropped(flow, source: null, destination: null) is { } drop ? Report(flow, drop, "") : null).OfType<BlockedTraffic>();
+        .Select(flow => Dropped(flow, source: null, destination: null) is { } drop ? Report(flow, drop, "") : null)
+        .OfType<BlockedTraffic>();
 
     private static Flow ProxyFlow(int port) => new("tcp", NftExpressions.Tcp, port, $"connections to port {port}/tcp", "routes need it");
 

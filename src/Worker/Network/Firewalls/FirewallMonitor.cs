@@ -126,7 +126,8 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
             // The packet has no port, so the operator's own rules about the proxy's ports stay ahead of the exemption.
             var clients = new FirewallCheck(firewall, links).ProxyClients(ports).ToList();
             new Exemptions(host.Netfilter, firewall, kernel.Names.Table) { Protocol = NftExpressions.Tcp }.Reconcile(
-                NftHook.Input, [.. clients.Select(packet => new Exemption(NftField.DestinationPort, $"{packet.Port}", packet with { Port = null }))],
+                NftHook.Input,
+                [.. clients.Select(packet => new Exemption(NftField.DestinationPort, $"{packet.Port}", packet with { Port = null }))],
                 (table, error) => failure = $"table {table}: {error.Message}");
             refusal ??= await zones.ReconcileProxyAsync(firewall, clients, stop);
         }

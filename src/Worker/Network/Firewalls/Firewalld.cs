@@ -63,7 +63,8 @@ internal sealed class Firewalld : IDisposable
 
     /// <summary>Opens the port of encrypted tunnels. firewalld cannot match IPsec, but the kernel drops other packets there.</summary>
     /// <param name="zone">Empty: the default zone.</param>
-    internal Task OpenDecryptedAsync(string zone, int port) => AddRuleAsync(zone, $"{DecryptedRule}port=\"{port}\" protocol=\"udp\" accept");
+    internal Task OpenDecryptedAsync(string zone, int port) =>
+        AddRuleAsync(zone, $"{DecryptedRule}port=\"{port}\" protocol=\"udp\" accept");
 
     /// <summary>Removes the rules of <see cref="OpenDecryptedAsync"/> from all zones.</summary>
     internal Task CloseDecryptedAsync() => RemoveRulesAsync(DecryptedRule, kept: []);
@@ -88,7 +89,8 @@ internal sealed class Firewalld : IDisposable
     {
         foreach (var zone in await ListAsync("getZones"))
         {
-            foreach (var rule in (await ListAsync("getRichRules", zone)).Where(r => r.StartsWith(prefix, StringComparison.Ordinal)).Except(kept))
+            var rules = await ListAsync("getRichRules", zone);
+            foreach (var rule in rules.Where(r => r.StartsWith(prefix, StringComparison.Ordinal)).Except(kept))
                 await bus.CallMethodAsync(Call("removeRichRule", [zone, rule]));
         }
     }

@@ -34,7 +34,8 @@ public sealed class ClusterAccessLogTests
     }
 
     private IAsyncEnumerable<AccessLogEntry> Read(AccessLogQuery query) =>
-        new ClusterAccessLog(() => scene.State, ReadLinesAsync, TimeProvider.System).ReadAsync(query, TestContext.Current.CancellationToken);
+        new ClusterAccessLog(() => scene.State, ReadLinesAsync, TimeProvider.System)
+            .ReadAsync(query, TestContext.Current.CancellationToken);
 
     private static async IAsyncEnumerable<string> ReadLinesAsync(
         ClusterState state, NodeId node, string path, [EnumeratorCancellation] CancellationToken stop)

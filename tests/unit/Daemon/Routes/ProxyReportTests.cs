@@ -60,7 +60,8 @@ public sealed class ProxyReportTests
 
         IReadOnlyList<CanarySample>? Sample(int start, long requests, long errors)
         {
-            sampler.Count(new() { StartedAt = DateTimeOffset.UnixEpoch.AddHours(start), Canaries = [new(Web, "10.0.0.2", requests, errors)] });
+            var startedAt = DateTimeOffset.UnixEpoch.AddHours(start);
+            sampler.Count(new() { StartedAt = startedAt, Canaries = [new(Web, "10.0.0.2", requests, errors)] });
             return sampler.Take();
         }
     }

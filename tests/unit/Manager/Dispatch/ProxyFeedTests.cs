@@ -1,6 +1,7 @@
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Tests.Doubles;
@@ -57,7 +58,8 @@ public sealed class ProxyFeedTests
     [Fact]
     public void Only_nodes_with_the_label_get_the_table()
     {
-        scene.Do(new UpdateSwarm(scene.State.Swarm!.Version.Index, scene.State.Swarm.Spec with { Proxy = new() { NodeLabel = "edge=yes" } }));
+        scene.Do(new UpdateSwarm(
+            scene.State.Swarm!.Version.Index, scene.State.Swarm.Spec with { Proxy = new() { NodeLabel = "edge=yes" } }) { At = scene.Now });
         Label(2, "yes");
         Label(3, "no");
         Assert.Equal([0, 2, 0], Enumerable.Range(1, 3).Select(node => Backends(node).Count));
@@ -185,7 +187,8 @@ public sealed class ProxyFeedTests
     private void Label(int number, string value)
     {
         var node = scene.State.Nodes[new($"node-{number}")];
-        scene.Do(new UpdateNode(node.Id, node.Version.Index, node.Spec with { Labels = new Dictionary<string, string> { ["edge"] = value } }));
+        scene.Do(new UpdateNode(
+            node.Id, node.Version.Index, node.Spec with { Labels = new Dictionary<string, string> { ["edge"] = value } }) { At = scene.Now });
         dispatch.Synchronize();
     }
 

@@ -30,7 +30,8 @@ public sealed class CanaryTallyTests
         Assert.Null(Add(6, 3));
         Assert.Null(web.Do(new Turn([Add(6, 3)!]) { At = web.Scene.Now }));
         web.Pass(1);
-        Assert.EndsWith("6 of the canary's 12 requests have failed, more than 5%", web.Service.UpdateStatus!.Message, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "6 of the canary's 12 requests have failed, more than 5%", web.Service.UpdateStatus!.Message, StringComparison.Ordinal);
         web.Pass(30);
         Assert.Equal((state, images), (web.State, web.Images));
     }
@@ -66,7 +67,8 @@ public sealed class CanaryTallyTests
         var sent = Assert.Single(dispatch[1].Proxy.Backends);
         Assert.Equal((10, 3), (sent.CanaryWeight, sent.Backends.Count));
         Assert.StartsWith(
-            sent.Backends.Single(b => b.IsCanary).Address + "/", web.Serving[0].NetworksAttachments[0].Addresses[0], StringComparison.Ordinal);
+            sent.Backends.Single(b => b.IsCanary).Address + "/", web.Serving[0].NetworksAttachments[0].Addresses[0],
+            StringComparison.Ordinal);
 
         web.Control(UpdateAction.Promote);
         dispatch.Synchronize();
@@ -81,7 +83,10 @@ public sealed class CanaryTallyTests
         web.Run(Scene.Spec("web", 3) with
         {
             UpdateConfig = new() { Parallelism = 1, FailureAction = onFailure },
-            Orch = new() { Routes = [new() { Host = "shop.test", Port = 80 }], Canary = new() { Replicas = 1, Weight = 10, MaxErrorShare = 0.05 } },
+            Orch = new()
+            {
+                Routes = [new() { Host = "shop.test", Port = 80 }], Canary = new() { Replicas = 1, Weight = 10, MaxErrorShare = 0.05 },
+            },
         });
         web.Deploy("web:2", seconds: 15);
     }

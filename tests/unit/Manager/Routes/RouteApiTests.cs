@@ -25,7 +25,8 @@ public sealed class RouteApiTests : AppliedApiScene
     {
         Configure(new() { HttpsPort = 8443 });
         await RunAsync(
-            new() { Host = "www.shop.test", Redirect = Site.Host }, Site with { Path = "/api", Port = 81, Schemes = RouteSchemes.Http }, Site);
+            new() { Host = "www.shop.test", Redirect = Site.Host },
+            Site with { Path = "/api", Port = 81, Schemes = RouteSchemes.Http }, Site);
         Report(new() { Listens = ["80/tcp", "81/tcp"] });
         var rows = await ListAsync();
         Assert.Equal(["https://shop.test:8443", "http://shop.test/api", "https://www.shop.test:8443"], rows.Select(row => row.Url));
@@ -44,7 +45,8 @@ public sealed class RouteApiTests : AppliedApiScene
         await RunAsync(Site);
         Report(new() { Listens = listens.Split(' ') });
         var row = Assert.Single(await ListAsync());
-        Assert.Equal((port is null ? null : $"{Address}:{port}", problem), (row.Backends.SingleOrDefault(), row.Problems.SingleOrDefault()));
+        Assert.Equal(
+            (port is null ? null : $"{Address}:{port}", problem), (row.Backends.SingleOrDefault(), row.Problems.SingleOrDefault()));
     }
 
     [Fact]
@@ -60,7 +62,7 @@ public sealed class RouteApiTests : AppliedApiScene
     [Fact]
     public async Task A_route_whose_secret_has_no_users_is_not_served()
     {
-        Scene.Do(new CreateSecret(Scene.Ids.Next(), new() { Name = "users", Data = "hunter2"u8.ToArray() }));
+        Scene.Do(new CreateSecret(Scene.Ids.Next(), new() { Name = "users", Data = "hunter2"u8.ToArray() }) { At = Scene.Now });
         await RunAsync(Site with { Port = 80, BasicAuth = new() { Secret = "users" } });
         Assert.Equal("it is not served, because secret users has no line of the form NAME:HASH", await ProblemAsync());
         Assert.Empty(ServedRoutes.From(State, State.RouteIndex.ByService[Stored("web").Id]).Routes);
@@ -69,7 +71,7 @@ public sealed class RouteApiTests : AppliedApiScene
     [Fact]
     public async Task The_users_in_a_secret_are_not_in_the_response()
     {
-        Scene.Do(new CreateSecret(Scene.Ids.Next(), new() { Name = "users", Data = "ann:{SHA}digest"u8.ToArray() }));
+        Scene.Do(new CreateSecret(Scene.Ids.Next(), new() { Name = "users", Data = "ann:{SHA}digest"u8.ToArray() }) { At = Scene.Now });
         await RunAsync(Site with { Port = 80, BasicAuth = new() { Secret = "users" } });
         Assert.DoesNotContain("digest", (await SucceedAsync("GET", "/orch/routes")).Text, StringComparison.Ordinal);
     }
@@ -107,5 +109,5 @@ public sealed class RouteApiTests : AppliedApiScene
     private void Report(ServiceTaskStatus status) => Scene.Report(Serving, status with { State = TaskState.Running }, ApplyRules.Newest);
 
     private void Configure(ProxyConfig config) =>
-        Scene.Do(new UpdateSwarm(State.Swarm!.Version.Index, State.Swarm.Spec with { Proxy = config }) { Rules = ApplyRules.Newest });
+        Scene.Do(new UpdateSwarm(State.Swarm!.Version.Index, State.Swarm.Spec with { Proxy = config }) { At = Scene.Now });
 }

@@ -1,4 +1,3 @@
-using System.Text;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
@@ -123,7 +122,8 @@ public sealed class RouteClaimTests : AppliedApiScene
     {
         var web = Sites.Service("web", Site with { BasicAuth = new() { Secret = "users" } });
         Assert.Equal("'basic_auth' of route shop.example: there is no secret of that name", await RefusedAsync(web));
-        Scene.Do(new CreateSecret(Scene.Ids.Next(), new() { Name = "users", Data = Encoding.UTF8.GetBytes("# staff\r\nann:{SHA}x\r\n") }));
+        var users = "# staff\r\nann:{SHA}x\r\n"u8.ToArray();
+        Scene.Do(new CreateSecret(Scene.Ids.Next(), new() { Name = "users", Data = users }) { At = Scene.Now });
         await CreateAsync(web);
         Assert.Contains("web", await RefusalAsync("DELETE", "/secrets/users"), StringComparison.Ordinal);
         var served = ServedRoutes.From(State, State.RouteIndex.ByService[Stored("web").Id]);
@@ -133,7 +133,7 @@ public sealed class RouteClaimTests : AppliedApiScene
     [Fact]
     public async Task A_service_that_no_proxy_could_reach_is_refused()
     {
-        Scene.Do(new CreateNetwork(new(Scene.Ids.Next()), new() { Name = "back", Internal = true }));
+        Scene.Do(new CreateNetwork(new(Scene.Ids.Next()), new() { Name = "back", Internal = true }) { At = Scene.Now });
         Assert.Equal(
             "the proxy cannot reach service web: give it a network of the cluster that is not internal",
             await RefusedAsync(Scene.On(Sites.Service("web", Site), "back")));
