@@ -105,10 +105,10 @@ internal sealed class FakeFirewalld(NetworkWorld host) : IPathMethodHandler, IDi
         const string known = "ct state { established, related } accept; ct status dnat accept;";
         var trusted = string.Concat(Zones.Where(zone => zone.Value == "trusted")
             .Select(zone => $"iifname \"{zone.Key.Replace('+', '*')}\" accept; "));
-        var decrypted = RichRules.Count > 0 ? "udp dport 4790 accept;" : "";
+        var opened = string.Concat(RichRules.Select(rule => rule.Split('"')).Select(words => $"{words[^2]} dport {words[^4]} accept; "));
         await nft.StandardInput.WriteLineAsync(
             (version == 0 ? "" : $"delete table {table}; ") + $"table {table} {{ flags owner; chain version{++version} {{ }}; "
-            + $"chain filter_IN_public {{ tcp dport 2377 accept; udp dport 4789 accept; {decrypted} reject; }}; "
+            + $"chain filter_IN_public {{ tcp dport 2377 accept; udp dport 4789 accept; {opened}reject; }}; "
             + $"chain filter_INPUT {{ type filter hook input priority 10; {known} jump filter_IN_public; }}; "
             + $"chain filter_FORWARD {{ type filter hook forward priority 10; {known} {trusted} reject; }}; }}");
         await Fixtures.Shell.EventuallyAsync(

@@ -47,6 +47,24 @@ public sealed class FirewalldTests
         Assert.Equal("work", firewalld.Zones[links]);
     }
 
+    [Fact]
+    [Trait("Suite", "routes")]
+    public async Task The_proxys_ports_are_open_while_it_listens_on_them()
+    {
+        FakeFirewalld.SkipWithoutBus();
+        await using var world = await FirewallWorld.CreateAsync();
+        using var firewalld = new FakeFirewalld(world.Host);
+        await firewalld.ReloadAsync();
+        world.Host.Networks.Firewall.UseProxyPorts([80, 443]);
+        Assert.Contains("443/tcp", await world.CheckAsync(), StringComparison.Ordinal);
+
+        await firewalld.ListenAsync();
+        Assert.DoesNotContain("/tcp", await world.CheckAsync(), StringComparison.Ordinal);
+        world.Host.Networks.Firewall.UseProxyPorts([80]);
+        await world.CheckAsync();
+        Assert.Equal("rule priority=\"32047\" port port=\"80\" protocol=\"tcp\" accept", Assert.Single(firewalld.RichRules));
+    }
+
     private static Task<HostNetwork> NamedAsync(NetworkWorld host, string bridge, string gateway) => host.Networks.EnsureNetworkAsync(
         new HostNetwork
         {
