@@ -26,7 +26,9 @@ start_hosts() { # PROGRAM
     work=$(mktemp -d /tmp/orch-routes-XXXXXX)
     chmod 755 "$work"
     declare -gA sockets
-    cp -r "$(dirname "$1")" "$work/program"
+    mkdir "$work/program"
+    [ ! -e "$1.dll" ] || cp -r "$(dirname "$1")/." "$work/program" # a build that is not native
+    cp "$1" "$work/program/orch"
     trap stop_hosts EXIT
     lab up ${#hosts[@]} >/dev/null
     echo "127.0.0.1 localhost" >"$work/hosts"
