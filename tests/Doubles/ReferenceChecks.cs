@@ -59,12 +59,27 @@ internal static class ReferenceChecks
         CompareMaps(state.ServiceIndex, made.ServiceIndex);
         CompareMaps(state.VolumeIndex, made.VolumeIndex);
         CompareMaps(state.ClusterVolumeIndex, made.ClusterVolumeIndex);
-        Compare("routes", state.RouteIndex.ByService, made.RouteIndex.ByService, (a, b) => a.HasSameContent(b));
-        CompareMaps(state.RouteIndex, made.RouteIndex);
+        CompareRoutes(state.RouteIndex, made.RouteIndex);
     }
 
     internal static string Describe(IEnumerable<Command> commands) =>
         string.Join(" ", commands.Select(c => JsonSerializer.Serialize(c, StateJson.Command)));
+
+    /// <summary>Routes from labels are parsed again for the fresh index, so they are compared by their content.</summary>
+    private static void CompareRoutes(RouteIndex kept, RouteIndex fresh)
+    {
+        Compare("routes", kept.ByService, fresh.ByService, (a, b) => a.HasSameContent(b));
+        Compare("hosts", kept.ByHost, fresh.ByHost, (a, b) =>
+            a.Keys.SequenceEqual(b.Keys) && a.Values.Select(routes => routes.Count).SequenceEqual(b.Values.Select(routes => routes.Count)));
+        foreach (var route in kept.ByService.Values.SelectMany(service => service.All))
+        {
+            Require("claims", AreSame(kept.Claiming(route), fresh.Claiming(route)));
+            Require("secrets", RoutedService.SecretsOf(route).All(name => AreSame(kept.UsingSecret(name), fresh.UsingSecret(name))));
+        }
+
+        static bool AreSame(IEnumerable<RoutedService> a, IEnumerable<RoutedService> b) =>
+            a.Select(service => service.Id).SequenceEqual(b.Select(service => service.Id));
+    }
 
     private static bool CompareServices(ServiceTasks a, ServiceTasks b) => a.Counts == b.Counts && CompareMaps(a, b)
         && a.Templates.Length == b.Templates.Length

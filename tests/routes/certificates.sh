@@ -5,7 +5,7 @@ authority=192.168.200.1
 # Certificates last two minutes, so the first one is renewed after one. Each order is validated anew, after a delay of up to 8 s.
 start_pebble() { # ADDRESS-OF-ALL-NAMES
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1 -subj /CN=pebble -addext "subjectAltName=IP:$authority" \
-        -keyout "${work:?}/pebble.key" -out "$work/pebble.pem" 2>>"$work/errors"
+        -keyout "${work:?}/pebble.key" -out "$work/pebble.pem" 2>>"${work:?}/errors"
     jq -n --arg at "$authority" --arg work "$work" '{pebble: {
         listenAddress: "\($at):14000", managementListenAddress: "\($at):15000", httpPort: 80, certificateValidityPeriod: 120,
         certificate: "\($work)/pebble.pem", privateKey: "\($work)/pebble.key"}}' >"$work/pebble.json"

@@ -44,7 +44,7 @@ internal sealed class PendingChanges
     }
 
     /// <summary>The whole table, with changes that were not taken yet; null if no manager has sent it.</summary>
-    internal ProxyChanges? Whole()
+    internal ProxyChanges? Snapshot()
     {
         lock (guard)
             return table.IsComplete ? table.ToChanges() : null;

@@ -158,12 +158,12 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
     {
         if (process is not { Ended.IsCompleted: false })
             await FindOrStartAsync(stop);
-        var whole = hasTable ? null : pending.Whole();
-        if ((whole ?? changes) is { } due)
+        var table = hasTable ? null : pending.Snapshot();
+        if ((table ?? changes) is { } due)
             await Client.ApplyAsync(due, stop);
-        hasTable |= whole is not null;
+        hasTable |= table is not null;
         done?.TrySetResult();
-        if (changes is { Config: null } && whole is null && loop.Time.GetElapsedTime(lastStatus) < ShortStatusInterval)
+        if (changes is { Config: null } && table is null && loop.Time.GetElapsedTime(lastStatus) < ShortStatusInterval)
             return;
         Report(await Client.StatusAsync(stop) ?? throw new ProxyNotRunningException(launcher.Folder));
     }

@@ -101,7 +101,7 @@ internal static class RouteOverviews
     /// <summary>The faults that concern every route.</summary>
     private static IEnumerable<string> ProxyProblems(ClusterState state)
     {
-        var nodes = ProxyNodes.Of(state).ToList();
+        var nodes = ProxyNodes.List(state).ToList();
         if (nodes.Count == 0)
             yield return $"no node runs a proxy: none of release 0.11.0 or later has the label {state.RouteIndex.Config.NodeLabel}";
         var failing = (from node in nodes

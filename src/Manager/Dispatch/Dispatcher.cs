@@ -94,7 +94,7 @@ internal sealed class Dispatcher : IDispatcher
         }
         catch (TimeoutException)
         {
-            return [.. ProxyNodes.Of(cluster.Current).Select(node => node.Id)]; // the loop that was asked has ended
+            return [.. ProxyNodes.List(cluster.Current).Select(node => node.Id)]; // the loop that was asked has ended
         }
     }
 

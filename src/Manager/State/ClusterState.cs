@@ -165,7 +165,7 @@ public sealed record ClusterState
     public AuditTrail Audit { get; init; } = AuditTrail.Empty;
 
     /// <summary>Passes over all nodes.</summary>
-    public IEnumerable<Node> NodesWithProxy => Rules.ProxyNodes.Of(this);
+    public IEnumerable<Node> NodesWithProxy => Rules.ProxyNodes.List(this);
 
     internal Network? NetworkNamed(string name) => NetworkNames.Find(name) is { } id ? Networks[new(id)] : null;
 

@@ -8,6 +8,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Tests.Doubles;
 using Orchestrator.Tests.Integration.Fixtures;
+using ManagerCluster = Orchestrator.Manager.State.Cluster;
 
 namespace Orchestrator.Tests.Integration.Acme;
 
@@ -22,7 +23,7 @@ public sealed class PebbleTests : IAsyncDisposable
 
     private readonly int httpPort = FreePorts.Next();
     private readonly ScratchFolder hooks = new();
-    private readonly Cluster cluster = new(1);
+    private readonly ManagerCluster cluster = new(1);
     private readonly CertificateTable proxy = new();
     private readonly RecordingLogger<PebbleTests> log = new();
     private readonly PebbleServer pebble;
@@ -135,7 +136,7 @@ public sealed class PebbleTests : IAsyncDisposable
     }
 
     /// <summary>A log of one member without a disk.</summary>
-    private sealed class DirectLog(Cluster cluster) : StubRaft(Time)
+    private sealed class DirectLog(ManagerCluster cluster) : StubRaft(Time)
     {
         private readonly Lock guard = new();
 

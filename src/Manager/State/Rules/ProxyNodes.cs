@@ -8,7 +8,7 @@ namespace Orchestrator.Manager.State.Rules;
 internal static class ProxyNodes
 {
     /// <summary>Passes over all nodes. Those that are down are included: a proxy serves without its daemon.</summary>
-    internal static IEnumerable<Node> Of(ClusterState state) => state.Nodes.Values.Where(node => Includes(state, node));
+    internal static IEnumerable<Node> List(ClusterState state) => state.Nodes.Values.Where(node => Includes(state, node));
 
     internal static bool Includes(ClusterState state, Node? node) => !state.RouteIndex.IsEmpty && node is not null
         && HasLabel(state.RouteIndex.Config, node) && ClusterCapabilities.Proxies.IsSupportedBy(node);
