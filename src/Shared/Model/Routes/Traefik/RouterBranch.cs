@@ -10,7 +10,7 @@ internal sealed record RouterBranch(TraefikRouter Router, RuleCondition Conditio
     /// <summary>Another router may protect some of these requests, so none of them is served.</summary>
     public bool IsCovered { get; init; }
 
-    /// <summary>The host to which the requests are redirected by HTTPS, preferably not their own; null if they are forwarded.</summary>
+    /// <summary>The host or URL to which the requests are redirected, preferably not their own host; null if they are forwarded.</summary>
     internal string? Redirect => Router.Redirects.Select(redirect => redirect.Apply(Scheme, Condition.Host))
         .Where(target => target is not null && (Scheme == "http" || target != Condition.Host)).MinBy(target => target == Condition.Host);
 

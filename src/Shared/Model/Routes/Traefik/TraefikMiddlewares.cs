@@ -39,7 +39,7 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
             }
 
             if (name.Contains('@', StringComparison.Ordinal))
-                Block(list, $"the middleware {name} is not defined by labels");
+                Block(list, $"the middleware {name} is in Traefik's own configuration; define it by labels, or remove it");
             else if (find(name).ToList() is not [var first, .. var others])
                 Block(list, $"no service defines the middleware {name}");
             else if (!others.TrueForAll(first.IsSame))
@@ -74,13 +74,10 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
                 break;
             case ["redirectscheme", "scheme"] when label.Value == "https":
             case ["headers", "sslredirect" or "ssltemporaryredirect"] when label.Flag == true:
-                redirects.Add(new("http", [], "", ""));
+                redirects.Add(TraefikRedirect.ToHttps);
                 break;
             case ["redirectregex", "regex"]:
-                if (TraefikRedirect.Parse(label.Value, middleware.Find("redirectregex.replacement")?.Value ?? "") is { } redirect)
-                    redirects.Add(redirect);
-                else
-                    problems.Ignore(label, "a route redirects only from one host name to another, with the same path");
+                Redirect(label, middleware.Find("redirectregex.replacement")?.Value ?? "");
                 break;
             case ["redirectscheme", "permanent"] or ["redirectregex", "permanent" or "replacement"] or ["stripprefix", "forceslash"]:
             case ["redirectscheme", "port"] when label.Value == "443":
@@ -123,6 +120,17 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
                 Block(label, "orch has no such option, and the route may need it as a protection");
                 break;
         }
+    }
+
+    private void Redirect(TraefikLabel pattern, string replacement)
+    {
+        const string Reason = "a route redirects all of its paths, to another host or to one URL";
+        if (TraefikRedirect.Parse(pattern.Value, replacement) is { } redirect)
+            redirects.Add(redirect);
+        else if (TraefikRedirect.MayProtect(pattern.Value, replacement))
+            Block(pattern, $"the redirect may keep clients from some paths, and {Reason}");
+        else
+            problems.Ignore(pattern, Reason);
     }
 
     /// <summary>Traefik's defaults are a period of one second and a burst of one request.</summary>

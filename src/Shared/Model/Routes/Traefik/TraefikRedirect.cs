@@ -2,41 +2,87 @@ using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Shared.Model.Routes.Traefik;
 
-/// <summary>A <c>redirectregex</c> middleware that changes only the scheme or the host, and keeps the path.</summary>
-/// <remarks>The pattern is compared with the usual forms and never run: a manager must not spend its time on a user's pattern.</remarks>
+/// <summary>A middleware that redirects all paths of a host: to the same path on another host or by HTTPS, or to one URL.</summary>
+/// <remarks>A pattern is compared with the usual forms and never run: a manager must not spend its time on a user's pattern.</remarks>
 /// <param name="Scheme">The scheme of the requests that it redirects; null: both.</param>
-/// <param name="Hosts">The hosts that it redirects; empty: every host that begins with <paramref name="Prefix"/>.</param>
-/// <param name="Target">The new host. With empty <paramref name="Hosts"/>, the text that replaces the prefix.</param>
-internal sealed record TraefikRedirect(string? Scheme, IReadOnlyList<string> Hosts, string Prefix, string Target)
+/// <param name="Target">The new host, or the URL, for the requests to a host; null if they are not redirected.</param>
+internal sealed record TraefikRedirect(string? Scheme, Func<string, string?> Target)
 {
-    private static readonly (string Text, string? Scheme)[] Schemes = [("https?://", null), ("https://", "https"), ("http://", "http")];
+    private const string Www = "www.";
+    private const string OptionalWww = "(www.)?";
 
-    private static readonly string[] Tails = ["/?(.*)", "/(.*)", "(/.*)", "(/.*)?", "(.*)", "(.+)"];
+    private static readonly (string Text, string? Scheme)[] Schemes =
+        [("https?://", null), ("http(s)?://", null), ("(http|https)://", null), ("https://", "https"), ("http://", "http")];
+
+    private static readonly string[] Tails = ["/?(.*)", "/(.*)", "(/.*)", "(/.*)?", "(.*)", "(.+)", "/.*", ".*", ".+"];
+
+    internal static TraefikRedirect ToHttps { get; } = new("http", host => host);
+
+    /// <summary>The target is one URL. Such a redirect is also a way to keep clients from a path.</summary>
+    internal bool IsToUrl { get; private init; }
 
     /// <summary>Null for a pattern or a replacement of another form.</summary>
     internal static TraefikRedirect? Parse(string pattern, string replacement)
     {
         var text = pattern.TrimStart('^').TrimEnd('$').Replace(@"\.", ".", StringComparison.Ordinal)
-            .Replace(@"\/", "/", StringComparison.Ordinal);
-        var target = replacement.Replace("${1}", "$1", StringComparison.Ordinal);
+            .Replace(@"\/", "/", StringComparison.Ordinal).Replace("(?:", "(", StringComparison.Ordinal);
         var (start, scheme) = Array.Find(Schemes, known => text.StartsWith(known.Text, StringComparison.Ordinal));
-        if (start is null || Array.Find(Tails, known => text.EndsWith(known, StringComparison.Ordinal)) is not { } tail
-            || !target.StartsWith("https://", StringComparison.Ordinal) || !target.EndsWith("$1", StringComparison.Ordinal))
+        var rest = text[(start?.Length ?? 0)..];
+        if (Array.Find(Tails, known => rest.EndsWith(known, StringComparison.Ordinal)) is not { } tail)
             return null;
-        var (from, to) = (text[start.Length..Math.Max(start.Length, text.Length - tail.Length)], target[8..^2]);
-        if (from is "" or "www." && to is "" or "www.")
-            return new(scheme, [], from, to);
-        const string OptionalWww = "(?:www.)?";
-        var hasOptionalWww = from.StartsWith(OptionalWww, StringComparison.Ordinal);
-        return HostNames.Normalize(hasOptionalWww ? from[OptionalWww.Length..] : from) is ([not '*', ..] and var host)
-            && HostNames.Normalize(to.TrimEnd('/')) is ([not '*', ..] and var next) && to.EndsWith('/') == (tail[0] == '/')
-                ? new(scheme, hasOptionalWww ? [host, "www." + host] : [host], "", next)
+        var from = rest[..^tail.Length];
+        if (!replacement.Contains('$', StringComparison.Ordinal) && replacement.Split("://") is ["http" or "https", _, ..])
+        {
+            Func<string, bool>? hosts = from is "" && tail[0] != '/' ? _ => true : start is null ? null : Hosts(from);
+            return hosts is null ? null : new(scheme, host => hosts(host) ? replacement : null) { IsToUrl = true };
+        }
+
+        if (start is null || !tail.Contains('(', StringComparison.Ordinal) || BeforeLastGroup(pattern, replacement) is not { } head
+            || !head.StartsWith("https://", StringComparison.Ordinal))
+            return null;
+        var to = head["https://".Length..];
+
+        // Here the last group has the host too.
+        if (from is "" or Www or OptionalWww && to is "" or Www)
+        {
+            return new(scheme, host => from.Length > 0 && host.StartsWith(Www, StringComparison.Ordinal) ? to + host[Www.Length..]
+                : from == Www ? null
+                : to + host);
+        }
+
+        return Hosts(from) is { } matches && HostNames.Normalize(to.TrimEnd('/')) is ([not '*', ..] and var next)
+            && to.EndsWith('/') == (tail[0] == '/')
+                ? new(scheme, host => matches(host) ? next : null)
                 : null;
     }
 
-    /// <summary>The host to which a request is sent by HTTPS; null if it is not redirected.</summary>
-    internal string? Apply(string scheme, string host) => (Scheme ?? scheme) != scheme ? null
-        : Hosts.Count > 0 ? (Hosts.Contains(host) ? Target : null)
-        : host.StartsWith(Prefix, StringComparison.Ordinal) ? Target + host[Prefix.Length..]
-        : null;
+    /// <summary>Whether a redirect that <see cref="Parse"/> does not understand sends whole trees of paths to one place.</summary>
+    /// <remarks>The pattern is for the whole URL, so one that begins with a slash never matches.</remarks>
+    internal static bool MayProtect(string pattern, string replacement) =>
+        pattern is not (['^', '/', ..] or [.., not ('*' or '+' or ')'), '$']) && !pattern.Contains("well-known", StringComparison.Ordinal)
+        && BeforeLastGroup(pattern, replacement.TrimEnd('/')) is null;
+
+    /// <summary>The host or the URL to which a request is sent; null if it is not redirected.</summary>
+    internal string? Apply(string scheme, string host) => (Scheme ?? scheme) == scheme ? Target(host) : null;
+
+    /// <summary>Null unless the part of a pattern stands for one host, for one with and without <c>www</c>, or for all.</summary>
+    private static Func<string, bool>? Hosts(string part)
+    {
+        if (part is "[^/]+" or "[^/]*" or "([^/]+)" or "([^/]*)")
+            return _ => true;
+        var hasOptionalWww = part.StartsWith(OptionalWww, StringComparison.Ordinal);
+        return HostNames.Normalize(hasOptionalWww ? part[OptionalWww.Length..] : part) is ([not '*', ..] and var name)
+            ? host => host == name || (hasOptionalWww && host == Www + name)
+            : null;
+    }
+
+    /// <summary>The replacement without its end, if that is the pattern's last group; otherwise null.</summary>
+    private static string? BeforeLastGroup(string pattern, string replacement)
+    {
+        var last = pattern.AsSpan().Count('(') - pattern.AsSpan().Count("(?");
+        string[] references = [FormattableString.Invariant($"${last}"), FormattableString.Invariant($"${{{last}}}")];
+        return Array.Find(references, end => replacement.EndsWith(end, StringComparison.Ordinal)) is { } found
+            ? replacement[..^found.Length]
+            : null;
+    }
 }

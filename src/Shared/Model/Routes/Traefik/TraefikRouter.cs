@@ -70,7 +70,8 @@ internal sealed class TraefikRouter
     internal bool HasDefaultSchemes { get; private set; }
 
     /// <summary>Whether its requests would be open to more clients if another router took them.</summary>
-    internal bool IsProtected => blockers.Count > 0 || MissingService is not null || Route.BasicAuth is not null || Route.Allow.Count > 0;
+    internal bool IsProtected => blockers.Count > 0 || MissingService is not null || Route.BasicAuth is not null || Route.Allow.Count > 0
+        || Redirects.Any(redirect => redirect.IsToUrl);
 
     internal static string? SchemeOf(string entryPoint) =>
         string.Concat(entryPoint.ToLowerInvariant().Where(c => c is not ('-' or '_'))) is var name && HttpNames.Contains(name) ? "http"
