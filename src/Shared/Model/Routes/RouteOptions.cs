@@ -118,9 +118,11 @@ public static class RouteOptions
         ? items
         : throw new FormatException("'allow' is empty: name addresses or ranges such as 10.0.0.0/8, or remove it to serve all clients");
 
+    // Sorted, so that another order of the same headers is the same spec.
     private static Dictionary<string, string> WithHeader(IReadOnlyDictionary<string, string> headers, string name, string value) =>
         headers.Count <= RouteValidation.MaxHeaders
-            ? new(headers, StringComparer.Ordinal) { [name] = value }
+            ? headers.Where(header => header.Key != name).Append(new(name, value)).OrderBy(header => header.Key, StringComparer.Ordinal)
+                .ToDictionary(StringComparer.Ordinal)
             : throw new FormatException($"a route sets at most {RouteValidation.MaxHeaders} headers in each direction");
 
     private static RateLimitConfig Rate(string value) =>

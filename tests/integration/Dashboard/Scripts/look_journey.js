@@ -17,6 +17,7 @@ const pages = {
     node: `/nodes/n${'1'.padStart(24, '0')}`,
     containers: '/containers',
     container: '/containers/db',
+    routes: '/routes',
     stored: '/images',
     kept: '/volumes',
     missing: '/nowhere',
@@ -72,6 +73,20 @@ step('users\' text stays text', () => show({}, {}, async (page, address) => {
     await page.getByText('<b>text</b>').waitFor();
     assert.equal(await page.title(), 'shop_api · orch');
     assert.equal(await page.locator('main b', { hasText: /^(text|timed out)$/ }).count(), 0);
+}));
+
+step('routes show their requests and their problems as text, also on the page of their service', () => show({}, {}, async (page, address) => {
+    for (const path of [pages.routes, pages.service]) {
+        await page.goto(new URL(path, address).href);
+        await page.getByRole('row', { name: /shop\.example\/api.*2 tasks.*12,345.*17.*< 2\.5 ms.*< 25 ms/ }).waitFor();
+        await page.getByText('www.shop.example: the authority says: <b>refused</b>').waitFor();
+    }
+}));
+
+step('the preview of a deploy names a changed option of a route', () => show({}, {}, async (page) => {
+    const found = await page.evaluate(async (specs) => (await import('/web/lib/changes.js')).changes(...specs),
+        ['staff', 'admins'].map((Secret) => ({ Orch: { Routes: [{ Host: 'shop.example', BasicAuth: { Secret } }] } })));
+    assert.deepEqual(found, [{ field: 'routes.shop.example.BasicAuth.Secret', before: 'staff', after: 'admins' }]);
 }));
 
 step('a manager that goes away is told in a sentence, and the page goes on by itself', () => show({}, {}, async (page, _, manager) => {

@@ -6,6 +6,13 @@ const names = ['shop_web', 'shop_api', 'shop_db', 'mail_smtp', 'mail_worker', 'b
 const id = (kind, number) => `${kind}${String(number).padStart(24, '0')}`;
 const ago = (seconds) => new Date(Date.now() - seconds * 1000).toISOString();
 
+const route = (Route, more) => ({ Route, ServiceID: id('s', 1), ServiceName: 'shop_api', URL: `https://${Route.Host}${Route.Path ?? ''}`, ...more });
+const routes = [
+    route({ Host: 'shop.example', Path: '/api' }, { Backends: ['10.0.1.5:80', '10.0.1.6:80'], Certificate: { Source: 'acme', NotAfter: ago(-5e6) } }),
+    route({ Host: 'www.shop.example', Redirect: 'shop.example' }, { Certificate: { Source: 'acme', Problem: 'the authority says: <b>refused</b>' } }),
+    route({ Host: '*.shop.test' }, { Certificate: { Source: 'secret', NotAfter: ago(9e4) }, Problems: ['no task serves'] }),
+];
+
 /** play(socket, { tasks: 60, nodes: 5 }): ten times a second, `changes` tasks change, and `replaced` tasks get a new one in their place. */
 exports.play = (socket, { tasks: many = 60, nodes: hosts = 5, changes = 0, replaced = 0 } = {}) => {
     fs.rmSync(socket, { force: true });
@@ -48,6 +55,10 @@ exports.play = (socket, { tasks: many = 60, nodes: hosts = 5, changes = 0, repla
         } else if (url.pathname === '/orch/storage') {
             reply(cluster.nodes.map((node, i) => ({ NodeID: node.ID, Hostname: node.Description.Hostname, ...(i < 3 ? { Usage: stored(i) }
                 : { Problem: i === 3 ? 'its release is older than 0.10.0 and does not report this' : `node ${node.Description.Hostname} at ${node.ClusterAddr}, which is down, does not answer within 3 seconds` }) })));
+        } else if (url.pathname === '/orch/routes') {
+            reply(routes);
+        } else if (url.pathname === '/orch/routes/traffic') {
+            reply([{ ServiceID: id('s', 1), Host: 'shop.example', Path: '/api', Requests: 12_345, Errors: 17, Latency: [0, 9000, 3000, 0, 345] }]);
         } else if (url.pathname === '/containers/json') {
             reply(containers);
         } else if (path[0] === 'containers' && path[2] === 'json') {
@@ -92,6 +103,7 @@ function make(many, hosts) {
                 ContainerSpec: { Image: `registry.example/${name.replace('_', '/')}:1.${i}@sha256:${'ab'.repeat(32)}`, Env: ['MODE=production', 'DB_PASSWORD=hunter2', 'MOTTO=<b>text</b>'], Mounts: [{ Type: 'volume', Source: 'data', Target: '/data' }] },
                 Resources: { Reservations: { NanoCPUs: 1e8, MemoryBytes: 2 ** 26 } }, Networks: [{ Target: 'net1' }],
             },
+            Orch: i === 1 ? { Routes: routes.map((one) => one.Route) } : undefined,
             UpdateConfig: { Parallelism: 2, Delay: 10e9, Order: 'start-first' },
         },
         Endpoint: { VirtualIPs: [{ NetworkID: 'net1', Addr: `10.0.1.${i + 2}/24` }], Ports: i < 2 ? [{ Protocol: 'tcp', TargetPort: 80, PublishedPort: 8080 + i, PublishMode: 'ingress' }] : [] },
