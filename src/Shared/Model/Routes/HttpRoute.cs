@@ -29,7 +29,7 @@ public sealed record HttpRoute
     /// <summary>The name of a secret with the PEM key of <see cref="Certificate"/>.</summary>
     public string? Key { get; init; }
 
-    /// <summary>A host name, which keeps the request's path and query, or a URL. A route that redirects forwards nothing.</summary>
+    /// <summary>A host name, which keeps the request's path and query; a path; or a URL. Such a route forwards nothing.</summary>
     public string? Redirect { get; init; }
 
     /// <summary>The first of these that the path begins with is removed from it, and sent as <c>X-Forwarded-Prefix</c>.</summary>

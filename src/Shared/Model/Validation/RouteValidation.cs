@@ -133,11 +133,15 @@ public static class RouteValidation
         if (route.Redirect is not { } target)
             return;
         var isHost = HostNames.IsValid(target) && target[0] != '*';
+        var isPath = target is "/" or ['/', not ('/' or '\\'), ..]; // browsers read the others as a host
         Uri? url = null;
         found.When(
             !isHost && !(target.Length <= MaxTextLength && target.All(c => c is > ' ' and <= '~')
-                && Uri.TryCreate(target, UriKind.Absolute, out url) && url is { Scheme: "http" or "https", UserInfo: "" }),
-            "redirect", $"'{target}' is neither a host name nor a URL in ASCII, such as https://shop.example/sale");
+                && (isPath || (Uri.TryCreate(target, UriKind.Absolute, out url) && url is { Scheme: "http" or "https", UserInfo: "" }))),
+            "redirect", $"'{target}' is not a host name, a path or a URL in ASCII, such as https://shop.example/sale");
+        found.When(
+            isPath && Matches(route, target.Split('?', '#')[0]), "redirect",
+            $"the route would redirect {target} to itself: give it another path, or an exact match");
         found.When(
             target == route.Host || (url is { IsDefaultPort: true } && url.Host == route.Host && route.Path is null
                 && (route.Schemes != RouteSchemes.Http || url.Scheme == "http")),
@@ -151,6 +155,9 @@ public static class RouteValidation
         foreach (var (key, isSet) in forwarding)
             found.When(isSet, key, $"a route that redirects forwards nothing, so '{key}' has no effect: remove it");
     }
+
+    private static bool Matches(HttpRoute route, string path) => route.Path is not { } own || own == path
+        || (route.Match != PathMatch.Exact && path.StartsWith(route.Match == PathMatch.Prefix ? own : own + "/", StringComparison.Ordinal));
 
     private static void Headers(ProblemCollector found, string key, IReadOnlyDictionary<string, string> headers)
     {

@@ -83,10 +83,12 @@ public sealed class RouteWarningTests : AppliedApiScene
 
     private static ServiceSpec Labelled(string name, params string[] labels) => RoutedSpecs.Labelled(labels) with { Name = name };
 
-    private static IReadOnlyList<string> Warnings(ApiCall call) => ModelJson.Read<ServiceCreateReply>(call.Bytes).Warnings;
+    /// <summary>Without the warning that no registry has the image.</summary>
+    private static IEnumerable<string> Warnings(ApiCall call) =>
+        ModelJson.Read<ServiceUpdateReply>(call.Bytes).Warnings.Where(line => line.StartsWith("WARNING", StringComparison.Ordinal));
 
-    private async Task<IReadOnlyList<string>> WarningsAsync(StackSpec stack) =>
-        ModelJson.Read<StackReply>((await SucceedAsync("PUT", "/orch/stacks/shop", Json(stack))).Bytes).Warnings;
+    private async Task<IEnumerable<string>> WarningsAsync(StackSpec stack) =>
+        Warnings(await SucceedAsync("PUT", "/orch/stacks/shop", Json(stack)));
 
     private async Task SetAsync(Func<SwarmSpec, SwarmSpec> change) =>
         await SucceedAsync("POST", $"/swarm/update?version={State.Swarm!.Version.Index}", Json(change(State.Swarm.Spec)));

@@ -12,6 +12,7 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
     private readonly HashSet<string> applied = new(StringComparer.Ordinal);
     private readonly TraefikHeaders headers = new(problems);
     private readonly List<TraefikRedirect> redirects = [];
+    private readonly List<TraefikPathRedirect> pathRedirects = [];
     private readonly List<(string Key, string Reason)> blockers = [];
     private HttpRoute route = new();
 
@@ -19,6 +20,8 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
     internal HttpRoute Route => route with { RequestHeaders = headers.Request, ResponseHeaders = headers.Response };
 
     internal IReadOnlyList<TraefikRedirect> Redirects => redirects;
+
+    internal IReadOnlyList<TraefikPathRedirect> PathRedirects => pathRedirects;
 
     /// <summary>The labels without which the route would be open to more clients, or would lead to other paths of the tasks.</summary>
     internal IReadOnlyList<(string Key, string Reason)> Blockers => blockers;
@@ -124,9 +127,11 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
 
     private void Redirect(TraefikLabel pattern, string replacement)
     {
-        const string Reason = "a route redirects all of its paths, to another host or to one URL";
+        const string Reason = "a route redirects one path, or all of its paths to another host or to one URL";
         if (TraefikRedirect.Parse(pattern.Value, replacement) is { } redirect)
             redirects.Add(redirect);
+        else if (TraefikPathRedirect.Parse(pattern.Value, replacement) is { } single)
+            pathRedirects.Add(single);
         else if (TraefikRedirect.MayProtect(pattern.Value, replacement))
             Block(pattern, $"the redirect may keep clients from some paths, and {Reason}");
         else

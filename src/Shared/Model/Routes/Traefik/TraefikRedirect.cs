@@ -60,7 +60,7 @@ internal sealed record TraefikRedirect(string? Scheme, Func<string, string?> Tar
     /// <remarks>The pattern is for the whole URL, so one that begins with a slash never matches.</remarks>
     internal static bool MayProtect(string pattern, string replacement) =>
         pattern is not (['^', '/', ..] or [.., not ('*' or '+' or ')'), '$']) && !pattern.Contains("well-known", StringComparison.Ordinal)
-        && BeforeLastGroup(pattern, replacement.TrimEnd('/')) is null;
+        && (!pattern.TrimEnd('$', '?').EndsWith(')') || BeforeLastGroup(pattern, replacement.TrimEnd('/')) is null);
 
     /// <summary>The host or the URL to which a request is sent; null if it is not redirected.</summary>
     internal string? Apply(string scheme, string host) => (Scheme ?? scheme) == scheme ? Target(host) : null;

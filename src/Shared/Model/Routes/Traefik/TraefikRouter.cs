@@ -29,7 +29,7 @@ internal sealed class TraefikRouter
         var middlewares = new TraefikMiddlewares(find, problems);
         foreach (var label in router.Labels)
             Read(label, middlewares);
-        Redirects = middlewares.Redirects;
+        (Redirects, PathRedirects) = (middlewares.Redirects, middlewares.PathRedirects);
         blockers.AddRange(middlewares.Blockers);
         ReadEntryPoints(router);
         Route = WithService(middlewares.Route, router.Find("service"), labels, serviceName);
@@ -53,6 +53,8 @@ internal sealed class TraefikRouter
     internal HttpRoute Route { get; }
 
     internal IReadOnlyList<TraefikRedirect> Redirects { get; }
+
+    internal IReadOnlyList<TraefikPathRedirect> PathRedirects { get; }
 
     /// <summary>The labels because of which its requests must not be forwarded.</summary>
     internal IReadOnlyList<(string Key, string Reason)> Blockers => blockers;

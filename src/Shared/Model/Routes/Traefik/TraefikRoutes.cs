@@ -109,7 +109,8 @@ internal sealed class TraefikRoutes(TraefikProblems problems)
         }
 
         var (http, https) = (Chosen(branches.Where(branch => branch.Scheme == "http")), Chosen(secure));
-        foreach (var pair in https.Concat(http).GroupBy(branch => (branch.Condition.Path, branch.Condition.Match))
+        List<RouterBranch> all = [.. https, .. http];
+        foreach (var pair in all.GroupBy(branch => (branch.Condition.Path, branch.Condition.Match))
             .OrderBy(pair => pair.Key.Path, StringComparer.Ordinal))
         {
             var (plain, tls) = (pair.FirstOrDefault(b => b.Scheme == "http"), pair.FirstOrDefault(b => b.Scheme == "https"));
@@ -117,9 +118,18 @@ internal sealed class TraefikRoutes(TraefikProblems problems)
             // A redirect to HTTPS needs no route of its own, unless a shorter path would serve its requests by HTTP.
             if (tls is null && plain!.RedirectsToHttps && http.Exists(b => !b.RedirectsToHttps && b.Condition.CoversPath(plain.Condition)))
                 tls = https.Find(b => b.Condition.CoversPath(plain.Condition)) ?? plain with { IsCovered = true };
-            Add(pair.First().Condition, plain, tls);
+            if (Add(pair.First().Condition, plain, tls) is { Redirect: null } route)
+                routes.AddRange(PathRedirects(route, tls ?? plain!, all));
         }
     }
+
+    /// <summary>The redirects of the single paths for which no other branch of the host has a path that is as long.</summary>
+    private static IEnumerable<HttpRoute> PathRedirects(HttpRoute route, RouterBranch own, List<RouterBranch> all) =>
+        from redirect in own.Router.PathRedirects.DistinctBy(redirect => redirect.From)
+        let path = new RuleCondition { Path = redirect.From, Match = PathMatch.Exact }
+        where own.Condition.Match != PathMatch.Exact && own.Condition.CoversPath(path)
+            && !all.Exists(other => other.Condition.CoversPath(path) && !other.Condition.CoversPath(own.Condition))
+        select redirect.Before(route);
 
     /// <summary>The branches of one host and scheme that get requests in Traefik, the highest priority first.</summary>
     private List<RouterBranch> Chosen(IEnumerable<RouterBranch> branches)
@@ -152,18 +162,19 @@ internal sealed class TraefikRoutes(TraefikProblems problems)
         return chosen;
     }
 
-    private void Add(RuleCondition condition, RouterBranch? http, RouterBranch? https)
+    /// <summary>Returns the route if it is served.</summary>
+    private HttpRoute? Add(RuleCondition condition, RouterBranch? http, RouterBranch? https)
     {
         var main = https ?? http!;
         if (main is { RedirectsToHttps: true, IsCovered: false })
-            return;
+            return null;
         if (main.Served() is not { } route)
         {
             foreach (var (key, reason) in main.Blockers.Concat(http?.Blockers ?? []))
                 problems.Add(key, $"the route is not served: {reason}");
             if (!main.IsForTraefik && (condition.Host != HostNames.Any || condition.Unknown is null))
                 withheld.Add(At(condition, new() { Schemes = main.Scheme == "http" ? RouteSchemes.Http : RouteSchemes.Https }));
-            return;
+            return null;
         }
 
         var schemes = https is null ? RouteSchemes.Http
@@ -180,10 +191,11 @@ internal sealed class TraefikRoutes(TraefikProblems problems)
         {
             problems.Add(main.Router.Rule.Key, $"the route is not served: {problem.Message}");
             withheld.Add(EffectiveRoutes.Withhold(route));
-            return;
+            return null;
         }
 
         routes.Add(route);
+        return route;
     }
 
     private static HttpRoute At(RuleCondition condition, HttpRoute route) =>

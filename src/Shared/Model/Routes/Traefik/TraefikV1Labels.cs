@@ -43,7 +43,8 @@ internal sealed class TraefikV1Labels(string name, TraefikLabels target)
         Action translate = label.Name.Split('.') switch
         {
             ["port"] => () => Add("services", label, "loadbalancer.server.port"),
-            ["protocol"] => () => Add("services", label, "loadbalancer.server.scheme"),
+            ["protocol"] => () => Add(
+                "services", label, "loadbalancer.server.scheme", label.Value switch { "ws" => "http", "wss" => "https", _ => null }),
             ["backend"] or ["backend", "loadbalancer", "swarm"] => () => { }, // the proxy needs neither a name nor a virtual address
             ["backend", "loadbalancer", "sticky" or "stickiness"] => () => Add("services", label, "loadbalancer.sticky.cookie"),
             ["backend", "loadbalancer", "stickiness", "cookiename"] => () => Add("services", label, "loadbalancer.sticky.cookie.name"),

@@ -32,7 +32,7 @@ public sealed class RouteCommandTests
         Assert.Equal(
             [
                 "URL|SERVICE|BACKENDS|CERTIFICATE|PROBLEM",
-                "https://old.test/x|old|none|secret, EXPIRED 2025-12-01|·[2Jno·task; 1 label not understood",
+                @"https://old.test/x|old|none|secret, EXPIRED 2025-12-01|\u001b[2Jno\ntask; 1 label not understood",
                 "https://shop.example|web|a:80, b:80 and 1 more|acme, until 2026-03-01",
                 "https://www.shop.example|web|redirect to shop.example|none|www.shop.example points to 203.0.113.9, which is no node",
             ],
@@ -68,7 +68,7 @@ public sealed class RouteCommandTests
         var ran = await engine.RunAsync(Clock, "route", "logs", "-n", "5", "--since", "1m", "Shop.example");
         Assert.Equal(
             """
-            2026-01-01T00:00:01.500Z one 192.0.2.7 GET https://shop.example/a%20b·[2J 200 1.5ms web 10.0.0.2:80
+            2026-01-01T00:00:01.500Z one 192.0.2.7 GET https://shop.example/a%20b\u001b[2J 200 1.5ms web 10.0.0.2:80
             2026-01-01T00:00:02.000Z one 192.0.2.7 GET http://x/ 404 0.0ms - - no route
 
             """,

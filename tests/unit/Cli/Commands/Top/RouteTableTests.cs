@@ -19,8 +19,8 @@ public sealed class RouteTableTests
         var lines = (await engine.RunAsync("top")).Out.TrimEnd().Split('\n');
         Assert.Equal(
             [
-                "ROUTES SERVICE BACKENDS REQUESTS PER SECOND ERRORS P50 P99 PROBLEM", "https://a.test web 1 100 3 <1ms <10ms",
-                "https://b.test web 0 0 0 ·[2Jno task",
+                "ROUTES SERVICE BACKENDS REQUESTS PER SECOND ERRORS P50 P99 PROBLEM", "https://b.test web 0 0 0 ·[2Jno task",
+                "https://a.test web 1 100 3 <1ms <10ms",
             ],
             lines[^3..].Select(line => string.Join(' ', line.Split(' ', StringSplitOptions.RemoveEmptyEntries))));
     }

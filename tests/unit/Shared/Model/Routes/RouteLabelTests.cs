@@ -28,7 +28,7 @@ public sealed class RouteLabelTests
     [InlineData("label 'orch.routes.allow': 'allow' is empty", "orch.routes=a.test", "orch.routes.allow=")]
     [InlineData("label 'orch.routes.path': 'path' is already set by the label orch.routes", "orch.routes=a.test/x", "orch.routes.path=/y")]
     [InlineData("label 'orch.routes': route a.test is listed twice", "orch.routes=a.test A.test.")]
-    [InlineData("label 'orch.routes': 'a·[2J' is not a host name", "orch.routes=a\e[2J")]
+    [InlineData(@"label 'orch.routes': 'a\u001b[2J' is not a host name", "orch.routes=a\e[2J")]
     [InlineData("the labels orch.routes.x.* need a host, as in orch.routes.x.host=shop.example", "orch.routes.x.port=80")]
     [InlineData("the labels orch.routes.* need a host", "orch.routes=")]
     [InlineData("a canary's weight and share of errors count the requests to the service's routes", "orch.canary.weight=10%")]
@@ -54,6 +54,8 @@ public sealed class RouteLabelTests
     [InlineData("""[{"Host":"a.test","RateLimit":{"Requests":1}}]""", "Orch.Routes.0.RateLimit")]
     [InlineData("""[{"Host":"a.test","StickyCookie":"a;b"}]""", "Orch.Routes.0.StickyCookie")]
     [InlineData("""[{"Host":"a.test","Redirect":"javascript:alert(1)"}]""", "Orch.Routes.0.Redirect")]
+    [InlineData("""[{"Host":"a.test","Path":"/a","Redirect":"//b.test"}]""", "Orch.Routes.0.Redirect")]
+    [InlineData("""[{"Host":"a.test","Path":"/a","Redirect":"/a/b?c"}]""", "Orch.Routes.0.Redirect")]
     public void A_wrong_route_in_a_spec_is_refused_with_its_member(string routes, string where)
     {
         var own = ModelJson.Read<ServiceSpec>(System.Text.Encoding.UTF8.GetBytes($$$"""{"Orch":{"Routes":{{{routes}}}}}""")).Orch;

@@ -69,12 +69,22 @@ public sealed class TraefikLabelTests
     [InlineData("^https://[^/]+/(.*)", "https://b.test/${1}", "a.test redirect=b.test|www.a.test redirect=b.test")]
     [InlineData(".*", "https://b.test/gone", "a.test redirect=https://b.test/gone|www.a.test redirect=https://b.test/gone")]
     [InlineData("^https://(.*)/.well-known/(card|cal)dav", "https://${1}/dav/", "a.test|www.a.test")]
-    [InlineData("^(.*)/admin$", "${1}/admin/", "a.test|www.a.test")]
+    [InlineData("^(https?://[^/]+/[a-z]+)$", "${1}/", "a.test|www.a.test")]
     [InlineData("^https://([^/]+)/admin.*", "https://${1}/", "a.test withheld|www.a.test withheld")]
     public void A_redirect_is_kept_or_ignored_or_counts_as_a_protection(string pattern, string replacement, string routes) => Assert.Equal(
         routes,
         Read("R.a.rule=Host(`a.test`,`www.a.test`)", Tls, Using, $"M.m.redirectregex.regex={pattern}",
             $"M.m.redirectregex.replacement={replacement}").Routes);
+
+    [Theory]
+    [InlineData("/admin", "^(.*)/admin$", "${1}/admin/", "a.test/admin match=prefix|a.test/admin match=exact redirect=/admin/")]
+    [InlineData("/", "^https://([^/]+)/$", "https://$1/lists", "a.test|a.test/ match=exact redirect=/lists")]
+    [InlineData("/admin", "^(.*)/other$", "${1}/admin/", "a.test/admin match=prefix")]
+    public void A_redirect_of_one_of_the_router_s_paths_is_a_further_route(string path, string pattern, string replacement, string routes)
+    {
+        string[] redirect = [$"M.m.redirectregex.regex={pattern}", $"M.m.redirectregex.replacement={replacement}"];
+        Assert.Equal((routes, ""), Read([$"R.a.rule=Host(`a.test`) && PathPrefix(`{path}`)", Tls, Using, .. redirect]));
+    }
 
     [Theory]
     [InlineData("M.m.forwardauth.address=http://sso", Using)]
@@ -131,7 +141,7 @@ public sealed class TraefikLabelTests
     }
 
     [Theory]
-    [InlineData("a.test port=81 tls=optional|b.test port=81 tls=optional", "frontend.rule=Host:a.test, b.test", "port=81", "backend=web")]
+    [InlineData("a.test port=81 tls=optional|b.test port=81 tls=optional", "frontend.rule=Host:a.test, b.test", "port=81", "protocol=ws")]
     [InlineData("a.test/api match=prefix tls=optional strip_prefix=/api", "frontend.rule=Host:a.test;PathPrefixStrip:/api")]
     [InlineData("a.test sticky=true", "frontend.rule=Host:a.test", "frontend.entryPoints=http,https", "frontend.redirect.entryPoint=https",
         "backend.loadbalancer.stickiness=true")]
@@ -174,6 +184,7 @@ public sealed class TraefikLabelTests
             "R.c.service=api@internal", "S.s.loadbalancer.server.port=8080", "M.m.stripprefix.prefixes=/a,/b",
             $"M.m.basicauth.users={User}",
             @"M.n.redirectregex.regex=^https?://(www\.)?(.*)", "M.n.redirectregex.replacement=https://www.${2}",
+            "M.m.redirectregex.regex=^(.*)/a$", "M.m.redirectregex.replacement=${1}/a/", "R.d.rule=Host(`a.test`) && Path(`/a`)",
             "M.n.redirectscheme.scheme=https", "M.m.ratelimit.average=10", "M.m.ratelimit.period=10s", "M.m.headers.stsseconds=10",
             "traefik.frontend.rule=Host:a.test;PathPrefixStrip:/a", "traefik.x.port=80",
             "traefik.frontend.headers.customRequestHeaders=A:1",
