@@ -20,7 +20,9 @@ public sealed class ProxyClient(string directory, TimeProvider time)
 {
     private static readonly TimeSpan DrainPollInterval = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Returns when the change is in force: no new request can start on a removed backend. Callers keep changes in order.</summary>
+    /// <summary>
+    /// Returns when the change is in force: no new request can start on a removed backend. Callers keep changes in order.
+    /// </summary>
     public Task ApplyAsync(ProxyChanges changes, CancellationToken stop) =>
         CallWithPortsAsync(new(ControlCall.Apply) { Changes = changes }, stop);
 

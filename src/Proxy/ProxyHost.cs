@@ -51,6 +51,9 @@ public static class ProxyHost
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
 
+        // A password's hash and a write of the table each hold a thread of the pool, and new connections must not wait for them.
+        ThreadPool.SetMinThreads(Environment.ProcessorCount + 2, 1);
+
         // A client's connection may need another one to a task.
         var connections = (int)Math.Clamp((Privileges.RaiseOpenFileLimit() - ReservedFiles) / 2, 64, ProxyOptions.DefaultMaxConnections);
         var options = new ProxyOptions(directory)
@@ -73,8 +76,8 @@ public static class ProxyHost
     }
 
     /// <summary>
-    /// Executes this program again, in the same process. Only so do all threads get no_new_privs, and the runtime its settings. The daemon's
-    /// variables stay behind, because they may hold credentials. Returns only if it fails.
+    /// Executes this program again, in the same process. Only so do all threads get no_new_privs, and the runtime its settings. The
+    /// daemon's variables stay behind, because they may hold credentials. Returns only if it fails.
     /// </summary>
     private static LinuxException Restart()
     {

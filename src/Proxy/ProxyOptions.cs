@@ -16,7 +16,9 @@ internal sealed record ProxyOptions(string Directory)
 
     internal int MaxConnections { get; init; } = DefaultMaxConnections;
 
-    /// <summary>The requests of one service in flight. It is below the connections, so a service that hangs leaves some to the others.</summary>
+    /// <summary>
+    /// The requests of one service in flight. It is below the connections, so a service that hangs leaves some to the others.
+    /// </summary>
     internal int MaxServiceRequests { get; init; } = DefaultMaxServiceRequests;
 
     /// <summary>The time for a connection's PROXY header, TLS handshake and first bytes.</summary>

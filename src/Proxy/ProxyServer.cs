@@ -38,7 +38,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         parts = new(new(options.ConnectTimeout), new(options.MaxConnections), new(), new(time));
         var files = new TableFiles(options.Directory);
         frontend = new(new(parts.Table, parts.Connections, parts.AccessLog, options.HandshakeTimeout, time), logs);
-        controller = new(parts, new(options.Listen, frontend.ServeAsync, time, log), files, log);
+        controller = new(parts, new(options.Listen, frontend.Serve, time, log), files, log);
         control = new(controller, parts.AccessLog, time, log);
     }
 
@@ -101,6 +101,6 @@ internal sealed class ProxyServer : IAsyncDisposable
         await frontend.StartAsync(new(handler, parts.AccessLog, parts.Clock));
         await controller.OpenAsync(options.Directory);
         options.DropPrivileges?.Invoke();
-        await controller.StartAsync(control.AcceptAsync);
+        await controller.StartAsync(control.Accept);
     }
 }

@@ -8,7 +8,9 @@ using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Proxy;
 
-/// <summary>Everything that the daemon has sent, in the forms in which connections and requests read it. One caller at a time changes it.</summary>
+/// <summary>
+/// Everything that the daemon has sent, in the forms in which connections and requests read it. One caller at a time changes it.
+/// </summary>
 internal sealed class ProxyTable(TimeSpan connectTimeout)
 {
     private volatile ProxySettings settings = new(new());

@@ -72,8 +72,8 @@ internal sealed class RequestHandler(ProxyTable table, RequestForwarder forwarde
         : null;
 
     /// <summary>
-    /// A browser uses one connection for all hosts of its certificate (RFC 9113, section 9.1.1). Any other host needs its own handshake, and
-    /// status 421 says so. A load balancer may use one server name for all hosts.
+    /// A browser uses one connection for all hosts of its certificate (RFC 9113, section 9.1.1). Any other host needs its own handshake,
+    /// and status 421 says so. A load balancer may use one server name for all hosts.
     /// </summary>
     private bool IsMisdirected(Exchange exchange) =>
         exchange.Connection.Certificate is { } presented && exchange.Host != exchange.Connection.ServerName && !exchange.IsTrusted

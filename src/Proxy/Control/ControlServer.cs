@@ -14,11 +14,10 @@ internal sealed class ControlServer(ProxyController controller, AccessLog access
     private readonly List<Task> sessions = [];
 
     /// <summary>Called by one listener, so never twice at once.</summary>
-    internal ValueTask AcceptAsync(Socket socket)
+    internal void Accept(Socket socket)
     {
         sessions.RemoveAll(session => session.IsCompleted);
         sessions.Add(ServeAsync(socket, closing.Token));
-        return ValueTask.CompletedTask;
     }
 
     /// <summary>After the listener has closed. Calls that are under way get a short time for their replies.</summary>

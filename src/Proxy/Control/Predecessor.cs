@@ -9,17 +9,16 @@ namespace Orchestrator.Proxy.Control;
 /// </summary>
 internal sealed class Predecessor(ControlConnection connection, TimeProvider time, ILogger log) : IDisposable
 {
-    private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     private readonly SemaphoreSlim turn = new(1);
-    private volatile bool hasEnded;
+    private bool hasEnded;
 
     /// <summary>Asks the running proxy for its table and its sockets. It accepts no change until the commit. Null: none runs.</summary>
     internal static async Task<Handover?> RequestAsync(string directory, TimeProvider time, ILogger log)
     {
-        using var timeout = new CancellationTokenSource(HandoverTimeout, time);
+        using var timeout = new CancellationTokenSource(CallTimeout, time);
         try
         {
             while (await ControlConnection.ConnectAsync(directory, timeout.Token) is { } connection)
@@ -33,27 +32,40 @@ internal sealed class Predecessor(ControlConnection connection, TimeProvider tim
         }
         catch (OperationCanceledException)
         {
-            throw new IOException($"the running proxy did not hand over its ports within {HandoverTimeout.TotalSeconds} seconds");
+            throw new IOException($"the running proxy did not hand over its ports within {CallTimeout.TotalSeconds} seconds");
         }
     }
 
-    /// <summary>Makes the predecessor close its ports. If it has died since the request, the sockets are this proxy's all the same.</summary>
-    internal async Task CommitAsync()
-    {
-        using var timeout = new CancellationTokenSource(HandoverTimeout, time);
-        await CallAsync(new(ControlCall.Commit), timeout.Token);
-    }
+    /// <summary>
+    /// Makes the predecessor close its ports. If it has died since the request, the sockets are this proxy's all the same.
+    /// </summary>
+    internal Task CommitAsync() => CallAsync(new(ControlCall.Commit));
 
     /// <summary>Null: the predecessor has ended, or it hangs and is given up.</summary>
     internal async Task<ControlReply?> CallAsync(ControlRequest request)
     {
-        if (hasEnded)
-            return null;
+        await turn.WaitAsync();
         using var timeout = new CancellationTokenSource(CallTimeout, time);
-        return await CallAsync(request, timeout.Token);
+        try
+        {
+            return hasEnded ? null : await connection.CallAsync(request, [], timeout.Token);
+        }
+        catch (Exception failure) when (failure is IOException or OperationCanceledException)
+        {
+            hasEnded = true;
+            connection.Dispose();
+            log.PredecessorEnded(failure.Message);
+            return null;
+        }
+        finally
+        {
+            turn.Release();
+        }
     }
 
-    /// <summary>A proxy that retires stays until its predecessor has ended, because the calls of its own successor pass through it.</summary>
+    /// <summary>
+    /// A proxy that retires stays until its predecessor has ended, because the calls of its own successor pass through it.
+    /// </summary>
     internal async Task WaitForEndAsync(CancellationToken stop)
     {
         while (!stop.IsCancellationRequested && await CallAsync(new(ControlCall.InFlight) { Address = "0.0.0.0" }) is not null)
@@ -77,26 +89,6 @@ internal sealed class Predecessor(ControlConnection connection, TimeProvider tim
         catch (IOException)
         {
             return null;
-        }
-    }
-
-    private async Task<ControlReply?> CallAsync(ControlRequest request, CancellationToken timeout)
-    {
-        await turn.WaitAsync(CancellationToken.None);
-        try
-        {
-            return hasEnded ? null : await connection.CallAsync(request, [], timeout);
-        }
-        catch (Exception failure) when (failure is IOException or OperationCanceledException)
-        {
-            hasEnded = true;
-            connection.Dispose();
-            log.PredecessorEnded(failure.Message);
-            return null;
-        }
-        finally
-        {
-            turn.Release();
         }
     }
 }

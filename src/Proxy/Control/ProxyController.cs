@@ -59,8 +59,10 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
         await ports.ReconcileAsync(parts.Table.Ports);
     }
 
-    /// <summary>Both proxies accept clients for a moment. Calls are only accepted when the predecessor carries out no more of them.</summary>
-    internal async Task StartAsync(Func<Socket, ValueTask> acceptCall)
+    /// <summary>
+    /// Both proxies accept clients for a moment. Calls are only accepted when the predecessor carries out no more of them.
+    /// </summary>
+    internal async Task StartAsync(Action<Socket> acceptCall)
     {
         ports.Start();
         if (Predecessor is not null)

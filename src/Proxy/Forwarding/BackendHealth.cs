@@ -1,8 +1,9 @@
 namespace Orchestrator.Proxy.Forwarding;
 
 /// <summary>
-/// The ejection of a target that fails. A failed connect ejects it at once, other failures when three follow each other. After that time one
-/// request probes it, and each further failure doubles the time. A response of any status ends the ejection. Times are of a monotonic clock.
+/// The ejection of a target that fails. A failed connect ejects it at once, other failures when three follow each other. After that time
+/// one request probes it, and each further failure doubles the time. A response of any status ends the ejection. Times are of a monotonic
+/// clock.
 /// </summary>
 internal sealed class BackendHealth
 {
@@ -46,7 +47,9 @@ internal sealed class BackendHealth
         }
     }
 
-    /// <summary>The same when all targets are ejected. An ejection must not turn a task with some failures into one with no requests.</summary>
+    /// <summary>
+    /// The same when all targets are ejected. An ejection must not turn a task with some failures into one with no requests.
+    /// </summary>
     internal bool TryUseAsLastResort(TimeSpan now)
     {
         lock (guard)

@@ -7,8 +7,8 @@ namespace Orchestrator.Proxy.Forwarding;
 
 /// <summary>
 /// An HTTP/1.1 connection to a task, which can tell whether a request that failed has reached the task. A task may close an idle connection
-/// while a request is on its way. Its FIN acknowledges all that it had received, so a request of which no byte is acknowledged came too late,
-/// and can be sent again whatever its method is. A reset without a FIN proves nothing.
+/// while a request is on its way. Its FIN acknowledges all that it had received, so a request of which no byte is acknowledged came too
+/// late, and can be sent again whatever its method is. A reset without a FIN proves nothing.
 /// </summary>
 internal sealed class BackendStream(Socket socket) : AsyncForwardStream
 {

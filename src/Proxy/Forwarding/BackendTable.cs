@@ -10,7 +10,9 @@ internal sealed class BackendTable(TimeSpan connectTimeout)
 {
     private readonly Dictionary<ServiceId, BackendPool> pools = [];
 
-    /// <summary>With the removed backends that still have requests. The last of those requests takes its backend out, so this has a lock.</summary>
+    /// <summary>
+    /// With the removed backends that still have requests. The last of those requests takes its backend out, so this has a lock.
+    /// </summary>
     private readonly Dictionary<IPAddress, Backend[]> byAddress = [];
 
     private readonly Lock guard = new();

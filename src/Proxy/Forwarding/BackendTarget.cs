@@ -8,7 +8,9 @@ namespace Orchestrator.Proxy.Forwarding;
 /// <summary>One port of a task, with its pool of connections and its health.</summary>
 internal sealed class BackendTarget(Backend backend, IPEndPoint endPoint, bool isTls, TimeSpan connectTimeout) : IDisposable
 {
-    /// <summary>Below the 5 seconds after which Node.js, Apache and uvicorn close an idle connection, also when it is checked late.</summary>
+    /// <summary>
+    /// Below the 5 seconds after which Node.js, Apache and uvicorn close an idle connection, also when it is checked late.
+    /// </summary>
     private static readonly TimeSpan IdleConnectionTimeout = TimeSpan.FromSeconds(3);
 
     private readonly Lock guard = new();

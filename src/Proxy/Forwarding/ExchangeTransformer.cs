@@ -82,7 +82,9 @@ internal sealed class ExchangeTransformer(Exchange exchange) : HttpTransformer
         }
     }
 
-    /// <summary>The headers that <c>Connection</c> names (RFC 9110, section 7.6.1), except those on which the message's framing rests.</summary>
+    /// <summary>
+    /// The headers that <c>Connection</c> names (RFC 9110, section 7.6.1), except those on which the message's framing rests.
+    /// </summary>
     private static string[] HopByHop(StringValues connection) => connection.ToString() is "" or "keep-alive" or "close"
         ? []
         : Array.FindAll(

@@ -33,6 +33,9 @@ internal sealed record ForwardFailure(FailureKind Kind, int Status, string Reaso
     /// <summary>Null: the client has its response, and only the rest of an upload or the end of a WebSocket was cut.</summary>
     internal static ForwardFailure? Classify(ForwarderError error, Exception? cause) => error switch
     {
+        // If an upload fails before the response is complete, the forwarder reports both exceptions.
+        ForwarderError.RequestBodyClient or ForwarderError.RequestBodyDestination or ForwarderError.RequestBodyCanceled
+            when cause is not AggregateException => null,
         ForwarderError.Request or ForwarderError.RequestTimedOut when FindConnectProblem(cause) is { } problem =>
             new(FailureKind.Unreachable, 502, problem),
         ForwarderError.Request or ForwarderError.RequestBodyDestination when Find<StaleConnectionException>(cause) is { } stale =>

@@ -19,8 +19,8 @@ internal static class ForwardedHeaders
     private const string RealIp = "X-Real-Ip";
 
     /// <summary>
-    /// Reads the client and the scheme from a trusted load balancer's headers. Each proxy appends to <c>X-Forwarded-For</c>, so the client is
-    /// its last address that is not trusted. The client itself wrote whatever stands before that.
+    /// Reads the client and the scheme from a trusted load balancer's headers. Each proxy appends to <c>X-Forwarded-For</c>, so the client
+    /// is its last address that is not trusted. The client itself wrote whatever stands before that.
     /// </summary>
     internal static void Read(Exchange exchange, AddressRanges trusted)
     {

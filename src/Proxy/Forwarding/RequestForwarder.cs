@@ -14,7 +14,9 @@ namespace Orchestrator.Proxy.Forwarding;
 /// <summary>Sends a request to a task of its route, and to another one if that is safe.</summary>
 internal sealed class RequestForwarder(ProxyOptions options, MonotonicClock clock)
 {
-    /// <summary>The times that a request is sent again after a connection has ended. A request that kills tasks must not kill them all.</summary>
+    /// <summary>
+    /// The times that a request is sent again after a connection has ended. A request that kills tasks must not kill them all.
+    /// </summary>
     internal const int MaxResends = 2;
 
     /// <summary>The idle time of WebSockets, gRPC calls and server-sent events.</summary>
@@ -111,13 +113,9 @@ internal sealed class RequestForwarder(ProxyOptions options, MonotonicClock cloc
     private ForwardFailure? Judge(Exchange exchange, ForwarderError error)
     {
         var (http, target) = (exchange.Http, exchange.Backend!);
-
-        // A task may respond without reading the rest of an upload.
-        var failure = error == ForwarderError.None ? exchange.Failure
-            : error == ForwarderError.RequestBodyDestination && http.GetForwarderErrorFeature()?.Exception is not AggregateException ? null
-            : ForwardFailure.Classify(error, http.GetForwarderErrorFeature()?.Exception);
-        if (exchange.Failure is not null && http.RequestAborted.IsCancellationRequested)
-            failure = ForwardFailure.ClientLeft;
+        var failure = error != ForwarderError.None ? ForwardFailure.Classify(error, http.GetForwarderErrorFeature()?.Exception)
+            : exchange.Failure is not null && http.RequestAborted.IsCancellationRequested ? ForwardFailure.ClientLeft
+            : exchange.Failure;
         if (failure is null or { Kind: FailureKind.Client })
         {
             if (exchange.HasResponse)

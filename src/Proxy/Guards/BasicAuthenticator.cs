@@ -85,8 +85,9 @@ internal sealed class BasicAuthenticator(TimeProvider time)
 
     private async Task<bool> VerifyAsync(Task previous, string hash, byte[] password, Action leave)
     {
+        await previous.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
         // The caller's thread polls sockets, so the hash is computed on another one.
-        await previous.ConfigureAwait(ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.SuppressThrowing);
         await Task.Yield();
         try
         {

@@ -7,7 +7,6 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Proxy.Listening;
 
@@ -32,8 +31,9 @@ internal sealed class HttpFrontend : IConnectionListenerFactory, IDisposable
     private static readonly IPEndPoint Http1 = new(IPAddress.None, 1);
     private static readonly IPEndPoint Http2 = new(IPAddress.None, 2);
 
-    /// <summary>When it is full, clients wait in the kernel's backlog.</summary>
-    private readonly Channel<Socket> accepted = Channel.CreateBounded<Socket>(64);
+    /// <summary>Kestrel's loop runs on the thread that has accepted the socket, and passes the connection to the thread pool.</summary>
+    private readonly Channel<Socket> accepted =
+        Channel.CreateBounded<Socket>(new BoundedChannelOptions(64) { AllowSynchronousContinuations = true });
 
     private readonly SocketConnectionContextFactory transports;
     private readonly KestrelServer server;
@@ -61,7 +61,8 @@ internal sealed class HttpFrontend : IConnectionListenerFactory, IDisposable
 
     internal Task StartAsync(ProxyApplication application) => server.StartAsync(application, CancellationToken.None);
 
-    internal ValueTask ServeAsync(Socket socket) => accepted.Writer.WriteAsync(socket);
+    /// <summary>Blocks while Kestrel is behind.</summary>
+    internal void Serve(Socket socket) => accepted.Writer.WriteAsync(socket).AsTask().GetAwaiter().GetResult();
 
     /// <summary>Closes idle connections, lets requests finish until <paramref name="timeout"/> is cancelled, and aborts the rest.</summary>
     internal Task StopAsync(CancellationToken timeout) => server.StopAsync(timeout);
@@ -102,8 +103,6 @@ internal sealed class HttpFrontend : IConnectionListenerFactory, IDisposable
             {
                 try
                 {
-                    socket.NoDelay = true;
-                    TcpKeepAlive.ForClients.Apply(socket);
                     return transports.Create(socket);
                 }
                 catch (SocketException)

@@ -6,7 +6,7 @@ using Orchestrator.Linux;
 namespace Orchestrator.Proxy.Listening;
 
 /// <summary>The listening sockets for clients. One caller at a time uses it.</summary>
-internal sealed class PortListeners(Func<int, SafeFileHandle> listen, Func<Socket, ValueTask> accepted, TimeProvider time, ILogger log)
+internal sealed class PortListeners(Func<int, SafeFileHandle> listen, Action<Socket> accepted, TimeProvider time, ILogger log)
 {
     private readonly List<SharedListener> listeners = [];
     private int[] wanted = [];

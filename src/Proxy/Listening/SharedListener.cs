@@ -2,17 +2,29 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
+using Orchestrator.Linux;
+using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Proxy.Listening;
 
 /// <summary>A listening socket that a successor may hold too. Closing it here leaves it, and its backlog, to the successor.</summary>
+/// <remarks>
+/// A thread of its own accepts the connections. .NET's epoll would keep a socket that another process holds, and so wake a retired proxy
+/// for each of its successor's clients.
+/// </remarks>
 internal sealed class SharedListener : IAsyncDisposable
 {
+    /// <summary>
+    /// Kestrel sends the rest of a closed connection's response without a timeout, so the kernel has to end a client that does not read.
+    /// </summary>
+    internal static readonly TcpKeepAlive ClientKeepAlive = TcpKeepAlive.ForClients with { AlsoWhileSending = true };
+
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly Socket socket;
-    private readonly CancellationTokenSource closing = new();
-    private Task loop = Task.CompletedTask;
+    private readonly Epoll epoll = new();
+    private TaskCompletionSource? ended;
+    private volatile bool isClosing;
 
     /// <param name="handle">Closed with this object.</param>
     internal SharedListener(SafeFileHandle handle)
@@ -20,8 +32,15 @@ internal sealed class SharedListener : IAsyncDisposable
         Handle = handle;
 
         // .NET may shut a socket down that it owns.
-        socket = new(new SafeSocketHandle(handle.DangerousGetHandle(), ownsHandle: false));
+        socket = new(new SafeSocketHandle(handle.DangerousGetHandle(), ownsHandle: false)) { Blocking = false };
         Port = (socket.LocalEndPoint as IPEndPoint)?.Port;
+        epoll.Add(handle, 0);
+        if (Port is null)
+            return;
+
+        // Accepted sockets inherit these options.
+        socket.NoDelay = true;
+        ClientKeepAlive.Apply(socket);
     }
 
     internal SafeFileHandle Handle { get; }
@@ -29,36 +48,40 @@ internal sealed class SharedListener : IAsyncDisposable
     /// <summary>Null for the control socket.</summary>
     internal int? Port { get; }
 
-    internal bool IsStarted { get; private set; }
+    internal bool IsStarted => ended is not null;
 
-    internal void Start(Func<Socket, ValueTask> accepted, TimeProvider time, ILogger log) =>
-        (IsStarted, loop) = (true, AcceptAsync(accepted, time, log));
+    /// <param name="accepted">While it blocks, clients wait in the backlog.</param>
+    internal void Start(Action<Socket> accepted, TimeProvider time, ILogger log)
+    {
+        ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        new Thread(() => Accept(accepted, time, log)) { IsBackground = true, Name = "accept" }.UnsafeStart();
+    }
 
     public async ValueTask DisposeAsync()
     {
-        await closing.CancelAsync();
-        await loop;
+        isClosing = true;
+        epoll.Wake();
+        await (ended?.Task ?? Task.CompletedTask);
+        epoll.Dispose();
         socket.Dispose();
         Handle.Dispose();
     }
 
-    private async Task AcceptAsync(Func<Socket, ValueTask> accepted, TimeProvider time, ILogger log)
+    private void Accept(Action<Socket> accepted, TimeProvider time, ILogger log)
     {
-        await Task.Yield();
-        for (var isFailing = false; !closing.IsCancellationRequested;)
+        Span<ulong> ready = stackalloc ulong[2];
+        for (var isFailing = false; !isClosing;)
         {
             try
             {
-                await accepted(await socket.AcceptAsync(closing.Token));
+                if (epoll.Wait(ready) > 0 && !isClosing)
+                    accepted(socket.Accept());
                 isFailing = false;
             }
-            catch (OperationCanceledException) when (closing.IsCancellationRequested)
+            catch (SocketException gone)
+                when (gone.SocketErrorCode is SocketError.WouldBlock or SocketError.ConnectionAborted or SocketError.ConnectionReset)
             {
-                return;
-            }
-            catch (SocketException failure) when (failure.SocketErrorCode is SocketError.ConnectionAborted or SocketError.ConnectionReset)
-            {
-                // The client has left while it was in the backlog.
+                // The other proxy has accepted the client, or the client has left the backlog.
             }
             catch (SocketException failure)
             {
@@ -66,8 +89,10 @@ internal sealed class SharedListener : IAsyncDisposable
                 if (!isFailing)
                     log.AcceptFails(failure.Message);
                 isFailing = true;
-                await Task.Delay(RetryDelay, time, CancellationToken.None);
+                Task.Delay(RetryDelay, time).GetAwaiter().GetResult();
             }
         }
+
+        ended!.SetResult();
     }
 }

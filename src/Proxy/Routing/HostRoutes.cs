@@ -2,7 +2,9 @@ using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Proxy.Routing;
 
-/// <summary>The routes of one host, sorted by path. A lookup is a binary search for each length that a path has. It never changes.</summary>
+/// <summary>
+/// The routes of one host, sorted by path. A lookup is a binary search for each length that a path has. It never changes.
+/// </summary>
 internal sealed class HostRoutes
 {
     private static readonly Comparer<ServedRoute> Order = Comparer<ServedRoute>.Create(Compare);

@@ -70,14 +70,18 @@ internal readonly record struct RequestTarget(string Path, string LoosePath, str
         return "/" + string.Join('/', bare.Split('/', StringSplitOptions.RemoveEmptyEntries));
     }
 
-    /// <summary>The rest of the path after a prefix. Null: it begins with a dot segment, as that of <c>/api../x</c> after <c>/api</c>.</summary>
+    /// <summary>
+    /// The rest of the path after a prefix. Null: it begins with a dot segment, as that of <c>/api../x</c> after <c>/api</c>.
+    /// </summary>
     internal static string? Strip(string path, string prefix)
     {
         var rest = path[prefix.Length..] is ['/', ..] and var rooted ? rooted : string.Concat("/", path.AsSpan(prefix.Length));
         return Normalize(rest) == rest && Loosen(rest) is not null ? rest : null;
     }
 
-    /// <summary>The path and query of the absolute form (RFC 9112, section 3.2.2). Kestrel has compared its authority with the host.</summary>
+    /// <summary>
+    /// The path and query of the absolute form (RFC 9112, section 3.2.2). Kestrel has compared its authority with the host.
+    /// </summary>
     private static string? WithoutAuthority(string raw)
     {
         var scheme = raw.IndexOf("://", StringComparison.Ordinal);

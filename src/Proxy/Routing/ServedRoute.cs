@@ -35,7 +35,9 @@ internal sealed class ServedRoute
 
     internal RouteCounters Counters { get; }
 
-    /// <summary>The loose reading of the path, without a final slash. The loose path of every request that matches begins with it.</summary>
+    /// <summary>
+    /// The loose reading of the path, without a final slash. The loose path of every request that matches begins with it.
+    /// </summary>
     internal string Key { get; }
 
     /// <summary>In normal form.</summary>

@@ -36,8 +36,8 @@ internal sealed class TableFiles : IDisposable
     internal string? Problem { get; private set; }
 
     /// <summary>
-    /// Finds the newer file, and returns its snapshot and the changes after it. They are parsed when they are enumerated. Call it before the
-    /// first write, which is a snapshot, so that nothing is appended behind a torn record.
+    /// Finds the newer file, and returns its snapshot and the changes after it. They are parsed when they are enumerated. Call it before
+    /// the first write, which is a snapshot, so that nothing is appended behind a torn record.
     /// </summary>
     internal IEnumerable<ProxyChanges> Load()
     {
@@ -52,7 +52,9 @@ internal sealed class TableFiles : IDisposable
         return records.Select(json => ControlJson.Read<ProxyChanges>(json.Span));
     }
 
-    /// <summary>Stores a change that <paramref name="state"/> has. A failure becomes <see cref="Problem"/>, and the proxy serves on.</summary>
+    /// <summary>
+    /// Stores a change that <paramref name="state"/> has. A failure becomes <see cref="Problem"/>, and the proxy serves on.
+    /// </summary>
     internal void Write(ProxyChanges change, TableState state) => Attempt(() =>
     {
         if (change.Complete || length == 0 || Problem is not null || length > (2 * snapshotBytes) + SlackBytes)

@@ -15,10 +15,11 @@ public sealed class LayeringTests
     private static readonly ImmutableArray<Mention> Lab = CompiledReferences.Load("Orchestrator.Lab");
     private static readonly ImmutableArray<Mention> Files = CompiledReferences.Load("Orchestrator.Files");
     private static readonly ImmutableArray<Mention> Dashboard = CompiledReferences.Load("Orchestrator.Dashboard");
+    private static readonly ImmutableArray<Mention> Proxy = CompiledReferences.Load("Orchestrator.Proxy");
     private static readonly ImmutableArray<Mention> Client = CompiledReferences.Load("orch");
 
     private static IEnumerable<Mention> BesideLinux =>
-        [.. Manager, .. Worker, .. Shared, .. Runtime, .. Shim, .. Daemon, .. Lab, .. Files, .. Dashboard, .. Client];
+        [.. Manager, .. Worker, .. Shared, .. Runtime, .. Shim, .. Daemon, .. Lab, .. Files, .. Dashboard, .. Proxy, .. Client];
 
     [Theory]
     [InlineData("Orchestrator.Worker.Shim")]
