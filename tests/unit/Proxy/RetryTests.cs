@@ -1,0 +1,214 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using System.Text;
+using Orchestrator.Proxy.Forwarding;
+using static Orchestrator.Tests.Unit.Proxy.TestProxy;
+
+namespace Orchestrator.Tests.Unit.Proxy;
+
+/// <summary>Tasks that refuse, close, hang and die.</summary>
+public sealed class RetryTests
+{
+    private const string HeadEnd = "\r\n\r\n";
+
+    private static readonly byte[] Ok = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"u8.ToArray();
+
+    [Fact]
+    public async Task A_request_with_a_long_body_that_a_task_refuses_goes_to_another_one()
+    {
+        using var dead = new RawTask();
+        await using var task = await FakeTask.EchoAsync();
+        await using var proxy = await StartAsync();
+        await proxy.ServeAsync(Plain, dead.Backend, task.Backend);
+        var body = new string('x', 2 * RequestBody.MaxReplayBytes);
+
+        for (var i = 0; i < 3; i++)
+        {
+            using var response = await proxy.Http.PostAsync("http://shop.test/", new StringContent(body));
+            Assert.EndsWith($"\n{body}", await response.Content.ReadAsStringAsync());
+        }
+    }
+
+    [Fact]
+    public async Task A_request_waits_for_the_first_backend_and_then_for_its_port()
+    {
+        using var task = new RawTask();
+        await using var proxy = await StartAsync();
+        await proxy.ServeAsync(Plain);
+        var response = proxy.GetAsync("/");
+        await proxy.UntilAsync(async () => (await proxy.StatusAsync()).Connections == 1);
+
+        await proxy.ServeAsync(Plain, task.Backend);
+        using var accepted = await task.Listen().AcceptAsync(HeadEnd, proxy.Deadline);
+        await accepted.SendAsync(Ok);
+
+        Assert.EndsWith("ok", await response);
+    }
+
+    [Fact]
+    public async Task The_wait_is_bounded_and_the_response_names_the_cause()
+    {
+        using var dead = new RawTask();
+        await using var proxy = await StartAsync(options => options with { BackendWait = TimeSpan.FromMilliseconds(50) });
+
+        await proxy.ServeAsync(Plain);
+        Assert.Matches("(?s)^HTTP/1.1 503.*the service has no running task", await proxy.GetAsync("/"));
+        await proxy.ServeAsync(Plain, dead.Backend);
+        Assert.Matches("(?s)^HTTP/1.1 502.*cannot connect to the task: Connection refused", await proxy.GetAsync("/"));
+    }
+
+    [Theory]
+    [InlineData("GET", "", true)]
+    [InlineData("PUT", "body", true)]
+    [InlineData("POST", "body", false)]
+    [InlineData("POST", "", false)]
+    public async Task A_request_that_a_task_has_read_is_only_sent_again_if_it_is_idempotent(string method, string body, bool isRepeated)
+    {
+        using var task = new RawTask().Listen();
+        await using var proxy = await StartAsync();
+        await proxy.ServeAsync(Plain, task.Backend);
+        var length = body.Length > 0 ? $"\r\nContent-Length: {body.Length}" : "";
+        var response = proxy.SendAsync($"{method} / HTTP/1.1\r\nHost: shop.test\r\nConnection: close{length}{HeadEnd}{body}");
+
+        (await task.AcceptAsync(HeadEnd + body, proxy.Deadline)).Dispose();
+        using var second = isRepeated ? await task.AcceptAsync(HeadEnd + body, proxy.Deadline) : null;
+        second?.Send(Ok);
+
+        Assert.StartsWith(isRepeated ? "HTTP/1.1 200" : "HTTP/1.1 502", await response);
+        Assert.False(task.HasPending);
+    }
+
+    [Fact]
+    public async Task A_request_that_kills_its_tasks_is_given_up()
+    {
+        using var task = new RawTask().Listen();
+        await using var proxy = await StartAsync();
+        await proxy.ServeAsync(Plain, task.Backend);
+        var response = proxy.GetAsync("/");
+
+        for (var attempt = 0; attempt <= RequestForwarder.MaxResends; attempt++)
+            (await task.AcceptAsync(HeadEnd, proxy.Deadline)).Dispose();
+
+        Assert.StartsWith("HTTP/1.1 502", await response);
+        Assert.False(task.HasPending);
+    }
+
+    [Fact]
+    public async Task A_POST_that_crosses_the_close_of_an_idle_connection_is_sent_again()
+    {
+        using var task = new RawTask().Listen();
+        await using var proxy = await StartAsync();
+        await proxy.ServeAsync(Plain, task.Backend);
+        var first = proxy.GetAsync("/");
+        using var idle = await task.AcceptAsync(HeadEnd, proxy.Deadline);
+        await idle.SendAsync(Ok);
+        await first;
+        await proxy.LogAsync(1);
+
+        DropIncoming(idle);
+        var response = proxy.SendAsync("POST / HTTP/1.1\r\nHost: shop.test\r\nConnection: close\r\nContent-Length: 4\r\n\r\nbody");
+        await proxy.UntilAsync(async () => await proxy.InFlightAsync(task.Backend) == 1);
+        idle.Shutdown(SocketShutdown.Send);
+        using var fresh = await task.AcceptAsync($"{HeadEnd}body", proxy.Deadline);
+        await fresh.SendAsync(Ok);
+
+        Assert.StartsWith("HTTP/1.1 200", await response);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_connection_is_stale_only_if_the_task_had_closed_it_before_the_request_arrived(bool closesFirst)
+    {
+        using var task = new RawTask().Listen();
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(IPAddress.Loopback, task.Backend.Port!.Value);
+        await using var stream = new BackendStream(socket);
+        using var accepted = await task.AcceptAsync("", CancellationToken.None);
+
+        if (closesFirst)
+            accepted.Dispose();
+        Assert.Equal(closesFirst, socket.Poll(closesFirst ? TestTimeout.Default : TimeSpan.Zero, SelectMode.SelectRead));
+        await stream.WriteAsync("x"u8.ToArray());
+        if (!closesFirst)
+        {
+            await accepted.ReceiveAsync(new byte[1]);
+            accepted.Dispose();
+        }
+
+        var failure = await Assert.ThrowsAnyAsync<IOException>(() => stream.ReadAsync(new byte[1]).AsTask());
+        Assert.Equal(closesFirst, failure is StaleConnectionException);
+    }
+
+    [Theory]
+    [InlineData("Content-Length: 10\r\n\r\npart")]
+    [InlineData("Transfer-Encoding: chunked\r\n\r\n4\r\npart\r\n")]
+    public async Task A_response_that_a_task_breaks_off_is_cut_for_the_client_and_counts_as_an_error(string rest)
+    {
+        using var task = new RawTask().Listen();
+        await using var proxy = await StartAsync();
+        await proxy.ServeAsync(Plain, task.Backend);
+        var pending = proxy.Http.GetStreamAsync("http://shop.test/");
+        using var accepted = await task.AcceptAsync(HeadEnd, proxy.Deadline);
+        await accepted.SendAsync(Encoding.ASCII.GetBytes($"HTTP/1.1 200 OK\r\n{rest}"));
+        await using var body = await pending;
+
+        accepted.Dispose();
+
+        await Assert.ThrowsAnyAsync<IOException>(() => body.CopyToAsync(Stream.Null, proxy.Deadline));
+        Assert.Equal("the task broke off its response", (await proxy.LogAsync(1))[0].Error);
+        Assert.Equal(1, (await proxy.StatusAsync()).Traffic[0].Errors);
+    }
+
+    [Theory]
+    [InlineData("SSH-2.0-OpenSSH\r\n")]
+    [InlineData("HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\n")]
+    [InlineData("HTTP/1.1 200 OK\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\nab")]
+    public async Task A_response_that_is_not_valid_becomes_502(string text)
+    {
+        using var task = new RawTask().Listen();
+        await using var proxy = await StartAsync();
+        await proxy.ServeAsync(Plain, task.Backend);
+        var response = proxy.GetAsync("/");
+
+        using var accepted = await task.AcceptAsync(HeadEnd, proxy.Deadline);
+        await accepted.SendAsync(Encoding.ASCII.GetBytes(text));
+
+        Assert.StartsWith("HTTP/1.1 502", await response);
+    }
+
+    [Fact]
+    public async Task A_task_that_hangs_gives_504()
+    {
+        using var task = new RawTask().Listen();
+        await using var proxy = await StartAsync(options => options with { IdleTimeout = TimeSpan.FromMilliseconds(50) });
+        await proxy.ServeAsync(Plain, task.Backend);
+
+        Assert.StartsWith("HTTP/1.1 504", await proxy.GetAsync("/"));
+    }
+
+    [Fact]
+    public async Task A_service_that_hangs_gets_a_bounded_number_of_requests_and_the_others_go_on()
+    {
+        using var hanging = new RawTask().Listen();
+        await using var task = await FakeTask.EchoAsync();
+        await using var proxy = await StartAsync(options => options with { MaxServiceRequests = 1 });
+        await proxy.ServeAsync(Plain, hanging.Backend);
+        await proxy.ApplyAsync(Service("other", [Plain with { Host = "other.test" }], task.Backend));
+        var held = proxy.GetAsync("/");
+        using var accepted = await hanging.AcceptAsync(HeadEnd, proxy.Deadline);
+
+        Assert.StartsWith("HTTP/1.1 503", await proxy.GetAsync("/"));
+        Assert.StartsWith("HTTP/1.1 200", await proxy.GetAsync("/", host: "other.test"));
+        await accepted.SendAsync(Ok);
+        Assert.EndsWith("ok", await held);
+    }
+
+    /// <summary>Attaches a filter that accepts no packet, so a request stays on its way (SO_ATTACH_FILTER, socket(7)).</summary>
+    private static unsafe void DropIncoming(Socket socket)
+    {
+        var returnZero = 6UL;
+        socket.SetRawSocketOption(1, 26, MemoryMarshal.AsBytes<nint>([1, (nint)(&returnZero)]));
+    }
+}
