@@ -2,6 +2,7 @@ using Orchestrator.Tests.Bench.Builds;
 using Orchestrator.Tests.Bench.Cluster;
 using Orchestrator.Tests.Bench.Containers;
 using Orchestrator.Tests.Bench.Journal;
+using Orchestrator.Tests.Bench.Proxy;
 using Orchestrator.Tests.Bench.Raft;
 using Orchestrator.Tests.Bench.Registries;
 using Orchestrator.Tests.Bench.Releases;
@@ -34,6 +35,7 @@ return args switch
     ["ask", .. var urls] => await SoakTraffic.RunAsync(urls),
     ["raft", .. var rest] => await RaftBench.RunAsync(rest),
     ["placement", .. var rest] => await PlacementBench.RunAsync(rest),
+    ["proxy", .. var rest] => await ProxyBench.RunAsync(rest),
     ["rpc", .. var rest] => await RpcBench.RunAsync(rest),
     ["exec", .. var rest] => await ExecBench.RunAsync(rest),
     ["registry", .. var rest] => await RegistryBench.RunAsync(rest),
@@ -60,6 +62,7 @@ static int Usage()
           repair [FAULTS]     time until a deleted or changed link, route or rule is right again, on three hosts under requests (packages: iproute2 nftables)
           raft [PROPOSERS…]   entries through three voters of this process: what the log alone costs
           placement [ROUNDS]  100,000 tasks onto 1,000 nodes; beside SwarmKit if SWARMKIT_SCHEDULER_TEST names its scheduler's test binary
+          proxy [ROUNDS [SECONDS]]  requests through the proxy on one CPU, also with 10,000 routes, and its memory; beside Traefik, Caddy and nginx if they are on PATH (packages: wrk nginx caddy iproute2 util-linux)
           rpc [SECONDS]       calls and streams between two members, 1 and 64 at once
           writes [ROUNDS] [--clients 1,64,512] [--sync-delay MS] [--only orch|etcd] [--former BINARY]   writes of 256 bytes through three managers, beside etcd or another release (packages: etcd-server iproute2 util-linux; gcc for --sync-delay)
           lab [ROUNDS]        five hosts: leader cut off, worker cut off, 30 replicas spread; beside recorded figures of Docker Swarm

@@ -1,0 +1,129 @@
+using System.Diagnostics;
+using System.Globalization;
+using Orchestrator.Proxy;
+using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Tests.Bench.Cluster;
+
+namespace Orchestrator.Tests.Bench.Proxy;
+
+/// <summary>
+/// The proxy beside Traefik, Caddy and nginx. The proxies have the first CPU and take turns in every round; the backend and wrk share the
+/// second. Two more of orch's proxies have 10,000 routes: one as hosts, and one as paths of a single host.
+/// </summary>
+internal static class ProxyBench
+{
+    private const int ManyRoutes = 10_000;
+
+    /// <summary>An idle proxy returns its memory at its second look, and it looks every two seconds.</summary>
+    private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(7);
+
+    internal static async Task<int> RunAsync(string[] arguments)
+    {
+        if (!NetworkIsolation.IsInside)
+            return await NetworkIsolation.RunAsync(["proxy", .. arguments]);
+        var numbers = Array.ConvertAll(arguments, text => int.Parse(text, CultureInfo.InvariantCulture));
+        var (folder, servers) = (Directory.CreateTempSubdirectory("orch-bench-").FullName, new List<BenchServer>());
+        try
+        {
+            using var certificates = new BenchCertificates(folder);
+            using var backend = PeerProxies.Backend(folder) ?? throw new InvalidOperationException("the backend needs nginx on PATH");
+            await backend.WaitForPortAsync();
+            await StartOrchAsync(servers, "orch", folder, []);
+            await StartOrchAsync(servers, "orch, 10,000 hosts", folder, Many(i => new() { Host = $"h{i}.shop.test" }));
+            await StartOrchAsync(servers, "orch, 10,000 paths", folder, Many(i => new() { Host = "localhost", Path = $"/p{i}" }));
+            foreach (var start in new[] { PeerProxies.Traefik, PeerProxies.Caddy, PeerProxies.Nginx })
+            {
+                if (start(folder) is { } peer)
+                    servers.Add(peer);
+                else
+                    Console.WriteLine($"{start.Method.Name} is not on PATH, so it is left out");
+                await servers[^1].WaitForPortAsync();
+            }
+
+            await Task.Delay(IdleTime, TimeProvider.System);
+            var fresh = servers.ConvertAll(server => server.OwnMemory);
+            foreach (var scheme in new[] { "http", "https" })
+                await CompareAsync(servers, scheme, numbers is [var rounds, ..] ? rounds : 5, numbers is [_, var seconds] ? seconds : 3, folder);
+            await Task.Delay(IdleTime, TimeProvider.System);
+            Console.WriteLine("own memory when idle, MiB: before the load, after it");
+            foreach (var (server, before) in servers.Zip(fresh))
+                Console.WriteLine($"  {server.Name,-20} {before,6:F1} {server.OwnMemory,6:F1}");
+            return 0;
+        }
+        finally
+        {
+            servers.ForEach(server => server.Dispose());
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    private static HttpRoute[] Many(Func<int, HttpRoute> route) => [.. Enumerable.Range(1, ManyRoutes - 1).Select(route)];
+
+    /// <summary>Starts a proxy with the measured route and a service for each other one, and prints the time of one change.</summary>
+    private static async Task StartOrchAsync(List<BenchServer> servers, string name, string folder, HttpRoute[] others)
+    {
+        var port = 8000 + (2 * servers.Count);
+        var directory = Path.Combine(folder, $"proxy-{port}");
+        var server = BenchServer.Start(name, port, 0, folder, OrchBinary.Path, "proxy", "--dir", directory)
+            ?? throw new InvalidOperationException($"{OrchBinary.Path} does not exist");
+        servers.Add(server);
+        var client = new ProxyClient(directory, TimeProvider.System);
+        await server.WaitAsync(async () => await client.StatusAsync(CancellationToken.None) is not null);
+        var table = Services([new() { Host = "localhost", Schemes = RouteSchemes.Both }, .. others]) with
+        {
+            Complete = true, Config = new() { HttpPort = port, HttpsPort = port + 1 },
+            Certificates = [new() { Host = "localhost", Chain = Read(folder, "member.pem"), Key = Read(folder, "member-key.pem") }],
+        };
+        await client.ApplyAsync(table, CancellationToken.None);
+        var times = new List<double>();
+        for (var i = 0; i < 21; i++)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System);
+            var began = Stopwatch.GetTimestamp();
+            await client.ApplyAsync(new() { Routes = [table.Routes[^1]], Backends = [table.Backends[^1]] }, CancellationToken.None);
+            times.Add(Stopwatch.GetElapsedTime(began).TotalMilliseconds);
+        }
+
+        Console.WriteLine($"{name,-22} a change of one service: {BenchReport.Row(times, "ms")}");
+    }
+
+    private static string Read(string folder, string name) => File.ReadAllText(Path.Combine(folder, name));
+
+    private static ProxyChanges Services(HttpRoute[] routes) => new()
+    {
+        Routes = [.. routes.Select((route, i) => new ServiceRoutes { ServiceId = new($"{i:D25}"), ServiceName = $"web{i}", Routes = [route] })],
+        Backends =
+        [
+            .. routes.Select((_, i) => new RouteBackends
+            {
+                ServiceId = new($"{i:D25}"),
+                Backends = [new() { Address = $"127.0.{i / 250}.{(i % 250) + 1}", Port = PeerProxies.BackendPort }],
+            }),
+        ],
+    };
+
+    private static async Task CompareAsync(List<BenchServer> servers, string scheme, int rounds, int seconds, string folder)
+    {
+        var runs = servers.ConvertAll(_ => new List<WrkRun>());
+        for (var round = -1; round < rounds; round++)
+        {
+            foreach (var (server, own) in servers.Zip(runs))
+            {
+                // The first round warms up. The path is as long as most of the 10,000, so their lookup takes all its steps.
+                var run = await WrkRun.MeasureAsync(server, server.Url(scheme) + "/p5000x/item", round < 0 ? 1 : seconds, folder);
+                if (round >= 0)
+                    own.Add(run);
+            }
+        }
+
+        Console.WriteLine($"{scheme}, medians of {rounds} rounds: requests a second, p99 in ms, µs of CPU a request, orch's rate to this one's");
+        foreach (var (server, own) in servers.Zip(runs))
+        {
+            var ratio = BenchReport.Median([.. runs[0].Zip(own, (ours, theirs) => ours.Rate / theirs.Rate)]);
+            Console.WriteLine($"  {server.Name,-20} {Median(r => r.Rate),8:N0} {Median(r => r.P99),7:F2} {Median(r => r.Cpu),7:F1} {ratio,6:F2}");
+
+            double Median(Func<WrkRun, double> figure) => BenchReport.Median([.. own.Select(figure)]);
+        }
+    }
+}
