@@ -30,7 +30,7 @@ internal sealed class ProxyApplication(RequestHandler handler, AccessLog log, Mo
         log.Add(new(
             clock.Time.GetUtcNow(), now - context.Began, status, context.ClientText, AccessLog.Shorten(request.Method), context.Scheme,
             AccessLog.Shorten(context.Host), AccessLog.Shorten(path), request.Protocol, context.Route?.Pool.ServiceName,
-            context.Backend?.Name, context.Error));
+            context.Backend?.Name, exception is null ? context.Error : "the proxy has failed: see its log"));
         context.Connection.EndRequest(ReferenceEquals(context.Failure, ForwardFailure.ClientLeft));
         context.End();
     }

@@ -1,8 +1,13 @@
 using System.Collections;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
+using Orchestrator.Proxy.Telemetry;
 using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Proxy;
@@ -46,7 +51,8 @@ public static class ProxyHost
     private static async Task ServeAsync(string directory)
     {
         var time = TimeProvider.System;
-        using var logs = new ConsoleLog(Console.Error, time).Factory(new LogFilter(LogLevel.Information));
+        using var log = new ThrottledLog(new ConsoleLog(Console.Error, time), new(time));
+        using var logs = new LoggerFactory([log], new LogFilter(LogLevel.Information));
         using var stopping = new CancellationTokenSource();
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
@@ -55,11 +61,13 @@ public static class ProxyHost
         ThreadPool.SetMinThreads(Environment.ProcessorCount + 2, 1);
 
         // A client's connection may need another one to a task.
-        var connections = (int)Math.Clamp((Privileges.RaiseOpenFileLimit() - ReservedFiles) / 2, 64, ProxyOptions.DefaultMaxConnections);
+        var byFiles = (Privileges.RaiseOpenFileLimit() - ReservedFiles) / 2;
+        var memory = new MemoryBudget(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+        var connections = (int)Math.Clamp(Math.Min(byFiles, memory.MaxConnections), 64, ProxyOptions.DefaultMaxConnections);
         var options = new ProxyOptions(directory)
         {
             MaxConnections = connections, MaxServiceRequests = Math.Min(connections / 2, ProxyOptions.DefaultMaxServiceRequests),
-            DropPrivileges = Environment.IsPrivilegedProcess ? () => Privileges.BecomeUser(Nobody, Nobody) : null,
+            IsShortOfMemory = memory.IsExceeded, DropPrivileges = Environment.IsPrivilegedProcess ? DropPrivileges : null,
         };
         await using var server = await ProxyServer.StartAsync(options, time, logs);
         var trimming = IdleMemoryTrimmer.RunAsync(IdleMemoryTrimmer.ShimBurst, time, stopping.Token);
@@ -72,6 +80,34 @@ public static class ProxyHost
         {
             signal.Cancel = !stopping.IsCancellationRequested;
             stopping.Cancel();
+        }
+    }
+
+    /// <summary>A build that is not machine code loads its files on demand, from folders that the new user may not read.</summary>
+    private static void DropPrivileges()
+    {
+        if (RuntimeFeature.IsDynamicCodeSupported)
+        {
+            LoadReferences(typeof(ProxyHost).Assembly, []);
+            _ = SHA256.HashData([]); // loads the runtime's library for OpenSSL
+        }
+
+        Privileges.BecomeUser(Nobody, Nobody);
+    }
+
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Only builds that are not trimmed call this.")]
+    private static void LoadReferences(Assembly assembly, HashSet<string> loaded)
+    {
+        foreach (var name in assembly.GetReferencedAssemblies().Where(name => loaded.Add(name.Name!)))
+        {
+            try
+            {
+                LoadReferences(Assembly.Load(name), loaded);
+            }
+            catch (FileNotFoundException)
+            {
+                // The framework's facades name assemblies of other platforms.
+            }
         }
     }
 

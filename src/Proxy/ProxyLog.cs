@@ -34,4 +34,7 @@ internal static partial class ProxyLog
 
     [LoggerMessage(10, LogLevel.Error, "A call of the control socket has failed")]
     public static partial void ControlCallFailed(this ILogger log, Exception failure);
+
+    [LoggerMessage(11, LogLevel.Warning, "{Count} events were left out of this log, because they came too fast")]
+    public static partial void EventsDropped(this ILogger log, long count);
 }

@@ -1,5 +1,6 @@
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Proxy;
 
@@ -16,6 +17,9 @@ internal sealed record ProxyOptions(string Directory)
 
     internal int MaxConnections { get; init; } = DefaultMaxConnections;
 
+    /// <summary>Asked four times a second. While it is true, the proxy closes connections.</summary>
+    internal Func<bool> IsShortOfMemory { get; init; } = () => false;
+
     /// <summary>
     /// The requests of one service in flight. It is below the connections, so a service that hangs leaves some to the others.
     /// </summary>
@@ -29,12 +33,15 @@ internal sealed record ProxyOptions(string Directory)
 
     internal TimeSpan ConnectTimeout { get; init; } = DefaultConnectTimeout;
 
+    /// <summary>Ends the connections to a task whose host has been cut off or has lost power for ten seconds.</summary>
+    internal TcpKeepAlive TaskKeepAlive { get; init; } = new(Idle: 5, Interval: 1, ProbeCount: 5) { AlsoWhileSending = true };
+
     /// <summary>The time that a request may pass without a byte in either direction, unless it is a stream.</summary>
     internal TimeSpan IdleTimeout { get; init; } = DefaultIdleTimeout;
 
     /// <summary>
-    /// The time that idle connections stay open after a handover. Closing one loses a request that is just on its way, so busy clients are
-    /// told in a response to connect again.
+    /// The time that idle connections stay open after a handover. Closing one loses a request that is just on its way, so responses
+    /// ask busy clients to connect again.
     /// </summary>
     internal TimeSpan Linger { get; init; } = TimeSpan.FromSeconds(5);
 

@@ -8,7 +8,10 @@ using Orchestrator.Shared.Hosting;
 namespace Orchestrator.Proxy;
 
 /// <summary>The state that requests and control calls share.</summary>
-internal sealed record ProxyParts(ProxyTable Table, ConnectionTable Connections, AccessLog AccessLog, MonotonicClock Clock);
+internal sealed record ProxyParts(ProxyTable Table, ConnectionTable Connections, AccessLog AccessLog, MonotonicClock Clock)
+{
+    internal required OverloadMonitor Overload { get; init; }
+}
 
 /// <summary>One proxy put together, from its start until its last request has ended.</summary>
 internal sealed class ProxyServer : IAsyncDisposable
@@ -31,15 +34,19 @@ internal sealed class ProxyServer : IAsyncDisposable
     private readonly HttpFrontend frontend;
     private readonly ProxyController controller;
     private readonly ControlServer control;
+    private readonly CancellationTokenSource disposing = new();
+    private readonly Task monitoring;
 
     private ProxyServer(ProxyOptions options, TimeProvider time, ILoggerFactory logs)
     {
         (this.options, this.time, log) = (options, time, logs.CreateLogger<ProxyServer>());
-        parts = new(new(options.ConnectTimeout), new(options.MaxConnections), new(), new(time));
+        var connections = new ConnectionTable(options.MaxConnections);
+        parts = new(new(options), connections, new(), new(time)) { Overload = new(connections, options.IsShortOfMemory) };
         var files = new TableFiles(options.Directory);
         frontend = new(new(parts.Table, parts.Connections, parts.AccessLog, options.HandshakeTimeout, time), logs);
         controller = new(parts, new(options.Listen, frontend.Serve, time, log), files, log);
         control = new(controller, parts.AccessLog, time, log);
+        monitoring = parts.Overload.RunAsync(parts.Clock, disposing.Token);
     }
 
     /// <summary>Returns when the proxy serves. A proxy that runs in the same directory hands over to it.</summary>
@@ -70,13 +77,14 @@ internal sealed class ProxyServer : IAsyncDisposable
         var hasSuccessor = await controller.Retired == RetireReason.HandedOver;
         log.Retiring(hasSuccessor ? "a new proxy has taken over" : "the proxy is stopped");
         using var grace = new CancellationTokenSource(hasSuccessor ? HandoverGrace : StopGrace, time);
-        await using var hurry = hasSuccessor ? stop.Register(() => grace.CancelAfter(StopGrace)) : default;
+        using var stopped = CancellationTokenSource.CreateLinkedTokenSource(stop, controller.Erased);
+        await using var hurry = hasSuccessor ? stopped.Token.Register(() => grace.CancelAfter(StopGrace)) : default;
 
         // The first pause lets connections that were just accepted reach the table.
         for (var began = parts.Clock.Now; hasSuccessor;)
         {
             await Task.Delay(LingerPollInterval, time, CancellationToken.None);
-            if (parts.Connections.Count == 0 || parts.Clock.Now - began >= options.Linger || stop.IsCancellationRequested)
+            if (parts.Connections.Count == 0 || parts.Clock.Now - began >= options.Linger || stopped.IsCancellationRequested)
                 break;
         }
 
@@ -91,6 +99,9 @@ internal sealed class ProxyServer : IAsyncDisposable
         await controller.StopAsync();
         await frontend.StopAsync(new CancellationToken(canceled: true));
         await control.DisposeAsync();
+        await disposing.CancelAsync();
+        await monitoring;
+        disposing.Dispose();
         controller.Dispose();
         frontend.Dispose();
     }

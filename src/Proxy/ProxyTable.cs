@@ -11,7 +11,7 @@ namespace Orchestrator.Proxy;
 /// <summary>
 /// Everything that the daemon has sent, in the forms in which connections and requests read it. One caller at a time changes it.
 /// </summary>
-internal sealed class ProxyTable(TimeSpan connectTimeout)
+internal sealed class ProxyTable(ProxyOptions options)
 {
     private volatile ProxySettings settings = new(new());
 
@@ -19,7 +19,7 @@ internal sealed class ProxyTable(TimeSpan connectTimeout)
 
     internal RouteTable Routes { get; } = new();
 
-    internal BackendTable Backends { get; } = new(connectTimeout);
+    internal BackendTable Backends { get; } = new(options);
 
     internal CertificateTable Certificates { get; } = new();
 
@@ -51,10 +51,8 @@ internal sealed class ProxyTable(TimeSpan connectTimeout)
     }
 
     internal IEnumerable<RouteTraffic> ReadTraffic() =>
-        from route in Routes.All.DistinctBy(route => route.Counters)
-        let traffic = route.Counters.Read()
-        where traffic is not null
-        select traffic with
+        from route in Routes.All.Where(route => route.Counters.HasRequests).DistinctBy(route => route.Counters)
+        select route.Counters.Read() with
         {
             ServiceId = route.Pool.ServiceId, ServiceName = route.Pool.ServiceName, Host = route.Spec.Host, Path = route.Spec.Path,
         };

@@ -24,12 +24,17 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
     private static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(30);
 
     private readonly SemaphoreSlim turn = new(1);
+    private readonly SemaphoreSlim syncing = new(1);
+    private readonly CancellationTokenSource erased = new();
     private readonly TaskCompletionSource<RetireReason> retired = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly DateTimeOffset startedAt = parts.Clock.Time.GetUtcNow();
     private SharedListener? control;
 
     /// <summary>Completes when the proxy has closed its listening sockets.</summary>
     internal Task<RetireReason> Retired => retired.Task;
+
+    /// <summary>Cancelled by a stop call, which also reaches a proxy that has handed over.</summary>
+    internal CancellationToken Erased => erased.Token;
 
     internal Predecessor? Predecessor { get; private set; }
 
@@ -60,7 +65,7 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
     }
 
     /// <summary>
-    /// Both proxies accept clients for a moment. Calls are only accepted when the predecessor carries out no more of them.
+    /// Both proxies accept clients for a moment. Calls are only accepted after the predecessor has retired.
     /// </summary>
     internal async Task StartAsync(Action<Socket> acceptCall)
     {
@@ -87,7 +92,7 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
                 ControlCall.Status or ControlCall.Listen => await ReportAsync(connection),
                 ControlCall.InFlight when IPAddress.TryParse(request.Address, out var address) =>
                     new() { InFlight = parts.Table.Backends.CountInFlight(address) + ((await PassOnAsync(request))?.InFlight ?? 0) },
-                ControlCall.Stop => await EraseAsync(),
+                ControlCall.Stop => await EraseAsync(request),
                 _ => new() { Error = $"the call is unknown to release {Release.Version}, or lacks its argument" },
             };
         }
@@ -97,10 +102,10 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
         }
     }
 
-    /// <summary>Comes after the reply, so that a slow disk does not delay the stop of a task.</summary>
+    /// <summary>Runs after the reply and beside other calls, so that a slow disk delays neither a task's stop nor a change.</summary>
     internal async Task SyncAsync()
     {
-        await turn.WaitAsync();
+        await syncing.WaitAsync();
         try
         {
             if (!Retired.IsCompleted)
@@ -108,7 +113,7 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
         }
         finally
         {
-            turn.Release();
+            syncing.Release();
         }
     }
 
@@ -161,6 +166,8 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
         parts.Table.Backends.Clear();
         files.Dispose();
         turn.Dispose();
+        syncing.Dispose();
+        erased.Dispose();
     }
 
     private void LoadTable()
@@ -200,7 +207,8 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
         await ports.ReconcileAsync(table.Ports);
         ports.Start();
         files.Repair(table.State);
-        string[] problems = [.. new[] { files.Problem }.OfType<string>(), .. table.FindProblems(parts.Clock)];
+        string?[] own = [files.Problem, parts.Overload.FindProblem(parts.Clock.Now)];
+        string[] problems = [.. own.OfType<string>(), .. table.FindProblems(parts.Clock)];
         var status = new ProxyStatus
         {
             Version = Release.Version, Pid = Environment.ProcessId, StartedAt = startedAt,
@@ -213,14 +221,18 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
         return new() { Status = status, MissingPorts = ports.Missing };
     }
 
-    private async Task<ControlReply> EraseAsync()
+    private async Task<ControlReply> EraseAsync(ControlRequest request)
     {
-        files.Erase();
+        if (!Retired.IsCompleted)
+            files.Erase();
         await RetireAsync(RetireReason.Stopped);
+        await PassOnAsync(request);
+        await erased.CancelAsync();
         return new();
     }
 
-    private async Task<ControlReply?> PassOnAsync(ControlRequest request) => Predecessor is null ? null : await Predecessor.CallAsync(request);
+    private async Task<ControlReply?> PassOnAsync(ControlRequest request) =>
+        Predecessor is null ? null : await Predecessor.CallAsync(request);
 
     private async Task RetireAsync(RetireReason reason)
     {

@@ -25,7 +25,7 @@ internal sealed class Backend(ServiceId service, IPAddress address, int? port, B
 
     internal int InFlight => Volatile.Read(ref inFlight);
 
-    internal IReadOnlyList<BackendTarget> Targets => targets;
+    internal BackendTarget[] Targets => targets;
 
     internal CanaryTraffic Traffic => new(service, address.ToString(), Interlocked.Read(ref requests), Interlocked.Read(ref errors));
 
@@ -44,7 +44,7 @@ internal sealed class Backend(ServiceId service, IPAddress address, int? port, B
         lock (guard)
         {
             if (Find(wanted, isTls) is null)
-                targets = [.. targets, new(this, new(address, wanted), isTls, table.ConnectTimeout)];
+                targets = [.. targets, new(this, new(address, wanted), isTls, table.Options)];
             return Find(wanted, isTls);
         }
     }

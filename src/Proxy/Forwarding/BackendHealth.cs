@@ -12,7 +12,7 @@ internal sealed class BackendHealth
     internal static readonly TimeSpan MinEjection = TimeSpan.FromSeconds(1);
     internal static readonly TimeSpan MaxEjection = TimeSpan.FromSeconds(16);
 
-    /// <summary>The time between connects to an unreachable target while there is no other one.</summary>
+    /// <summary>The time between connects to an unreachable target while all others are ejected too.</summary>
     internal static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Shorter failures are a task's normal end, which the cluster learns by itself.</summary>
@@ -61,17 +61,24 @@ internal sealed class BackendHealth
         }
     }
 
-    /// <summary>Returns whether the target was ejected.</summary>
-    internal bool ReportResponse()
+    /// <summary>
+    /// Ends an ejection until the next failure. The response's end would be too late: after a restart, all requests may be WebSockets.
+    /// </summary>
+    internal void ReportHeaders()
+    {
+        if (IsHealthy)
+            return;
+        lock (guard)
+            (failures, isUnreachable, isProbing) = (Math.Min(failures, FailuresToEject - 1), false, false);
+    }
+
+    /// <summary>Forgets all failures, because a response has ended without one.</summary>
+    internal void ReportResponse()
     {
         if (failures == 0)
-            return false;
+            return;
         lock (guard)
-        {
-            var wasEjected = !IsHealthy;
             (failures, ejection, isUnreachable, isProbing) = (0, TimeSpan.Zero, false, false);
-            return wasEjected;
-        }
     }
 
     internal void ReportFailure(ForwardFailure failure, TimeSpan now)

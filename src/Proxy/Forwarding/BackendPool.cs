@@ -48,7 +48,7 @@ internal sealed class BackendPool(ServiceId serviceId)
 
     internal void Leave() => Interlocked.Decrement(ref requests);
 
-    /// <summary>Chooses a target, and counts the request in at its backend. Null: there is none now.</summary>
+    /// <summary>Chooses a target, and counts the request in at its backend. Null: no target can be used now.</summary>
     /// <param name="sticky">The value of the client's cookie.</param>
     /// <param name="failed">The targets that have failed this request.</param>
     internal BackendTarget? Acquire(HttpRoute route, string? sticky, List<BackendTarget> failed, TimeSpan now)
@@ -105,7 +105,8 @@ internal sealed class BackendPool(ServiceId serviceId)
     private BackendTarget? Choose(HttpRoute route, string? sticky, List<BackendTarget> failed, TimeSpan now)
     {
         var (all, stable, canaries, weight) = members;
-        if (sticky is not null && FindSticky(all, sticky)?.FindTarget(route) is { } kept && !failed.Contains(kept) && kept.Health.TryUse(now))
+        if (sticky is not null && StickyCookie.Find(sticky, all)?.FindTarget(route) is { } kept && !failed.Contains(kept)
+            && kept.Health.TryUse(now))
             return kept;
 
         // Of every 100 requests exactly the weight goes to the canaries, evenly spread. Each group stands in for the other.
@@ -140,8 +141,6 @@ internal sealed class BackendPool(ServiceId serviceId)
             return null;
         }
     }
-
-    private static Backend? FindSticky(Backend[] backends, string value) => Array.Find(backends, backend => backend.StickyValue == value);
 
     /// <param name="Stable">All backends if the canaries have no weight.</param>
     private sealed record Members(Backend[] All, Backend[] Stable, Backend[] Canaries, int? CanaryWeight);

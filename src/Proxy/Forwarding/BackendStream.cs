@@ -6,13 +6,18 @@ using Orchestrator.Shared.Streams;
 namespace Orchestrator.Proxy.Forwarding;
 
 /// <summary>
-/// An HTTP/1.1 connection to a task, which can tell whether a request that failed has reached the task. A task may close an idle connection
+/// A connection to a task, which can prove that a request that failed has not reached the task. A task may close an idle connection
 /// while a request is on its way. Its FIN acknowledges all that it had received, so a request of which no byte is acknowledged came too
 /// late, and can be sent again whatever its method is. A reset without a FIN proves nothing.
 /// </summary>
-internal sealed class BackendStream(Socket socket) : AsyncForwardStream
+/// <param name="isPlainHttp1">The proof needs this: with TLS or HTTP/2, a task sends bytes that are not a response.</param>
+internal sealed class BackendStream(Socket socket, bool isPlainHttp1) : AsyncForwardStream
 {
+    /// <summary>The kernel of a task takes at least this much without the task reading it.</summary>
+    internal const int MinReceiveWindow = 16 << 10;
+
     private const int TcpInfo = 11;
+    private const int TcpUserTimeout = 18;
 
     /// <summary>The offset of tcpi_bytes_acked in struct tcp_info (linux/tcp.h).</summary>
     private const int BytesAckedOffset = 120;
@@ -23,8 +28,10 @@ internal sealed class BackendStream(Socket socket) : AsyncForwardStream
     /// <summary>The bytes that were sent before the task last sent any. The bytes after them are the request without a response.</summary>
     private long sentBeforeRequest = 1;
 
-    /// <summary>The kernel reports a reset once. Later calls then look as if a FIN had come.</summary>
-    private volatile bool wasReset;
+    /// <summary>The kernel reports a reset or a timeout once. Later calls then look as if a FIN had come.</summary>
+    private volatile bool hasFailed;
+
+    private bool hasUserTimeout = true;
 
     public override bool CanRead => true;
 
@@ -49,7 +56,7 @@ internal sealed class BackendStream(Socket socket) : AsyncForwardStream
 
         if (count > 0)
             sentBeforeRequest = sent;
-        else if (!buffer.IsEmpty && sent > sentBeforeRequest)
+        else if (isPlainHttp1 && !buffer.IsEmpty && sent > sentBeforeRequest)
             throw DescribeClose();
         return count;
     }
@@ -60,6 +67,13 @@ internal sealed class BackendStream(Socket socket) : AsyncForwardStream
         sent += buffer.Length;
         try
         {
+            // The user timeout also ends a connection whose window stays closed, and a task may pause while it reads an upload.
+            if (hasUserTimeout && sent - sentBeforeRequest > MinReceiveWindow)
+            {
+                hasUserTimeout = false;
+                socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpUserTimeout, BitConverter.GetBytes(0));
+            }
+
             while (!buffer.IsEmpty)
                 buffer = buffer[await socket.SendAsync(buffer, SocketFlags.None, cancellationToken)..];
         }
@@ -81,15 +95,16 @@ internal sealed class BackendStream(Socket socket) : AsyncForwardStream
     /// <summary>The kernel reports a reset that follows a FIN as EPIPE, and any other as ECONNRESET.</summary>
     private IOException Describe(SocketException failure)
     {
-        if (failure.SocketErrorCode == SocketError.ConnectionReset)
-            wasReset = true;
-        return failure.SocketErrorCode == SocketError.Shutdown ? DescribeClose() : new IOException(failure.Message, failure);
+        if (isPlainHttp1 && failure.SocketErrorCode == SocketError.Shutdown)
+            return DescribeClose();
+        hasFailed = true;
+        return new(failure.Message, failure);
     }
 
     private IOException DescribeClose()
     {
         Span<byte> info = stackalloc byte[BytesAckedOffset + sizeof(long)];
-        return !wasReset && socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpInfo, info) == info.Length
+        return !hasFailed && socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpInfo, info) == info.Length
             && MemoryMarshal.Read<long>(info[BytesAckedOffset..]) <= sentBeforeRequest
                 ? new StaleConnectionException()
                 : new IOException("the task has closed the connection");

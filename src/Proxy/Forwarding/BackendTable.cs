@@ -6,7 +6,7 @@ using Orchestrator.Shared.Protocol;
 namespace Orchestrator.Proxy.Forwarding;
 
 /// <summary>The pools of all services. One caller at a time changes and reads it; requests only use the pools.</summary>
-internal sealed class BackendTable(TimeSpan connectTimeout)
+internal sealed class BackendTable(ProxyOptions options)
 {
     private readonly Dictionary<ServiceId, BackendPool> pools = [];
 
@@ -17,10 +17,11 @@ internal sealed class BackendTable(TimeSpan connectTimeout)
 
     private readonly Lock guard = new();
 
-    internal TimeSpan ConnectTimeout => connectTimeout;
+    internal ProxyOptions Options => options;
 
     internal IEnumerable<CanaryTraffic> Canaries =>
-        pools.Values.SelectMany(pool => pool.Backends).Where(backend => backend.IsCanary).Select(backend => backend.Traffic);
+        pools.Values.Where(pool => Array.Exists(pool.Backends, backend => backend.IsCanary))
+            .SelectMany(pool => pool.Backends).Where(backend => backend.IsCanary).Select(backend => backend.Traffic);
 
     internal BackendPool GetPool(ServiceId service) => pools.TryGetValue(service, out var pool) ? pool : pools[service] = new(service);
 
@@ -64,13 +65,21 @@ internal sealed class BackendTable(TimeSpan connectTimeout)
             return byAddress.GetValueOrDefault(address, []).Sum(backend => backend.InFlight);
     }
 
-    internal IEnumerable<string> FindProblems(TimeSpan now) =>
-        from pool in pools.Values
-        from backend in pool.Backends
-        from target in backend.Targets
-        let reason = target.Health.FindProblem(now)
-        where reason is not null
-        select $"requests for service {pool.ServiceName} fail at {target.Name}: {reason}";
+    /// <summary>The daemon asks every few seconds, so this allocates nothing for a backend that works.</summary>
+    internal IEnumerable<string> FindProblems(TimeSpan now)
+    {
+        foreach (var pool in pools.Values)
+        {
+            foreach (var backend in pool.Backends)
+            {
+                foreach (var target in backend.Targets)
+                {
+                    if (target.Health.FindProblem(now) is { } reason)
+                        yield return $"requests for service {pool.ServiceName} fail at {target.Name}: {reason}";
+                }
+            }
+        }
+    }
 
     internal void Forget(Backend backend)
     {

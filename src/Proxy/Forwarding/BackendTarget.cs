@@ -1,12 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Proxy.Forwarding;
 
 /// <summary>One port of a task, with its pool of connections and its health.</summary>
-internal sealed class BackendTarget(Backend backend, IPEndPoint endPoint, bool isTls, TimeSpan connectTimeout) : IDisposable
+internal sealed class BackendTarget(Backend backend, IPEndPoint endPoint, bool isTls, ProxyOptions options) : IDisposable
 {
     /// <summary>
     /// Below the 5 seconds after which Node.js, Apache and uvicorn close an idle connection, also when it is checked late.
@@ -28,7 +27,7 @@ internal sealed class BackendTarget(Backend backend, IPEndPoint endPoint, bool i
 
     internal BackendHealth Health { get; } = new();
 
-    /// <summary>For requests that the backend has counted in: it is disposed only when there is none.</summary>
+    /// <summary>For requests that the backend has counted in: it is disposed after the last of them.</summary>
     internal HttpMessageInvoker Client => client ?? CreateClient();
 
     public void Dispose() => client?.Dispose();
@@ -40,7 +39,7 @@ internal sealed class BackendTarget(Backend backend, IPEndPoint endPoint, bool i
             return client ??= new(new SocketsHttpHandler
             {
                 UseProxy = false, UseCookies = false, AllowAutoRedirect = false, ActivityHeadersPropagator = null,
-                EnableMultipleHttp2Connections = true, ConnectTimeout = connectTimeout, ConnectCallback = ConnectAsync,
+                EnableMultipleHttp2Connections = true, ConnectTimeout = options.ConnectTimeout, ConnectCallback = ConnectAsync,
                 PooledConnectionIdleTimeout = IdleConnectionTimeout, MaxResponseDrainSize = 0,
                 RequestHeaderEncodingSelector = (_, _) => Encoding.Latin1, ResponseHeaderEncodingSelector = (_, _) => Encoding.Latin1,
 #pragma warning disable CA5359, MA0039 // A task's address comes from the cluster, and no authority signs it.
@@ -56,11 +55,9 @@ internal sealed class BackendTarget(Backend backend, IPEndPoint endPoint, bool i
         try
         {
             socket.NoDelay = true;
-            TcpKeepAlive.ForClients.Apply(socket);
             await socket.ConnectAsync(endPoint, stop);
-            return isTls || context.InitialRequestMessage.Version.Major > 1
-                ? new NetworkStream(socket, ownsSocket: true)
-                : new BackendStream(socket);
+            options.TaskKeepAlive.Apply(socket);
+            return new BackendStream(socket, isPlainHttp1: !isTls && context.InitialRequestMessage.Version.Major == 1);
         }
         catch
         {

@@ -47,12 +47,13 @@ internal sealed class ExchangeTransformer(Exchange exchange) : HttpTransformer
         }
 
         var (route, backend) = (exchange.Route!, exchange.Backend!.Backend);
+        exchange.Backend.Health.ReportHeaders();
         route.Pool.ReportResponse();
         exchange.BeginResponse();
-        if (route.Spec.StickyCookie is { } cookie && backend.StickyValue != exchange.Sticky)
+        if (route.Spec.StickyCookie is { } cookie && StickyCookie.Find(exchange.Sticky ?? "", route.Pool.Backends) != backend)
         {
-            var secure = exchange.IsHttps ? "; Secure" : "";
-            headers.Append(HeaderNames.SetCookie, $"{cookie}={backend.StickyValue}; Path=/; HttpOnly; SameSite=Lax{secure}");
+            var (value, secure) = (StickyCookie.Add(exchange.Sticky, backend), exchange.IsHttps ? "; Secure" : "");
+            headers.Append(HeaderNames.SetCookie, $"{cookie}={value}; Path=/; HttpOnly; SameSite=Lax{secure}");
         }
 
         // A gRPC response that has its status in the headers must end with them.

@@ -12,7 +12,7 @@ internal enum FailureKind
     /// <summary>There was no connection to the task.</summary>
     Unreachable,
 
-    /// <summary>The task had closed the connection before the request arrived.</summary>
+    /// <summary>The task had closed the connection before the request arrived, or has refused its stream.</summary>
     Stale,
 
     /// <summary>The connection ended without a response. The task may have acted on the request.</summary>
@@ -40,6 +40,7 @@ internal sealed record ForwardFailure(FailureKind Kind, int Status, string Reaso
             new(FailureKind.Unreachable, 502, problem),
         ForwarderError.Request or ForwarderError.RequestBodyDestination when Find<StaleConnectionException>(cause) is { } stale =>
             new(FailureKind.Stale, 502, stale.Message),
+        ForwarderError.Request when IsRefusedStream(cause) => new(FailureKind.Stale, 502, "the task refused the request's HTTP/2 stream"),
         ForwarderError.RequestTimedOut => new(FailureKind.Broken, 504, "the task did not respond in time"),
         ForwarderError.RequestBodyDestination when Find<OperationCanceledException>(cause) is not null =>
             new(FailureKind.Broken, 504, "the task did not read the request in time"),
@@ -48,6 +49,9 @@ internal sealed record ForwardFailure(FailureKind Kind, int Status, string Reaso
             HttpRequestError: HttpRequestError.InvalidResponse or HttpRequestError.ConfigurationLimitExceeded
             or HttpRequestError.VersionNegotiationError,
         } => new(FailureKind.Broken, 502, "the task's response is not valid HTTP of the route's protocol"),
+        ForwarderError.Request or ForwarderError.RequestBodyDestination
+            when Find<SocketException>(cause)?.SocketErrorCode is SocketError.TimedOut or SocketError.HostUnreachable =>
+            new(FailureKind.Dropped, 504, "the task's host has stopped responding"),
         ForwarderError.Request or ForwarderError.RequestBodyDestination =>
             new(FailureKind.Dropped, 502, "the task closed the connection without a response"),
         ForwarderError.ResponseHeaders or ForwarderError.UpgradeResponseClient =>
@@ -66,6 +70,13 @@ internal sealed record ForwardFailure(FailureKind Kind, int Status, string Reaso
             or ForwarderError.ResponseBodyClient => ClientLeft,
         _ => null,
     };
+
+    /// <summary>
+    /// <see cref="SocketsHttpHandler"/> repeats a request that the task has declared unprocessed, by GOAWAY or REFUSED_STREAM (RFC 9113,
+    /// section 8.7). The forwarder then refuses to send the body a second time.
+    /// </summary>
+    private static bool IsRefusedStream(Exception? cause) =>
+        Find<InvalidOperationException>(cause)?.Message == "Stream was already consumed.";
 
     private static string? FindConnectProblem(Exception? cause) => cause switch
     {

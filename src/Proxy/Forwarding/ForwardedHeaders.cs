@@ -11,6 +11,9 @@ namespace Orchestrator.Proxy.Forwarding;
 /// <summary>The headers that tell a task about the client. Only those of a trusted load balancer are believed.</summary>
 internal static class ForwardedHeaders
 {
+    /// <summary>Bounds the work for a client that is in a trusted range itself.</summary>
+    private const int MaxHops = 32;
+
     private const string For = "X-Forwarded-For";
     private const string Proto = "X-Forwarded-Proto";
     private const string Host = "X-Forwarded-Host";
@@ -26,7 +29,7 @@ internal static class ForwardedHeaders
     {
         var headers = exchange.Http.Request.Headers;
         var hops = headers[For].ToString().Split(',', StringSplitOptions.TrimEntries);
-        for (var at = hops.Length - 1; at >= 0 && trusted.Contains(exchange.Client); at--)
+        for (var at = hops.Length - 1; at >= Math.Max(0, hops.Length - MaxHops) && trusted.Contains(exchange.Client); at--)
         {
             if (!AddressText.TryReadEndPoint(hops[at], out IPEndPoint? hop))
                 break;

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Proxy.Guards;
 
-/// <summary>The users of a route. A line that cannot be used admits nobody.</summary>
+/// <summary>The users of a route. A line that cannot be used admits no user.</summary>
 internal sealed class BasicUsers
 {
     private readonly Dictionary<string, string> hashes = new(StringComparer.Ordinal);
@@ -23,7 +23,7 @@ internal sealed class BasicUsers
         }
 
         if (hashes.Count == 0)
-            Problem ??= "it has no users, so nobody can log in";
+            Problem ??= "it has no users, so every login fails";
     }
 
     /// <summary>The value of <c>WWW-Authenticate</c> (RFC 7617).</summary>

@@ -34,7 +34,9 @@ internal sealed class ClientConnection(ConnectionContext transport, ConnectionTa
 
     internal bool IsRetiring => table.IsRetiring;
 
-    internal bool IsBusy => Volatile.Read(ref active) > 0;
+    internal int Requests => Volatile.Read(ref active);
+
+    internal bool IsBusy => Requests > 0;
 
     /// <summary>Whether a request has ended since the table last looked for a connection to close.</summary>
     internal bool WasUsed { get; set; }

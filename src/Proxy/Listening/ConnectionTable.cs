@@ -1,3 +1,5 @@
+using Orchestrator.Proxy.Guards;
+
 namespace Orchestrator.Proxy.Listening;
 
 /// <summary>
@@ -12,6 +14,12 @@ internal sealed class ConnectionTable(int maxConnections)
     private readonly Lock guard = new();
     private readonly LinkedList<ClientConnection> connections = [];
     private volatile bool isRetiring;
+    private long overflows;
+
+    internal int MaxConnections => maxConnections;
+
+    /// <summary>The number of connections that have arrived at the limit.</summary>
+    internal long Overflows => Interlocked.Read(ref overflows);
 
     /// <summary>From now on each response closes its connection.</summary>
     internal bool IsRetiring { get => isRetiring; set => isRetiring = value; }
@@ -32,8 +40,13 @@ internal sealed class ConnectionTable(int maxConnections)
         LinkedListNode<ClientConnection> entry;
         lock (guard)
         {
-            if (connections.Count >= maxConnections && (evicted = TakeIdle()) is null)
-                return null;
+            if (connections.Count >= maxConnections)
+            {
+                Interlocked.Increment(ref overflows);
+                if ((evicted = TakeIdle()) is null)
+                    return null;
+            }
+
             entry = connections.AddLast(connection);
         }
 
@@ -45,6 +58,36 @@ internal sealed class ConnectionTable(int maxConnections)
     {
         lock (guard)
             entry.List?.Remove(entry);
+    }
+
+    /// <summary>
+    /// Closes a quarter of the load, in which each connection and each request counts once. The clients with the most load lose theirs
+    /// first, and of one client the connections without a request. Returns the number of connections.
+    /// </summary>
+    internal int Shed()
+    {
+        ClientConnection[] all;
+        lock (guard)
+            all = [.. connections];
+        var (loads, total, closed) = (new Dictionary<ulong, int>(), 0, 0);
+        foreach (var connection in all)
+        {
+            var (client, load) = (AddressRanges.ClientKey(connection.Peer), 1 + connection.Requests);
+            loads[client] = loads.GetValueOrDefault(client) + load;
+            total += load;
+        }
+
+        var rest = (total + 3) / 4;
+        foreach (var connection in all.OrderByDescending(Rank).TakeWhile(_ => rest > 0))
+        {
+            (rest, closed) = (rest - 1 - connection.Requests, closed + 1);
+            connection.Abort("the proxy is short of memory");
+        }
+
+        return closed;
+
+        int Rank(ClientConnection connection) =>
+            (2 * loads.GetValueOrDefault(AddressRanges.ClientKey(connection.Peer))) + (connection.IsBusy ? 0 : 1);
     }
 
     private ClientConnection? TakeIdle()

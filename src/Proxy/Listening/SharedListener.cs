@@ -17,7 +17,7 @@ internal sealed class SharedListener : IAsyncDisposable
     /// <summary>
     /// Kestrel sends the rest of a closed connection's response without a timeout, so the kernel has to end a client that does not read.
     /// </summary>
-    internal static readonly TcpKeepAlive ClientKeepAlive = TcpKeepAlive.ForClients with { AlsoWhileSending = true };
+    private static readonly TcpKeepAlive ClientKeepAlive = TcpKeepAlive.ForClients with { AlsoWhileSending = true };
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 

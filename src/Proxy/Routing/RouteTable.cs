@@ -14,7 +14,18 @@ internal sealed class RouteTable
     private readonly ConcurrentDictionary<string, HostRoutes> hosts = new(StringComparer.Ordinal);
     private readonly Dictionary<ServiceId, ServedRoute[]> services = [];
 
-    internal IEnumerable<ServedRoute> All => services.Values.SelectMany(routes => routes);
+    /// <summary>Every status reads it, and <c>SelectMany</c> would allocate for each service.</summary>
+    internal IEnumerable<ServedRoute> All
+    {
+        get
+        {
+            foreach (var routes in services.Values)
+            {
+                foreach (var route in routes)
+                    yield return route;
+            }
+        }
+    }
 
     internal bool Has(ServiceId service) => services.ContainsKey(service);
 

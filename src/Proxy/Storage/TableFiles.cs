@@ -21,7 +21,8 @@ internal sealed class TableFiles : IDisposable
     private const int SlackBytes = 256 << 10;
 
     private readonly FileStream[] files;
-    private int current;
+    private volatile int current;
+    private volatile string? problem;
     private long generation;
     private long snapshotBytes;
     private long length;
@@ -33,7 +34,7 @@ internal sealed class TableFiles : IDisposable
     }
 
     /// <summary>The reason why the files are behind the table in memory.</summary>
-    internal string? Problem { get; private set; }
+    internal string? Problem => problem;
 
     /// <summary>
     /// Finds the newer file, and returns its snapshot and the changes after it. They are parsed when they are enumerated. Call it before
@@ -70,11 +71,18 @@ internal sealed class TableFiles : IDisposable
             Attempt(() => WriteSnapshot(state));
     }
 
-    /// <summary>Makes the written changes survive a power cut.</summary>
+    /// <summary>Makes the written changes survive a power cut. It alone may run during another call.</summary>
     internal void Sync()
     {
-        if (Problem is null)
-            Attempt(() => FileOps.Sync(files[current].SafeFileHandle, files[current].Name));
+        try
+        {
+            var file = files[current];
+            FileOps.Sync(file.SafeFileHandle, file.Name);
+        }
+        catch (IOException failure)
+        {
+            Report(failure);
+        }
     }
 
     internal void Erase()
@@ -102,14 +110,20 @@ internal sealed class TableFiles : IDisposable
     {
         try
         {
+            // An append must not clear the problem of a sync that has just failed.
+            var repaired = problem;
             write();
-            Problem = null;
+            if (repaired is not null)
+                problem = null;
         }
         catch (IOException failure)
         {
-            Problem = $"the proxy cannot store its table, and would start with an older one: {failure.Message}";
+            Report(failure);
         }
     }
+
+    private void Report(IOException failure) =>
+        problem = $"the proxy cannot store its table, and would start with an older one: {failure.Message}";
 
     /// <summary>The former file is emptied only when the new one is on disk.</summary>
     private void WriteSnapshot(TableState state)

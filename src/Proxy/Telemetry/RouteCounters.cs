@@ -14,6 +14,8 @@ internal sealed class RouteCounters
 
     private long[]? values;
 
+    internal bool HasRequests => values is not null;
+
     internal void Add(int status, bool isBroken, TimeSpan latency)
     {
         var all = values ?? LazyInitializer.EnsureInitialized(ref values, () => new long[FirstBucket + Limits.Length + 1]);
@@ -26,12 +28,10 @@ internal sealed class RouteCounters
             Interlocked.Increment(ref all[isBroken || status >= 500 ? Errors : ClientErrors]);
     }
 
-    /// <summary>The counters without the route's names. Null: it has had no request.</summary>
-    internal RouteTraffic? Read()
+    /// <summary>The counters without the route's names. It must have had a request.</summary>
+    internal RouteTraffic Read()
     {
-        if (values is null)
-            return null;
-        long[] all = [.. values];
+        long[] all = [.. values!];
         return new()
         {
             Requests = all[FirstBucket..].Sum(), ClientErrors = all[ClientErrors], Errors = all[Errors], Latency = all[FirstBucket..],

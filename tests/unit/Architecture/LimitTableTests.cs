@@ -56,6 +56,7 @@ public sealed partial class LimitTableTests
         ["DeregistrationDelay.Max"],
         ["TaskTemplate.MaxCharacters"],
         ["ProxyOptions.DefaultMaxConnections"],
+        ["MemoryBudget.MinBytes"],
         ["ProxyOptions.DefaultMaxServiceRequests", "BackendPool.MaxWaiting"],
         ["ProxyOptions.DefaultHandshakeTimeout", "HttpFrontend.HeadersTimeout"],
         ["HttpFrontend.KeepAliveTimeout"],

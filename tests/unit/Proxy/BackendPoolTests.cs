@@ -12,7 +12,7 @@ public sealed class BackendPoolTests
     private static readonly ForwardFailure Refused = new(FailureKind.Unreachable, 502, "refused");
     private static readonly ForwardFailure Hangs = new(FailureKind.Broken, 504, "hangs");
 
-    private readonly BackendTable table = new(TimeSpan.FromSeconds(1));
+    private readonly BackendTable table = new(new("unused"));
 
     private BackendPool Pool => table.GetPool(Web);
 
@@ -69,6 +69,34 @@ public sealed class BackendPoolTests
         Set(1);
 
         Assert.Equal([1, 1], Choose(2, 0));
+    }
+
+    [Fact]
+    public void The_headers_of_a_response_end_an_ejection_and_the_next_failure_renews_it()
+    {
+        Set(1);
+        Health(0).ReportFailure(Refused, TimeSpan.Zero);
+        Assert.Null(Acquire(0));
+
+        Health(0).ReportHeaders();
+
+        Assert.Equal([1, 1, 1], Choose(3, 0));
+        Health(0).ReportFailure(Hangs, TimeSpan.Zero);
+        Assert.False(Health(0).IsHealthy);
+    }
+
+    [Fact]
+    public void A_sticky_cookie_keeps_the_tasks_of_several_services_and_nothing_else()
+    {
+        Set([.. Enumerable.Range(1, StickyCookie.MaxTasks + 1)]);
+        var tasks = Pool.Backends;
+
+        var both = StickyCookie.Add(StickyCookie.Add("x; Domain=a.bc; .", tasks[0]), tasks[1]);
+
+        Assert.Equal($"{tasks[1].StickyValue}.{tasks[0].StickyValue}", both);
+        Assert.Same(tasks[0], StickyCookie.Find(both, [tasks[2], tasks[0]]));
+        Assert.Same(tasks[1], StickyCookie.Find(both, tasks));
+        Assert.Null(StickyCookie.Find(tasks.Aggregate("", StickyCookie.Add), [tasks[0]]));
     }
 
     [Fact]

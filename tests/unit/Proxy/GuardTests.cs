@@ -26,13 +26,14 @@ public sealed class GuardTests
         Assert.True(PasswordHashes.Verify(hash, Encoding.UTF8.GetBytes(password)));
         Assert.False(PasswordHashes.Verify(hash, Encoding.UTF8.GetBytes(password + "x")));
         Assert.False(PasswordHashes.Verify(hash, []));
+        Assert.False(PasswordHashes.Verify(hash, [0, 255, .. new byte[BasicAuthenticator.MaxCredentialBytes]]));
     }
 
     [Theory]
     [InlineData("ann:secret", "user ann cannot log in, because its hash is not bcrypt, apr1 or SHA-1")]
     [InlineData("ann:$2y$31$abcdefghijklmnopqrstuum174eFeoTj0DHmtuueFaS3Wde4P7wHG", "user ann cannot log in, because its bcrypt cost is outside 4-14")]
     [InlineData("secret", "a line of its users is not NAME:HASH")]
-    [InlineData("# nobody", "it has no users, so nobody can log in")]
+    [InlineData("# nobody", "it has no users, so every login fails")]
     public async Task A_line_that_cannot_be_used_admits_nobody_and_is_reported(string line, string problem)
     {
         var users = new BasicUsers(new() { Users = [line] });

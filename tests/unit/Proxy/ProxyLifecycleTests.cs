@@ -58,7 +58,20 @@ public sealed class ProxyLifecycleTests
     }
 
     [Fact]
-    public async Task After_a_handover_an_open_connection_gets_the_changes_and_is_told_to_close()
+    public async Task A_stop_also_ends_a_former_proxy_that_lingers()
+    {
+        await using var proxy = await StartAsync(options => options with { Linger = TimeSpan.FromDays(1) });
+        await proxy.Http.GetAsync("http://shop.test/");
+        await proxy.StartProcessAsync();
+
+        await proxy.Control.StopAsync(proxy.Deadline);
+
+        await proxy.Exit(0);
+        await proxy.Exit(1);
+    }
+
+    [Fact]
+    public async Task After_a_handover_an_open_connection_gets_the_changes_and_is_asked_to_close()
     {
         await using var before = await FakeTask.EchoAsync("before");
         await using var after = await FakeTask.EchoAsync("after");
@@ -118,7 +131,7 @@ public sealed class ProxyLifecycleTests
     }
 
     [Fact]
-    public async Task A_proxy_starts_with_its_stored_table_unless_it_was_told_to_stop()
+    public async Task A_proxy_starts_with_its_stored_table_unless_the_daemon_has_stopped_it()
     {
         await using var task = await FakeTask.EchoAsync();
         await using var proxy = await StartAsync();

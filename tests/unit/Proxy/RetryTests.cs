@@ -2,7 +2,9 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text;
+using Orchestrator.Proxy;
 using Orchestrator.Proxy.Forwarding;
+using Orchestrator.Shared.Model.Routes;
 using static Orchestrator.Tests.Unit.Proxy.TestProxy;
 
 namespace Orchestrator.Tests.Unit.Proxy;
@@ -116,6 +118,68 @@ public sealed class RetryTests
         Assert.StartsWith("HTTP/1.1 200", await response);
     }
 
+    [Fact]
+    public async Task A_request_to_a_host_that_has_stopped_responding_is_sent_again()
+    {
+        using var task = new RawTask().Listen();
+        await using var proxy = await StartAsync(options => options with { TaskKeepAlive = new(1, 1, 1) { AlsoWhileSending = true } });
+        await proxy.ServeAsync(Plain, task.Backend);
+        var response = proxy.GetAsync("/");
+        using var cut = await task.AcceptAsync(HeadEnd, proxy.Deadline);
+
+        DropIncoming(cut);
+
+        using var fresh = await task.AcceptAsync(HeadEnd, proxy.Deadline);
+        await fresh.SendAsync(Ok);
+        Assert.EndsWith("ok", await response);
+    }
+
+    [Fact]
+    public async Task An_upload_has_no_user_timeout_so_that_a_task_may_pause_in_reading_it()
+    {
+        using var task = new RawTask().Listen();
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(IPAddress.Loopback, task.Backend.Port!.Value);
+        new ProxyOptions("unused").TaskKeepAlive.Apply(socket);
+        await using var stream = new BackendStream(socket, isPlainHttp1: true);
+
+        await stream.WriteAsync(new byte[BackendStream.MinReceiveWindow]);
+        Assert.Equal(10_000, UserTimeout(socket));
+        await stream.WriteAsync(new byte[1]);
+        Assert.Equal(0, UserTimeout(socket));
+    }
+
+    [Fact]
+    public async Task A_POST_whose_HTTP2_stream_the_task_refuses_is_sent_again()
+    {
+        using var task = new RawTask().Listen();
+        await using var proxy = await StartAsync();
+        await proxy.ServeAsync(Plain with { Protocol = BackendProtocol.H2c }, task.Backend);
+        var response = proxy.SendAsync("POST / HTTP/1.1\r\nHost: shop.test\r\nConnection: close\r\nContent-Length: 4\r\n\r\nbody");
+        await using var stream = new NetworkStream(await task.AcceptAsync("", proxy.Deadline), ownsSocket: true);
+        await stream.ReadExactlyAsync(new byte[24], proxy.Deadline);
+        await stream.WriteAsync(new byte[] { 0, 0, 0, 4, 0, 0, 0, 0, 0 }); // SETTINGS
+
+        await stream.WriteAsync((byte[])[0, 0, 4, 3, 0, .. await ReadBodyAsync(), 0, 0, 0, 7]); // RST_STREAM, REFUSED_STREAM
+        await stream.WriteAsync((byte[])[0, 0, 1, 1, 5, .. await ReadBodyAsync(), 0x88]); // HEADERS, status 200
+
+        Assert.StartsWith("HTTP/1.1 200", await response);
+
+        // Returns the id of the stream that has ended with the body.
+        async Task<byte[]> ReadBodyAsync()
+        {
+            for (var (head, body) = (new byte[9], ""); ;)
+            {
+                await stream.ReadExactlyAsync(head, proxy.Deadline);
+                var payload = new byte[(head[1] << 8) | head[2]];
+                await stream.ReadExactlyAsync(payload, proxy.Deadline);
+                body += head[3] == 0 ? Encoding.ASCII.GetString(payload) : "";
+                if (head[3] == 0 && head[4] == 1 && body == "body")
+                    return head[5..];
+            }
+        }
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -124,7 +188,7 @@ public sealed class RetryTests
         using var task = new RawTask().Listen();
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         await socket.ConnectAsync(IPAddress.Loopback, task.Backend.Port!.Value);
-        await using var stream = new BackendStream(socket);
+        await using var stream = new BackendStream(socket, isPlainHttp1: true);
         using var accepted = await task.AcceptAsync("", CancellationToken.None);
 
         if (closesFirst)
@@ -203,6 +267,14 @@ public sealed class RetryTests
         Assert.StartsWith("HTTP/1.1 200", await proxy.GetAsync("/", host: "other.test"));
         await accepted.SendAsync(Ok);
         Assert.EndsWith("ok", await held);
+    }
+
+    /// <summary>TCP_USER_TIMEOUT in milliseconds (tcp(7)).</summary>
+    internal static int UserTimeout(Socket socket)
+    {
+        var value = new byte[sizeof(int)];
+        socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, 18, value);
+        return BitConverter.ToInt32(value);
     }
 
     /// <summary>Attaches a filter that accepts no packet, so a request stays on its way (SO_ATTACH_FILTER, socket(7)).</summary>

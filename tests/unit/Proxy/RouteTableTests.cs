@@ -7,7 +7,7 @@ namespace Orchestrator.Tests.Unit.Proxy;
 
 public sealed class RouteTableTests
 {
-    private readonly ProxyTable table = new(TimeSpan.FromSeconds(1));
+    private readonly ProxyTable table = new(new("unused"));
 
     [Theory]
     [InlineData("shop.test", "/", "root")]

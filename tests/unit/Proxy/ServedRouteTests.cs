@@ -1,4 +1,6 @@
 using System.Net;
+using System.Net.Sockets;
+using System.Text;
 using Orchestrator.Shared.Model.Routes;
 using static Orchestrator.Tests.Unit.Proxy.TestProxy;
 
@@ -35,6 +37,23 @@ public sealed class ServedRouteTests : IAsyncLifetime
         Assert.Contains("X-Forwarded-Port: 8080\n", response);
         Assert.Contains("X-Name: M\u00fcller\n", response);
         Assert.StartsWith("HTTP/1.1 404", await proxy.GetAsync("/", host: "other.test"));
+    }
+
+    [Fact]
+    public async Task A_client_gets_the_status_and_the_headers_of_the_task_except_those_of_its_connection()
+    {
+        using var raw = new RawTask().Listen();
+        await proxy.ServeAsync(Plain, raw.Backend);
+        var response = proxy.GetAsync("/");
+        const string Kept = "Set-Cookie: a=1\r\nSet-Cookie: b=2\r\nStrict-Transport-Security: max-age=1\r\nLocation: /a b/%zz\r\n";
+
+        using var accepted = await raw.AcceptAsync("\r\n\r\n", proxy.Deadline);
+        await accepted.SendAsync(Encoding.ASCII.GetBytes($"HTTP/1.0 299 Fine\r\n{Kept}Connection: X-Hop\r\nX-Hop: 1\r\n\r\nbody"));
+        accepted.Shutdown(SocketShutdown.Send);
+
+        var text = await response;
+        Assert.All([.. Kept.Split('\n'), "HTTP/1.1 299 Fine\r", "\r\nbody\r\n0\r\n"], part => Assert.Contains(part, text));
+        Assert.DoesNotContain("X-Hop", text);
     }
 
     [Fact]

@@ -30,7 +30,7 @@ internal sealed class TestProxy : IAsyncDisposable
         options = new(Directory.CreateTempSubdirectory("orch-proxy-").FullName)
         {
             HandshakeTimeout = TestTimeout.Default, BackendWait = TestTimeout.Default, ConnectTimeout = TestTimeout.Default,
-            Linger = TestTimeout.Default,
+            Linger = TestTimeout.Default, TaskKeepAlive = new(Idle: 600, Interval: 1, ProbeCount: 1),
             Listen = port => bound.TryGetValue(port, out var handle) ? Share(handle) : throw new LinuxException("bind", Errno.EACCES),
         };
         options = change?.Invoke(options) ?? options;
