@@ -18,11 +18,20 @@ internal static class ProxyBench
     /// <summary>An idle proxy returns its memory at its second look, and it looks every two seconds.</summary>
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(7);
 
-    internal static async Task<int> RunAsync(string[] arguments)
+    internal static async Task<int> RunAsync(string[] arguments) => arguments switch
     {
-        if (!NetworkIsolation.IsInside)
-            return await NetworkIsolation.RunAsync(["proxy", .. arguments]);
-        var numbers = Array.ConvertAll(arguments, text => int.Parse(text, CultureInfo.InvariantCulture));
+        ["probe", .. var addresses] => await RouteChangeBench.ProbeAsync(addresses),
+        ["changes"] => await RouteChangeBench.RunAsync(),
+        ["requests", .. var rest] => NetworkIsolation.IsInside
+            ? await MeasureAsync(Array.ConvertAll(rest, text => int.Parse(text, CultureInfo.InvariantCulture)))
+            : await NetworkIsolation.RunAsync(["proxy", .. arguments]),
+        _ => await RunAsync(["requests", .. arguments]) is not 0 and var failed ? failed : await RouteChangeBench.RunAsync(),
+    };
+
+    /// <param name="numbers">The rounds, and the seconds of each.</param>
+    private static async Task<int> MeasureAsync(int[] numbers)
+    {
+        var (rounds, seconds) = (numbers is [var count, ..] ? count : 5, numbers is [_, var length] ? length : 2);
         var (folder, servers) = (Directory.CreateTempSubdirectory("orch-bench-").FullName, new List<BenchServer>());
         try
         {
@@ -44,7 +53,7 @@ internal static class ProxyBench
             await Task.Delay(IdleTime, TimeProvider.System);
             var fresh = servers.ConvertAll(server => server.OwnMemory);
             foreach (var scheme in new[] { "http", "https" })
-                await CompareAsync(servers, scheme, numbers is [var rounds, ..] ? rounds : 5, numbers is [_, var seconds] ? seconds : 3, folder);
+                await CompareAsync(servers, scheme, rounds, seconds, folder);
             await Task.Delay(IdleTime, TimeProvider.System);
             Console.WriteLine("own memory when idle, MiB: before the load, after it");
             foreach (var (server, before) in servers.Zip(fresh))
