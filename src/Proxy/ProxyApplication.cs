@@ -29,7 +29,7 @@ internal sealed class ProxyApplication(RequestHandler handler, AccessLog log, Mo
         var path = context.Target.Path ?? context.Http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?')[0];
         log.Add(new(
             clock.Time.GetUtcNow(), now - context.Began, status, context.ClientText, AccessLog.Shorten(request.Method), context.Scheme,
-            AccessLog.Shorten(context.Host), AccessLog.Shorten(path), request.Protocol, context.Route?.Pool.ServiceName,
+            AccessLog.Shorten(context.Host), AccessLog.Shorten(path), request.Protocol, context.Route?.Balancer.ServiceName,
             context.Backend?.Name, exception is null ? context.Error : "the proxy has failed: see its log"));
         context.Connection.EndRequest(ReferenceEquals(context.Failure, ForwardFailure.ClientLeft));
         context.End();

@@ -121,7 +121,8 @@ public static class ProxyHost
         {
             // The thread that polls a socket also handles its request, as in nginx.
             ["DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS"] = "1",
-            ["DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"] = Math.Min(Environment.ProcessorCount, MaxPollThreads).ToString(CultureInfo.InvariantCulture),
+            ["DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"] =
+                Math.Min(Environment.ProcessorCount, MaxPollThreads).ToString(CultureInfo.InvariantCulture),
             ["DOTNET_gcConcurrent"] = "0",
             ["DOTNET_GCgen0size"] = "0x400000",
             ["DOTNET_EnableDiagnostics"] = "0",

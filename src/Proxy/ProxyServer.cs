@@ -8,7 +8,7 @@ using Orchestrator.Shared.Hosting;
 namespace Orchestrator.Proxy;
 
 /// <summary>The state that requests and control calls share.</summary>
-internal sealed record ProxyParts(ProxyTable Table, ConnectionTable Connections, AccessLog AccessLog, MonotonicClock Clock)
+internal sealed record ProxyParts(ServedTable Table, ConnectionTable Connections, AccessLog AccessLog, MonotonicClock Clock)
 {
     internal required OverloadMonitor Overload { get; init; }
 }

@@ -9,7 +9,7 @@ using Orchestrator.Shared.Model.Routes;
 namespace Orchestrator.Proxy;
 
 /// <summary>The steps of a request: find its route, pass the route's checks, and redirect or forward it.</summary>
-internal sealed class RequestHandler(ProxyTable table, RequestForwarder forwarder, TimeProvider time)
+internal sealed class RequestHandler(ServedTable table, RequestForwarder forwarder, TimeProvider time)
 {
     private const string ChallengePath = "/.well-known/acme-challenge/";
 
@@ -106,7 +106,8 @@ internal sealed class RequestHandler(ProxyTable table, RequestForwarder forwarde
             return RedirectToHttpsAsync(exchange);
         foreach (var guard in exchange.Guards)
         {
-            if (guard.Spec.RateLimit is { } limit && rates.Take(guard.Counters, limit, exchange.Client, exchange.Began) is { Ticks: > 0 } wait)
+            if (guard.Spec.RateLimit is { } limit
+                && rates.Take(guard.Counters, limit, exchange.Client, exchange.Began) is { Ticks: > 0 } wait)
                 return ThrottleAsync(exchange, wait, "too many requests");
         }
 
@@ -142,7 +143,11 @@ internal sealed class RequestHandler(ProxyTable table, RequestForwarder forwarde
     private Task ServeAsync(Exchange exchange, ServedRoute route, long maxBody)
     {
         if (route.Spec.Redirect is { } destination)
-            return RedirectAsync(exchange, destination.Contains('/', StringComparison.Ordinal) ? destination : Locate(exchange, destination));
+        {
+            var isUrl = destination.Contains('/', StringComparison.Ordinal);
+            return RedirectAsync(exchange, isUrl ? destination : Locate(exchange, destination));
+        }
+
         if (HttpMethods.IsConnect(exchange.Http.Request.Method)
             && exchange.Http.Features.Get<IHttpExtendedConnectFeature>() is not { IsExtendedConnect: true, Protocol: "websocket" })
             return exchange.RefuseAsync(405, "CONNECT is only for WebSockets");

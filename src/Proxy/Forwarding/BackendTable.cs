@@ -5,32 +5,33 @@ using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Proxy.Forwarding;
 
-/// <summary>The pools of all services. One caller at a time changes and reads it; requests only use the pools.</summary>
+/// <summary>The balancers of all services. One caller at a time changes and reads it; requests only use the balancers.</summary>
 internal sealed class BackendTable(ProxyOptions options)
 {
-    private readonly Dictionary<ServiceId, BackendPool> pools = [];
+    private readonly Dictionary<ServiceId, BackendBalancer> balancers = [];
 
     /// <summary>
     /// With the removed backends that still have requests. The last of those requests takes its backend out, so this has a lock.
     /// </summary>
-    private readonly Dictionary<IPAddress, Backend[]> byAddress = [];
+    private readonly Dictionary<IPAddress, TaskBackend[]> byAddress = [];
 
     private readonly Lock guard = new();
 
     internal ProxyOptions Options => options;
 
     internal IEnumerable<CanaryTraffic> Canaries =>
-        pools.Values.Where(pool => Array.Exists(pool.Backends, backend => backend.IsCanary))
-            .SelectMany(pool => pool.Backends).Where(backend => backend.IsCanary).Select(backend => backend.Traffic);
+        balancers.Values.Where(balancer => Array.Exists(balancer.Backends, backend => backend.IsCanary))
+            .SelectMany(balancer => balancer.Backends).Where(backend => backend.IsCanary).Select(backend => backend.Traffic);
 
-    internal BackendPool GetPool(ServiceId service) => pools.TryGetValue(service, out var pool) ? pool : pools[service] = new(service);
+    internal BackendBalancer GetBalancer(ServiceId service) =>
+        balancers.TryGetValue(service, out var balancer) ? balancer : balancers[service] = new(service);
 
     /// <summary>A backend that stays keeps its connections and its health.</summary>
     internal void Apply(RouteBackends change)
     {
-        var pool = GetPool(change.ServiceId);
-        var before = pool.Backends.ToDictionary(backend => Key(backend.Address, backend.Port));
-        var after = new Dictionary<IPEndPoint, Backend>();
+        var balancer = GetBalancer(change.ServiceId);
+        var before = balancer.Backends.ToDictionary(backend => Key(backend.Address, backend.Port));
+        var after = new Dictionary<IPEndPoint, TaskBackend>();
         foreach (var wanted in change.Backends)
         {
             var address = IPAddress.Parse(wanted.Address);
@@ -40,22 +41,22 @@ internal sealed class BackendTable(ProxyOptions options)
             after[key].IsCanary = wanted.IsCanary;
         }
 
-        pool.Replace([.. after.Values], change.CanaryWeight);
+        balancer.Replace([.. after.Values], change.CanaryWeight);
         foreach (var removed in before.Values)
             removed.Remove();
     }
 
-    /// <summary>Forgets the pool of a service without routes, if it has no backends either.</summary>
+    /// <summary>Forgets the balancer of a service without routes, if it has no backends either.</summary>
     internal void Prune(ServiceId service)
     {
-        if (pools.GetValueOrDefault(service) is { Backends: [] })
-            pools.Remove(service);
+        if (balancers.GetValueOrDefault(service) is { Backends: [] })
+            balancers.Remove(service);
     }
 
     /// <summary>Closes all connections to tasks, each backend's after its last request.</summary>
     internal void Clear()
     {
-        foreach (var service in pools.Keys)
+        foreach (var service in balancers.Keys)
             Apply(new() { ServiceId = service });
     }
 
@@ -68,20 +69,20 @@ internal sealed class BackendTable(ProxyOptions options)
     /// <summary>The daemon asks every few seconds, so this allocates nothing for a backend that works.</summary>
     internal IEnumerable<string> FindProblems(TimeSpan now)
     {
-        foreach (var pool in pools.Values)
+        foreach (var balancer in balancers.Values)
         {
-            foreach (var backend in pool.Backends)
+            foreach (var backend in balancer.Backends)
             {
                 foreach (var target in backend.Targets)
                 {
                     if (target.Health.FindProblem(now) is { } reason)
-                        yield return $"requests for service {pool.ServiceName} fail at {target.Name}: {reason}";
+                        yield return $"requests for service {balancer.ServiceName} fail at {target.Name}: {reason}";
                 }
             }
         }
     }
 
-    internal void Forget(Backend backend)
+    internal void Forget(TaskBackend backend)
     {
         lock (guard)
         {
@@ -94,7 +95,7 @@ internal sealed class BackendTable(ProxyOptions options)
 
     private static IPEndPoint Key(IPAddress address, int? port) => new(address, port ?? 0);
 
-    private Backend Add(Backend backend)
+    private TaskBackend Add(TaskBackend backend)
     {
         lock (guard)
             byAddress[backend.Address] = [.. byAddress.GetValueOrDefault(backend.Address, []), backend];

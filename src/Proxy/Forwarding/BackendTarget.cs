@@ -5,7 +5,7 @@ using System.Text;
 namespace Orchestrator.Proxy.Forwarding;
 
 /// <summary>One port of a task, with its pool of connections and its health.</summary>
-internal sealed class BackendTarget(Backend backend, IPEndPoint endPoint, bool isTls, ProxyOptions options) : IDisposable
+internal sealed class BackendTarget(TaskBackend backend, IPEndPoint endPoint, bool isTls, ProxyOptions options) : IDisposable
 {
     /// <summary>
     /// Below the 5 seconds after which Node.js, Apache and uvicorn close an idle connection, also when it is checked late.
@@ -15,7 +15,7 @@ internal sealed class BackendTarget(Backend backend, IPEndPoint endPoint, bool i
     private readonly Lock guard = new();
     private volatile HttpMessageInvoker? client;
 
-    internal Backend Backend => backend;
+    internal TaskBackend Backend => backend;
 
     internal IPEndPoint EndPoint => endPoint;
 

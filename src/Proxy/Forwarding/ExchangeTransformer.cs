@@ -48,9 +48,9 @@ internal sealed class ExchangeTransformer(Exchange exchange) : HttpTransformer
 
         var (route, backend) = (exchange.Route!, exchange.Backend!.Backend);
         exchange.Backend.Health.ReportHeaders();
-        route.Pool.ReportResponse();
+        route.Balancer.ReportResponse();
         exchange.BeginResponse();
-        if (route.Spec.StickyCookie is { } cookie && StickyCookie.Find(exchange.Sticky ?? "", route.Pool.Backends) != backend)
+        if (route.Spec.StickyCookie is { } cookie && StickyCookie.Find(exchange.Sticky ?? "", route.Balancer.Backends) != backend)
         {
             var (value, secure) = (StickyCookie.Add(exchange.Sticky, backend), exchange.IsHttps ? "; Secure" : "");
             headers.Append(HeaderNames.SetCookie, $"{cookie}={value}; Path=/; HttpOnly; SameSite=Lax{secure}");

@@ -30,7 +30,7 @@ internal sealed class RequestForwarder(ProxyOptions options, MonotonicClock cloc
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     internal async ValueTask<ForwardFailure?> ForwardAsync(Exchange exchange, ServedRoute route, long maxBody)
     {
-        if (!route.Pool.TryEnter(options.MaxServiceRequests))
+        if (!route.Balancer.TryEnter(options.MaxServiceRequests))
             return new(FailureKind.Broken, 503, "the service has too many requests in flight");
         try
         {
@@ -40,12 +40,12 @@ internal sealed class RequestForwarder(ProxyOptions options, MonotonicClock cloc
             var (now, resends) = (exchange.Began, 0);
             for (ForwardFailure? failure = null; !http.RequestAborted.IsCancellationRequested; now = clock.Now)
             {
-                if (route.Pool.Acquire(route.Spec, exchange.Sticky, exchange.FailedTargets, now) is not { } target)
+                if (route.Balancer.Acquire(route.Spec, exchange.Sticky, exchange.FailedTargets, now) is not { } target)
                 {
                     // A task that has only closed a connection is asked again at once.
                     var mustWait = exchange.FailedTargets.Count == 0 || failure?.Kind == FailureKind.Unreachable;
                     exchange.FailedTargets.Clear();
-                    if (mustWait && (now - exchange.Began >= options.BackendWait || !await route.Pool.WaitAsync(now, clock.Time)))
+                    if (mustWait && (now - exchange.Began >= options.BackendWait || !await route.Balancer.WaitAsync(now, clock.Time)))
                         return failure ?? DescribeOutage(route);
                     continue;
                 }
@@ -71,7 +71,7 @@ internal sealed class RequestForwarder(ProxyOptions options, MonotonicClock cloc
         }
         finally
         {
-            route.Pool.Leave();
+            route.Balancer.Leave();
         }
     }
 
@@ -97,10 +97,12 @@ internal sealed class RequestForwarder(ProxyOptions options, MonotonicClock cloc
     private ForwarderRequestConfig ChooseConfig(Exchange exchange, HttpRoute route)
     {
         var request = exchange.Http.Request;
-        if (HttpMethods.IsConnect(request.Method) || request.Headers.Upgrade.ToString().Equals("websocket", StringComparison.OrdinalIgnoreCase))
+        if (HttpMethods.IsConnect(request.Method)
+            || request.Headers.Upgrade.ToString().Equals("websocket", StringComparison.OrdinalIgnoreCase))
             return streams.Http1;
         var isGrpc = request.ContentType is { } type && type.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase);
-        var versions = isGrpc || request.Headers.Accept.ToString().Contains("text/event-stream", StringComparison.Ordinal) ? streams : requests;
+        var isStream = isGrpc || request.Headers.Accept.ToString().Contains("text/event-stream", StringComparison.Ordinal);
+        var versions = isStream ? streams : requests;
         return route.Protocol switch
         {
             BackendProtocol.Https => versions.Negotiated,
@@ -145,8 +147,8 @@ internal sealed class RequestForwarder(ProxyOptions options, MonotonicClock cloc
     private static bool IsIdempotent(string method) => method is "GET" or "HEAD" or "OPTIONS" or "PUT" or "DELETE" or "TRACE";
 
     private static ForwardFailure DescribeOutage(ServedRoute route) =>
-        route.Pool.Backends.Length == 0 ? new(FailureKind.Unreachable, 503, "the service has no running task")
-        : route.Spec.Port is null && Array.TrueForAll(route.Pool.Backends, backend => backend.Port is null)
+        route.Balancer.Backends.Length == 0 ? new(FailureKind.Unreachable, 503, "the service has no running task")
+        : route.Spec.Port is null && Array.TrueForAll(route.Balancer.Backends, backend => backend.Port is null)
             ? new(FailureKind.Unreachable, 503, "the port of the service's tasks is not known: name it in the route")
         : new(FailureKind.Unreachable, 502, "no task of the service accepts connections");
 

@@ -3,7 +3,7 @@ using System.Buffers;
 namespace Orchestrator.Proxy.Forwarding;
 
 /// <summary>
-/// The value of a sticky cookie: the <see cref="Backend.StickyValue"/> of the client's latest tasks, the newest first, joined by dots.
+/// The value of a sticky cookie: the <see cref="TaskBackend.StickyValue"/> of the client's latest tasks, the newest first, joined by dots.
 /// Several services of a host may share the cookie's name, and must not overwrite each other's choice.
 /// </summary>
 internal static class StickyCookie
@@ -15,7 +15,7 @@ internal static class StickyCookie
     private static readonly SearchValues<char> HexDigits = SearchValues.Create("0123456789abcdef");
 
     /// <summary>The newest of the client's tasks that is one of the backends.</summary>
-    internal static Backend? Find(string value, Backend[] backends)
+    internal static TaskBackend? Find(string value, TaskBackend[] backends)
     {
         for (var at = 0; at < MaxTasks * (TaskLength + 1) && at + TaskLength <= value.Length; at += TaskLength + 1)
         {
@@ -30,7 +30,7 @@ internal static class StickyCookie
     }
 
     /// <summary>The value with the backend as its newest task. The client's text is kept only where it has the form of a task.</summary>
-    internal static string Add(string? value, Backend backend) => string.Join(
+    internal static string Add(string? value, TaskBackend backend) => string.Join(
         '.',
         (value ?? "").Split('.', MaxTasks + 1)
             .Where(task => task.Length == TaskLength && !task.AsSpan().ContainsAnyExcept(HexDigits) && task != backend.StickyValue)

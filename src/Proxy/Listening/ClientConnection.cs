@@ -18,7 +18,8 @@ internal sealed class ClientConnection(ConnectionContext transport, ConnectionTa
     private int balance;
 
     /// <summary>The other end of the socket, or the client that its PROXY header names.</summary>
-    internal IPAddress Peer { get; private set; } = AddressRanges.Unmap((transport.RemoteEndPoint as IPEndPoint)?.Address ?? IPAddress.None);
+    internal IPAddress Peer { get; private set; } =
+        AddressRanges.Unmap((transport.RemoteEndPoint as IPEndPoint)?.Address ?? IPAddress.None);
 
     internal string PeerText { get => field ??= Peer.ToString(); private set; }
 
@@ -28,7 +29,7 @@ internal sealed class ClientConnection(ConnectionContext transport, ConnectionTa
     internal string? ServerName { get; set; }
 
     /// <summary>The certificate of the TLS handshake.</summary>
-    internal ServedCertificate? Certificate { get; set; }
+    internal PresentedCertificate? Certificate { get; set; }
 
     internal bool IsTls => Certificate is not null;
 

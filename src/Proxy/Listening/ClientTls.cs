@@ -52,7 +52,8 @@ internal sealed class ClientTls : IDuplexPipe, ITlsConnectionFeature, ITlsApplic
         connection.Features.Set<ITlsApplicationProtocolFeature>(this);
         connection.Transport = this;
 
-        async ValueTask<SslServerAuthenticationOptions> SelectAsync(SslStream stream, SslClientHelloInfo hello, object? state, CancellationToken token)
+        async ValueTask<SslServerAuthenticationOptions> SelectAsync(
+            SslStream stream, SslClientHelloInfo hello, object? state, CancellationToken token)
         {
             client.ServerName = hello.ServerName.TrimEnd('.').ToLowerInvariant();
             client.Certificate = certificates.Find(client.ServerName);
@@ -82,7 +83,8 @@ internal sealed class ClientTls : IDuplexPipe, ITlsConnectionFeature, ITlsApplic
             if (tls.IsAuthenticated)
                 await tls.ShutdownAsync();
         }
-        catch (Exception gone) when (gone is IOException or InvalidOperationException or NotSupportedException or OperationCanceledException)
+        catch (Exception gone)
+            when (gone is IOException or InvalidOperationException or NotSupportedException or OperationCanceledException)
         {
             // The client has closed the connection, or it was aborted within a write.
         }

@@ -8,7 +8,7 @@ using Orchestrator.Proxy.Telemetry;
 namespace Orchestrator.Proxy.Listening;
 
 /// <summary>The steps of a connection before its first request: the limit, the PROXY header, TLS, and the version of HTTP.</summary>
-internal sealed class ConnectionSetup(ProxyTable table, ConnectionTable connections, AccessLog log, TimeSpan timeout, TimeProvider time)
+internal sealed class ConnectionSetup(ServedTable table, ConnectionTable connections, AccessLog log, TimeSpan timeout, TimeProvider time)
 {
     private static ReadOnlySpan<byte> Http2Preface => "PRI "u8;
 
@@ -20,7 +20,8 @@ internal sealed class ConnectionSetup(ProxyTable table, ConnectionTable connecti
         try
         {
             connection.Features.Set(client);
-            await using var tls = (connection.LocalEndPoint as IPEndPoint)?.Port == table.Settings.HttpsPort ? new ClientTls(connection) : null;
+            var isTls = (connection.LocalEndPoint as IPEndPoint)?.Port == table.Settings.HttpsPort;
+            await using var tls = isTls ? new ClientTls(connection) : null;
             if (await NegotiateAsync(connection, client, tls) is { } isHttp2)
                 await (isHttp2 ? http2 : http1)(connection);
         }

@@ -93,7 +93,8 @@ internal sealed class HttpFrontend : IConnectionListenerFactory, IDisposable
         },
     };
 
-    private sealed class Listener(EndPoint endPoint, Channel<Socket> sockets, SocketConnectionContextFactory transports) : IConnectionListener
+    private sealed class Listener(EndPoint endPoint, Channel<Socket> sockets, SocketConnectionContextFactory transports)
+        : IConnectionListener
     {
         public EndPoint EndPoint => endPoint;
 

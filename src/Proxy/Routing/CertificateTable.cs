@@ -9,9 +9,9 @@ namespace Orchestrator.Proxy.Routing;
 /// <summary>The certificates by host name. Handshakes read it without a lock.</summary>
 internal sealed class CertificateTable
 {
-    private readonly ConcurrentDictionary<string, ServedCertificate> hosts = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, PresentedCertificate> hosts = new(StringComparer.Ordinal);
 
-    internal ServedCertificate? Find(string host) =>
+    internal PresentedCertificate? Find(string host) =>
         hosts.GetValueOrDefault(host) ?? (RouteTable.WildcardFor(host) is { } wildcard ? hosts.GetValueOrDefault(wildcard) : null);
 
     internal void Apply(HostCertificate change)
@@ -26,7 +26,7 @@ internal sealed class CertificateTable
 }
 
 /// <summary>A certificate that is parsed at its first handshake: OpenSSL's form of it takes ten times the memory of its PEM.</summary>
-internal sealed class ServedCertificate(HostCertificate pem)
+internal sealed class PresentedCertificate(HostCertificate pem)
 {
     private readonly Lock guard = new();
     private SslStreamCertificateContext? context;

@@ -93,7 +93,7 @@ internal sealed class HostRoutes
         : Rank(b).CompareTo(Rank(a)) is not 0 and var byRank ? byRank
         : string.CompareOrdinal(a.Path, b.Path) is not 0 and var byPath ? byPath
         : b.IsWithheld.CompareTo(a.IsWithheld) is not 0 and var withheldFirst ? withheldFirst
-        : a.Pool.ServiceId.CompareTo(b.Pool.ServiceId);
+        : a.Balancer.ServiceId.CompareTo(b.Balancer.ServiceId);
 
     private static int Rank(ServedRoute route) => route.Spec.Match switch
     {

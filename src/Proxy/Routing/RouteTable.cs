@@ -45,7 +45,7 @@ internal sealed class RouteTable
 
     /// <summary>The routes of a host change in one step, so a path that moves to another service is never without its route.</summary>
     /// <param name="changes">At most one for each service.</param>
-    internal void Apply(IEnumerable<ServiceRoutes> changes, Func<ServiceId, BackendPool> findPool)
+    internal void Apply(IEnumerable<ServiceRoutes> changes, Func<ServiceId, BackendBalancer> findBalancer)
     {
         var (removed, added) = (new HashSet<ServedRoute>(), new List<ServedRoute>());
         foreach (var change in changes)
@@ -53,7 +53,7 @@ internal sealed class RouteTable
             var before = services.Remove(change.ServiceId, out var known) ? known : [];
             removed.UnionWith(before);
             if (change.Routes.Count + change.Withheld.Count > 0)
-                added.AddRange(services[change.ServiceId] = Compile(change, before, findPool(change.ServiceId)));
+                added.AddRange(services[change.ServiceId] = Compile(change, before, findBalancer(change.ServiceId)));
         }
 
         var addedByHost = added.ToLookup(route => route.Spec.Host, StringComparer.Ordinal);
@@ -67,9 +67,9 @@ internal sealed class RouteTable
     }
 
     /// <summary>A host and path keep their counters, and with them their rate limit's buckets.</summary>
-    private static ServedRoute[] Compile(ServiceRoutes service, ServedRoute[] before, BackendPool pool)
+    private static ServedRoute[] Compile(ServiceRoutes service, ServedRoute[] before, BackendBalancer balancer)
     {
-        pool.ServiceName = service.ServiceName;
+        balancer.ServiceName = service.ServiceName;
         var counters = new Dictionary<string, RouteCounters>(StringComparer.Ordinal);
         foreach (var route in before)
             counters[route.ToString()] = route.Counters;
@@ -79,7 +79,7 @@ internal sealed class RouteTable
         {
             if (!counters.TryGetValue(spec.Host + spec.Path, out var kept))
                 counters[spec.Host + spec.Path] = kept = new();
-            return new(spec, pool, kept, isWithheld);
+            return new(spec, balancer, kept, isWithheld);
         }
     }
 }

@@ -9,9 +9,9 @@ namespace Orchestrator.Proxy.Routing;
 /// <summary>A route in the form in which requests use it. It never changes.</summary>
 internal sealed class ServedRoute
 {
-    internal ServedRoute(HttpRoute spec, BackendPool pool, RouteCounters counters, bool isWithheld)
+    internal ServedRoute(HttpRoute spec, BackendBalancer balancer, RouteCounters counters, bool isWithheld)
     {
-        (Spec, Pool, Counters) = (spec, pool, counters);
+        (Spec, Balancer, Counters) = (spec, balancer, counters);
         var path = RequestTarget.Normalize(spec.Path ?? "/");
         var loose = path is ['/', ..] ? RequestTarget.Loosen(path) : null;
         Path = loose is null ? "" : spec.Match == PathMatch.Segments ? path!.TrimEnd('/') : path!;
@@ -31,7 +31,7 @@ internal sealed class ServedRoute
 
     internal HttpRoute Spec { get; }
 
-    internal BackendPool Pool { get; }
+    internal BackendBalancer Balancer { get; }
 
     internal RouteCounters Counters { get; }
 
@@ -55,7 +55,8 @@ internal sealed class ServedRoute
     internal string? Problem { get; }
 
     /// <summary>Whether the route refuses some requests.</summary>
-    internal bool IsGuarded => IsWithheld || Allow is not null || Users is not null || Spec.RateLimit is not null || Spec.MaxBody is not null;
+    internal bool IsGuarded =>
+        IsWithheld || Allow is not null || Users is not null || Spec.RateLimit is not null || Spec.MaxBody is not null;
 
     internal bool Matches(string path) => Spec.Match switch
     {

@@ -30,13 +30,16 @@ internal sealed class TableState
         return new()
         {
             Config = Config,
-            Routes = Merge(routes, changes.Routes, r => r.ServiceId, r => r.Routes.Count + r.Withheld.Count > 0, id => new() { ServiceId = id }),
+            Routes = Merge(
+                routes, changes.Routes, r => r.ServiceId, r => r.Routes.Count + r.Withheld.Count > 0, id => new() { ServiceId = id }),
             Backends = Merge(backends, changes.Backends, b => b.ServiceId, b => b.Backends.Count > 0, id => new() { ServiceId = id }),
             Certificates = Merge(certificates, changes.Certificates, c => c.Host, c => c.Chain is not null, host => new() { Host = host }),
-            Challenges = Merge(challenges, changes.Challenges, c => c.Token, c => c.KeyAuthorization is not null, token => new(token, null)),
+            Challenges = Merge(
+                challenges, changes.Challenges, c => c.Token, c => c.KeyAuthorization is not null, token => new(token, null)),
         };
 
-        List<T> Merge<TKey, T>(IDictionary<TKey, T> table, IEnumerable<T> entries, Func<T, TKey> key, Func<T, bool> isKept, Func<TKey, T> removal)
+        List<T> Merge<TKey, T>(
+            IDictionary<TKey, T> table, IEnumerable<T> entries, Func<T, TKey> key, Func<T, bool> isKept, Func<TKey, T> removal)
             where TKey : notnull
         {
             var merged = isComplete ? table.Keys.ToDictionary(known => known, removal) : [];

@@ -28,7 +28,8 @@ internal sealed class AccessLog
     }
 
     /// <summary>A client's text, cut to the length that the log keeps.</summary>
-    internal static string Shorten(string text) => text.Length <= MaxTextLength ? text : string.Concat(text.AsSpan(0, MaxTextLength), "...");
+    internal static string Shorten(string text) =>
+        text.Length <= MaxTextLength ? text : string.Concat(text.AsSpan(0, MaxTextLength), "...");
 
     /// <summary>The entries from a position on. A reader that is more than the ring behind misses the oldest.</summary>
     /// <param name="position">Zero at first. It is moved to the end of the log.</param>

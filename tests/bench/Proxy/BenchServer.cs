@@ -17,6 +17,8 @@ internal sealed class BenchServer(string name, int port, Process process) : IDis
         File.ReadLines($"/proc/{Pid}/status").First(line => line.StartsWith("RssAnon:", StringComparison.Ordinal))[8..^2],
         CultureInfo.InvariantCulture) / 1024;
 
+    private string LogPath => Path.Combine(process.StartInfo.WorkingDirectory, $"{port}.log");
+
     /// <summary>Null: the program is not installed.</summary>
     /// <param name="port">For HTTP. The next one is for HTTPS.</param>
     internal static BenchServer? Start(string name, int port, int cpu, string folder, params string[] command)
@@ -45,7 +47,7 @@ internal sealed class BenchServer(string name, int port, Process process) : IDis
         while (!await isReady())
         {
             if (process.HasExited)
-                throw new InvalidOperationException($"{name} has exited: {File.ReadAllText(Path.Combine(process.StartInfo.WorkingDirectory, $"{port}.log"))}");
+                throw new InvalidOperationException($"{name} has exited: {await File.ReadAllTextAsync(LogPath)}");
             await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System);
         }
     }

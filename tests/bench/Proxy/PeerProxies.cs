@@ -62,7 +62,8 @@ internal static class PeerProxies
     private static BenchServer? StartNginx(string name, int port, int cpu, string folder, string servers)
     {
         var file = Path.Combine(folder, $"{port}.conf");
-        var buffers = string.Concat(new[] { "client_body", "proxy", "fastcgi", "uwsgi", "scgi" }.Select(kind => $"{kind}_temp_path {folder}; "));
+        var buffers = string.Concat(
+            new[] { "client_body", "proxy", "fastcgi", "uwsgi", "scgi" }.Select(kind => $"{kind}_temp_path {folder}; "));
         File.WriteAllText(file, $$"""
             daemon off; master_process off; user root; pid {{file}}.pid; events {}
             http { access_log off; keepalive_requests 1000000; {{buffers}} {{servers}} }

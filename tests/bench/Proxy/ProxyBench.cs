@@ -101,7 +101,10 @@ internal static class ProxyBench
 
     private static ProxyChanges Services(HttpRoute[] routes) => new()
     {
-        Routes = [.. routes.Select((route, i) => new ServiceRoutes { ServiceId = new($"{i:D25}"), ServiceName = $"web{i}", Routes = [route] })],
+        Routes =
+        [
+            .. routes.Select((route, i) => new ServiceRoutes { ServiceId = new($"{i:D25}"), ServiceName = $"web{i}", Routes = [route] }),
+        ],
         Backends =
         [
             .. routes.Select((_, i) => new RouteBackends
@@ -126,11 +129,13 @@ internal static class ProxyBench
             }
         }
 
-        Console.WriteLine($"{scheme}, medians of {rounds} rounds: requests a second, p99 in ms, µs of CPU a request, orch's rate to this one's");
+        Console.WriteLine(
+            $"{scheme}, medians of {rounds} rounds: requests a second, p99 in ms, µs of CPU a request, orch's rate to this one's");
         foreach (var (server, own) in servers.Zip(runs))
         {
             var ratio = BenchReport.Median([.. runs[0].Zip(own, (ours, theirs) => ours.Rate / theirs.Rate)]);
-            Console.WriteLine($"  {server.Name,-20} {Median(r => r.Rate),8:N0} {Median(r => r.P99),7:F2} {Median(r => r.Cpu),7:F1} {ratio,6:F2}");
+            Console.WriteLine(
+                $"  {server.Name,-20} {Median(r => r.Rate),8:N0} {Median(r => r.P99),7:F2} {Median(r => r.Cpu),7:F1} {ratio,6:F2}");
 
             double Median(Func<WrkRun, double> figure) => BenchReport.Median([.. own.Select(figure)]);
         }

@@ -37,7 +37,8 @@ internal static class RouteChangeBench
             var times = new List<double>();
             for (var change = 0; change < Changes; change++)
                 times.Add(await ChangeAsync(api, probe, $"web{change}.test"));
-            Console.WriteLine($"{Services * RoutesEach:N0} routes, a new one is served by all {Hosts} nodes: {BenchReport.Row(times, "ms")}");
+            Console.WriteLine(
+                $"{Services * RoutesEach:N0} routes, a new one is served by all {Hosts} nodes: {BenchReport.Row(times, "ms")}");
             return 0;
         }
         finally

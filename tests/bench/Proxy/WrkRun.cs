@@ -23,8 +23,8 @@ internal sealed record WrkRun(double Rate, double P99, double Cpu)
         var script = Path.Combine(folder, "report.lua");
         await File.WriteAllTextAsync(script, Script);
         var before = CpuTime.ReadSeconds(server.Pid);
-        using var wrk = Process.Start(
-            new ProcessStartInfo("taskset", ["-c", "1", "wrk", "-t1", "-c32", $"-d{seconds}s", "-s", script, url]) { RedirectStandardOutput = true })!;
+        string[] arguments = ["-c", "1", "wrk", "-t1", "-c32", $"-d{seconds}s", "-s", script, url];
+        using var wrk = Process.Start(new ProcessStartInfo("taskset", arguments) { RedirectStandardOutput = true })!;
         var output = await wrk.StandardOutput.ReadToEndAsync();
         await wrk.WaitForExitAsync();
         var cpu = CpuTime.ReadSeconds(server.Pid) - before;

@@ -57,7 +57,7 @@ public sealed partial class LimitTableTests
         ["TaskTemplate.MaxCharacters"],
         ["ProxyOptions.DefaultMaxConnections"],
         ["MemoryBudget.MinBytes"],
-        ["ProxyOptions.DefaultMaxServiceRequests", "BackendPool.MaxWaiting"],
+        ["ProxyOptions.DefaultMaxServiceRequests", "BackendBalancer.MaxWaiting"],
         ["ProxyOptions.DefaultHandshakeTimeout", "HttpFrontend.HeadersTimeout"],
         ["HttpFrontend.KeepAliveTimeout"],
         ["HttpFrontend.MinBytesPerSecond", "HttpFrontend.RateGrace"],

@@ -71,8 +71,9 @@ public sealed class BadClientTests
     public void The_access_log_keeps_the_latest_entries_and_makes_text_of_what_clients_sent()
     {
         var (log, position) = (new AccessLog(), 0L);
+        var path = AccessLog.Shorten("/\u001b[2J \u202e" + new string('x', 9_000));
         for (var i = 0; i <= AccessLog.MaxEntries; i++)
-            log.Add(new(default, default, i, "::1", "GET", "http", "a.shop.test", AccessLog.Shorten("/\u001b[2J \u202e" + new string('x', 9_000)), "", "web", null, null));
+            log.Add(new(default, default, i, "::1", "GET", "http", "a.shop.test", path, "", "web", null, null));
 
         var entries = log.Read(new() { Names = ["*.shop.test"] }, ref position);
 
@@ -93,7 +94,8 @@ public sealed class BadClientTests
             await proxy.LogAsync(count);
         }
 
-        await using var follower = proxy.Control.ReadLogAsync(new() { Tail = 1, Follow = true, Names = ["web"] }, proxy.Deadline).GetAsyncEnumerator();
+        await using var follower =
+            proxy.Control.ReadLogAsync(new() { Tail = 1, Follow = true, Names = ["web"] }, proxy.Deadline).GetAsyncEnumerator();
         Assert.True(await follower.MoveNextAsync());
         Assert.Equal(
             new AccessLogEntry

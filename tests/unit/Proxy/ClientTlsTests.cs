@@ -58,7 +58,8 @@ public sealed class ClientTlsTests
     public async Task An_expired_or_invalid_certificate_is_reported_and_other_hosts_go_on()
     {
         await using var proxy = await StartAsync();
-        await proxy.ApplyAsync(new() { Certificates = [Certificate("old.test", days: -1), Certificate("bad.test") with { Key = Certificate(Host).Key }] });
+        var withOtherKey = Certificate("bad.test") with { Key = Certificate(Host).Key };
+        await proxy.ApplyAsync(new() { Certificates = [Certificate("old.test", days: -1), withOtherKey] });
 
         await Assert.ThrowsAsync<AuthenticationException>(() => proxy.HandshakeAsync("bad.test"));
         await using var old = await proxy.HandshakeAsync("old.test");

@@ -31,7 +31,8 @@ public sealed class GuardTests
 
     [Theory]
     [InlineData("ann:secret", "user ann cannot log in, because its hash is not bcrypt, apr1 or SHA-1")]
-    [InlineData("ann:$2y$31$abcdefghijklmnopqrstuum174eFeoTj0DHmtuueFaS3Wde4P7wHG", "user ann cannot log in, because its bcrypt cost is outside 4-14")]
+    [InlineData("ann:$2y$31$abcdefghijklmnopqrstuum174eFeoTj0DHmtuueFaS3Wde4P7wHG",
+        "user ann cannot log in, because its bcrypt cost is outside 4-14")]
     [InlineData("secret", "a line of its users is not NAME:HASH")]
     [InlineData("# nobody", "it has no users, so every login fails")]
     public async Task A_line_that_cannot_be_used_admits_nobody_and_is_reported(string line, string problem)
@@ -39,7 +40,8 @@ public sealed class GuardTests
         var users = new BasicUsers(new() { Users = [line] });
 
         Assert.Equal(problem, users.Problem);
-        Assert.Equal(LoginResult.Refused, await new BasicAuthenticator(TimeProvider.System).CheckAsync(users, Basic("ann:secret"), IPAddress.Loopback));
+        Assert.Equal(
+            LoginResult.Refused, await new BasicAuthenticator(TimeProvider.System).CheckAsync(users, Basic("ann:secret"), IPAddress.Loopback));
     }
 
     [Fact]
@@ -48,7 +50,8 @@ public sealed class GuardTests
         var (logins, users) = (new BasicAuthenticator(TimeProvider.System), new BasicUsers(new() { Users = [$"ann:{Bcrypt}"] }));
         Task<LoginResult> Check(string credentials) => logins.CheckAsync(users, Basic(credentials), IPAddress.Loopback).AsTask();
 
-        Assert.All(await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => Check("ann:secret"))), r => Assert.Equal(LoginResult.Accepted, r));
+        Assert.All(
+            await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => Check("ann:secret"))), r => Assert.Equal(LoginResult.Accepted, r));
         Assert.Equal(1, logins.Computed);
         Assert.Equal(LoginResult.Refused, await Check("bob:secret"));
         Assert.Equal(LoginResult.Refused, await Check("ann:wrong"));
@@ -61,7 +64,8 @@ public sealed class GuardTests
         // The pause after the first wrong password never ends on this clock.
         var logins = new BasicAuthenticator(new StalledTimers());
         var users = new BasicUsers(new() { Users = [$"ann:{Bcrypt}"] });
-        Task<LoginResult> Check(string credentials, string client) => logins.CheckAsync(users, Basic(credentials), IPAddress.Parse(client)).AsTask();
+        Task<LoginResult> Check(string credentials, string client) =>
+            logins.CheckAsync(users, Basic(credentials), IPAddress.Parse(client)).AsTask();
         Assert.Equal(LoginResult.Accepted, await Check("ann:secret", "10.0.0.1"));
 
         var waiting = Enumerable.Range(0, BasicAuthenticator.MaxWaitingForClient).Select(i => Check($"ann:{i}", "10.0.0.2")).ToList();

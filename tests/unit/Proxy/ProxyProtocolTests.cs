@@ -56,7 +56,8 @@ public sealed class ProxyProtocolTests
 
         Assert.Contains("X-Forwarded-For: 203.0.113.9\n", await proxy.SendAsync(Text + Request));
         Assert.Contains(
-            "X-Forwarded-For: 203.0.113.9\n", await proxy.SendAsync(Request, await proxy.HandshakeAsync("shop.test", Encoding.Latin1.GetBytes(Binary))));
+            "X-Forwarded-For: 203.0.113.9\n",
+            await proxy.SendAsync(Request, await proxy.HandshakeAsync("shop.test", Encoding.Latin1.GetBytes(Binary))));
         Assert.Equal("", await proxy.SendAsync(Request));
     }
 }

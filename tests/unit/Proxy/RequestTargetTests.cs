@@ -56,7 +56,8 @@ public sealed class RequestTargetTests
         string[] parts = ["/", ".", "..", "%2e", "%2F", "%5c", "\\", ";", "a", "%", "%25", "2", "é", " "];
         for (var number = 0; number < parts.Length * parts.Length * parts.Length * parts.Length; number++)
         {
-            var raw = "/" + string.Concat(Enumerable.Range(0, 4).Select(i => parts[number / (int)Math.Pow(parts.Length, i) % parts.Length]));
+            var raw = "/" + string.Concat(
+                Enumerable.Range(0, 4).Select(i => parts[number / (int)Math.Pow(parts.Length, i) % parts.Length]));
             if (RequestTarget.Parse(raw) is { } target)
                 Assert.Equal(target, RequestTarget.Parse(target.Path));
         }

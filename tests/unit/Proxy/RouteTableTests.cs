@@ -7,7 +7,7 @@ namespace Orchestrator.Tests.Unit.Proxy;
 
 public sealed class RouteTableTests
 {
-    private readonly ProxyTable table = new(new("unused"));
+    private readonly ServedTable table = new(new("unused"));
 
     [Theory]
     [InlineData("shop.test", "/", "root")]
@@ -35,7 +35,7 @@ public sealed class RouteTableTests
         Add("own", new() { Host = "own.shop.test", Path = "/own" });
         Add("any", new() { Host = "*", Path = "/any" });
 
-        Assert.Equal(service, Find(host, path, [])?.Pool.ServiceName);
+        Assert.Equal(service, Find(host, path, [])?.Balancer.ServiceName);
     }
 
     [Theory]
@@ -56,7 +56,7 @@ public sealed class RouteTableTests
         Add("metrics", new() { Host = "shop.test", Path = "/metrics", Match = PathMatch.Exact, Allow = ["10.0.0.0/8"] });
         var guards = new List<ServedRoute>();
 
-        Assert.Equal("root", Find("shop.test", path, guards)?.Pool.ServiceName);
+        Assert.Equal("root", Find("shop.test", path, guards)?.Balancer.ServiceName);
         Assert.Equal(isGuarded, guards.Count > 0);
     }
 
@@ -71,7 +71,7 @@ public sealed class RouteTableTests
 
         Assert.Same(before, Find("shop.test", "/p17/x", []));
         Assert.Null(Find("shop.test", "/p1", []));
-        Assert.All(Enumerable.Range(2, 98), i => Assert.Equal($"s{i}", Find("shop.test", $"/p{i}", [])?.Pool.ServiceName));
+        Assert.All(Enumerable.Range(2, 98), i => Assert.Equal($"s{i}", Find("shop.test", $"/p{i}", [])?.Balancer.ServiceName));
     }
 
     [Fact]
@@ -81,13 +81,13 @@ public sealed class RouteTableTests
         table.Apply(kept);
         Add("gone", new() { Host = "gone.test" });
         var before = Find("kept.test", "/", [])!;
-        var backend = before.Pool.Backends[0];
+        var backend = before.Balancer.Backends[0];
 
         table.Apply(kept with { Complete = true });
 
         Assert.Null(Find("gone.test", "/", []));
         Assert.Same(before.Counters, Find("kept.test", "/", [])!.Counters);
-        Assert.Same(backend, Find("kept.test", "/", [])!.Pool.Backends[0]);
+        Assert.Same(backend, Find("kept.test", "/", [])!.Balancer.Backends[0]);
     }
 
     [Fact]
@@ -97,13 +97,15 @@ public sealed class RouteTableTests
 
         Assert.True(Find("shop.test", "/", [])!.IsWithheld);
         Assert.Equal(
-            ["route shop.test: it is not served, because 'office' is not an address or a range"], table.FindProblems(new(TimeProvider.System)));
+            ["route shop.test: it is not served, because 'office' is not an address or a range"],
+            table.FindProblems(new(TimeProvider.System)));
     }
 
     [Fact]
     public void A_change_with_an_invalid_backend_changes_nothing()
     {
-        Assert.Throws<InvalidDataException>(() => table.Apply(TestProxy.Service("web", [TestProxy.Plain], new RouteBackend { Address = "db" })));
+        Assert.Throws<InvalidDataException>(
+            () => table.Apply(TestProxy.Service("web", [TestProxy.Plain], new RouteBackend { Address = "db" })));
         Assert.Null(table.State.Snapshot());
     }
 

@@ -118,14 +118,16 @@ public sealed class ServedRouteTests : IAsyncLifetime
         await proxy.ServeAsync(
             Plain with
             {
-                StripPrefixes = ["/other", "/api"], RequestHeaders = new Dictionary<string, string> { ["X-Set"] = "route", ["X-Drop"] = "" },
+                StripPrefixes = ["/other", "/api"],
+                RequestHeaders = new Dictionary<string, string> { ["X-Set"] = "route", ["X-Drop"] = "" },
                 ResponseHeaders = new Dictionary<string, string> { ["X-Frame-Options"] = "DENY" },
             },
             task.Backend);
 
         var response = await proxy.GetAsync("/api/users", "X-Set: client\r\nX-Drop: client\r\n");
 
-        Assert.All(["task /users\n", "X-Forwarded-Prefix: /api\n", "X-Set: route\n", "X-Frame-Options: DENY\r\n"], t => Assert.Contains(t, response));
+        Assert.All(
+            ["task /users\n", "X-Forwarded-Prefix: /api\n", "X-Set: route\n", "X-Frame-Options: DENY\r\n"], t => Assert.Contains(t, response));
         Assert.DoesNotContain("client", response);
         Assert.StartsWith("HTTP/1.1 400", await proxy.GetAsync("/api../secret"));
     }
@@ -142,7 +144,8 @@ public sealed class ServedRouteTests : IAsyncLifetime
 
         foreach (var spelling in spellings)
             Assert.Matches("^HTTP/1.1 40[01]", await proxy.GetAsync(spelling));
-        Assert.Contains("WWW-Authenticate: Basic realm=\"Shop\"", await proxy.GetAsync("/admin", $"Authorization: {GuardTests.Basic("ann:x")}\r\n"));
+        Assert.Contains(
+            "WWW-Authenticate: Basic realm=\"Shop\"", await proxy.GetAsync("/admin", $"Authorization: {GuardTests.Basic("ann:x")}\r\n"));
         Assert.Contains("task /admin\n", await proxy.GetAsync("/admin", $"Authorization: {GuardTests.Basic("ann:secret")}\r\n"));
         Assert.Contains("task /public\n", await proxy.GetAsync("/public"));
     }
@@ -174,7 +177,8 @@ public sealed class ServedRouteTests : IAsyncLifetime
     {
         await proxy.ServeAsync(Plain with { MaxBody = 5 }, task.Backend);
 
-        Assert.StartsWith($"HTTP/1.1 {status}", await proxy.SendAsync($"POST / HTTP/1.1\r\nHost: shop.test\r\nConnection: close\r\n{rest}"));
+        Assert.StartsWith(
+            $"HTTP/1.1 {status}", await proxy.SendAsync($"POST / HTTP/1.1\r\nHost: shop.test\r\nConnection: close\r\n{rest}"));
     }
 
     [Fact]

@@ -180,8 +180,10 @@ public sealed class StreamingTests
         return await proxy.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
     }
 
-    private static HttpRequestMessage Request(HttpMethod method, string scheme, int version) =>
-        new(method, $"{scheme}://shop.test/") { Version = new(version, 2 - version), VersionPolicy = HttpVersionPolicy.RequestVersionExact };
+    private static HttpRequestMessage Request(HttpMethod method, string scheme, int version) => new(method, $"{scheme}://shop.test/")
+    {
+        Version = new(version, 2 - version), VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+    };
 
     private sealed class DuplexContent(PipeReader body) : HttpContent
     {

@@ -65,7 +65,8 @@ internal sealed class TestProxy : IAsyncDisposable
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var now = TimeProvider.System.GetUtcNow();
-        using var made = new CertificateRequest($"CN={host}", key, HashAlgorithmName.SHA256).CreateSelfSigned(now.AddDays(-9), now.AddDays(days));
+        using var made = new CertificateRequest($"CN={host}", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(now.AddDays(-9), now.AddDays(days));
         return new() { Host = host, Chain = made.ExportCertificatePem(), Key = key.ExportPkcs8PrivateKeyPem() };
     }
 
@@ -91,7 +92,8 @@ internal sealed class TestProxy : IAsyncDisposable
     /// <summary>Starts another proxy in the directory, as <c>orch proxy</c> would.</summary>
     internal async Task StartProcessAsync()
     {
-        var (server, stop) = (await ProxyServer.StartAsync(options, TimeProvider.System, NullLoggerFactory.Instance), new CancellationTokenSource());
+        var server = await ProxyServer.StartAsync(options, TimeProvider.System, NullLoggerFactory.Instance);
+        var stop = new CancellationTokenSource();
         started.Add((stop, RunAsync()));
 
         async Task RunAsync()

@@ -8,7 +8,7 @@ namespace Orchestrator.Proxy.Forwarding;
 
 /// <summary>One task of a service, from its arrival in the table until its last request has ended.</summary>
 /// <param name="port">For routes that name none.</param>
-internal sealed class Backend(ServiceId service, IPAddress address, int? port, BackendTable table)
+internal sealed class TaskBackend(ServiceId service, IPAddress address, int? port, BackendTable table)
 {
     private readonly Lock guard = new();
     private volatile BackendTarget[] targets = [];

@@ -11,7 +11,7 @@ namespace Orchestrator.Proxy;
 /// <summary>
 /// Everything that the daemon has sent, in the forms in which connections and requests read it. One caller at a time changes it.
 /// </summary>
-internal sealed class ProxyTable(ProxyOptions options)
+internal sealed class ServedTable(ProxyOptions options)
 {
     private volatile ProxySettings settings = new(new());
 
@@ -42,7 +42,7 @@ internal sealed class ProxyTable(ProxyOptions options)
             Backends.Apply(backends);
         foreach (var certificate in changes.Certificates)
             Certificates.Apply(certificate);
-        Routes.Apply(changes.Routes, Backends.GetPool);
+        Routes.Apply(changes.Routes, Backends.GetBalancer);
         foreach (var service in changes.Routes.Select(routes => routes.ServiceId).Concat(changes.Backends.Select(b => b.ServiceId)))
         {
             if (!Routes.Has(service))
@@ -54,7 +54,7 @@ internal sealed class ProxyTable(ProxyOptions options)
         from route in Routes.All.Where(route => route.Counters.HasRequests).DistinctBy(route => route.Counters)
         select route.Counters.Read() with
         {
-            ServiceId = route.Pool.ServiceId, ServiceName = route.Pool.ServiceName, Host = route.Spec.Host, Path = route.Spec.Path,
+            ServiceId = route.Balancer.ServiceId, ServiceName = route.Balancer.ServiceName, Host = route.Spec.Host, Path = route.Spec.Path,
         };
 
     internal IEnumerable<string> FindProblems(MonotonicClock clock) =>

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Routes;
 namespace Orchestrator.Proxy.Forwarding;
 
 /// <summary>The backends of one service: the choice among them, and the wait for one.</summary>
-internal sealed class BackendPool(ServiceId serviceId)
+internal sealed class BackendBalancer(ServiceId serviceId)
 {
     internal const int MaxWaiting = 4_096;
 
@@ -26,9 +26,9 @@ internal sealed class BackendPool(ServiceId serviceId)
 
     internal string ServiceName { get; set; } = "";
 
-    internal Backend[] Backends => members.All;
+    internal TaskBackend[] Backends => members.All;
 
-    internal void Replace(Backend[] backends, int? canaryWeight)
+    internal void Replace(TaskBackend[] backends, int? canaryWeight)
     {
         members = canaryWeight is null
             ? new(backends, backends, [], null)
@@ -91,7 +91,8 @@ internal sealed class BackendPool(ServiceId serviceId)
             var shared = Interlocked.CompareExchange(ref wakeUp, own, null);
             await using var timer = shared is null
                 ? time.CreateTimer(
-                    _ => Interlocked.Exchange(ref wakeUp, null)?.TrySetResult(), null, BackendHealth.RetryInterval, Timeout.InfiniteTimeSpan)
+                    _ => Interlocked.Exchange(ref wakeUp, null)?.TrySetResult(), null, BackendHealth.RetryInterval,
+                    Timeout.InfiniteTimeSpan)
                 : null;
             await (shared ?? own).Task;
             return true;
@@ -123,7 +124,7 @@ internal sealed class BackendPool(ServiceId serviceId)
         return chosen;
 
         // Round robin, but the next backend is taken if it has fewer requests in flight. So a task that hangs collects few of them.
-        BackendTarget? Rotate(Backend[] group, ref uint turn)
+        BackendTarget? Rotate(TaskBackend[] group, ref uint turn)
         {
             var first = group.Length > 1 ? Interlocked.Increment(ref turn) : 0;
             for (var i = 0; i < group.Length; i++)
@@ -132,7 +133,8 @@ internal sealed class BackendPool(ServiceId serviceId)
                 if (backend.FindTarget(route) is not { } target || failed.Contains(target))
                     continue;
                 var next = group[(first + i + 1) % group.Length];
-                if (next.InFlight < backend.InFlight && next.FindTarget(route) is { Health.IsHealthy: true } idler && !failed.Contains(idler))
+                if (next.InFlight < backend.InFlight && next.FindTarget(route) is { Health.IsHealthy: true } idler
+                    && !failed.Contains(idler))
                     return idler;
                 if (target.Health.TryUse(now))
                     return target;
@@ -143,5 +145,5 @@ internal sealed class BackendPool(ServiceId serviceId)
     }
 
     /// <param name="Stable">All backends if the canaries have no weight.</param>
-    private sealed record Members(Backend[] All, Backend[] Stable, Backend[] Canaries, int? CanaryWeight);
+    private sealed record Members(TaskBackend[] All, TaskBackend[] Stable, TaskBackend[] Canaries, int? CanaryWeight);
 }

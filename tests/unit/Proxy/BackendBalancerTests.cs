@@ -6,7 +6,7 @@ using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Tests.Unit.Proxy;
 
-public sealed class BackendPoolTests
+public sealed class BackendBalancerTests
 {
     private static readonly ServiceId Web = new("web");
     private static readonly ForwardFailure Refused = new(FailureKind.Unreachable, 502, "refused");
@@ -14,7 +14,7 @@ public sealed class BackendPoolTests
 
     private readonly BackendTable table = new(new("unused"));
 
-    private BackendPool Pool => table.GetPool(Web);
+    private BackendBalancer Balancer => table.GetBalancer(Web);
 
     [Theory]
     [InlineData(0, 0)]
@@ -89,7 +89,7 @@ public sealed class BackendPoolTests
     public void A_sticky_cookie_keeps_the_tasks_of_several_services_and_nothing_else()
     {
         Set([.. Enumerable.Range(1, StickyCookie.MaxTasks + 1)]);
-        var tasks = Pool.Backends;
+        var tasks = Balancer.Backends;
 
         var both = StickyCookie.Add(StickyCookie.Add("x; Domain=a.bc; .", tasks[0]), tasks[1]);
 
@@ -103,7 +103,7 @@ public sealed class BackendPoolTests
     public void A_failure_that_lasts_is_a_problem()
     {
         Set(1);
-        Pool.ServiceName = "web";
+        Balancer.ServiceName = "web";
         Health(0).ReportFailure(Refused, TimeSpan.Zero);
         Assert.Empty(table.FindProblems(TimeSpan.FromSeconds(11)));
 
@@ -130,8 +130,8 @@ public sealed class BackendPoolTests
     public async Task A_new_backend_wakes_the_waiting_requests_and_a_long_outage_has_none()
     {
         var time = new FakeTimeProvider();
-        Task<bool>[] waiting = [Pool.WaitAsync(TimeSpan.Zero, time), Pool.WaitAsync(BackendPool.MaxOutage, time)];
-        Assert.False(await Pool.WaitAsync(BackendPool.MaxOutage + TimeSpan.FromSeconds(1), time));
+        Task<bool>[] waiting = [Balancer.WaitAsync(TimeSpan.Zero, time), Balancer.WaitAsync(BackendBalancer.MaxOutage, time)];
+        Assert.False(await Balancer.WaitAsync(BackendBalancer.MaxOutage + TimeSpan.FromSeconds(1), time));
         Assert.DoesNotContain(waiting, wait => wait.IsCompleted);
 
         Set(1);
@@ -143,9 +143,9 @@ public sealed class BackendPoolTests
 
     private void Set(params int[] ports) => table.Apply(new() { ServiceId = Web, Backends = [.. ports.Select(At)] });
 
-    private BackendHealth Health(int index) => Pool.Backends[index].FindTarget(TestProxy.Plain)!.Health;
+    private BackendHealth Health(int index) => Balancer.Backends[index].FindTarget(TestProxy.Plain)!.Health;
 
-    private BackendTarget? Acquire(double seconds) => Pool.Acquire(TestProxy.Plain, null, [], TimeSpan.FromSeconds(seconds));
+    private BackendTarget? Acquire(double seconds) => Balancer.Acquire(TestProxy.Plain, null, [], TimeSpan.FromSeconds(seconds));
 
     private List<int> Choose(int requests, double seconds) => [.. Enumerable.Range(0, requests).Select(_ =>
     {
