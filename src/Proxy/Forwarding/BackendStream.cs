@@ -58,6 +58,10 @@ internal sealed class BackendStream(Socket socket, bool isPlainHttp1) : AsyncFor
             sentBeforeRequest = sent;
         else if (isPlainHttp1 && !buffer.IsEmpty && sent > sentBeforeRequest)
             throw DescribeClose();
+
+        // Not before the read: SocketsHttpHandler finds a closed connection by a read that completes at once.
+        if (count > 0 && PollingThread.MustYield(GetHashCode()))
+            await Task.Yield();
         return count;
     }
 

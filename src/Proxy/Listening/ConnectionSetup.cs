@@ -20,6 +20,7 @@ internal sealed class ConnectionSetup(ServedTable table, ConnectionTable connect
         try
         {
             connection.Features.Set(client);
+            connection.Transport = new YieldingTransport(connection.Transport);
             var isTls = (connection.LocalEndPoint as IPEndPoint)?.Port == table.Settings.HttpsPort;
             await using var tls = isTls ? new ClientTls(connection) : null;
             if (await NegotiateAsync(connection, client, tls) is { } isHttp2)
