@@ -36,7 +36,8 @@ public sealed class SeveralNodesTests
         await OrchAsync(
             lab, "service", "update", "--detach", "--update-failure-action", "rollback", "--label-add", "orch.canary.replicas=1",
             "--label-add", "orch.canary.weight=50", "--label-add", "orch.canary.max_errors=10%",
-            "--args", "nc -ll -p 3000 -e sh -c 'sed \"/^.$/q\" >/dev/null; printf \"HTTP/1.0 500 Error\\r\\n\\r\\n\"'", "web");
+            "--args", """nc -ll -p 3000 -e sh -c 'while read -r line && [ ${#line} -gt 1 ]; do :; done; printf "HTTP/1.0 500 No\r\n\r\n"'""",
+            "web");
         await Shell.EventuallyAsync(
             "the rollback",
             async () =>
