@@ -110,6 +110,16 @@ public sealed class RouteClaimTests : AppliedApiScene
     }
 
     [Fact]
+    public async Task One_deploy_replaces_a_stacks_own_proxy_with_a_route()
+    {
+        var nginx = Scene.Publishing(Member("shop_nginx"), new PortConfig { TargetPort = 80, PublishedPort = 80 });
+        await DeployAsync(new() { Services = [nginx, Member("shop_web")] });
+        Converge();
+        await DeployAsync(new() { Services = [Member("shop_web") with { Orch = new() { Routes = [Site] } }], Prune = true });
+        Assert.Equal([80, 443], State.RouteIndex.ReservedPorts);
+    }
+
+    [Fact]
     public async Task A_client_that_does_not_know_the_proxys_settings_leaves_them_as_they_are()
     {
         await ConfigureAsync(new() { HttpPort = 8080 });
