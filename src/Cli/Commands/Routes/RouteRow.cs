@@ -12,7 +12,7 @@ internal static class RouteRow
 
     internal static Listing<RouteOverview> Listing(bool noTrunc, DateTimeOffset now) => new(
         [
-            new("URL", "URL", row => row.Url),
+            new("URL", "URL", row => row.Url) { InTable = Address },
             new("Host", "HOST", row => row.Route.Host),
             new("Path", "PATH", row => row.Route.Path ?? ""),
             new("Service", "SERVICE", row => row.ServiceName),
@@ -24,6 +24,9 @@ internal static class RouteRow
             new("Problem", "PROBLEM", row => string.Join("; ", Problems(row))) { InTable = Problem },
         ],
         ["URL", "Service", "Backends", "Certificate", "Problem"]);
+
+    /// <summary>A route for exactly one path may stand beside the route for the paths below it.</summary>
+    internal static string Address(RouteOverview row) => row.Route.Match == PathMatch.Exact ? $"{row.Url} (exact)" : row.Url;
 
     /// <summary>Whether the problem is about a label of the service, and so the same for all of its routes.</summary>
     internal static bool IsAboutLabel(string problem) => problem.StartsWith("label '", StringComparison.Ordinal);

@@ -34,7 +34,7 @@ internal static class RouteTablePlan
             $"route {route.ServiceId.Value} {route.Url} {route.Route.Match}",
             new(SubjectKind.Service, route.ServiceId.Value, route.ServiceName),
             [
-                DisplayText.Clean(route.Url),
+                DisplayText.Clean(RouteRow.Address(route)),
                 DisplayText.Clean(route.ServiceName),
                 route.Route.Redirect is null ? Number(route.Backends.Count) : "",
                 traffic is null ? "" : Number(traffic.Requests),

@@ -78,7 +78,8 @@ const columns = [
 ];
 
 function address(row) {
-    return row.Route.Host.startsWith('*') ? row.URL : h('a', { href: row.URL, target: '_blank', rel: 'noopener noreferrer' }, row.URL);
+    const link = row.Route.Host.startsWith('*') ? row.URL : h('a', { href: row.URL, target: '_blank', rel: 'noopener noreferrer' }, row.URL);
+    return row.Route.Match === 'exact' ? h('span', link, h('span.soft', ' (exact)')) : link;
 }
 
 function target(row) {

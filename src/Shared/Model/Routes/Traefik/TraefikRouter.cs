@@ -91,8 +91,7 @@ internal sealed class TraefikRouter
                 Priority = priority == 0 ? Priority : priority;
                 problems.Add(label.Key, "it counts only among the routers of this service; between services, the longest path wins");
                 break;
-            case "rule" or RuleLength or "rulesyntax" or "entrypoints" or "service" or "tls.certresolver":
-            case "tls" when label.Flag is not null || label.Value.Length == 0:
+            case "rule" or RuleLength or "rulesyntax" or "entrypoints" or "service" or "tls" or "tls.certresolver":
             case "tls.options" when label.Value == "default":
                 break;
             case "tls.options":

@@ -10,7 +10,7 @@ public sealed class RouteCommandTests
           "Certificate":{"Source":"acme","Problem":"www.shop.example points to 203.0.113.9, which is no node"}},
          {"Route":{"Host":"shop.example"},"ServiceName":"web","URL":"https://shop.example","Backends":["a:80","b:80","c:80"],
           "Certificate":{"Source":"acme","NotAfter":"2026-03-01T00:00:00Z"}},
-         {"Route":{"Host":"old.test","Path":"/x"},"ServiceName":"old","URL":"https://old.test/x",
+         {"Route":{"Host":"old.test","Path":"/x","Match":"exact"},"ServiceName":"old","URL":"https://old.test/x",
           "Certificate":{"Source":"secret","NotAfter":"2025-12-01T00:00:00Z"},"Problems":["\u001b[2Jno\ntask","label 'traefik.x': ignored"]}]
         """;
 
@@ -32,7 +32,7 @@ public sealed class RouteCommandTests
         Assert.Equal(
             [
                 "URL|SERVICE|BACKENDS|CERTIFICATE|PROBLEM",
-                @"https://old.test/x|old|none|secret, EXPIRED 2025-12-01|\u001b[2Jno\ntask; 1 label not understood",
+                @"https://old.test/x (exact)|old|none|secret, EXPIRED 2025-12-01|\u001b[2Jno\ntask; 1 label not understood",
                 "https://shop.example|web|a:80, b:80 and 1 more|acme, until 2026-03-01",
                 "https://www.shop.example|web|redirect to shop.example|none|www.shop.example points to 203.0.113.9, which is no node",
             ],

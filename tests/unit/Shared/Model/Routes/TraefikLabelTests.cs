@@ -37,6 +37,7 @@ public sealed class TraefikLabelTests
     [InlineData("a.test tls=optional", Site)]
     [InlineData("a.test tls=false", Site, "R.a.entrypoints=web")]
     [InlineData("a.test", Site, "R.a.entryPoints=web-secure")]
+    [InlineData("a.test", Site, "R.a.tls=yes")]
     [InlineData("a.test", Site, "R.a.tls.certresolver=le", "traefik.enable=true", "traefik.docker.network=edge")]
     [InlineData("", Site, "traefik.enable=false")]
     [InlineData("* tls=false", "R.a.rule=PathPrefix(`/`)")]
