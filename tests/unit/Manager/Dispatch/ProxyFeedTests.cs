@@ -58,8 +58,8 @@ public sealed class ProxyFeedTests
     [Fact]
     public void Only_nodes_with_the_label_get_the_table()
     {
-        scene.Do(new UpdateSwarm(
-            scene.State.Swarm!.Version.Index, scene.State.Swarm.Spec with { Proxy = new() { NodeLabel = "edge=yes" } }) { At = scene.Now });
+        var spec = scene.State.Swarm!.Spec with { Proxy = new() { NodeLabel = "edge=yes" } };
+        scene.Do(new UpdateSwarm(scene.State.Swarm.Version.Index, spec) { At = scene.Now, Rules = ApplyRules.Newest });
         Label(2, "yes");
         Label(3, "no");
         Assert.Equal([0, 2, 0], Enumerable.Range(1, 3).Select(node => Backends(node).Count));

@@ -109,5 +109,8 @@ public sealed class RouteApiTests : AppliedApiScene
     private void Report(ServiceTaskStatus status) => Scene.Report(Serving, status with { State = TaskState.Running }, ApplyRules.Newest);
 
     private void Configure(ProxyConfig config) =>
-        Scene.Do(new UpdateSwarm(State.Swarm!.Version.Index, State.Swarm.Spec with { Proxy = config }) { At = Scene.Now });
+        Scene.Do(new UpdateSwarm(State.Swarm!.Version.Index, State.Swarm.Spec with { Proxy = config })
+        {
+            At = Scene.Now, Rules = ApplyRules.Newest,
+        });
 }
