@@ -44,8 +44,8 @@ public static class HostNames
     public static bool IsPrivate(string host)
     {
         var name = IsWildcard(host) ? host[Wildcard.Length..] : host;
-        return !name.Contains('.', StringComparison.Ordinal) || PrivateDomains.Any(
-            domain => name.EndsWith(domain, StringComparison.Ordinal) && (name.Length == domain.Length || name[^(domain.Length + 1)] == '.'));
+        return !name.Contains('.', StringComparison.Ordinal) || PrivateDomains.Any(domain =>
+            name.EndsWith(domain, StringComparison.Ordinal) && (name.Length == domain.Length || name[^(domain.Length + 1)] == '.'));
     }
 
     private static string ToPunycode(string label)
