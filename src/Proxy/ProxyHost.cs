@@ -117,14 +117,16 @@ public static class ProxyHost
     /// </summary>
     private static LinuxException Restart()
     {
+        var threads = Math.Min(Environment.ProcessorCount, MaxPollThreads);
         var variables = new Dictionary<string, string>(StringComparer.Ordinal)
         {
             // The thread that polls a socket also handles its request, as in nginx.
             ["DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS"] = "1",
-            ["DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"] =
-                Math.Min(Environment.ProcessorCount, MaxPollThreads).ToString(CultureInfo.InvariantCulture),
+            ["DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"] = threads.ToString(CultureInfo.InvariantCulture),
             ["DOTNET_gcConcurrent"] = "0",
-            ["DOTNET_GCgen0size"] = "0x400000",
+
+            // A MiB for each thread. The value is hexadecimal, and the runtime of machine code ignores one that begins with "0x".
+            ["DOTNET_GCgen0size"] = (threads << 20).ToString("X", CultureInfo.InvariantCulture),
             ["DOTNET_EnableDiagnostics"] = "0",
             ["MALLOC_ARENA_MAX"] = "2",
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Orchestrator.Proxy;
 
-/// <summary>The events of the process. Clients cause none of them at will: requests are in the access log.</summary>
+/// <summary>The events of the process. Requests are in the access log.</summary>
 internal static partial class ProxyLog
 {
     [LoggerMessage(1, LogLevel.Information, "Listening on port {Port}")]

@@ -82,17 +82,7 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
     private static bool NeedsHttps(Exchange exchange, ServedRoute route) => !exchange.IsHttps && route.Spec.Schemes == RouteSchemes.Https;
 
     /// <summary>The cheap checks come first, and no password is asked for before the redirect to HTTPS.</summary>
-    private async Task GuardAsync(Exchange exchange, ServedRoute route)
-    {
-        var response = Admit(exchange, route) ?? await AuthenticateAsync(exchange);
-        var maxBody = exchange.Guards.Min(guard => guard.Spec.MaxBody) ?? long.MaxValue;
-        await (response ?? (exchange.Http.Request.ContentLength > maxBody
-            ? exchange.RefuseAsync(413, RequestBody.TooLarge)
-            : ServeAsync(exchange, route, maxBody)));
-    }
-
-    /// <summary>Returns the response of a request that is not admitted.</summary>
-    private Task? Admit(Exchange exchange, ServedRoute route)
+    private Task GuardAsync(Exchange exchange, ServedRoute route)
     {
         foreach (var guard in exchange.Guards)
         {
@@ -111,27 +101,28 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
                 return ThrottleAsync(exchange, wait, "too many requests");
         }
 
-        return null;
+        return AuthenticateAsync(exchange, route);
     }
 
-    /// <summary>Returns the response of a request that has not logged in.</summary>
-    private async ValueTask<Task?> AuthenticateAsync(Exchange exchange)
+    private async Task AuthenticateAsync(Exchange exchange, ServedRoute route)
     {
-        foreach (var guard in exchange.Guards)
+        foreach (var users in exchange.Guards.Select(guard => guard.Users).OfType<BasicUsers>())
         {
-            if (guard.Users is not { } users)
-                continue;
             var result = await logins.CheckAsync(users, exchange.Http.Request.Headers.Authorization, exchange.Client);
-            if (result == LoginResult.Busy)
-                return ThrottleAsync(exchange, TimeSpan.FromSeconds(1), "too many passwords wait for their check");
+            if (result == LoginResult.Accepted)
+                continue;
             if (result == LoginResult.Refused)
-            {
                 exchange.Http.Response.Headers.WWWAuthenticate = users.Challenge;
-                return exchange.RefuseAsync(401, "a valid user and password are required");
-            }
+            await (result == LoginResult.Refused
+                ? exchange.RefuseAsync(401, "a valid user and password are required")
+                : ThrottleAsync(exchange, TimeSpan.FromSeconds(1), "too many passwords wait for their check"));
+            return;
         }
 
-        return null;
+        var maxBody = exchange.Guards.Min(guard => guard.Spec.MaxBody) ?? long.MaxValue;
+        await (exchange.Http.Request.ContentLength > maxBody
+            ? exchange.RefuseAsync(413, RequestBody.TooLarge)
+            : ServeAsync(exchange, route, maxBody));
     }
 
     private static Task ThrottleAsync(Exchange exchange, TimeSpan wait, string reason)

@@ -30,9 +30,9 @@ internal sealed class Predecessor(ControlConnection connection, TimeProvider tim
 
             return null;
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException late)
         {
-            throw new IOException($"the running proxy did not hand over its ports within {CallTimeout.TotalSeconds} seconds");
+            throw new IOException($"the running proxy did not hand over its ports within {CallTimeout.TotalSeconds} seconds", late);
         }
     }
 

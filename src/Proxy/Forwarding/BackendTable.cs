@@ -36,9 +36,9 @@ internal sealed class BackendTable(ProxyOptions options)
         {
             var address = IPAddress.Parse(wanted.Address);
             var key = Key(address, wanted.Port);
-            if (!after.ContainsKey(key))
-                after[key] = before.Remove(key, out var kept) ? kept : Add(new(change.ServiceId, address, wanted.Port, this));
-            after[key].IsCanary = wanted.IsCanary;
+            if (!after.TryGetValue(key, out var backend))
+                after[key] = backend = before.Remove(key, out var kept) ? kept : Add(new(change.ServiceId, address, wanted.Port, this));
+            backend.IsCanary = wanted.IsCanary;
         }
 
         balancer.Replace([.. after.Values], change.CanaryWeight);

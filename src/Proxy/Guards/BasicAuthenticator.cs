@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
@@ -48,7 +49,7 @@ internal sealed class BasicAuthenticator(TimeProvider time)
         var own = users.FindHash(Encoding.UTF8.GetString(credentials, 0, colon));
         if ((own ?? users.Decoy) is not { } hash)
             return LoginResult.Refused;
-        if (FindOrEnqueue(users, hash, credentials, AddressRanges.ClientKey(client)) is not { } check)
+        if (!TryFindOrEnqueue(users, hash, credentials, AddressRanges.ClientKey(client), out var check))
             return LoginResult.Busy;
         return await check && own is not null ? LoginResult.Accepted : LoginResult.Refused;
     }
@@ -62,24 +63,25 @@ internal sealed class BasicAuthenticator(TimeProvider time)
                 : null;
     }
 
-    private Task<bool>? FindOrEnqueue(BasicUsers users, string hash, byte[] credentials, ulong client)
+    private bool TryFindOrEnqueue(
+        BasicUsers users, string hash, byte[] credentials, ulong client, [MaybeNullWhen(false)] out Task<bool> check)
     {
         byte[] subject = [.. Encoding.ASCII.GetBytes(hash), .. credentials];
         var key = MemoryMarshal.Read<Guid>(HMACSHA256.HashData(secret.Value, subject));
         lock (guard)
         {
-            if (!results.TryGet(key, out var check))
+            if (!results.TryGet(key, out check))
             {
                 if (waiting >= MaxWaiting || users.Waiting >= MaxWaitingForRoute
                     || waitingByClient.GetValueOrDefault(client) >= MaxWaitingForClient)
-                    return null;
+                    return false;
                 Count(users, client, 1);
                 var password = credentials[(Array.IndexOf(credentials, (byte)':') + 1)..];
                 queue = check = VerifyAsync(queue, hash, password, () => Count(users, client, -1));
             }
 
             results.Set(key, check);
-            return check;
+            return true;
         }
     }
 

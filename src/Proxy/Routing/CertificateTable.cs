@@ -48,7 +48,7 @@ internal sealed class PresentedCertificate(HostCertificate pem)
                 var chain = new X509Certificate2Collection();
                 chain.ImportFromPem(pem.Chain);
                 chain.RemoveAt(0);
-                notAfter = leaf.NotAfter.ToUniversalTime();
+                notAfter = new(leaf.NotAfter.ToUniversalTime());
                 return context = SslStreamCertificateContext.Create(leaf, chain, offline: true);
             }
             catch (Exception invalid) when (invalid is CryptographicException or ArgumentException or NotSupportedException)

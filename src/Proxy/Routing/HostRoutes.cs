@@ -25,15 +25,15 @@ internal sealed class HostRoutes
     /// <summary>Null: no route is left.</summary>
     internal static HostRoutes? Change(HostRoutes? before, IReadOnlySet<ServedRoute> removed, IEnumerable<ServedRoute> added)
     {
-        var routes = new List<ServedRoute>(before?.routes ?? []);
-        routes.RemoveAll(removed.Contains);
+        var sorted = new List<ServedRoute>(before?.routes ?? []);
+        sorted.RemoveAll(removed.Contains);
         foreach (var route in added)
         {
-            var at = routes.BinarySearch(route, Order);
-            routes.Insert(at < 0 ? ~at : at, route);
+            var at = sorted.BinarySearch(route, Order);
+            sorted.Insert(at < 0 ? ~at : at, route);
         }
 
-        return routes.Count == 0 ? null : new([.. routes]);
+        return sorted.Count == 0 ? null : new([.. sorted]);
     }
 
     /// <summary>The route with the longest path that matches. Of two with one path, that of the request's scheme.</summary>

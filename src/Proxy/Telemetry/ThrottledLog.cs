@@ -39,7 +39,8 @@ internal sealed class ThrottledLog(ILoggerProvider target, MonotonicClock clock)
 
             if (Interlocked.Exchange(ref dropped, 0) is > 0 and var count)
                 target.EventsDropped(count);
-            target.Log(logLevel, eventId, formatter(state, exception), exception, static (text, _) => text);
+            var line = formatter(state, exception);
+            target.Log(logLevel, eventId, line, exception, static (text, _) => text);
         }
     }
 }

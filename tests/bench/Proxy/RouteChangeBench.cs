@@ -28,8 +28,10 @@ internal static class RouteChangeBench
         await api.PostAsync("services/create", Spec("web", 1, ["first.test"]));
         var addresses = await Task.WhenAll(lab.Managers.Select(lab.AddressAsync));
         var command = lab.Inside("switch", [.. NetworkIsolation.Self, "proxy", "probe", .. addresses]);
-        using var probe = Process.Start(
-            new ProcessStartInfo(command[0], command.Skip(1)) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        using var probe = Process.Start(new ProcessStartInfo(command[0], command.Skip(1))
+        {
+            RedirectStandardInput = true, RedirectStandardOutput = true, UseShellExecute = false,
+        })!;
         try
         {
             await probe.StandardInput.WriteLineAsync("first.test");

@@ -24,7 +24,8 @@ internal sealed record WrkRun(double Rate, double P99, double Cpu)
         await File.WriteAllTextAsync(script, Script);
         var before = CpuTime.ReadSeconds(server.Pid);
         string[] arguments = ["-c", "1", "wrk", "-t1", "-c32", $"-d{seconds}s", "-s", script, url];
-        using var wrk = Process.Start(new ProcessStartInfo("taskset", arguments) { RedirectStandardOutput = true })!;
+        using var wrk = Process.Start(
+            new ProcessStartInfo("taskset", arguments) { RedirectStandardOutput = true, UseShellExecute = false })!;
         var output = await wrk.StandardOutput.ReadToEndAsync();
         await wrk.WaitForExitAsync();
         var cpu = CpuTime.ReadSeconds(server.Pid) - before;

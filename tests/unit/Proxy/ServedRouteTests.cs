@@ -210,7 +210,11 @@ public sealed class ServedRouteTests : IAsyncLifetime
     [Fact]
     public async Task Requests_and_errors_are_counted_by_route_and_for_a_canary()
     {
-        await using var failing = await FakeTask.StartAsync(http => Task.FromResult(http.Response.StatusCode = 500));
+        await using var failing = await FakeTask.StartAsync(http =>
+        {
+            http.Response.StatusCode = 500;
+            return Task.CompletedTask;
+        });
         await proxy.ServeAsync(Plain with { MaxBody = 1 }, task.Backend, failing.Backend with { IsCanary = true });
 
         for (var i = 1; i <= 4; i++)
