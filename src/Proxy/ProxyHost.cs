@@ -36,7 +36,7 @@ public static class ProxyHost
 
         try
         {
-            if (Environment.GetEnvironmentVariable(PreparedVariable) is null || !Privileges.AreFrozen)
+            if (Environment.GetEnvironmentVariable(PreparedVariable) is null || !ProcessPrivileges.AreFrozen)
                 throw Restart();
             await ServeAsync(directory);
             return 0;
@@ -61,7 +61,7 @@ public static class ProxyHost
         ThreadPool.SetMinThreads(Environment.ProcessorCount + 2, 1);
 
         // A client's connection may need another one to a task.
-        var byFiles = (Privileges.RaiseOpenFileLimit() - ReservedFiles) / 2;
+        var byFiles = (ProcessPrivileges.RaiseOpenFileLimit() - ReservedFiles) / 2;
         var memory = new MemoryBudget(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
         var connections = (int)Math.Clamp(Math.Min(byFiles, memory.MaxConnections), 64, ProxyOptions.DefaultMaxConnections);
         var options = new ProxyOptions(directory)
@@ -92,7 +92,7 @@ public static class ProxyHost
             _ = SHA256.HashData([]); // loads the runtime's library for OpenSSL
         }
 
-        Privileges.BecomeUser(Nobody, Nobody);
+        ProcessPrivileges.BecomeUser(Nobody, Nobody);
     }
 
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Only builds that are not trimmed call this.")]
@@ -144,7 +144,7 @@ public static class ProxyHost
                 variables.TryAdd(name, value);
         }
 
-        Privileges.Freeze();
+        ProcessPrivileges.Freeze();
         var words = File.ReadAllText("/proc/self/cmdline").Split('\0')[1..^1];
         return CurrentProcess.Execute([Environment.ProcessPath!, .. words], [.. variables.Select(v => $"{v.Key}={v.Value}")]);
     }

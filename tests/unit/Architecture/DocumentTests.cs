@@ -55,6 +55,8 @@ public sealed partial class DocumentTests
     {
         if (words[0].StartsWith("--", StringComparison.Ordinal) && Read("orch").Contains($" = {words[0]} ]", StringComparison.Ordinal))
             words = words[1..]; // a flag of the script ./orch
+        if (words is ["proxy"] or ["proxy", "--dir", _])
+            return null; // Program runs it without the command line
         var root = CommandTable.Root(words, Shell.FromProcess());
         try
         {

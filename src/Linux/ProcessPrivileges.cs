@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Orchestrator.Linux;
 
 /// <summary>The steps by which a process that was started as root gives up its privileges.</summary>
-public static unsafe partial class Privileges
+public static unsafe partial class ProcessPrivileges
 {
     private const int SetNoNewPrivileges = 38;
     private const int GetNoNewPrivileges = 39;
