@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Proxy;
 using Orchestrator.Shared.Hosting;
@@ -146,11 +145,11 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
             launcher.KillAll(); // a process without its control socket cannot hand over, and would keep the ports
             throw;
         }
-        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        catch (OperationCanceledException timeout) when (!stop.IsCancellationRequested)
         {
             launcher.KillAll();
             process = null;
-            throw new TimeoutException($"it has not responded for {ResponseTimeout.TotalSeconds:0} seconds, and was killed");
+            throw new TimeoutException($"it has not responded for {ResponseTimeout.TotalSeconds:0} seconds, and was killed", timeout);
         }
     }
 

@@ -100,6 +100,7 @@ internal sealed class DnsHooks(string directory, TimeProvider time)
             var start = new ProcessStartInfo(path, [call.Action, call.Record, call.Value])
             {
                 WorkingDirectory = directory, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
+                UseShellExecute = false,
             };
             foreach (var name in start.Environment.Keys.Where(IsWithheld).ToList())
                 start.Environment.Remove(name);

@@ -48,7 +48,7 @@ internal static class PrivateCaIssuer
             Key = key.ExportPkcs8PrivateKeyPem(),
             Issuer = ca.Id,
             ObtainedAt = now,
-            NotAfter = leaf.NotAfter.ToUniversalTime(),
+            NotAfter = new(leaf.NotAfter.ToUniversalTime()),
         });
     }
 
@@ -69,7 +69,7 @@ internal static class PrivateCaIssuer
             Id = root.GetCertHashString(HashAlgorithmName.SHA256),
             Certificate = root.ExportCertificatePem() + "\n",
             Key = key.ExportPkcs8PrivateKeyPem(),
-            NotAfter = root.NotAfter.ToUniversalTime(),
+            NotAfter = new(root.NotAfter.ToUniversalTime()),
         };
     }
 

@@ -72,7 +72,10 @@ internal sealed class PebbleServer : IAsyncDisposable
 
     private void Start(string program, params string[] arguments)
     {
-        var start = new ProcessStartInfo($"/usr/bin/{program}", arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo($"/usr/bin/{program}", arguments)
+        {
+            RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false,
+        };
         start.Environment.Clear();
         start.Environment["PEBBLE_VA_NOSLEEP"] = "1";
         start.Environment["PEBBLE_WFE_NONCEREJECT"] = "25";

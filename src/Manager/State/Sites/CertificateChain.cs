@@ -55,8 +55,8 @@ internal sealed record CertificateChain
                     .. leaf.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(names => names.EnumerateDnsNames())
                         .Select(name => name.ToLowerInvariant()),
                 ],
-                NotBefore = leaf.NotBefore.ToUniversalTime(),
-                NotAfter = leaf.NotAfter.ToUniversalTime(),
+                NotBefore = new(leaf.NotBefore.ToUniversalTime()),
+                NotAfter = new(leaf.NotAfter.ToUniversalTime()),
                 RenewalId = leaf.Extensions.OfType<X509AuthorityKeyIdentifierExtension>().FirstOrDefault()?.KeyIdentifier is { } issuer
                     ? $"{Base64Url.EncodeToString(issuer.Span)}.{Base64Url.EncodeToString(leaf.SerialNumberBytes.Span)}"
                     : null,
