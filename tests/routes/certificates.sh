@@ -2,7 +2,7 @@
 # Sourced by prove: Pebble beside the lab's hosts, and the part "certificates".
 authority=192.168.200.1
 
-# Certificates last two minutes, so the first one is renewed after one. Each order is validated anew, after a delay of up to 8 s.
+# Certificates last two minutes, so the first one is renewed after one. Each order is validated again, after a delay of up to 8 s.
 start_pebble() { # ADDRESS-OF-ALL-NAMES
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1 -subj /CN=pebble -addext "subjectAltName=IP:$authority" \
         -keyout "${work:?}/pebble.key" -out "$work/pebble.pem" 2>>"${work:?}/errors"

@@ -34,7 +34,7 @@ internal sealed record CertificateNeed(CertificateSource Source, HttpRoute Route
             .Distinct(StringComparer.Ordinal);
     }
 
-    /// <summary>The certificate that proxies present for the host, expired or not; null if there is none.</summary>
+    /// <summary>The certificate that proxies present for the host, expired or not; null before the first one.</summary>
     internal ServedCertificate? Served(ClusterState state) => Source == CertificateSource.Secret
         ? SecretCertificate.Read(Route, state.SecretData).Chain is { } own ? new(own.Chain, own.Key, own.NotBefore, own.NotAfter) : null
         : state.SiteCertificates.GetValueOrDefault(Route.Host)?.Issued is { } issued

@@ -9,7 +9,7 @@ namespace Orchestrator.Manager.Acme;
 
 /// <summary>The state of <see cref="CertificateLoop"/>: the names to plan, the steps under way, and the registration.</summary>
 /// <remarks>
-/// A name has at most one step under way, and is not planned meanwhile. No step starts in the turn that writes the name's record, so a step
+/// A name has at most one step under way, and is not planned during it. No step starts in the turn that writes the name's record, so a step
 /// always acts on what a majority has stored.
 /// </remarks>
 /// <param name="since">The time at which this leader began to look after the certificates.</param>
@@ -44,7 +44,7 @@ internal sealed class CertificateReconciler(StepRunner runner, DateTimeOffset si
         if (edits.Count > 0 || account != stored)
             commands.Add(new EditCertificates { Certificates = [.. edits.Values], Account = account == stored ? null : account, At = now });
 
-        // Apply drops an edit of a record that has changed meanwhile, so the name is planned again in any case.
+        // Apply drops an edit of a record that has changed since, so the name is planned again in any case.
         foreach (var host in edits.Keys)
             queue.Replan(host);
         return new(commands, queue.HasChanged ? now : Decision.Earlier(wakeAt, queue.NextWake));

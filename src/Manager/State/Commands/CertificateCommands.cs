@@ -12,5 +12,5 @@ internal sealed record EditCertificates : LeaderCommand
 }
 
 /// <summary>Sets the CA for private host names, unless another proposer came first.</summary>
-/// <param name="Replaces">The id of the present CA; null if there is none.</param>
+/// <param name="Replaces">The id of the present CA; null for the first one.</param>
 internal sealed record SetPrivateCa(PrivateCa Ca, string? Replaces) : Command;

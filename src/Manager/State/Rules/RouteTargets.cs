@@ -51,7 +51,7 @@ internal static class RouteTargets
             : $"the proxy cannot reach service {service.Spec.Name}: give it a network of the cluster that is not internal";
     }
 
-    /// <summary>The canary of the service's update if its requests are weighted or judged; null if there is none at present.</summary>
+    /// <summary>The canary of the service's update if its requests are weighted or judged; otherwise null.</summary>
     internal static CanaryConfig? CanaryOf(ClusterState state, Service service) =>
         service.UpdateStatus is { State: UpdateState.Updating or UpdateState.Paused, IsPromoted: false }
         && CanaryLabels.Effective(service.Spec) is { } canary && (canary.Weight is not null || canary.MaxErrorShare is not null)

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Orchestrator.Manager.State.Sites;
 
-/// <summary>A certificate chain that was checked against its key. Both texts are written anew, so they hold nothing else.</summary>
+/// <summary>A certificate chain that was checked against its key. Both texts are encoded again, so they hold nothing else.</summary>
 internal sealed record CertificateChain
 {
     private const int MaxCertificates = 10;
