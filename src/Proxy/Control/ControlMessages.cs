@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -61,7 +62,14 @@ internal static class ControlJson
 {
     private static readonly JsonSerializerOptions Options = ModelJson.For(new ControlJsonContext());
 
-    internal static byte[] Write<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, Contract<T>());
+    /// <summary>The serializer's own buffers are the shared pool's, which would keep several times a large table's size.</summary>
+    internal static byte[] Write<T>(T value)
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        using (var writer = new Utf8JsonWriter(buffer))
+            JsonSerializer.Serialize(writer, value, Contract<T>());
+        return buffer.WrittenSpan.ToArray();
+    }
 
     /// <exception cref="IOException">The text is not the JSON of a <typeparamref name="T"/>.</exception>
     internal static T Read<T>(ReadOnlySpan<byte> utf8)
