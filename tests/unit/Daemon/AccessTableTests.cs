@@ -66,6 +66,8 @@ public sealed class AccessTableTests
                 "GET /containers/{id}/top",
                 "GET /exec/{id}/json",
                 "GET /orch/containers/{id}/files",
+                "GET /orch/proxy/logs",
+                "GET /orch/proxy/traffic",
                 "GET /system/df",
                 "HEAD /containers/{id}/archive",
                 "POST /containers/{id}/attach taken over",
