@@ -10,6 +10,9 @@ namespace Orchestrator.Proxy.Listening;
 /// <summary>The steps of a connection before its first request: the limit, the PROXY header, TLS, and the version of HTTP.</summary>
 internal sealed class ConnectionSetup(ServedTable table, ConnectionTable connections, AccessLog log, TimeSpan timeout, TimeProvider time)
 {
+    /// <summary>The time that the aborted requests of a closed connection get to end.</summary>
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(2);
+
     private static ReadOnlySpan<byte> Http2Preface => "PRI "u8;
 
     internal async Task RunAsync(ConnectionContext connection, ConnectionDelegate http1, ConnectionDelegate http2)
@@ -24,12 +27,24 @@ internal sealed class ConnectionSetup(ServedTable table, ConnectionTable connect
             var isTls = (connection.LocalEndPoint as IPEndPoint)?.Port == table.Settings.HttpsPort;
             await using var tls = isTls ? new ClientTls(connection) : null;
             if (await NegotiateAsync(connection, client, tls) is { } isHttp2)
-                await (isHttp2 ? http2 : http1)(connection);
+                await (isHttp2 ? AbandonAfterCloseAsync(http2(connection), connection.ConnectionClosed) : http1(connection));
         }
         finally
         {
             connections.Remove(entry);
         }
+    }
+
+    /// <summary>
+    /// After a flood of resets, Kestrel may never finish a closed connection of HTTP/2. It would keep its memory and its place in the
+    /// table, and the proxy could not exit.
+    /// </summary>
+    private async Task AbandonAfterCloseAsync(Task serving, CancellationToken closed)
+    {
+        await serving.WaitAsync(closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await serving.WaitAsync(CloseTimeout, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (serving.IsCompleted)
+            await serving;
     }
 
     /// <summary>Returns whether the client speaks HTTP/2; null if it has failed or left.</summary>

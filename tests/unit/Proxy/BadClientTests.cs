@@ -61,7 +61,10 @@ public sealed class BadClientTests
         await using var proxy = await StartAsync();
         await proxy.ServeAsync(Plain);
 
-        await proxy.SendAsync("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\u0004\0\0\0\0\0" + Resets(5_000));
+        // About one flood in ten overflows Kestrel's queue of output.
+        var flood = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\u0004\0\0\0\0\0" + Resets(5_000);
+        for (var i = 0; i < 20; i++)
+            await proxy.SendAsync(flood);
 
         await proxy.UntilAsync(async () => (await proxy.StatusAsync()).Connections == 0);
         Assert.StartsWith("HTTP/1.1 404", await proxy.GetAsync("/", host: "other.test"));
