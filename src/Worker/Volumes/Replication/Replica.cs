@@ -45,7 +45,7 @@ public sealed class Replica
     /// <param name="admits">Gets the mark that the sender asks for: at the start, and again before the update commits.</param>
     public async Task ReceiveAsync(Stream duplex, Func<CopyMark, bool> admits, CancellationToken cancel)
     {
-        using var input = new ReadAhead(duplex);
+        await using var input = new ReadAhead(duplex);
         await ReceiveAsync(new CopyChannel(input.Stream, duplex, null, cancel), admits, keepsInstant: true, cancel);
     }
 

@@ -3,7 +3,7 @@ using System.IO.Pipelines;
 namespace Orchestrator.Worker.Volumes.Replication.Receiving;
 
 /// <summary>Reads a stream into a bounded buffer on other threads, because receiving and decrypting take as long as writing.</summary>
-internal sealed class ReadAhead : IDisposable
+internal sealed class ReadAhead : IAsyncDisposable
 {
     private const int SegmentBytes = 64 << 10, MaxBytes = 2 << 20;
 
@@ -12,23 +12,24 @@ internal sealed class ReadAhead : IDisposable
         useSynchronizationContext: false));
 
     private readonly CancellationTokenSource ends = new();
+    private readonly Task filling;
 
     internal ReadAhead(Stream source)
     {
         Stream = pipe.Reader.AsStream();
-        var stop = ends.Token;
-        _ = Task.Run(() => FillAsync(source, stop), CancellationToken.None);
+        filling = Task.Run(() => FillAsync(source, ends.Token), CancellationToken.None);
     }
 
     /// <summary>Has the source's bytes, and after them its end or its exception.</summary>
     internal Stream Stream { get; }
 
-    /// <summary>Cancels the pending read, and does not wait for a source that ignores that.</summary>
-    public void Dispose()
+    /// <summary>Returns when nothing reads the source any more, so that its owner can close it.</summary>
+    public async ValueTask DisposeAsync()
     {
-        ends.Cancel();
+        await ends.CancelAsync();
+        await filling;
         ends.Dispose();
-        Stream.Dispose();
+        await Stream.DisposeAsync();
     }
 
     private async Task FillAsync(Stream source, CancellationToken stop)
