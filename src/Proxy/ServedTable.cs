@@ -69,9 +69,9 @@ internal sealed class ProxySettings(ProxyConfig config)
 {
     internal ProxyConfig Config => config;
 
-    internal int HttpPort => config.HttpPort ?? 80;
+    internal int HttpPort => config.HttpPort ?? ProxyConfig.DefaultHttpPort;
 
-    internal int HttpsPort => config.HttpsPort ?? 443;
+    internal int HttpsPort => config.HttpsPort ?? ProxyConfig.DefaultHttpsPort;
 
     internal AddressRanges Trusted { get; } = AddressRanges.Parse(config.TrustedProxies);
 

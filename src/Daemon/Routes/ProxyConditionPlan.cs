@@ -10,7 +10,7 @@ internal static class ProxyConditionPlan
 
     /// <summary>The ports on which the proxy should listen and does not.</summary>
     internal static IEnumerable<int> ClosedPorts(ProxyStatus status, ProxyConfig? config) =>
-        config is null ? [] : new[] { config.HttpPort ?? 80, config.HttpsPort ?? 443 }.Except(OpenPorts(status));
+        config is null ? [] : config.ListPorts().Except(OpenPorts(status));
 
     internal static IReadOnlyList<int> OpenPorts(ProxyStatus status) => [.. new[] { status.HttpPort, status.HttpsPort }.OfType<int>()];
 

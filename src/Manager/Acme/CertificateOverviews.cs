@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Sites;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Rules;
@@ -36,7 +37,7 @@ internal static class CertificateOverviews
     {
         var host = need.Route.Host;
         var record = state.SiteCertificates.GetValueOrDefault(host) ?? new() { Host = host };
-        var next = Later(CertificatePlan.NextOrder(state, record, now), now);
+        var next = Decision.Later(CertificatePlan.NextOrder(state, record, now), now);
         if (need.Source == CertificateSource.Private)
         {
             return (next, Join(
@@ -51,7 +52,7 @@ internal static class CertificateOverviews
         var addresses = record.Issued is null || record.Failure?.Refusals > 0 ? record.Addresses?.Problem : null;
         var (problem, account) = (Join(addresses, record.Failure?.Message), AccountPlan.Find(state));
         if (next <= now && account?.Failure is { } outage)
-            return (Later(RetryPlan.RetryAt(state, outage, null, now), now), Join(addresses, outage.Message));
+            return (Decision.Later(RetryPlan.RetryAt(state, outage, null, now), now), Join(addresses, outage.Message));
         var budget = RateBudget.NewOrders;
         var availableAt = budget.AvailableAt(account?.BudgetFullAt, now);
         var turn = $"it waits for its turn: after {budget.Capacity} new names, one is ordered every {budget.Refill.TotalSeconds:0} s";
@@ -61,6 +62,4 @@ internal static class CertificateOverviews
     }
 
     private static string? Join(string? first, string? second) => first is null ? second : second is null ? first : $"{first}; {second}";
-
-    private static DateTimeOffset Later(DateTimeOffset a, DateTimeOffset b) => a > b ? a : b;
 }

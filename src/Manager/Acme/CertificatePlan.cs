@@ -47,7 +47,8 @@ internal static class CertificatePlan
         var retryAt = RetryPlan.RetryAt(state, record.Failure, record.Host, now);
         var issuer = HostNames.IsPrivate(record.Host) ? state.PrivateCa?.Id : state.Swarm?.Spec.Acme?.Directory;
         return record is { Order: null, Issued: { } issued } && issued.Issuer == issuer
-            ? Later(retryAt, Later(issued.RenewAt, RateBudget.Duplicates(issued.Lifetime).AvailableAt(record.BudgetFullAt, now)))
+            ? Decision.Later(
+                retryAt, Decision.Later(issued.RenewAt, RateBudget.Duplicates(issued.Lifetime).AvailableAt(record.BudgetFullAt, now)))
             : retryAt;
     }
 
@@ -77,7 +78,11 @@ internal static class CertificatePlan
     {
         var (orderAt, isWildcard) = (NextOrder(state, record, now), HostNames.IsWildcard(record.Host));
         if (record.Order is not null)
-            return Due(isWildcard ? CertificateStep.AdvanceWithHook : CertificateStep.Advance, Later(orderAt, schedule.PollAt), now);
+        {
+            var advance = isWildcard ? CertificateStep.AdvanceWithHook : CertificateStep.Advance;
+            return Due(advance, Decision.Later(orderAt, schedule.PollAt), now);
+        }
+
         var current = record.Issued?.Issuer == state.Swarm!.Spec.Acme!.Directory ? record.Issued : null;
         var order = Due(current is null ? CertificateStep.Begin : CertificateStep.BeginRenewal, orderAt, now);
         if (order.Step is not null)
@@ -87,7 +92,7 @@ internal static class CertificatePlan
         if (!isWildcard && record.Failure is { Refusals: > 0 and <= RetryPlan.MaxEarlyRetries, HasNewAddresses: false } failure)
         {
             var interval = TimeSpan.FromMinutes(Math.Min(failure.Refusals, 5));
-            check = Due(CertificateStep.CheckAddresses, Later(schedule.AddressesCheckedAt, failure.At) + interval, now);
+            check = Due(CertificateStep.CheckAddresses, Decision.Later(schedule.AddressesCheckedAt, failure.At) + interval, now);
         }
         else if (current is { RenewalId: not null } && now < current.RenewAt)
         {
@@ -100,6 +105,4 @@ internal static class CertificatePlan
 
     private static CertificateDecision Due(CertificateStep step, DateTimeOffset at, DateTimeOffset now) =>
         at <= now ? new() { Step = step } : new() { WakeAt = at };
-
-    private static DateTimeOffset Later(DateTimeOffset a, DateTimeOffset b) => a > b ? a : b;
 }

@@ -50,7 +50,6 @@ internal static class HostAddressPlan
     private static IEnumerable<IPAddress> AddressesOf(Node node) => new[] { node.Status.Addr, node.ManagerStatus?.Addr }
         .Select(text => AddressText.TryReadEndPoint(text, out var endpoint) ? endpoint.Address : null).OfType<IPAddress>();
 
-    private static bool Contains(string range, IPAddress address) => AddressText.TryReadNetwork(range, out var network)
-        ? network.Contains(address)
-        : AddressText.TryRead(range, out var single) && single.Equals(address);
+    private static bool Contains(string range, IPAddress address) =>
+        AddressText.TryReadRange(range, out var network) && network.Contains(address);
 }

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Net;
-using System.Net.Sockets;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Proxy.Guards;
@@ -18,10 +17,8 @@ internal sealed class AddressRanges
         var list = new AddressRanges();
         foreach (var item in items)
         {
-            if (AddressText.TryReadNetwork(item, out var range))
+            if (AddressText.TryReadRange(item, out var range))
                 list.ranges.Add(range);
-            else if (AddressText.TryRead(item, out var address))
-                list.ranges.Add(new(Unmap(address), Unmap(address).AddressFamily == AddressFamily.InterNetwork ? 32 : 128));
             else
                 list.Invalid = item;
         }

@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Cli.Commands.Demo;
 
@@ -32,7 +33,7 @@ internal static class DemoRoute
                 swarm.Spec with { Proxy = proxy }, stop);
         }
 
-        return new UriBuilder("https", Host, proxy.HttpsPort ?? 443).Uri;
+        return new UriBuilder("https", Host, proxy.HttpsPort ?? ProxyConfig.DefaultHttpsPort).Uri;
     }
 
     /// <summary>Requests the page through the proxy, and verifies its certificate with the cluster's root.</summary>

@@ -7,4 +7,6 @@ internal sealed record Decision(IReadOnlyList<Command> Commands, DateTimeOffset?
 
     /// <summary>The earlier of two times to wake, either of which may be absent.</summary>
     internal static DateTimeOffset? Earlier(DateTimeOffset? a, DateTimeOffset? b) => a is null ? b : b is null || a < b ? a : b;
+
+    internal static DateTimeOffset Later(DateTimeOffset a, DateTimeOffset b) => a > b ? a : b;
 }

@@ -60,19 +60,16 @@ internal static class ClusterVolumeRules
     /// <summary>The reason why a publication does not get on, for the operator; null if nothing is wrong.</summary>
     internal static string? DescribeProblem(ClusterState state, StoredClusterVolume volume, Publication publication) =>
         IsOnDownNode(state, publication)
-            ? $"cluster volume {volume.Name} is still published on node {NameOf(state, publication.NodeId)}, which is down: "
-                + $"if that host is off, remove the node or run \"orch volume release {volume.Name}\""
+            ? $"cluster volume {volume.Name} is still published on node {VolumeReasons.Hostname(state, publication.NodeId)}, "
+                + $"which is down: if that host is off, remove the node or run \"orch volume release {volume.Name}\""
             : publication.Error is null ? null
             : $"cluster volume {volume.Name} cannot be {(publication.State == PublishState.PendingPublish ? "published" : "unpublished")} "
-                + $"on node {NameOf(state, publication.NodeId)}: {publication.Error}";
+                + $"on node {VolumeReasons.Hostname(state, publication.NodeId)}: {publication.Error}";
 
     /// <summary>The first of the volume's problems; null if it has none.</summary>
     internal static string? DescribeProblem(ClusterState state, StoredClusterVolume volume) => volume.Error is { } error
         ? $"cluster volume {volume.Name} cannot be {(volume.Info is null ? "created" : "deleted")}: {error}"
         : volume.Publications.Select(publication => DescribeProblem(state, volume, publication)).FirstOrDefault(text => text is not null);
-
-    internal static string NameOf(ClusterState state, NodeId node) =>
-        state.Nodes.GetValueOrDefault(node)?.Description?.Hostname is { Length: > 0 } name ? name : node.Value;
 
     internal static string NameOf(ServiceTask task) =>
         $"{task.ServiceName}.{(task.Slot > 0 ? task.Slot.ToString(CultureInfo.InvariantCulture) : task.NodeId.Value)}";

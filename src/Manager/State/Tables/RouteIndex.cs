@@ -31,7 +31,7 @@ internal sealed record RouteIndex
     internal bool IsEmpty => ByService.Count == 0;
 
     /// <summary>The TCP ports that the proxies hold; none without routes.</summary>
-    internal IReadOnlyList<int> ReservedPorts => IsEmpty ? [] : [Config.HttpPort ?? 80, Config.HttpsPort ?? 443];
+    internal IReadOnlyList<int> ReservedPorts => IsEmpty ? [] : Config.ListPorts();
 
     /// <summary>The routes of a host name, in the order of their services' ids.</summary>
     internal IEnumerable<HttpRoute> OfHost(string host) => ByHost.GetValueOrDefault(host)?.Values.SelectMany(routes => routes) ?? [];

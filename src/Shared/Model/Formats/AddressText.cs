@@ -32,4 +32,16 @@ public static class AddressText
     /// </summary>
     public static bool IsNumber(string text) =>
         IPAddress.TryParse(text, out var read) && read.AddressFamily == AddressFamily.InterNetwork && read.ToString() != text;
+
+    /// <summary>A network, or one address as the network that has only it.</summary>
+    public static bool TryReadRange([NotNullWhen(true)] string? text, out IPNetwork range)
+    {
+        if (TryReadNetwork(text, out range))
+            return true;
+        if (!TryRead(text, out var address))
+            return false;
+        address = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
+        range = new(address, 8 * address.GetAddressBytes().Length);
+        return true;
+    }
 }

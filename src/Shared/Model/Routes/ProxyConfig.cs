@@ -5,6 +5,8 @@ namespace Orchestrator.Shared.Model.Routes;
 /// <summary>The cluster's settings for its proxies.</summary>
 public sealed record ProxyConfig
 {
+    public const int DefaultHttpPort = 80, DefaultHttpsPort = 443;
+
     /// <summary>Null: 80.</summary>
     public int? HttpPort { get; init; }
 
@@ -22,6 +24,9 @@ public sealed record ProxyConfig
 
     /// <summary>Traefik's labels of services become routes.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool TraefikLabels { get; init; }
+
+    /// <summary>The ports in force: HTTP, then HTTPS.</summary>
+    public int[] ListPorts() => [HttpPort ?? DefaultHttpPort, HttpsPort ?? DefaultHttpsPort];
 }
 
 /// <summary>The certificate authority that the operator has named for public host names.</summary>

@@ -25,7 +25,7 @@ public static class ProxyValidation
     {
         found.When(proxy.HttpPort is < 1 or > 65535, "Proxy.HttpPort", $"port {proxy.HttpPort} is outside 1-65535");
         found.When(proxy.HttpsPort is < 1 or > 65535, "Proxy.HttpsPort", $"port {proxy.HttpsPort} is outside 1-65535");
-        found.When((proxy.HttpPort ?? 80) == (proxy.HttpsPort ?? 443), "Proxy.HttpsPort", "HTTP and HTTPS need different ports");
+        found.When(proxy.ListPorts().Distinct().Count() == 1, "Proxy.HttpsPort", "HTTP and HTTPS need different ports");
         found.When(
             proxy.NodeLabel is { } label && (label is "" or ['=', ..] || label.Contains("==", StringComparison.Ordinal)
                 || label.Length > RouteValidation.MaxTextLength || label.Any(ControlCharacters.Includes)),

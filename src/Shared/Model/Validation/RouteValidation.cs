@@ -70,7 +70,7 @@ public static class RouteValidation
         {
             found.When(
                 text.Contains('%', StringComparison.Ordinal)
-                    || !(AddressText.TryRead(text, out _) || AddressText.TryReadNetwork(text, out _)),
+                    || !AddressText.TryReadRange(text, out _),
                 where, $"'{text}' is not an IP address or a range such as 10.0.0.0/8");
         }
     }
