@@ -97,16 +97,19 @@ claim_traffic() { # WHEN [SECONDS]
     claim "$1, containers reach a server outside" eventually 30 both reaches_outside
 }
 
-# no_request_fails NODE TASK'S-NODE COMMAND…: a client asks five times a second while the command runs.
-no_request_fails() {
-    local asking status=0
+no_request_fails() { while_asking "ask $1 $2" "${@:3}"; } # NODE TASK'S-NODE COMMAND…
+
+# while_asking 'REQUEST' COMMAND…: a client makes the request five times a second while the command runs, and none may fail.
+while_asking() {
+    local request asking status=0
+    read -ra request <<<"$1"
     touch "$work/asking"
     while [ -e "$work/asking" ]; do
-        ask "$1" "$2" || echo failed
+        "${request[@]}" || echo failed
         sleep 0.2
     done >"$work/answers" 2>&1 &
     asking=$!
-    "${@:3}" || status=$?
+    "${@:2}" || status=$?
     rm "$work/asking"
     wait "$asking"
     sort "$work/answers" | uniq -c
