@@ -37,7 +37,7 @@ public sealed class DashboardRoutes
     internal void MapPublic(string call, ApiHandler handler)
     {
         var (method, path) = (call[..call.IndexOf(' ')], call[(call.IndexOf(' ') + 1)..]);
-        router.Map(method, path, request =>
+        router.Map(method, path, Permission.Basic, request =>
         {
             var headers = request.Http.Request.Headers;
             var isSecure = request.Http.Request.IsHttps || options.Certificate is not null;

@@ -24,11 +24,11 @@ internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic, 
     {
         router.MapFault(
             failure => failure is ResticException ? new(StatusCodes.Status502BadGateway, failure.Message, inner: failure) : null);
-        router.Map("POST", ListRoute, async request =>
+        router.Map("POST", ListRoute, Permission.Admin, async request =>
             await request.ReplyAsync(await ListHereAsync(await request.StrictBodyAsync<SnapshotListRequest>(), request.Stop)));
-        router.Map("GET", "/orch/volumes/{name}/snapshots", ListAsync);
-        router.Map("POST", "/orch/swarm/snapshots", SaveSwarmAsync);
-        router.Map("POST", "/orch/swarm/snapshots/read", async request => await request.ReplyAsync(
+        router.Map("GET", "/orch/volumes/{name}/snapshots", Permission.ReadCluster, ListAsync);
+        router.Map("POST", "/orch/swarm/snapshots", Permission.Admin, SaveSwarmAsync);
+        router.Map("POST", "/orch/swarm/snapshots/read", Permission.Admin, async request => await request.ReplyAsync(
             await new SwarmRepository(restic, time).ReadAsync(await request.StrictBodyAsync<SwarmSnapshotRequest>(), request.Stop)));
     }
 

@@ -24,10 +24,10 @@ internal sealed class MonitoringRoutes(DaemonReport report, NodeMembership membe
     {
         foreach (var method in new[] { "GET", "HEAD" })
         {
-            router.Map(method, Metrics,
+            router.Map(method, Metrics, Permission.ReadCluster,
                 async request => await TextAsync(request, MetricText.Format(await report.ReadAsync(request.Stop)), MetricText.ContentType));
-            router.Map(method, Alive, request => TextAsync(request, $"orch {Release.Version} runs\n"));
-            router.Map(method, Ready, request =>
+            router.Map(method, Alive, Permission.Basic, request => TextAsync(request, $"orch {Release.Version} runs\n"));
+            router.Map(method, Ready, Permission.Basic, request =>
             {
                 var reason = NotReadyReason();
                 return TextAsync(request, reason is null ? "ready\n" : $"{reason}\n", status: reason is null ? 200 : 503);

@@ -15,7 +15,7 @@ internal sealed class StorageApi(ISwarmNode node, Func<NodeProxyClient?> proxyCl
     /// <summary>A node measures its volumes on the disk, so many small files take long.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
-    internal void Map(ApiRouter router) => router.Map("GET", "/orch/storage", async request =>
+    internal void Map(ApiRouter router) => router.Map("GET", "/orch/storage", Permission.ReadCluster, async request =>
     {
         if (node.Manager is not { } manager || proxyClient() is not { } proxy)
             throw new ApiException(StatusCodes.Status503ServiceUnavailable, node.NoManagerReason);

@@ -10,7 +10,7 @@ internal sealed class RegistryNodesApi(NodeMembership membership, TimeProvider t
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
-    internal void Map(ApiRouter router) => router.Map("GET", "/orch/registry/nodes", async request =>
+    internal void Map(ApiRouter router) => router.Map("GET", "/orch/registry/nodes", Permission.ReadCluster, async request =>
     {
         var own = membership.Member?.Registry;
         var asked = (own?.Table?.Nodes ?? []).Select(n => AskAsync(own!, n, request.Stop)).ToList();

@@ -14,9 +14,9 @@ internal sealed class ProxyApi(ProxySupervisor proxy, TimeProvider time)
 
     internal void Map(ApiRouter router)
     {
-        router.Map("GET", TrafficPath,
+        router.Map("GET", TrafficPath, Permission.ReadCluster,
             async request => await request.ReplyAsync((await proxy.TryStatusAsync(request.Stop))?.Traffic ?? []));
-        router.Map("GET", LogPath, LogAsync);
+        router.Map("GET", LogPath, Permission.ReadCluster, LogAsync);
     }
 
     internal static AccessLogQuery ReadQuery(ApiRequest request, DateTimeOffset now) => new()

@@ -17,7 +17,7 @@ internal sealed class RouteTrafficApi(ISwarmNode node, Func<NodeProxyClient?> no
 
     internal void Map(ApiRouter router)
     {
-        router.Map("GET", "/orch/routes/traffic", async request =>
+        router.Map("GET", "/orch/routes/traffic", Permission.ReadCluster, async request =>
         {
             var (cluster, client) = Manager();
             var state = cluster.Current;
@@ -25,7 +25,7 @@ internal sealed class RouteTrafficApi(ISwarmNode node, Func<NodeProxyClient?> no
                 .Select(n => AskAsync(client, state, n, request.Stop));
             await request.ReplyAsync(RouteMetrics.Sum((await Task.WhenAll(asked)).SelectMany(some => some)));
         });
-        router.Map("GET", "/orch/routes/logs", async request =>
+        router.Map("GET", "/orch/routes/logs", Permission.ReadCluster, async request =>
         {
             var (cluster, client) = Manager();
             var query = ProxyApi.ReadQuery(request, time.GetUtcNow());

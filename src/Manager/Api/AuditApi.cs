@@ -10,7 +10,7 @@ namespace Orchestrator.Manager.Api;
 /// </summary>
 internal sealed class AuditApi(ClusterAccess access)
 {
-    internal void Map(ApiRouter router) => router.Map("GET", "/orch/audit", ListAsync);
+    internal void Map(ApiRouter router) => router.Map("GET", "/orch/audit", Permission.ReadCluster, ListAsync);
 
     private async Task ListAsync(ApiRequest request)
     {

@@ -10,8 +10,8 @@ internal sealed class BackupApi(ISwarmNode node, ClusterAccess access)
     internal void Map(ApiRouter router)
     {
         router.MapFault(failure => failure is BackupException refused ? new ApiException(400, refused.Message, inner: refused) : null);
-        router.Map("POST", "/orch/swarm/backup", BackUpAsync);
-        router.Map("POST", "/orch/swarm/restore", RestoreAsync);
+        router.Map("POST", "/orch/swarm/backup", Permission.Admin, BackUpAsync);
+        router.Map("POST", "/orch/swarm/restore", Permission.Admin, RestoreAsync);
     }
 
     private async Task BackUpAsync(ApiRequest request)

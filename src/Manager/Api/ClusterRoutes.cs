@@ -14,13 +14,13 @@ internal sealed class ClusterRoutes(ApiRouter router, ClusterAccess access, bool
     /// <summary>Runs each handler.</summary>
     internal Func<ApiRequest, ApiHandler, Task> Around { get; init; } = (request, handler) => handler(request);
 
-    internal void Map(string method, string template, ApiHandler inner)
+    internal void Map(string method, string template, Permission permission, ApiHandler inner)
     {
         ApiHandler handler = request => Around(request, inner);
         if (template.EndsWith("/create", StringComparison.Ordinal))
-            router.Map(method, template, handler);
+            router.Map(method, template, permission, handler);
         else
-            router.Map(method, template, request => FreshAsync(request, handler));
+            router.Map(method, template, permission, request => FreshAsync(request, handler));
     }
 
     private async Task FreshAsync(ApiRequest request, ApiHandler handler)

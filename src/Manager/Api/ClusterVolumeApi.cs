@@ -15,7 +15,7 @@ public sealed class ClusterVolumeApi(ISwarmNode node, TimeProvider time) : IClus
 
     private readonly ClusterAccess access = new(node, time);
 
-    public void Map(ApiRouter router) => router.Map("POST", "/orch/cluster-volumes/{name}/release", async request =>
+    public void Map(ApiRouter router) => router.Map("POST", "/orch/cluster-volumes/{name}/release", Permission.Admin, async request =>
     {
         var volume = await RequireAsync(request.Argument("name"), request.Stop);
         await access.ProposeAsync(new ReleaseClusterVolume(volume.Id) { At = access.Now }, request);

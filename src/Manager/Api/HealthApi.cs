@@ -15,7 +15,7 @@ public sealed class HealthApi
 
     internal HealthApi(ISwarmNode node, ClusterAccess access) => (this.node, this.access) = (node, access);
 
-    internal void Map(ApiRouter router) => router.Map("GET", "/orch/health", request =>
+    internal void Map(ApiRouter router) => router.Map("GET", "/orch/health", Permission.Basic, request =>
     {
         var (state, now) = (access.State, access.Now);
         var nodes = NodeHealth.FromNodes(NodeLookup.WithConditions(state));

@@ -11,10 +11,10 @@ internal sealed class HistoryApi(ClusterAccess access)
 {
     internal void Map(ClusterRoutes router)
     {
-        router.Map("GET", "/orch/services/{id}/history", r => r.ReplyAsync(HistoryPlan.Describe(ReadService(r))));
-        router.Map("POST", "/orch/services/{id}/rollback", RollBackServiceAsync);
-        router.Map("GET", "/orch/stacks/{name}/history", r => r.ReplyAsync(HistoryPlan.Describe(ReadStack(r))));
-        router.Map("POST", "/orch/stacks/{name}/rollback", RollBackStackAsync);
+        router.Map("GET", "/orch/services/{id}/history", Permission.ReadStack, r => r.ReplyAsync(HistoryPlan.Describe(ReadService(r))));
+        router.Map("POST", "/orch/services/{id}/rollback", Permission.Deploy, RollBackServiceAsync);
+        router.Map("GET", "/orch/stacks/{name}/history", Permission.ReadStack, r => r.ReplyAsync(HistoryPlan.Describe(ReadStack(r))));
+        router.Map("POST", "/orch/stacks/{name}/rollback", Permission.Deploy, RollBackStackAsync);
     }
 
     private ServiceHistory ReadService(ApiRequest request)

@@ -15,12 +15,12 @@ internal sealed class LogApi(ClusterAccess access, LoggedTasks sent, TimeProvide
 {
     internal void Map(ClusterRoutes router)
     {
-        router.Map("GET", "/services/{id}/logs", r =>
+        router.Map("GET", "/services/{id}/logs", Permission.ReadStack, r =>
         {
             var service = ClusterLookup.Service(access.State, r.Argument("id"));
             return RespondAsync(r, service.Spec.TaskTemplate.ContainerSpec?.Tty ?? false, new(service.Id));
         });
-        router.Map("GET", "/tasks/{id}/logs", r =>
+        router.Map("GET", "/tasks/{id}/logs", Permission.ReadStack, r =>
         {
             var task = ClusterLookup.Task(access.State, r.Argument("id"));
             return RespondAsync(r, task.Spec.ContainerSpec?.Tty ?? false, new(task.ServiceId, task.Id));

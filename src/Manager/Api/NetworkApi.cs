@@ -16,13 +16,13 @@ internal sealed class NetworkApi(ClusterAccess access, IHostNetworks host)
 
     internal void Map(ClusterRoutes router)
     {
-        router.Map("GET", "/networks", ListAsync);
-        router.Map("POST", "/networks/create", CreateAsync);
-        router.Map("POST", "/networks/prune", PruneAsync);
-        router.Map("GET", "/networks/{id}", InspectAsync);
-        router.Map("DELETE", "/networks/{id}", RemoveAsync);
-        router.Map("POST", "/networks/{id}/connect", ConnectAsync);
-        router.Map("POST", "/networks/{id}/disconnect", DisconnectAsync);
+        router.Map("GET", "/networks", Permission.ReadStack, ListAsync);
+        router.Map("POST", "/networks/create", Permission.Deploy, CreateAsync);
+        router.Map("POST", "/networks/prune", Permission.Admin, PruneAsync);
+        router.Map("GET", "/networks/{id}", Permission.ReadStack, InspectAsync);
+        router.Map("DELETE", "/networks/{id}", Permission.Deploy, RemoveAsync);
+        router.Map("POST", "/networks/{id}/connect", Permission.Admin, ConnectAsync);
+        router.Map("POST", "/networks/{id}/disconnect", Permission.Admin, DisconnectAsync);
     }
 
     internal static IReadOnlyList<Network> Filter(IEnumerable<Network> networks, ApiFilters filters, Func<Network, bool> isUsed)

@@ -13,10 +13,10 @@ internal sealed class NodeApi(ClusterAccess access)
 
     internal void Map(ClusterRoutes router)
     {
-        router.Map("GET", "/nodes", ListAsync);
-        router.Map("GET", "/nodes/{id}", InspectAsync);
-        router.Map("POST", "/nodes/{id}/update", UpdateAsync);
-        router.Map("DELETE", "/nodes/{id}", RemoveAsync);
+        router.Map("GET", "/nodes", Permission.Basic, ListAsync);
+        router.Map("GET", "/nodes/{id}", Permission.Basic, InspectAsync);
+        router.Map("POST", "/nodes/{id}/update", Permission.Admin, UpdateAsync);
+        router.Map("DELETE", "/nodes/{id}", Permission.Admin, RemoveAsync);
     }
 
     /// <exception cref="ApiException">A filter has an unknown value.</exception>

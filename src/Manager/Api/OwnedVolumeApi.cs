@@ -15,12 +15,14 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
 
     internal void Map(ClusterRoutes router)
     {
-        router.Map("GET", "/orch/volumes", ListAsync);
-        router.Map("GET", "/orch/volumes/{name}", InspectAsync);
-        router.Map("POST", "/orch/volumes/{name}/move", MoveAsync);
-        router.Map("POST", "/orch/volumes/{name}/abandon", r => ChangeAsync(r, new AbandonVolume(r.Argument("name")) { At = access.Now }));
-        router.Map("POST", "/orch/volumes/{name}/backup", r => ChangeAsync(r, new BackUpVolume(r.Argument("name")) { At = access.Now }));
-        router.Map("POST", "/orch/volumes/{name}/restore", RestoreAsync);
+        router.Map("GET", "/orch/volumes", Permission.ReadStack, ListAsync);
+        router.Map("GET", "/orch/volumes/{name}", Permission.ReadStack, InspectAsync);
+        router.Map("POST", "/orch/volumes/{name}/move", Permission.Admin, MoveAsync);
+        router.Map("POST", "/orch/volumes/{name}/abandon", Permission.Admin,
+            r => ChangeAsync(r, new AbandonVolume(r.Argument("name")) { At = access.Now }));
+        router.Map("POST", "/orch/volumes/{name}/backup", Permission.Admin,
+            r => ChangeAsync(r, new BackUpVolume(r.Argument("name")) { At = access.Now }));
+        router.Map("POST", "/orch/volumes/{name}/restore", Permission.Admin, RestoreAsync);
     }
 
     internal static VolumeOverview Describe(ClusterState state, OwnedVolume volume, DateTimeOffset now) => new()

@@ -49,13 +49,13 @@ internal sealed class PayloadApi(ClusterAccess access)
         where TSpec : PayloadSpec
     {
         var path = $"/{noun}s";
-        router.Map("GET", path, r =>
+        router.Map("GET", path, Permission.ReadStack, r =>
         {
             var all = calls.All(access.State).Values;
             return r.ReplyListAsync(Filter(all, r.Filters("id", "label", "name", "names")).Select(calls.Shown));
         });
-        router.Map("GET", path + "/{id}", r => r.ReplyAsync(calls.Shown(Find(r))));
-        router.Map("POST", $"{path}/create", async r =>
+        router.Map("GET", path + "/{id}", Permission.ReadStack, r => r.ReplyAsync(calls.Shown(Find(r))));
+        router.Map("POST", $"{path}/create", Permission.Deploy, async r =>
         {
             _ = access.Manager;
             var spec = await r.BodyAsync<TSpec>();
@@ -63,7 +63,7 @@ internal sealed class PayloadApi(ClusterAccess access)
             await access.ProposeAsync(calls.Create(id, spec), r);
             await r.ReplyAsync(new CreatedReply { Id = id }, 201);
         });
-        router.Map("POST", path + "/{id}/update", async r =>
+        router.Map("POST", path + "/{id}/update", Permission.Deploy, async r =>
         {
             var found = Find(r);
             var version = r.Number("version");
@@ -75,14 +75,14 @@ internal sealed class PayloadApi(ClusterAccess access)
                 r);
             await r.ReplyAsync(200);
         });
-        router.Map("PUT", "/orch" + path + "/{id}/data", async r =>
+        router.Map("PUT", "/orch" + path + "/{id}/data", Permission.Deploy, async r =>
         {
             var data = (await r.StrictBodyAsync<PayloadData>()).Data;
             var found = Find(r);
             var outcome = await access.ProposeAsync(Replace(found, found.Version.Index, found.Content with { Data = data }), r);
             await r.ReplyAsync(outcome.Stack ?? new StackReply());
         });
-        router.Map("DELETE", path + "/{id}", async r =>
+        router.Map("DELETE", path + "/{id}", Permission.Deploy, async r =>
         {
             var found = Find(r);
             await access.ProposeAsync(calls.Remove(found.Id), r);

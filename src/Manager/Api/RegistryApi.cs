@@ -13,15 +13,15 @@ internal sealed class RegistryApi(ClusterAccess access)
 {
     internal void Map(ClusterRoutes router)
     {
-        router.Map("GET", "/orch/registry", r => r.ReplyAsync(Status(access.State)));
-        router.Map("PUT", "/orch/registry", async r => await SetAsync(r, await r.StrictBodyAsync<RegistrySpec>()));
-        router.Map("DELETE", "/orch/registry", r => SetAsync(r, null));
-        router.Map("GET", "/orch/registry/images", r => r.ReplyAsync(Images(access.State, r.Query("repository"))));
-        router.Map("DELETE", "/orch/registry/images/{name*}", RemoveAsync);
-        router.Map("GET", "/orch/registry/tokens",
+        router.Map("GET", "/orch/registry", Permission.Basic, r => r.ReplyAsync(Status(access.State)));
+        router.Map("PUT", "/orch/registry", Permission.Admin, async r => await SetAsync(r, await r.StrictBodyAsync<RegistrySpec>()));
+        router.Map("DELETE", "/orch/registry", Permission.Admin, r => SetAsync(r, null));
+        router.Map("GET", "/orch/registry/images", Permission.ReadCluster, r => r.ReplyAsync(Images(access.State, r.Query("repository"))));
+        router.Map("DELETE", "/orch/registry/images/{name*}", Permission.Admin, RemoveAsync);
+        router.Map("GET", "/orch/registry/tokens", Permission.Admin,
             r => r.ReplyAsync<IReadOnlyList<RegistryToken>>([.. (access.State.Registry?.Tokens ?? []).Select(t => t with { Hash = "" })]));
-        router.Map("POST", "/orch/registry/tokens", CreateTokenAsync);
-        router.Map("DELETE", "/orch/registry/tokens/{id}", RemoveTokenAsync);
+        router.Map("POST", "/orch/registry/tokens", Permission.Admin, CreateTokenAsync);
+        router.Map("DELETE", "/orch/registry/tokens/{id}", Permission.Admin, RemoveTokenAsync);
     }
 
     /// <summary>Without the nodes, which are asked one by one.</summary>

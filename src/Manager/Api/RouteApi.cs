@@ -9,8 +9,9 @@ internal sealed class RouteApi(ClusterAccess access)
 {
     internal void Map(ClusterRoutes router)
     {
-        router.Map("GET", "/orch/routes", request => request.ReplyAsync(RouteOverviews.List(access.State, access.Now)));
-        router.Map("GET", "/orch/routes/ca", GetCaAsync);
+        router.Map("GET", "/orch/routes", Permission.ReadStack,
+            request => request.ReplyAsync(RouteOverviews.List(access.State, access.Now)));
+        router.Map("GET", "/orch/routes/ca", Permission.Basic, GetCaAsync);
     }
 
     /// <summary>The CA is made at its first use, so that clients can be set up before the first route.</summary>

@@ -17,14 +17,14 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
 
     internal void Map(ClusterRoutes router)
     {
-        router.Map("GET", "/services", ListAsync);
-        router.Map("POST", "/services/create", CreateAsync);
-        router.Map("GET", "/services/{id}", InspectAsync);
-        router.Map("DELETE", "/services/{id}", RemoveAsync);
-        router.Map("POST", "/services/{id}/update", UpdateAsync);
-        router.Map("POST", "/orch/services/{id}/pause", request => ControlAsync(request, UpdateAction.Pause));
-        router.Map("POST", "/orch/services/{id}/resume", request => ControlAsync(request, UpdateAction.Resume));
-        router.Map("POST", "/orch/services/{id}/promote", request => ControlAsync(request, UpdateAction.Promote));
+        router.Map("GET", "/services", Permission.ReadStack, ListAsync);
+        router.Map("POST", "/services/create", Permission.Deploy, CreateAsync);
+        router.Map("GET", "/services/{id}", Permission.ReadStack, InspectAsync);
+        router.Map("DELETE", "/services/{id}", Permission.Deploy, RemoveAsync);
+        router.Map("POST", "/services/{id}/update", Permission.Deploy, UpdateAsync);
+        router.Map("POST", "/orch/services/{id}/pause", Permission.Deploy, request => ControlAsync(request, UpdateAction.Pause));
+        router.Map("POST", "/orch/services/{id}/resume", Permission.Deploy, request => ControlAsync(request, UpdateAction.Resume));
+        router.Map("POST", "/orch/services/{id}/promote", Permission.Deploy, request => ControlAsync(request, UpdateAction.Promote));
     }
 
     /// <exception cref="ApiException">A filter has an unknown value.</exception>

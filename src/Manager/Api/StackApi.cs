@@ -20,11 +20,11 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
 
     internal void Map(ClusterRoutes router)
     {
-        router.Map("GET", "/orch/stacks", r => r.ReplyAsync(List(access.State)));
-        router.Map("GET", "/orch/stacks/{name}", r => r.ReplyAsync(Inspect(access.State, r.Argument("name"))));
-        router.Map("PUT", "/orch/stacks/{name}", DeployAsync);
-        router.Map("POST", "/orch/stacks/{name}/preview", PreviewAsync);
-        router.Map("DELETE", "/orch/stacks/{name}", RemoveAsync);
+        router.Map("GET", "/orch/stacks", Permission.ReadStack, r => r.ReplyAsync(List(access.State)));
+        router.Map("GET", "/orch/stacks/{name}", Permission.ReadStack, r => r.ReplyAsync(Inspect(access.State, r.Argument("name"))));
+        router.Map("PUT", "/orch/stacks/{name}", Permission.Deploy, DeployAsync);
+        router.Map("POST", "/orch/stacks/{name}/preview", Permission.Deploy, PreviewAsync);
+        router.Map("DELETE", "/orch/stacks/{name}", Permission.Deploy, RemoveAsync);
     }
 
     internal static IReadOnlyList<StackSummary> List(ClusterState state)

@@ -13,13 +13,13 @@ internal sealed class SwarmApi(ISwarmNode node, ClusterAccess access)
 {
     internal void Map(ApiRouter router)
     {
-        router.Map("GET", "/swarm", InspectAsync);
-        router.Map("POST", "/swarm/init", InitAsync);
-        router.Map("POST", "/swarm/leave", LeaveAsync);
-        router.Map("POST", "/swarm/update", UpdateAsync);
-        router.Map("POST", "/swarm/join", JoinAsync);
-        router.Map("GET", "/swarm/unlockkey", UnlockKeyAsync);
-        router.Map("POST", "/swarm/unlock", UnlockAsync);
+        router.Map("GET", "/swarm", Permission.Basic, InspectAsync);
+        router.Map("POST", "/swarm/init", Permission.Admin, InitAsync);
+        router.Map("POST", "/swarm/leave", Permission.Admin, LeaveAsync);
+        router.Map("POST", "/swarm/update", Permission.Admin, UpdateAsync);
+        router.Map("POST", "/swarm/join", Permission.Admin, JoinAsync);
+        router.Map("GET", "/swarm/unlockkey", Permission.Admin, UnlockKeyAsync);
+        router.Map("POST", "/swarm/unlock", Permission.Admin, UnlockAsync);
     }
 
     private async Task InitAsync(ApiRequest request)

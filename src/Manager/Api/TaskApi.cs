@@ -12,8 +12,8 @@ internal sealed class TaskApi(ClusterAccess access, LoggedTasks logged)
 {
     internal void Map(ClusterRoutes router)
     {
-        router.Map("GET", "/tasks", ListAsync);
-        router.Map("GET", "/tasks/{id}", InspectAsync);
+        router.Map("GET", "/tasks", Permission.ReadStack, ListAsync);
+        router.Map("GET", "/tasks/{id}", Permission.ReadStack, InspectAsync);
     }
 
     /// <summary>The task as the API shows it: with a container spec and with the details of its networks.</summary>

@@ -23,7 +23,7 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
     /// <summary>The interval at which a watch checks that this node is still a manager: demotion stops its changes.</summary>
     private static readonly TimeSpan RolePollInterval = TimeSpan.FromSeconds(2);
 
-    internal void Map(ClusterRoutes router) => router.Map("GET", "/orch/watch", WatchAsync);
+    internal void Map(ClusterRoutes router) => router.Map("GET", "/orch/watch", Permission.ReadStack, WatchAsync);
 
     internal static async Task WriteAsync(ChunkedJson json, WatchedChanges line)
     {

@@ -1,7 +1,7 @@
 namespace Orchestrator.Shared.Http;
 
-/// <summary>A method, a path template and their handler.</summary>
-internal sealed record ApiRoute(string Method, string[] Template, ApiHandler Handler)
+/// <summary>A method and a path template, with the permission that they require and their handler.</summary>
+internal sealed record ApiRoute(string Method, string[] Template, Permission Permission, ApiHandler Handler)
 {
     private readonly int wildcard = Array.FindIndex(Template, part => part is ['{', .., '*', '}']); // no template has two
 

@@ -24,8 +24,8 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
     /// <summary>The calls that were answered.</summary>
     public RequestCounts Requests { get; } = new();
 
-    public void Map(string method, string template, ApiHandler handler) =>
-        routes.Add(new ApiRoute(method, template.Split('/', StringSplitOptions.RemoveEmptyEntries), handler));
+    public void Map(string method, string template, Permission permission, ApiHandler handler) =>
+        routes.Add(new ApiRoute(method, template.Split('/', StringSplitOptions.RemoveEmptyEntries), permission, handler));
 
     /// <summary>Wraps the handler of a route that has been mapped.</summary>
     /// <exception cref="ArgumentException">There is no such route.</exception>

@@ -10,9 +10,9 @@ internal sealed class AttachApi(EngineDependencies parts)
 {
     internal void Map(ApiRouter router)
     {
-        router.Map("POST", "/containers/{id}/attach", AttachAsync);
-        router.Map("POST", "/containers/{id}/resize", ResizeAsync);
-        router.Map("GET", "/containers/{id}/attach/ws", AttachWebSocketAsync);
+        router.Map("POST", "/containers/{id}/attach", Permission.Admin, AttachAsync);
+        router.Map("POST", "/containers/{id}/resize", Permission.Admin, ResizeAsync);
+        router.Map("GET", "/containers/{id}/attach/ws", Permission.Admin, AttachWebSocketAsync);
     }
 
     private Task AttachAsync(ApiRequest request)

@@ -24,14 +24,14 @@ internal sealed class BuildApi(EngineDependencies parts)
             Logs = parts.Logs,
         });
         buildKit.Map(router);
-        router.Map("POST", "/build", r =>
+        router.Map("POST", "/build", Permission.Admin, r =>
         {
             var request = BuildQuery.Read(r, parts.BuildRunner.Check);
             return BuildQuery.HasSession(r)
                 ? buildKit.Builds.RunAsync(r, request)
                 : JsonProgressStream.RunAsync(r, progress => parts.Builds.BuildAsync(request, parts.BuildRunner, progress, r.Stop));
         });
-        router.Map("POST", "/orch/build", async r =>
+        router.Map("POST", "/orch/build", Permission.Admin, async r =>
         {
             using var kept = parts.Builds.TakeContext(r.Query(BuildExtras.Mark) ?? "")
                 ?? throw new ApiException(404, "the daemon does not have these files: send them with POST /build");
@@ -39,7 +39,7 @@ internal sealed class BuildApi(EngineDependencies parts)
             request = request with { Client = new UploadBuildClient(request, kept) };
             await JsonProgressStream.RunAsync(r, progress => parts.Builds.BuildAsync(request, parts.BuildRunner, progress, r.Stop));
         });
-        router.Map("POST", "/build/prune", async r =>
+        router.Map("POST", "/build/prune", Permission.Admin, async r =>
         {
             var limits = new CacheLimits(
                 Bytes(r, "reserved-space") is > 0 and var reserved ? reserved : Bytes(r, "keep-storage"), Bytes(r, "max-used-space"),
@@ -62,7 +62,7 @@ internal sealed class BuildApi(EngineDependencies parts)
                     CachesDeleted = [.. report.Removed.Select(i => i.Deleted ?? i.Untagged ?? "")], SpaceReclaimed = report.SpaceReclaimed,
                 });
         });
-        router.Map("POST", "/build/cancel", async r =>
+        router.Map("POST", "/build/cancel", Permission.Admin, async r =>
         {
             await buildKit.Builds.CancelAsync(r.Query("id") ?? "");
             await r.ReplyAsync(204);

@@ -19,19 +19,19 @@ internal sealed class ContainerApi(EngineDependencies parts)
 
     internal void Map(ApiRouter router)
     {
-        router.Map("GET", "/containers/json", ListAsync);
-        router.Map("POST", "/containers/create", CreateAsync);
-        router.Map("POST", "/containers/prune", PruneAsync);
-        router.Map("GET", "/containers/{id}/json", InspectAsync);
-        router.Map("GET", "/containers/{id}/logs", LogsAsync);
-        router.Map("POST", "/containers/{id}/start", StartAsync);
-        router.Map("POST", "/containers/{id}/stop", StopAsync);
-        router.Map("POST", "/containers/{id}/restart", RestartAsync);
-        router.Map("POST", "/containers/{id}/kill", KillAsync);
-        router.Map("POST", "/containers/{id}/rename", RenameAsync);
-        router.Map("POST", "/containers/{id}/wait", WaitAsync);
-        router.Map("DELETE", "/containers/{id}", RemoveAsync);
-        router.Map("DELETE", "/containers/{id}/{alias}", UnlinkAsync);
+        router.Map("GET", "/containers/json", Permission.ReadStack, ListAsync);
+        router.Map("POST", "/containers/create", Permission.Admin, CreateAsync);
+        router.Map("POST", "/containers/prune", Permission.Admin, PruneAsync);
+        router.Map("GET", "/containers/{id}/json", Permission.ReadStack, InspectAsync);
+        router.Map("GET", "/containers/{id}/logs", Permission.ReadStack, LogsAsync);
+        router.Map("POST", "/containers/{id}/start", Permission.Admin, StartAsync);
+        router.Map("POST", "/containers/{id}/stop", Permission.Admin, StopAsync);
+        router.Map("POST", "/containers/{id}/restart", Permission.Admin, RestartAsync);
+        router.Map("POST", "/containers/{id}/kill", Permission.Admin, KillAsync);
+        router.Map("POST", "/containers/{id}/rename", Permission.Admin, RenameAsync);
+        router.Map("POST", "/containers/{id}/wait", Permission.Admin, WaitAsync);
+        router.Map("DELETE", "/containers/{id}", Permission.Admin, RemoveAsync);
+        router.Map("DELETE", "/containers/{id}/{alias}", Permission.Admin, UnlinkAsync);
     }
 
     private async Task ListAsync(ApiRequest request)

@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Api;
 /// <summary><c>GET /system/df</c>: disk usage of images, containers, volumes and the build cache.</summary>
 internal sealed class DiskUsageApi(EngineDependencies parts)
 {
-    internal void Map(ApiRouter router) => router.Map("GET", "/system/df", RespondAsync);
+    internal void Map(ApiRouter router) => router.Map("GET", "/system/df", Permission.ReadCluster, RespondAsync);
 
     private async Task RespondAsync(ApiRequest request)
     {

@@ -11,14 +11,14 @@ internal sealed class DistributionApi(EngineDependencies parts)
 {
     internal void Map(ApiRouter router)
     {
-        router.Map("POST", "/auth", LogInAsync);
-        router.Map("GET", "/images/search", SearchAsync);
-        router.Map("POST", "/images/{name*}/push", PushAsync);
-        router.Map("GET", "/distribution/{name*}/json", DistributionAsync);
-        router.Map("GET", "/orch/manifests/{name*}",
+        router.Map("POST", "/auth", Permission.Admin, LogInAsync);
+        router.Map("GET", "/images/search", Permission.Admin, SearchAsync);
+        router.Map("POST", "/images/{name*}/push", Permission.Admin, PushAsync);
+        router.Map("GET", "/distribution/{name*}/json", Permission.Admin, DistributionAsync);
+        router.Map("GET", "/orch/manifests/{name*}", Permission.Admin,
             async r => await r.ReplyAsync(
                 await parts.Images.Registries.DescribeManifestAsync(r.Argument("name"), r.RegistryCredentials(), r.Stop)));
-        router.Map("PUT", "/orch/manifests/{name*}", async r => await r.ReplyAsync(new CreatedReply
+        router.Map("PUT", "/orch/manifests/{name*}", Permission.Admin, async r => await r.ReplyAsync(new CreatedReply
         {
             Id = await parts.Images.Registries.PushListAsync(
                 r.Argument("name"), await r.BodyAsync<ManifestList>(), r.RegistryCredentials(), r.Stop),

@@ -7,7 +7,7 @@ namespace Orchestrator.Worker.Api;
 /// <summary><c>GET /events</c>: events of this engine and, on a manager, of the cluster.</summary>
 internal sealed class EventApi(EngineDependencies parts)
 {
-    internal void Map(ApiRouter router) => router.Map("GET", "/events", WatchAsync);
+    internal void Map(ApiRouter router) => router.Map("GET", "/events", Permission.ReadStack, WatchAsync);
 
     private async Task WatchAsync(ApiRequest request)
     {

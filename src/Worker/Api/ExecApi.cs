@@ -16,10 +16,11 @@ internal sealed class ExecApi(EngineDependencies parts)
 {
     internal void Map(ApiRouter router)
     {
-        router.Map("POST", "/containers/{id}/exec", CreateAsync);
-        router.Map("POST", "/exec/{id}/start", StartAsync);
-        router.Map("POST", "/exec/{id}/resize", ResizeAsync);
-        router.Map("GET", "/exec/{id}/json", request => request.ReplyAsync(parts.Containers.Execs.Find(request.Argument("id")).Inspect()));
+        router.Map("POST", "/containers/{id}/exec", Permission.Exec, CreateAsync);
+        router.Map("POST", "/exec/{id}/start", Permission.Exec, StartAsync);
+        router.Map("POST", "/exec/{id}/resize", Permission.Exec, ResizeAsync);
+        router.Map("GET", "/exec/{id}/json", Permission.Exec,
+            request => request.ReplyAsync(parts.Containers.Execs.Find(request.Argument("id")).Inspect()));
     }
 
     private async Task CreateAsync(ApiRequest request)

@@ -23,13 +23,13 @@ internal sealed class FileApi(EngineDependencies parts)
             ContainerReadOnlyException => new ApiException(403, failure.Message, inner: failure),
             _ => null,
         });
-        router.Map("HEAD", "/containers/{id}/archive", StatAsync);
-        router.Map("GET", "/containers/{id}/archive", ReadAsync);
-        router.Map("PUT", "/containers/{id}/archive", ExtractAsync);
-        router.Map("GET", "/orch/containers/{id}/files", ListAsync);
-        router.Map("GET", "/containers/{id}/changes", ChangesAsync);
-        router.Map("GET", "/containers/{id}/export", ExportAsync);
-        router.Map("POST", "/commit", CommitAsync);
+        router.Map("HEAD", "/containers/{id}/archive", Permission.Exec, StatAsync);
+        router.Map("GET", "/containers/{id}/archive", Permission.Exec, ReadAsync);
+        router.Map("PUT", "/containers/{id}/archive", Permission.Exec, ExtractAsync);
+        router.Map("GET", "/orch/containers/{id}/files", Permission.Exec, ListAsync);
+        router.Map("GET", "/containers/{id}/changes", Permission.Exec, ChangesAsync);
+        router.Map("GET", "/containers/{id}/export", Permission.Exec, ExportAsync);
+        router.Map("POST", "/commit", Permission.Admin, CommitAsync);
     }
 
     private async Task StatAsync(ApiRequest request) =>

@@ -9,21 +9,21 @@ internal sealed class ImageApi(EngineDependencies parts)
 {
     internal void Map(ApiRouter router)
     {
-        router.Map("GET", "/images/json", ListAsync);
-        router.Map("POST", "/images/prune", PruneAsync);
-        router.Map("GET", "/images/{name*}/json", async r =>
+        router.Map("GET", "/images/json", Permission.ReadCluster, ListAsync);
+        router.Map("POST", "/images/prune", Permission.Admin, PruneAsync);
+        router.Map("GET", "/images/{name*}/json", Permission.ReadCluster, async r =>
         {
             var image = await parts.Images.InspectAsync(r.Argument("name"), r.Stop, PlatformQuery.One(r, "platform"));
             await r.ReplyAsync(ImageResponses.Inspect(image, r.Version) with { Manifests = Manifests(r, image) });
         });
-        router.Map("GET", "/images/{name*}/history", async r =>
+        router.Map("GET", "/images/{name*}/history", Permission.Admin, async r =>
         {
             await r.ReplyAsync<IReadOnlyList<ImageHistoryItem>>(
                 [.. (await parts.Images.HistoryAsync(r.Argument("name"), r.Stop, PlatformQuery.One(r, "platform")))
                     .Select(ImageResponses.History)]);
         });
-        router.Map("POST", "/images/{name*}/tag", TagAsync);
-        router.Map("DELETE", "/images/{name*}", RemoveAsync);
+        router.Map("POST", "/images/{name*}/tag", Permission.Admin, TagAsync);
+        router.Map("DELETE", "/images/{name*}", Permission.Admin, RemoveAsync);
     }
 
     private async Task ListAsync(ApiRequest request)

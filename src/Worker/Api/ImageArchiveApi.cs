@@ -10,10 +10,10 @@ internal sealed class ImageArchiveApi(EngineDependencies parts)
 {
     internal void Map(ApiRouter router)
     {
-        router.Map("POST", "/images/load", LoadAsync);
-        router.Map("POST", "/images/create", CreateAsync);
-        router.Map("GET", "/images/get", r => SaveAsync(r, [.. r.Queries("names")]));
-        router.Map("GET", "/images/{name*}/get", r => SaveAsync(r, [r.Argument("name")]));
+        router.Map("POST", "/images/load", Permission.Admin, LoadAsync);
+        router.Map("POST", "/images/create", Permission.Admin, CreateAsync);
+        router.Map("GET", "/images/get", Permission.Admin, r => SaveAsync(r, [.. r.Queries("names")]));
+        router.Map("GET", "/images/{name*}/get", Permission.Admin, r => SaveAsync(r, [r.Argument("name")]));
     }
 
     private Task LoadAsync(ApiRequest request)

@@ -11,11 +11,11 @@ internal sealed class LimitApi(EngineDependencies parts)
 
     internal void Map(ApiRouter router)
     {
-        router.Map("POST", "/containers/{id}/pause", PauseAsync);
-        router.Map("POST", "/containers/{id}/unpause", UnpauseAsync);
-        router.Map("POST", "/containers/{id}/update", UpdateAsync);
-        router.Map("GET", "/containers/{id}/top", TopAsync);
-        router.Map("GET", "/containers/{id}/stats", StatsAsync);
+        router.Map("POST", "/containers/{id}/pause", Permission.Admin, PauseAsync);
+        router.Map("POST", "/containers/{id}/unpause", Permission.Admin, UnpauseAsync);
+        router.Map("POST", "/containers/{id}/update", Permission.Admin, UpdateAsync);
+        router.Map("GET", "/containers/{id}/top", Permission.ReadStack, TopAsync);
+        router.Map("GET", "/containers/{id}/stats", Permission.ReadStack, StatsAsync);
     }
 
     private async Task PauseAsync(ApiRequest request)

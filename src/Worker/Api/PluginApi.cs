@@ -16,32 +16,32 @@ internal sealed class PluginApi(EngineDependencies parts)
 
     internal void Map(ApiRouter router)
     {
-        router.Map("GET", "/plugins", ListAsync);
-        router.Map("GET", "/plugins/privileges",
+        router.Map("GET", "/plugins", Permission.Admin, ListAsync);
+        router.Map("GET", "/plugins/privileges", Permission.Admin,
             async r => await r.ReplyAsync(await Registry(r, NoProgress.Progress).PrivilegesAsync(Remote(r), r.Stop)));
-        router.Map("POST", "/plugins/pull", PullAsync);
-        router.Map("POST", "/plugins/create", CreateAsync);
-        router.Map("GET", "/plugins/{name*}/json", r => r.ReplyAsync(Plugins.Find(r.Argument("name"))));
-        router.Map("DELETE", "/plugins/{name*}",
+        router.Map("POST", "/plugins/pull", Permission.Admin, PullAsync);
+        router.Map("POST", "/plugins/create", Permission.Admin, CreateAsync);
+        router.Map("GET", "/plugins/{name*}/json", Permission.Admin, r => r.ReplyAsync(Plugins.Find(r.Argument("name"))));
+        router.Map("DELETE", "/plugins/{name*}", Permission.Admin,
             async r => await r.ReplyAsync(await Plugins.RemoveAsync(r.Argument("name"), r.Flag("force"))));
-        router.Map("POST", "/plugins/{name*}/enable", async r =>
+        router.Map("POST", "/plugins/{name*}/enable", Permission.Admin, async r =>
         {
             await Plugins.EnableAsync(r.Argument("name"), (int)Math.Min(r.OptionalNumber("timeout") ?? 0, 3600));
             await r.ReplyAsync(200);
         });
-        router.Map("POST", "/plugins/{name*}/disable", async r =>
+        router.Map("POST", "/plugins/{name*}/disable", Permission.Admin, async r =>
         {
             await Plugins.DisableAsync(r.Argument("name"), r.Flag("force"));
             await r.ReplyAsync(200);
         });
-        router.Map("POST", "/plugins/{name*}/set", async r =>
+        router.Map("POST", "/plugins/{name*}/set", Permission.Admin, async r =>
         {
             await Plugins.SetAsync(r.Argument("name"), await r.BodyAsync<IReadOnlyList<string>>());
             await r.ReplyAsync(204);
         });
-        router.Map("POST", "/plugins/{name*}/push",
+        router.Map("POST", "/plugins/{name*}/push", Permission.Admin,
             r => JsonProgressStream.RunAsync(r, progress => Plugins.PushAsync(r.Argument("name"), Registry(r, progress), r.Stop)));
-        router.Map("POST", "/plugins/{name*}/upgrade", async r =>
+        router.Map("POST", "/plugins/{name*}/upgrade", Permission.Admin, async r =>
         {
             var granted = await r.BodyAsync<IReadOnlyList<PluginPrivilege>>();
             await JsonProgressStream.RunAsync(

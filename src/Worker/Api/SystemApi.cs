@@ -18,10 +18,10 @@ internal sealed class SystemApi(EngineDependencies parts)
 
     internal void Map(ApiRouter router)
     {
-        router.Map("GET", "/_ping", PingAsync);
-        router.Map("HEAD", "/_ping", PingAsync);
-        router.Map("GET", "/version", r => r.ReplyAsync(Version()));
-        router.Map("GET", "/info", async r => await r.ReplyAsync(await InfoAsync(r.Stop)));
+        router.Map("GET", "/_ping", Permission.Basic, PingAsync);
+        router.Map("HEAD", "/_ping", Permission.Basic, PingAsync);
+        router.Map("GET", "/version", Permission.Basic, r => r.ReplyAsync(Version()));
+        router.Map("GET", "/info", Permission.Basic, async r => await r.ReplyAsync(await InfoAsync(r.Stop)));
     }
 
     private async Task PingAsync(ApiRequest request)

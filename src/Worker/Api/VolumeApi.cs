@@ -13,12 +13,12 @@ internal sealed class VolumeApi(EngineDependencies parts)
     internal void Map(ApiRouter router)
     {
         router.MapFault(Translate);
-        router.Map("GET", "/volumes", ListAsync);
-        router.Map("POST", "/volumes/create", CreateAsync);
-        router.Map("POST", "/volumes/prune", PruneAsync);
-        router.Map("GET", "/volumes/{name}", InspectAsync);
-        router.Map("DELETE", "/volumes/{name}", RemoveAsync);
-        router.Map("PUT", "/volumes/{name}", UpdateAsync);
+        router.Map("GET", "/volumes", Permission.ReadCluster, ListAsync);
+        router.Map("POST", "/volumes/create", Permission.Admin, CreateAsync);
+        router.Map("POST", "/volumes/prune", Permission.Admin, PruneAsync);
+        router.Map("GET", "/volumes/{name}", Permission.ReadCluster, InspectAsync);
+        router.Map("DELETE", "/volumes/{name}", Permission.Admin, RemoveAsync);
+        router.Map("PUT", "/volumes/{name}", Permission.Admin, UpdateAsync);
     }
 
     internal static Volume Show(VolumeView view) => new()

@@ -41,7 +41,7 @@ internal sealed class BuildKitApi
 
     internal void Map(ApiRouter router)
     {
-        router.Map("POST", "/session", sessions.ServeAsync);
-        router.Map("POST", "/grpc", async r => await (await server.Value).ServeAsync(await r.UpgradeAsync("h2c")));
+        router.Map("POST", "/session", Permission.Admin, sessions.ServeAsync);
+        router.Map("POST", "/grpc", Permission.Admin, async r => await (await server.Value).ServeAsync(await r.UpgradeAsync("h2c")));
     }
 }

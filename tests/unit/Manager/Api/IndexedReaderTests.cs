@@ -98,7 +98,8 @@ public sealed class IndexedReaderTests
         var view = new ManagersView(new("self"), null, []);
         var line = WatchPlan.First(new(State, new(ApiFilters.None, ApiFilters.None, ApiFilters.None), view.Self, view))
             with { Gone = ["x"] };
-        router.Map("GET", "/line", async r => await (await r.LinesAsync()).StreamAsync(json => WatchApi.WriteAsync(json, line), r.Stop));
+        router.Map("GET", "/line", Permission.Admin,
+            async r => await (await r.LinesAsync()).StreamAsync(json => WatchApi.WriteAsync(json, line), r.Stop));
         var call = await ApiCall.SendAsync(router, "GET", "/line");
         Assert.Equal(ResponseJson.Write(line, ApiVersion.Newest), call.Bytes[..^2]);
         Assert.Equal(call.Text.Length - 1, call.Text.IndexOf('\n', StringComparison.Ordinal));

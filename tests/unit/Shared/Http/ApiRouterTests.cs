@@ -9,7 +9,7 @@ public sealed class ApiRouterTests
     private static ApiRouter Echo(string method, string template)
     {
         var router = ApiCall.Router();
-        router.Map(method, template,
+        router.Map(method, template, Permission.Admin,
             r => r.ReplyAsync(new ErrorReply { Message = template.Contains("{id", StringComparison.Ordinal) ? r.Argument("id") : "here" }));
         return router;
     }
@@ -83,8 +83,9 @@ public sealed class ApiRouterTests
     public async Task An_error_is_a_message_with_its_problems()
     {
         var router = ApiCall.Router();
-        router.Map("GET", "/bad", _ => throw new ApiException(409, "two things", [new Problem("A", "one"), new Problem("B", "two")]));
-        router.Map("GET", "/broken", _ => throw new InvalidOperationException("inside"));
+        router.Map("GET", "/bad", Permission.Admin,
+            _ => throw new ApiException(409, "two things", [new Problem("A", "one"), new Problem("B", "two")]));
+        router.Map("GET", "/broken", Permission.Admin, _ => throw new InvalidOperationException("inside"));
         var call = await ApiCall.SendAsync(router, "GET", "/bad");
         Assert.Equal(409, call.Status);
         Assert.Equal("two things", call.Json.GetProperty("message").GetString());
@@ -97,7 +98,7 @@ public sealed class ApiRouterTests
     {
         var router = ApiCall.Router();
         router.MapFault(e => e is TimeoutException ? new ApiException(418, "too slow") : null);
-        router.Map("GET", "/slow", _ => throw new TimeoutException());
+        router.Map("GET", "/slow", Permission.Admin, _ => throw new TimeoutException());
         Assert.Equal(418, (await ApiCall.SendAsync(router, "GET", "/slow")).Status);
     }
 
@@ -107,7 +108,7 @@ public sealed class ApiRouterTests
     public async Task A_bad_body_is_a_400_that_names_the_place(string body, string sentence)
     {
         var router = ApiCall.Router();
-        router.Map("POST", "/networks/create", async r => await r.ReplyAsync(await r.BodyAsync<NetworkCreateRequest>()));
+        router.Map("POST", "/networks/create", Permission.Admin, async r => await r.ReplyAsync(await r.BodyAsync<NetworkCreateRequest>()));
         var call = await ApiCall.SendAsync(router, "POST", "/networks/create", body);
         Assert.Equal(400, call.Status);
         Assert.Contains(sentence, call.Text, StringComparison.Ordinal);
@@ -120,7 +121,7 @@ public sealed class ApiRouterTests
     public async Task No_body_is_an_empty_one(string? body)
     {
         var router = ApiCall.Router();
-        router.Map("POST", "/volumes/create", async r => await r.ReplyAsync(await r.BodyAsync<VolumeCreateRequest>()));
+        router.Map("POST", "/volumes/create", Permission.Admin, async r => await r.ReplyAsync(await r.BodyAsync<VolumeCreateRequest>()));
         var call = await ApiCall.SendAsync(router, "POST", "/volumes/create", body);
         Assert.Equal((200, ""), (call.Status, call.Json.GetProperty("Name").GetString()));
     }
@@ -129,7 +130,7 @@ public sealed class ApiRouterTests
     public async Task A_query_that_is_no_number_is_a_400_that_names_it()
     {
         var router = ApiCall.Router();
-        router.Map("GET", "/n", r => r.ReplyAsync(new CreatedReply { Id = r.Number("version").ToString() }));
+        router.Map("GET", "/n", Permission.Admin, r => r.ReplyAsync(new CreatedReply { Id = r.Number("version").ToString() }));
         Assert.Contains("'version' must be a whole number, not '-1'", (await ApiCall.SendAsync(router, "GET", "/n?version=-1")).Text,
             StringComparison.Ordinal);
         Assert.Contains("'version' is required", (await ApiCall.SendAsync(router, "GET", "/n")).Text, StringComparison.Ordinal);
@@ -140,7 +141,7 @@ public sealed class ApiRouterTests
     public async Task Json_lines_come_one_a_line()
     {
         var router = ApiCall.Router();
-        router.Map("GET", "/lines", async r =>
+        router.Map("GET", "/lines", Permission.Admin, async r =>
         {
             var lines = await r.LinesAsync();
             await lines.WriteAsync(new ErrorReply { Message = "a" }, r.Stop);
@@ -166,7 +167,7 @@ public sealed class ApiRouterTests
     public async Task A_value_that_does_not_fit_is_named_in_the_callers_words(string body, string sentence)
     {
         var router = ApiCall.Router();
-        router.Map("POST", "/spec", async request => await request.ReplyAsync(await request.BodyAsync<NodeSpec>()));
+        router.Map("POST", "/spec", Permission.Admin, async request => await request.ReplyAsync(await request.BodyAsync<NodeSpec>()));
         var response = await ApiCall.SendAsync(router, "POST", "/spec", body);
         Assert.Equal((400, sentence), (response.Status, response.Json.GetProperty("message").GetString()));
     }

@@ -24,13 +24,14 @@ public sealed class HijackTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         var router = new ApiRouter("test", TimeProvider.System, NullLogger<ApiRouter>.Instance);
-        router.Map("GET", "/plain", r => r.ReplyAsync(new ErrorReply { Message = "plain" }));
-        router.Map("POST", "/refused", _ => throw new ApiException(409, "not now"));
-        router.Map("POST", "/taken", TakenAsync);
-        router.Map("POST", "/raw", RawAsync);
-        router.Map("GET", "/socket", SocketAsync);
-        router.Map("POST", "/spec", async r => await r.ReplyAsync(await r.BodyAsync<ExecStartRequest>()));
-        router.Map("POST", "/curt", async r => await (await r.HijackAsync(LogFraming.Raw)).Output.WriteAsync("<end>"u8.ToArray(), None));
+        router.Map("GET", "/plain", Permission.Admin, r => r.ReplyAsync(new ErrorReply { Message = "plain" }));
+        router.Map("POST", "/refused", Permission.Admin, _ => throw new ApiException(409, "not now"));
+        router.Map("POST", "/taken", Permission.Admin, TakenAsync);
+        router.Map("POST", "/raw", Permission.Admin, RawAsync);
+        router.Map("GET", "/socket", Permission.Admin, SocketAsync);
+        router.Map("POST", "/spec", Permission.Admin, async r => await r.ReplyAsync(await r.BodyAsync<ExecStartRequest>()));
+        router.Map("POST", "/curt", Permission.Admin,
+            async r => await (await r.HijackAsync(LogFraming.Raw)).Output.WriteAsync("<end>"u8.ToArray(), None));
         host = await HttpHost.StartAsync(
             server => server.ListenUnixSocket(path, endpoint =>
             {

@@ -97,7 +97,7 @@ public sealed class EngineResponsesTests
     public async Task A_build_that_asks_for_too_much_is_refused_with_everything()
     {
         var router = ApiCall.Router();
-        router.Map("POST", "/build", r =>
+        router.Map("POST", "/build", Permission.Admin, r =>
         {
             BuildQuery.Read(r, _ => []);
             return r.ReplyAsync(200);
