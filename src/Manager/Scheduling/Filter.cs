@@ -28,7 +28,7 @@ internal sealed record Filter(
     [
         new((_, _) => [(node, _) => node.IsAvailable], (_, n) => $"{Nodes(n)} not available for new tasks"),
         new(KnowsFeatures, (task, n) => $"an older release on {Nodes(n)}, which lacks a feature that the service needs: {Lacked(task, n)}"),
-        new(HasResources, (task, n) => $"insufficient resources on {Nodes(n)}{Wanted(task)}"),
+        new(HasResources, (task, n) => $"insufficient resources on {Nodes(n)}{Wanted(task, n)}"),
         new(MeetsConstraints, (task, n) => $"scheduling constraints not satisfied on {Nodes(n)}: {Unmet(task, n)}"),
         new(HasPlugins, (task, n) => $"missing plugin on {Nodes(n)}: {string.Join(", ", VolumeDrivers.PluginsOf(task.Spec))}"),
         new((task, set) => set.ClusterVolumes.Tests(task), (_, n) => $"cluster volume not available on {Nodes(n)}")
@@ -58,14 +58,24 @@ internal sealed record Filter(
         string.Join(
             ", ", task.NetworksAttachments.SelectMany(a => a.Addresses).Select(Ipv4Subnet.FromHostAddress).OfType<Ipv4Subnet>().Distinct());
 
-    private static string Wanted(ServiceTask task)
+    /// <summary>Names the nodes' sizes and not their free resources: those change with every task, and each new text is a log entry.</summary>
+    private static string Wanted(ServiceTask task, IReadOnlyList<Node> nodes)
     {
-        var reserved = task.Spec.Resources?.Reservations ?? new();
-        var cpus = reserved.NanoCpus == 0 ? null : string.Create(CultureInfo.InvariantCulture, $"{reserved.NanoCpus / 1e9m:0.###} CPUs");
-        var memory = reserved.MemoryBytes == 0
-            ? null
-            : string.Create(CultureInfo.InvariantCulture, $"{reserved.MemoryBytes / 1048576m:0.###} MiB of memory");
-        return $": {string.Join(" and ", new[] { cpus, memory }.Where(w => w is not null))} wanted by each task";
+        var wanted = task.Spec.Resources?.Reservations ?? new();
+        var sizes = nodes.Select(node => node.Description?.Resources ?? new()).ToList();
+        var max = Amounts(sizes.Max(size => size.NanoCpus), sizes.Max(size => size.MemoryBytes));
+        var isReserved = sizes.Exists(size => size.NanoCpus >= wanted.NanoCpus && size.MemoryBytes >= wanted.MemoryBytes);
+        return $": {Amounts(wanted.NanoCpus, wanted.MemoryBytes)} wanted by each task, but "
+            + (isReserved ? $"other tasks reserve too much of a node's {max}" : $"{(nodes.Count == 1 ? "it has" : "they have at most")} {max}");
+
+        string Amounts(long nanoCpus, long bytes)
+        {
+            var cpus = string.Create(CultureInfo.InvariantCulture, $"{nanoCpus / 1e9m:0.###} {(nanoCpus == 1_000_000_000 ? "CPU" : "CPUs")}");
+            var memory = bytes >= 1L << 30
+                ? string.Create(CultureInfo.InvariantCulture, $"{bytes / 1073741824m:0.##} GiB of memory")
+                : string.Create(CultureInfo.InvariantCulture, $"{bytes / 1048576m:0.###} MiB of memory");
+            return wanted.NanoCpus == 0 ? memory : wanted.MemoryBytes == 0 ? cpus : $"{cpus} and {memory}";
+        }
     }
 
     /// <summary>

@@ -16,7 +16,7 @@ public sealed class RefusalTests : IAsyncLifetime
     [InlineData("image: busybox:latest\n    deploy: {placement: {constraints: [node.labels.disk == ssd]}}",
         "scheduling constraints not satisfied on 1 node: node.labels.disk == ssd")]
     [InlineData("image: busybox:latest\n    deploy: {resources: {reservations: {cpus: '640', memory: 900G}}}",
-        "insufficient resources on 1 node: 640 CPUs and 921600 MiB of memory wanted")]
+        "insufficient resources on 1 node: 640 CPUs and 900 GiB of memory wanted")]
     public async Task A_service_that_cannot_run_fails_the_deploy_with_the_reason_that_service_ps_gives_too(string service, string reason)
     {
         var file = await CliHost.WriteAsync(host, "bad.yml", $"services:\n  a:\n    {service}\n");

@@ -24,7 +24,9 @@ public sealed class ScheduleTests
         var scene = new Scene(3);
         scene.Create(Placed("web", new() { Constraints = ["node.role==manager"] }, memory: 2L << 30));
         scene.Settle();
-        Assert.Equal("no suitable node (insufficient resources on 3 nodes: 2048 MiB of memory wanted by each task)", Error(scene));
+        Assert.Equal(
+            "no suitable node (insufficient resources on 3 nodes: 2 GiB of memory wanted by each task, but they have at most 1 GiB of memory)",
+            Error(scene));
         Assert.Equal(TaskState.Pending, scene.Tasks[0].Status.State);
     }
 
@@ -95,7 +97,9 @@ public sealed class ScheduleTests
         scene.Create(Placed("web", new(), memory: 400 << 20) with { Mode = new() { Replicated = new() { Replicas = 3 } } });
         scene.Settle();
         Assert.Equal(2, scene.Tasks.Count(t => t.Status.State == TaskState.Assigned));
-        Assert.Equal("no suitable node (insufficient resources on 1 node: 400 MiB of memory wanted by each task)",
+        Assert.Equal(
+            "no suitable node (insufficient resources on 1 node: 400 MiB of memory wanted by each task, "
+            + "but other tasks reserve too much of a node's 1 GiB of memory)",
             scene.Tasks.Single(t => t.Status.State == TaskState.Pending).Status.Err);
     }
 
