@@ -118,7 +118,7 @@ internal static class ArgumentNormalizer
             && !AttachedValue(token, options);
     }
 
-    private static bool IsSwitch(Option option) => option.ValueType == typeof(bool) || option.ValueType == typeof(bool?);
+    internal static bool IsSwitch(Option option) => option.ValueType == typeof(bool) || option.ValueType == typeof(bool?);
 
     /// <summary>Whether the word contains the value, as in <c>-p80:80</c>.</summary>
     private static bool AttachedValue(string token, IEnumerable<Option> options) =>

@@ -3,6 +3,7 @@ using System.CommandLine.Parsing;
 using System.Runtime.InteropServices;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Client.Registries;
+using Orchestrator.Cli.Commands.Help;
 using Orchestrator.Lab;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
@@ -108,38 +109,29 @@ internal static class CommandLine
         if (args.Length == 0)
             args = ["--help"];
         var words = ArgumentNormalizer.Normalize(root, args);
+        if (words.Unknown is HelpCommand.Name)
+            return await WriteHelpAsync(words, shell);
         if (words.Unknown is { } unknown)
-            return await RefuseWordAsync(words, unknown, shell);
+            throw HelpCommand.Unknown(words.Path, words.Command, unknown);
         var parsed = root.Parse(words.Tokens, new ParserConfiguration { ResponseFileTokenReplacer = null, EnablePosixBundling = true });
         if (UnknownFlag(parsed) is { } flag)
             return await RefuseAsync(parsed, shell, flag);
-        if (parsed.Errors.Count > 0 && parsed.Action is not System.CommandLine.Help.HelpAction)
+        if (parsed.Action is System.CommandLine.Help.HelpAction)
+            return await WriteHelpAsync(words, shell);
+        if (parsed.Errors.Count > 0)
             return await RefuseAsync(parsed, shell, unknownFlag: null);
-        var asksForHelp = parsed.Action is System.CommandLine.Help.HelpAction;
-        await using var help = new StringWriter();
-        var code = await parsed.InvokeAsync(
+        return await parsed.InvokeAsync(
             new InvocationConfiguration
             {
-                EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null, Output = asksForHelp
-                    ? help
-                    : shell.Out, Error = shell.Error,
+                EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null, Output = shell.Out, Error = shell.Error,
             },
             stop);
-        if (asksForHelp)
-            await shell.Out.WriteAsync(WithUsage(help.ToString(), Usage(words.Path, words.Command)));
-        return code;
     }
 
-    /// <summary>
-    /// Replaces the usage in the parser's help, which has the options last. They must come before the arguments: what follows an image is
-    /// the program's.
-    /// </summary>
-    internal static string WithUsage(string help, string usage)
+    private static async Task<int> WriteHelpAsync(NormalizedArguments words, Shell shell)
     {
-        const string heading = "Usage:\n";
-        var at = help.IndexOf(heading, StringComparison.Ordinal) + heading.Length;
-        var end = at < heading.Length ? -1 : help.IndexOf('\n', at);
-        return end < 0 ? help : $"{help[..at]}  {usage}{help[end..]}";
+        await shell.Out.WriteAsync(HelpText.Write(words.Path, words.Command, shell.Screen));
+        return 0;
     }
 
     /// <summary>
@@ -171,7 +163,7 @@ internal static class CommandLine
                 : "";
             await shell.Error.WriteLineAsync($"unknown flag: {unknownFlag}{hint}");
         }
-        else if (current.Subcommands.Count > 0)
+        else if (current is { Subcommands.Count: > 0, Arguments.Count: 0 })
         {
             await shell.Error.WriteLineAsync($"orch: '{path}' needs a command");
         }
@@ -179,22 +171,8 @@ internal static class CommandLine
         {
             await shell.Error.WriteLineAsync(Arguments(parsed, path, current));
         }
-        await shell.Error.WriteLineAsync($"\nUsage:  {Usage(path, current)}\n\nRun '{path} --help' for more information");
+        await shell.Error.WriteLineAsync(HelpCommand.Footer(path, current));
         return unknownFlag is null ? 1 : BadFlag;
-    }
-
-    private static async Task<int> RefuseWordAsync(NormalizedArguments words, string unknown, Shell shell)
-    {
-        if (CommandTable.IsRoot(words.Command) && UnsupportedCommands.Reason(unknown) is { } reason)
-        {
-            await shell.Error.WriteLineAsync($"orch has no command '{unknown}': {reason}");
-            return 1;
-        }
-
-        var known = CommandTable.IsRoot(words.Command) ? CommandTable.Names : words.Command.Subcommands.Select(c => c.Name);
-        var hint = Spelling.Nearest(unknown, known) is { } near ? $", did you mean '{near}'?" : "";
-        await shell.Error.WriteLineAsync($"orch: unknown command: {words.Path} {unknown}{hint}\n\nUsage:  {Usage(words.Path, words.Command)}\n\nRun '{words.Path} --help' for more information");
-        return 1;
     }
 
     private static string Arguments(ParseResult parsed, string path, Command current)
@@ -211,7 +189,5 @@ internal static class CommandLine
 
     private static string Count(int arguments) => arguments == 1 ? "1 argument" : $"{arguments} arguments";
 
-    internal static string Usage(string path, Command command) => command.Subcommands.Count > 0
-        ? $"{path} COMMAND"
-        : $"{path} [OPTIONS]{string.Concat(command.Arguments.Select(a => a.Arity.MinimumNumberOfValues == 0 ? $" [{a.Name}]" : $" {a.Name}"))}";
+    internal static string Usage(string path, Command command) => HelpText.Usages(path, command)[0];
 }

@@ -7,6 +7,7 @@ using Orchestrator.Cli.Commands.Daemons;
 using Orchestrator.Cli.Commands.Dashboards;
 using Orchestrator.Cli.Commands.Demo;
 using Orchestrator.Cli.Commands.Files;
+using Orchestrator.Cli.Commands.Help;
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Commands.Inspection;
 using Orchestrator.Cli.Commands.Lab;
@@ -41,7 +42,7 @@ internal static class CommandTable
         "rm", "pause", "unpause", "update", "top", "stats", "images", "build", "builder", "load", "import", "save", "tag", "rmi",
         "history", "pull", "push",
         "login", "logout", "manifest", "registry", "search", "version",
-        "info", "events", "dashboard", "system", "context", "daemon", "runtime", "demo", "lab", "completion",
+        "info", "events", "dashboard", "system", "context", "daemon", "runtime", "demo", "lab", "completion", HelpCommand.Name,
     ];
 
     /// <summary>The root command with the one command that the arguments name, or with all commands if they name none.</summary>
@@ -138,6 +139,7 @@ internal static class CommandTable
         "demo" => DemoCommand.Create(shell),
         "lab" => LabCommands.Create(shell),
         "completion" => CompletionCommand.Create(shell),
+        HelpCommand.Name => HelpCommand.Create(shell),
         CompletionCommand.Hidden => CompletionCommand.Words(shell),
         _ => null,
     };

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Output;
 using Orchestrator.Linux;
@@ -8,6 +9,8 @@ namespace Orchestrator.Cli.Commands;
 /// <summary>The process context of one run of the command line: streams, environment, folder and clock. Tests supply their own.</summary>
 internal sealed class Shell
 {
+    private const int DefaultColumns = 80;
+
     internal required TerminalWriter Out { get; init; }
     internal required TerminalWriter Error { get; init; }
 
@@ -26,8 +29,19 @@ internal sealed class Shell
     /// <summary>Standard output is a terminal that understands control sequences, so lines can be redrawn.</summary>
     internal bool Redraws => IsTerminal && Environment.GetValueOrDefault("TERM") is not "dumb";
 
+    internal bool ErrorIsTerminal { get; init; }
+
+    /// <summary>Like <see cref="Redraws"/>, for standard error.</summary>
+    internal bool ErrorRedraws => ErrorIsTerminal && Environment.GetValueOrDefault("TERM") is not "dumb";
+
+    /// <summary>The width of the terminal at a file descriptor; 0 if it reports none.</summary>
+    internal Func<int, int> ReadColumns { get; init; } = _ => 0;
+
+    /// <summary>The terminal of standard output, at its present width; null for a pipe or a file.</summary>
+    internal Screen? Screen => IsTerminal ? Measure(1) : null;
+
     /// <summary>The same for standard error.</summary>
-    internal bool ErrorRedraws { get; init; }
+    internal Screen? ErrorScreen => ErrorIsTerminal ? Measure(2) : null;
 
     /// <summary>Standard input is a terminal, so keys can be read as they are pressed.</summary>
     internal bool InputIsTerminal { get; init; }
@@ -62,9 +76,17 @@ internal sealed class Shell
         Folder = Directory.GetCurrentDirectory(),
         Time = TimeProvider.System,
         IsTerminal = ConsoleMode.IsTerminal(1),
-        ErrorRedraws = ConsoleMode.IsTerminal(2) && System.Environment.GetEnvironmentVariable("TERM") != "dumb",
+        ErrorIsTerminal = ConsoleMode.IsTerminal(2),
+        ReadColumns = descriptor => ConsoleMode.Size(descriptor)?.Columns ?? 0,
         InputIsTerminal = ConsoleMode.IsTerminal(0),
     };
+
+    /// <summary>An empty NO_COLOR counts as not set (no-color.org).</summary>
+    private Screen Measure(int descriptor) => new(
+        ReadColumns(descriptor) is > 0 and var columns ? columns
+        : int.TryParse(Environment.GetValueOrDefault("COLUMNS"), CultureInfo.InvariantCulture, out var stated) && stated > 0 ? stated
+        : DefaultColumns,
+        Environment.GetValueOrDefault("TERM") is not "dumb" && string.IsNullOrEmpty(Environment.GetValueOrDefault("NO_COLOR")));
 
     private static Dictionary<string, string> EnvironmentOfProcess()
     {

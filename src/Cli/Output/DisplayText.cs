@@ -63,6 +63,40 @@ internal static class DisplayText
         return kept.Append(Cut).Append(' ', columns - 1 - used).ToString();
     }
 
+    /// <summary>Cuts clean text to this many columns. A single word loses its middle, because names and images differ at their ends.</summary>
+    internal static string Shorten(string text, int columns)
+    {
+        if (Width(text) <= columns)
+            return text;
+        if (text.Trim().Contains(' ', StringComparison.Ordinal))
+            return Fit(text, columns).TrimEnd();
+        var (runes, used) = (text.EnumerateRunes().ToList(), 0);
+        var start = runes.Count;
+        while (used + Width(runes[start - 1]) <= (columns - 1) / 2)
+            used += Width(runes[--start]);
+        return Fit(text, columns - used).TrimEnd() + string.Concat(runes[start..].SkipWhile(rune => Width(rune) == 0));
+    }
+
+    /// <summary>Breaks clean text into lines of at most this many columns.</summary>
+    internal static IEnumerable<string> Split(string text, int columns)
+    {
+        var (lines, line, used) = (new List<string>(), new StringBuilder(), 0);
+        foreach (var rune in text.EnumerateRunes())
+        {
+            if (used > 0 && used + Width(rune) > columns)
+            {
+                lines.Add(line.ToString());
+                line.Clear();
+                used = 0;
+            }
+
+            line.Append(rune.ToString());
+            used += Width(rune);
+        }
+
+        return [.. lines, line.ToString()];
+    }
+
     /// <summary>ASCII does not load Wcwidth's tables. Wcwidth returns -1 for a control character, which clean text does not have.</summary>
     private static int Width(Rune rune) => rune.IsAscii ? 1 : Math.Max(0, UnicodeCalculator.GetWidth(rune));
 }

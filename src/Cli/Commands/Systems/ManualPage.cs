@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text;
+using Orchestrator.Cli.Commands.Help;
 
 namespace Orchestrator.Cli.Commands.Systems;
 
@@ -26,6 +27,7 @@ internal sealed record ManualPage(string FileName, string Text)
         var text = new StringBuilder();
         text.Append($".TH \"{PageName(path).ToUpperInvariant()}\" 1 \"\" \"orch {version}\"\n.SH NAME\n{Plain(PageName(path))} \\- {Plain(command.Description)}\n");
         text.Append($".SH SYNOPSIS\n.B {Plain(CommandLine.Usage(path, command))}\n");
+        List(text, "EXAMPLES", HelpExamples.For(path).Select(e => ($"\\fB{Plain(e.Line)}\\fR", (string?)e.Effect)));
         if (command.Aliases.Count > 0)
             text.Append($".SH ALIASES\n{Plain(string.Join(", ", command.Aliases.Order(StringComparer.Ordinal)))}\n");
         List(text, "COMMANDS", command.Subcommands.Where(c => !c.Hidden).OrderBy(c => c.Name, StringComparer.Ordinal)

@@ -1,18 +1,7 @@
 using System.Collections.Immutable;
+using Orchestrator.Cli.Output;
 
 namespace Orchestrator.Cli.Commands.Top;
-
-/// <summary>The severity of a row or a text, which determines its colour.</summary>
-internal enum Severity
-{
-    Plain,
-    Good,
-    Busy,
-    Bad,
-
-    /// <summary>Over, and of no importance any more.</summary>
-    Faint,
-}
 
 /// <summary>The kind of cluster object that a row of the <c>top</c> command shows.</summary>
 internal enum SubjectKind

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using Orchestrator.Cli.Commands.Terminals;
+using Orchestrator.Cli.Output;
 
 namespace Orchestrator.Cli.Commands.Top;
 
@@ -15,7 +16,7 @@ internal sealed class TopScreen : IAsyncDisposable
     internal TopScreen(Shell shell)
     {
         this.shell = shell;
-        hasColours = !shell.Environment.ContainsKey("NO_COLOR");
+        hasColours = shell.Screen is { HasColours: true };
         // xterm: the alternate screen, no cursor, no wrapping of long lines.
         shell.Out.Raw.Write("\e[?1049h\e[?25l\e[?7l\e[2J");
     }
@@ -49,10 +50,7 @@ internal sealed class TopScreen : IAsyncDisposable
         var text = new StringBuilder();
         foreach (var segment in line.Segments)
         {
-            var colour = !hasColours
-                ? ""
-                : segment.Severity switch { Severity.Bad => ";31", Severity.Busy => ";33", Severity.Good => ";32", Severity.Faint =>
-                    ";90", _ => "" };
+            var colour = hasColours && Screen.ColourCode(segment.Severity) is { } code ? $";{code}" : "";
             text.Append($"\e[0{(segment.IsBold ? ";1" : "")}{(line.IsSelected ? ";7" : "")}{colour}m{segment.Text}");
         }
 
