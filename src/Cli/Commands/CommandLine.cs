@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Client.Registries;
 using Orchestrator.Cli.Commands.Help;
+using Orchestrator.Cli.Output;
 using Orchestrator.Lab;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
@@ -44,10 +45,6 @@ internal static class CommandLine
         catch (EngineUnreachableException e)
         {
             return await FailAsync(shell, e.Message, 1);
-        }
-        catch (EngineException e)
-        {
-            return await FailAsync(shell, Message(e), 1);
         }
         catch (RegistryLoginException e)
         {
@@ -99,7 +96,7 @@ internal static class CommandLine
     {
         await shell.Out.FlushAsync(CancellationToken.None);
         if (message.Length > 0)
-            await shell.Error.WriteLineAsync(message);
+            await shell.WriteErrorAsync(message);
         return code;
     }
 
@@ -187,7 +184,7 @@ internal static class CommandLine
             : string.Join('\n', parsed.Errors.Select(e => e.Message));
     }
 
-    private static string Count(int arguments) => arguments == 1 ? "1 argument" : $"{arguments} arguments";
+    private static string Count(int arguments) => Humanized.Count(arguments, "argument");
 
     internal static string Usage(string path, Command command) => HelpText.Usages(path, command)[0];
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Orchestrator.Cli.Commands.Names;
 
 namespace Orchestrator.Cli.Commands;
 
@@ -9,11 +10,13 @@ internal static class Flags
     internal const string FormatWords =
         "'table', 'table TEMPLATE', 'json', or a Go template over the fields that {{json .}} shows";
 
+    internal const string NoTruncName = "--no-trunc";
+
     internal static Option<bool> Quiet(string what) => new("--quiet", "-q") { Description = what };
 
     internal static Option<string?> Format() => new("--format") { Description = FormatWords, HelpName = "string" };
 
-    internal static Option<bool> NoTrunc() => new("--no-trunc") { Description = "Don't truncate output" };
+    internal static Option<bool> NoTrunc() => new(NoTruncName) { Description = "Don't truncate output" };
 
     internal static Option<string[]> Filter() => List("--filter", "Filter output based on conditions provided", "filter", "-f");
 
@@ -79,7 +82,22 @@ internal static class Flags
         command.SetAction(async (parsed, stop) =>
         {
             using var call = new Invocation(parsed, shell);
-            return await act(call, stop);
+            try
+            {
+                return await act(call, stop);
+            }
+            catch (Client.EngineException e)
+            {
+                throw new CommandException(await call.WithHintAsync(CommandLine.Message(e), stop));
+            }
+            catch (CommandException e)
+            {
+                throw new CommandException(await call.WithHintAsync(e.Message, stop), e.ExitCode);
+            }
+            catch (Client.EngineUnreachableException e) when (call.HasClient)
+            {
+                throw new CommandException(DaemonAdvice.Describe(e, call.Client.Address));
+            }
         });
         return command;
     }
@@ -119,8 +137,7 @@ internal static class Flags
             }
             catch (Client.EngineException e)
             {
-                await call.Shell.Out.FlushAsync();
-                await call.Shell.Error.WriteLineAsync(CommandLine.DaemonError(e));
+                await call.Shell.WriteErrorAsync(await call.WithHintAsync(CommandLine.DaemonError(e), CancellationToken.None));
                 failed = true;
             }
         }
@@ -137,7 +154,7 @@ internal static class Flags
             }
             catch (Client.EngineException e) when (force && e.Status == 404)
             {
-                await call.Shell.Error.WriteLineAsync(CommandLine.DaemonError(e));
+                await call.Shell.WriteErrorAsync(CommandLine.DaemonError(e));
             }
         });
 }

@@ -16,6 +16,8 @@ internal sealed class Invocation(ParseResult parsed, Shell shell, EngineClient? 
 
     internal EngineClient Client => client ??= shell.Connect(RootFlags.Parse(parsed));
 
+    internal bool HasClient => client is not null;
+
     /// <summary>The user's settings, which docker uses too.</summary>
     internal ClientConfig Config => ClientConfig.Create(shell.Environment, RootFlags.Parse(parsed).Config);
 
@@ -44,8 +46,14 @@ internal sealed class Invocation(ParseResult parsed, Shell shell, EngineClient? 
 
     /// <summary>Prints rows.</summary>
     /// <param name="format">See <see cref="FormatOf"/>.</param>
-    internal Task WriteAsync<T>(Listing<T> listing, IEnumerable<T> rows, string? format) =>
-        shell.Out.Raw.WriteAsync(listing.Render(rows, format, shell.IsTerminal));
+    internal Task WriteAsync<T>(Listing<T> listing, IEnumerable<T> rows, string? format) => shell.Out.Raw.WriteAsync(
+        TableScreen(format) is { } screen ? listing.RenderTable(rows, screen) : listing.Render(rows, format, shell.IsTerminal));
+
+    /// <summary>The terminal that a table is fitted to. Null for a pipe, and with a format or <c>--no-trunc</c>.</summary>
+    internal Screen? TableScreen(string? format = null) => string.IsNullOrEmpty(format)
+        && !parsed.CommandResult.Command.Options.OfType<Option<bool>>().Any(o => o.Name == Flags.NoTruncName && Get(o))
+        ? shell.Screen
+        : null;
 
     internal bool Has(Option option) => parsed.GetResult(option) is { Implicit: false };
 

@@ -2,16 +2,26 @@ using Orchestrator.Cli.Output;
 
 namespace Orchestrator.Cli.Commands;
 
-/// <summary>Prints the warnings of daemons and nodes.</summary>
+/// <summary>Prints warnings and errors.</summary>
 internal static class WarningLines
 {
     /// <summary>Writes each warning as one line to standard error, after the output so far.</summary>
     internal static async Task WarnAsync(this Invocation call, IEnumerable<string> warnings)
     {
         foreach (var warning in warnings)
-        {
-            await call.Shell.Out.FlushAsync();
-            await call.Shell.Error.WriteLineAsync(DisplayText.Clean(warning));
-        }
+            await call.Shell.WriteErrorAsync(DisplayText.Clean(warning));
     }
+
+    /// <summary>Writes to standard error, after the output so far. A terminal gets plain words, in lines that end between words.</summary>
+    internal static async Task WriteErrorAsync(this Shell shell, string message)
+    {
+        await shell.Out.FlushAsync(CancellationToken.None);
+        await shell.Error.WriteLineAsync(shell.ErrorScreen is { } screen
+            ? string.Join('\n', message.Split('\n').SelectMany(line => Layout(line, screen)))
+            : message);
+    }
+
+    /// <summary>An indented line quotes a log or a file, so it stays as it is.</summary>
+    private static IReadOnlyList<string> Layout(string line, Screen screen) =>
+        line.StartsWith(' ') ? [line] : WordWrap.Lines(ErrorText.Simplify(line), screen.Columns);
 }

@@ -63,7 +63,7 @@ internal static class DisplayText
         return kept.Append(Cut).Append(' ', columns - 1 - used).ToString();
     }
 
-    /// <summary>Cuts clean text to this many columns. A single word loses its middle, because names and images differ at their ends.</summary>
+    /// <summary>Cuts clean text to this many columns. A single word loses its middle: names and images differ at their ends.</summary>
     internal static string Shorten(string text, int columns)
     {
         if (Width(text) <= columns)

@@ -1,15 +1,26 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Output;
 
 /// <summary>Times and sizes in docker's words (github.com/docker/go-units).</summary>
-internal static class Humanized
+internal static partial class Humanized
 {
     private static readonly string[] DecimalUnits = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
     private static readonly string[] BinaryUnits = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
 
     internal static string Ago(DateTimeOffset then, DateTimeOffset now) => HumanDuration.Format(now - then) + " ago";
+
+    /// <summary>Abbreviates the durations in a text: <c>Up 3 minutes</c> becomes <c>Up 3m</c>.</summary>
+    internal static string Abbreviate(string text) => Duration().Replace(text, match =>
+        (match.Groups["count"].Success ? match.Groups["count"].Value : match.Groups["less"].Success ? "<1" : "1")
+        + (match.Groups["unit"].Value is var unit and not "month" ? unit[..1] : "mo"));
+
+    /// <summary><c>1 tag</c>, <c>2 tags</c>.</summary>
+    /// <param name="plural">Null: the noun with an s.</param>
+    internal static string Count(long count, string noun, string? plural = null) =>
+        string.Create(CultureInfo.InvariantCulture, $"{count} {(count == 1 ? noun : plural ?? noun + "s")}");
 
     /// <summary>As Go prints a duration: <c>1m30s</c>, <c>1.5s</c>, <c>200ms</c>.</summary>
     internal static string Span(TimeSpan span)
@@ -30,6 +41,10 @@ internal static class Humanized
 
     /// <summary>Units of 1024, as for memory: <c>7.775GiB</c>.</summary>
     internal static string BinarySize(long bytes) => Scaled(bytes, 1024, 4, BinaryUnits);
+
+    [GeneratedRegex(@"((?<count>\d+)|[Aa]bout an?|(?<less>[Ll]ess than a)) (?<unit>second|minute|hour|day|week|month|year)s?\b",
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant)]
+    private static partial Regex Duration();
 
     private static string Scaled(double amount, double unit, int digits, string[] names)
     {

@@ -13,12 +13,26 @@ internal sealed record Column<T>(string Field, string Header, Func<T, string> Te
 
     /// <summary>The text that tables show instead; null: the same as in templates.</summary>
     internal Func<T, string>? InTable { get; init; }
+
+    /// <summary>The text in the default table on a terminal; null: the same as in other tables.</summary>
+    internal Func<T, string>? OnTerminal { get; init; }
+
+    /// <summary>The colour on a terminal.</summary>
+    internal Func<T, Severity>? Severity { get; init; }
+
+    /// <summary>A shorter header for a narrow terminal.</summary>
+    internal string? BriefHeader { get; init; }
+
+    /// <summary>Shortens the text for a narrow terminal, without a loss of meaning.</summary>
+    internal Func<string, string>? Brief { get; init; }
 }
 
 /// <summary>Prints rows as a table, as JSON lines or through a template.</summary>
 /// <param name="Shown">The fields of the default table, in order.</param>
 internal sealed record Listing<T>(IReadOnlyList<Column<T>> Columns, IReadOnlyList<string> Shown)
 {
+    internal TerminalLayout<T> Terminal { get; init; } = new();
+
     /// <summary>Shows another column, too.</summary>
     /// <param name="position">The number of columns before it.</param>
     internal Listing<T> Showing(string column, int position) =>
@@ -48,6 +62,32 @@ internal sealed record Listing<T>(IReadOnlyList<Column<T>> Columns, IReadOnlyLis
             return string.Concat(rows.Select(r => template.Render(Json(c => c.Text(r)), ControlCharacters.Escape) + "\n"));
         return string.Concat(
             rows.Select(r => template.Render(Json(c => isTerminal ? ControlCharacters.Escape(c.Text(r)) : c.Text(r))) + "\n"));
+    }
+
+    /// <summary>Renders the default table: fitted to the screen, or without one as scripts read it.</summary>
+    internal string RenderTable(IEnumerable<T> rows, Screen? screen)
+    {
+        if (screen is null)
+            return Render(rows, format: null);
+        var all = rows.ToList();
+        return TerminalTable.Render(
+            [.. Shown.Select(f => Columns.First(c => c.Field == f)).Concat(Terminal.Extra).Select(c => ForTerminal(c, all))], screen);
+    }
+
+    private TerminalColumn ForTerminal(Column<T> column, List<T> rows)
+    {
+        var (isError, text) = (Terminal.Errors.Contains(column.Field), column.OnTerminal ?? column.InTable ?? column.Text);
+        var cells = rows.ConvertAll(row => new TerminalCell(
+            isError ? ErrorText.Simplify(text(row).ReplaceLineEndings(" ")) : ControlCharacters.Escape(text(row)),
+            column.Severity?.Invoke(row) ?? (isError ? Severity.Bad : Severity.Plain)));
+        return new(column.Header, cells)
+        {
+            Role = isError ? ColumnRole.Error : Terminal.Notes.Contains(column.Field) ? ColumnRole.Note : ColumnRole.Cell,
+            Rank = Terminal.Optional.Contains(column.Field) ? Terminal.Optional.TakeWhile(f => f != column.Field).Count() : null,
+            Brief = new(
+                column.BriefHeader ?? column.Header,
+                column.Brief is { } brief ? cells.ConvertAll(cell => cell with { Text = brief(cell.Text) }) : cells),
+        };
     }
 
     private List<string> Header() => [.. Shown.Select(f => Columns.First(c => c.Field == f).Header)];

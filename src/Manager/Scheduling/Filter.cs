@@ -58,19 +58,19 @@ internal sealed record Filter(
         string.Join(
             ", ", task.NetworksAttachments.SelectMany(a => a.Addresses).Select(Ipv4Subnet.FromHostAddress).OfType<Ipv4Subnet>().Distinct());
 
-    /// <summary>Names the nodes' sizes and not their free resources: those change with every task, and each new text is a log entry.</summary>
+    /// <summary>Names the nodes' sizes. Their free resources change with every task, and each new text is a log entry.</summary>
     private static string Wanted(ServiceTask task, IReadOnlyList<Node> nodes)
     {
         var wanted = task.Spec.Resources?.Reservations ?? new();
         var sizes = nodes.Select(node => node.Description?.Resources ?? new()).ToList();
         var max = Amounts(sizes.Max(size => size.NanoCpus), sizes.Max(size => size.MemoryBytes));
         var isReserved = sizes.Exists(size => size.NanoCpus >= wanted.NanoCpus && size.MemoryBytes >= wanted.MemoryBytes);
-        return $": {Amounts(wanted.NanoCpus, wanted.MemoryBytes)} wanted by each task, but "
-            + (isReserved ? $"other tasks reserve too much of a node's {max}" : $"{(nodes.Count == 1 ? "it has" : "they have at most")} {max}");
+        var reason = isReserved ? "other tasks reserve too much of a node's" : nodes.Count == 1 ? "it has" : "they have at most";
+        return $": {Amounts(wanted.NanoCpus, wanted.MemoryBytes)} wanted by each task, but {reason} {max}";
 
         string Amounts(long nanoCpus, long bytes)
         {
-            var cpus = string.Create(CultureInfo.InvariantCulture, $"{nanoCpus / 1e9m:0.###} {(nanoCpus == 1_000_000_000 ? "CPU" : "CPUs")}");
+            var cpus = string.Create(CultureInfo.InvariantCulture, $"{nanoCpus / 1e9m:0.###} CPU{(nanoCpus == 1e9m ? "" : "s")}");
             var memory = bytes >= 1L << 30
                 ? string.Create(CultureInfo.InvariantCulture, $"{bytes / 1073741824m:0.##} GiB of memory")
                 : string.Create(CultureInfo.InvariantCulture, $"{bytes / 1048576m:0.###} MiB of memory");

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Names;
 using Orchestrator.Cli.Commands.Terminals;
 using Orchestrator.Shared.Http.Hijacking;
 using Orchestrator.Shared.Model.Engine;
@@ -22,7 +23,7 @@ internal static class ContainerExecCommand
         var workdir = Flags.Text("--workdir", "Working directory inside the container", "string", "-w");
         var name = Flags.One("CONTAINER");
         var words = new Argument<string[]>("COMMAND") { Arity = ArgumentArity.OneOrMore };
-        return new Command("exec", "Execute a command in a running container").WithAction(
+        return new Command("exec", "Execute a command in a running container, or in a service's only task").WithAction(
             shell, [detach, keys, env, envFile, interactive, privileged, tty, user, workdir, name, words], async (call, stop) =>
         {
             var attached = !call.Get(detach);
@@ -44,9 +45,7 @@ internal static class ContainerExecCommand
                     [], [.. EnvFileFlag.Read(call, call.Get(envFile)), .. call.Get(env) ?? []], call.Shell.Environment),
                 ConsoleSize = call.Get(tty) && call.Shell.IsTerminal ? WindowSize.Now : [],
             };
-            var id = await call.Client.SendRawAsync(
-                HttpMethod.Post, $"/containers/{EngineClient.Name(call.Get(name))}/exec", ExecJson.Serialize(request), static text =>
-                    ExecJson.Id(text), stop);
+            var id = await CreateAsync(call, call.Get(name), request, stop);
             var start = new ExecStartRequest { Detach = call.Get(detach), Tty = request.Tty, ConsoleSize = request.ConsoleSize };
             if (start.Detach)
             {
@@ -60,6 +59,25 @@ internal static class ContainerExecCommand
                 HttpMethod.Get, $"/exec/{id}/json", null, static text => ExecJson.State(text), stop);
             return code ?? (running ? 0 : 1);
         });
+    }
+
+    /// <summary>Returns the exec's id. The program may change data, so only a service's full name stands for its container.</summary>
+    private static async Task<string> CreateAsync(Invocation call, string name, ExecCreateRequest request, CancellationToken stop)
+    {
+        try
+        {
+            return await SendAsync(name);
+        }
+        catch (EngineException e) when (e.Status == 404)
+        {
+            if (await call.FindContainerAsync(name, stop) is { } container)
+                return await SendAsync(container);
+            throw;
+        }
+
+        Task<string> SendAsync(string container) => call.Client.SendRawAsync(
+            HttpMethod.Post, $"/containers/{EngineClient.Name(container)}/exec", ExecJson.Serialize(request),
+            static text => ExecJson.Id(text), stop);
     }
 
     private static async Task StartDetachedAsync(Invocation call, string id, ExecStartRequest start, CancellationToken stop)
@@ -82,7 +100,10 @@ internal static class ContainerExecCommand
         await using var window = request.Tty && call.Shell.IsTerminal ? new WindowSize(call.Client, $"/exec/{id}/resize") : null;
         return await new StdioSession(call.Shell, connection, request.Tty ? keys : null)
         {
-            Tty = request.Tty, HasInput = request.AttachStdin,
+            Tty = request.Tty,
+            HasInput = request.AttachStdin,
+            Output = request.Tty && call.Shell.IsTerminal ? new ExecErrorStream(call.Shell.RawOut) : call.Shell.RawOut,
+            Error = call.Shell.ErrorIsTerminal ? new ExecErrorStream(call.Shell.RawError) : call.Shell.RawError,
         }.RunAsync(stop);
     }
 }

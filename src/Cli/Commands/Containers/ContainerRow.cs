@@ -18,9 +18,12 @@ internal static class ContainerRow
             new("Image", "IMAGE", c => c.Image.Length > 0 ? CellFormat.Image(c.Image, noTrunc) : "<no image>"),
             new("Command", "COMMAND", c => Command(c.Command, noTrunc)),
             new("CreatedAt", "CREATED AT", c => CellFormat.Time(DateTimeOffset.FromUnixTimeSeconds(c.Created))),
-            new("RunningFor", "CREATED", c => Humanized.Ago(DateTimeOffset.FromUnixTimeSeconds(c.Created), now)),
+            new("RunningFor", "CREATED", c => Humanized.Ago(DateTimeOffset.FromUnixTimeSeconds(c.Created), now))
+            {
+                Brief = Humanized.Abbreviate,
+            },
             new("State", "STATE", c => c.State.ToWireName()),
-            new("Status", "STATUS", c => c.Status),
+            new("Status", "STATUS", c => c.Status) { Brief = Humanized.Abbreviate, Severity = SeverityOf },
             new("Ports", "PORTS", c => Ports(c.Ports)),
             new("Names", "NAMES", c => string.Join(',', c.Names.Select(n => n.TrimStart('/')).Where(n => noTrunc || !n.Contains('/')))),
             new("Labels", "LABELS", c => CellFormat.Labels(c.Labels)),
@@ -33,7 +36,18 @@ internal static class ContainerRow
                     ? $"{Humanized.Size(c.SizeRw ?? 0)} (virtual {Humanized.Size(root)})"
                     : Humanized.Size(c.SizeRw ?? 0)),
         ],
-        ["ID", "Image", "Command", "RunningFor", "Status", "Ports", "Names"]);
+        ["ID", "Image", "Command", "RunningFor", "Status", "Ports", "Names"])
+    {
+        Terminal = new() { Optional = ["Command", "RunningFor", "Image", "ID", "Ports"] },
+    };
+
+    private static Severity SeverityOf(ContainerSummary container) => container.State switch
+    {
+        ContainerRunState.Running when container.Status.EndsWith("(unhealthy)", StringComparison.Ordinal) => Severity.Bad,
+        ContainerRunState.Running => container.Status.EndsWith("starting)", StringComparison.Ordinal) ? Severity.Busy : Severity.Good,
+        ContainerRunState.Exited => container.Status.StartsWith("Exited (0)", StringComparison.Ordinal) ? Severity.Faint : Severity.Bad,
+        _ => Severity.Busy,
+    };
 
     private static string TruncateMount(string mount, bool noTrunc) =>
         noTrunc || mount.Length <= MaxMountLength ? mount : mount[..(MaxMountLength - 1)] + "…";

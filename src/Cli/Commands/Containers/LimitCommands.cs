@@ -29,7 +29,7 @@ internal static class LimitCommands
         var reply = await call.Client.GetAsync<ContainerTopReply>(
             EngineClient.Query($"/containers/{EngineClient.Name(container)}/top", ("ps_args", arguments.Length > 0 ? arguments : null)),
             stop);
-        await call.Shell.Out.WriteAsync(TopText.Write(reply));
+        await call.Shell.Out.WriteAsync(TopText.Write(reply, call.Shell.Screen));
         return 0;
     }
 

@@ -24,7 +24,10 @@ internal static class StatsRow
             new("BlockIO", "BLOCK I/O", r => r.Stats is { } s ? Both(Sum(s.Blkio, 'r'), Sum(s.Blkio, 'w')) : Unknown),
             new("PIDs", "PIDS", r => r.Stats is { } s ? s.Pids.Current.ToString(CultureInfo.InvariantCulture) : Unknown),
         ],
-        ["ID", "Name", "CPUPerc", "MemUsage", "MemPerc", "NetIO", "BlockIO", "PIDs"]);
+        ["ID", "Name", "CPUPerc", "MemUsage", "MemPerc", "NetIO", "BlockIO", "PIDs"])
+    {
+        Terminal = new() { Optional = ["ID", "BlockIO", "PIDs", "NetIO", "MemPerc"] },
+    };
 
     /// <summary>CPU use between two samples, in percent of one CPU: 200 is two CPUs.</summary>
     internal static double Cpu(ContainerStats stats)

@@ -1,4 +1,5 @@
 using System.Text;
+using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 
@@ -10,9 +11,12 @@ internal static class TopText
     private const int MinWidth = 20;
     private const int Gap = 3;
 
-    internal static string Write(ContainerTopReply reply)
+    internal static string Write(ContainerTopReply reply, Screen? screen)
     {
         IReadOnlyList<string>[] lines = [reply.Titles, .. reply.Processes.Select(p => p.Select(ControlCharacters.Escape).ToList())];
+        if (screen is not null)
+            return TerminalTable.Render(
+                lines, screen, ["C", "TTY", "STIME", "PPID"], note: reply.Titles is [_, .., var last] ? last : null);
         int[] widths = [.. reply.Titles.Select((_, i) => Math.Max(MinWidth, lines.Max(l => l.Count > i ? l[i].Length + Gap : 0)))];
         var text = new StringBuilder();
         foreach (var line in lines)

@@ -38,14 +38,19 @@ internal static class ContextCommands
                 rows.Add(new Row(choice.Name, "", "", "context not found"));
             var listing = new Listing<Row>(
                 [
-                    new("Name", "NAME", r => r.Name),
+                    new("Name", "NAME", r => r.Name) { OnTerminal = r => r.Name == choice.Name ? $"{r.Name} *" : r.Name },
                     new("Current", "", r => r.Name == choice.Name ? "true" : "false") { IsBoolean = true },
                     new("Description", "DESCRIPTION", r => r.Description),
                     new("DockerEndpoint", "DOCKER ENDPOINT", r => r.Endpoint),
                     new("Error", "ERROR", r => r.Error),
                 ],
-                ["Name", "Description", "DockerEndpoint", "Error"]);
-            var shown = call.Get(quiet) ? "{{.Name}}" : call.Get(format) is null or "" or "table" ? Table : call.Get(format);
+                ["Name", "Description", "DockerEndpoint", "Error"])
+            {
+                Terminal = new() { Optional = ["Description"] },
+            };
+            var shown = call.Get(quiet) ? "{{.Name}}"
+                : call.TableScreen(call.Get(format)) is null && call.Get(format) is null or "" or "table" ? Table
+                : call.Get(format);
             await call.WriteAsync(listing, rows, shown);
             await WarnAsync(call, choice, "To use a context,");
             return 0;

@@ -46,7 +46,7 @@ internal static class HelpText
         return command.Subcommands.Count == 0 ? [own] : command.Arguments.Count == 0 ? [$"{path} COMMAND"] : [own, $"{path} COMMAND"];
     }
 
-    /// <summary>The effects are comments, so that a whole line can be copied. They stand above the commands where a line is too short.</summary>
+    /// <summary>The effects are comments, so that a line can be copied. On a narrow terminal they stand above the commands.</summary>
     private static IEnumerable<string> Examples(IReadOnlyList<HelpExample> examples, int columns)
     {
         var width = examples.Select(e => e.Line.Length).DefaultIfEmpty().Max();

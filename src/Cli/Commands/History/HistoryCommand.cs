@@ -25,13 +25,19 @@ internal static partial class HistoryCommand
             var listing = new Listing<HistoryEntry>(
                 [
                     new("Version", "VERSION", e => e.Number.ToString(CultureInfo.InvariantCulture)),
-                    new("CreatedSince", "CREATED", e => Humanized.Ago(e.At, call.Now)),
+                    new("CreatedSince", "CREATED", e => Humanized.Ago(e.At, call.Now)) { Brief = Humanized.Abbreviate },
                     new("CreatedAt", "CREATED AT", e => CellFormat.Time(e.At)),
                     new("By", "BY", e => e.By ?? ""),
                     new("Action", "ACTION", Action),
-                    new("Changes", "CHANGES", Changes) { InTable = e => call.Get(noTrunc) ? Changes(e) : Truncate(Changes(e)) },
+                    new("Changes", "CHANGES", Changes)
+                    {
+                        InTable = e => call.Get(noTrunc) ? Changes(e) : Truncate(Changes(e)), OnTerminal = e => ShortenDigests(Changes(e)),
+                    },
                 ],
-                ["Version", "CreatedSince", "By", "Action", "Changes"]);
+                ["Version", "CreatedSince", "By", "Action", "Changes"])
+            {
+                Terminal = new() { Optional = ["By"], Notes = ["Changes"] },
+            };
             await call.WriteAsync(listing, entries.Reverse(), call.FormatOf(null, format, quiet, "{{.Version}}"));
             return 0;
         });
@@ -66,9 +72,11 @@ internal static partial class HistoryCommand
 
     private static string Truncate(string changes)
     {
-        var text = new StringInfo(LongDigest().Replace(changes, "@${short}"));
+        var text = new StringInfo(ShortenDigests(changes));
         return text.LengthInTextElements <= MaxChangesLength ? text.String : text.SubstringByTextElements(0, MaxChangesLength - 1) + "…";
     }
+
+    private static string ShortenDigests(string changes) => LongDigest().Replace(changes, "@${short}");
 
     [GeneratedRegex("@sha256:(?<short>[0-9a-f]{12})[0-9a-f]{52}", RegexOptions.ExplicitCapture)]
     private static partial Regex LongDigest();

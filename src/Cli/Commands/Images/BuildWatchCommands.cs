@@ -105,8 +105,14 @@ internal static class BuildWatchCommands
             new("Tag", "IMAGE", w => w.Tag),
             new("Stack", "STACK FILE", w => w.Stack),
             new("Commit", "COMMIT", w => w.Commit),
-            new("State", "STATE", w => w.Problem.Length > 0 ? "the branch can't be read" : w.State.Length > 0 ? w.State : "waiting"),
-            new("At", "SINCE", w => w.At is { } at ? Humanized.Ago(at, now) : ""),
+            new("State", "STATE", w => w.Problem.Length > 0 ? "the branch can't be read" : w.State.Length > 0 ? w.State : "waiting")
+            {
+                Severity = w => w.Problem.Length > 0 || w.State.Contains("fail", StringComparison.Ordinal) ? Severity.Bad : Severity.Plain,
+            },
+            new("At", "SINCE", w => w.At is { } at ? Humanized.Ago(at, now) : "") { Brief = Humanized.Abbreviate },
         ],
-        ["Name", "Source", "Tag", "State", "At"]);
+        ["Name", "Source", "Tag", "State", "At"])
+    {
+        Terminal = new() { Optional = ["Source", "Tag", "At"] },
+    };
 }

@@ -42,7 +42,8 @@ internal static class ImageCommands
             if (call.Get(tree))
             {
                 var host = await call.Client.GetAsync<VersionReply>("/version", stop);
-                await call.Shell.Out.WriteAsync(ImageTree.Render([.. images.OrderByDescending(i => i.Created)], $"{host.Os}/{host.Arch}"));
+                await call.Shell.Out.WriteAsync(
+                    ImageTree.Render([.. images.OrderByDescending(i => i.Created)], $"{host.Os}/{host.Arch}", call.TableScreen()));
                 return 0;
             }
 
@@ -126,7 +127,10 @@ internal static class ImageCommands
                         i => call.Get(human) ? Humanized.Size(i.Size) : i.Size.ToString(System.Globalization.CultureInfo.InvariantCulture)),
                     new("Comment", "COMMENT", i => i.Comment),
                 ],
-                ["ID", "CreatedSince", "CreatedBy", "Size", "Comment"]);
+                ["ID", "CreatedSince", "CreatedBy", "Size", "Comment"])
+            {
+                Terminal = new() { Optional = ["Comment", "ID", "CreatedSince"] },
+            };
             await call.WriteAsync(listing, items, call.FormatOf(null, format, quiet));
             return 0;
         });

@@ -36,7 +36,10 @@ internal sealed record ImageRow(ImageSummary Image, string Repository, string Ta
             new("Repository", "REPOSITORY", r => r.Repository),
             new("Tag", "TAG", r => r.Tag),
             new("Digest", "DIGEST", r => r.Digest),
-            new("CreatedSince", "CREATED", r => Humanized.Ago(DateTimeOffset.FromUnixTimeSeconds(r.Image.Created), now)),
+            new("CreatedSince", "CREATED", r => Humanized.Ago(DateTimeOffset.FromUnixTimeSeconds(r.Image.Created), now))
+            {
+                Brief = Humanized.Abbreviate,
+            },
             new("CreatedAt", "CREATED AT", r => CellFormat.Time(DateTimeOffset.FromUnixTimeSeconds(r.Image.Created))),
             new("Size", "SIZE", r => Humanized.Size(r.Image.Size)),
             new("Containers", "CONTAINERS",
@@ -44,5 +47,8 @@ internal sealed record ImageRow(ImageSummary Image, string Repository, string Ta
             new("SharedSize", "SHARED SIZE", r => r.Image.SharedSize < 0 ? "N/A" : Humanized.Size(r.Image.SharedSize)),
             new("UniqueSize", "UNIQUE SIZE", r => r.Image.SharedSize < 0 ? "N/A" : Humanized.Size(r.Image.Size - r.Image.SharedSize)),
         ],
-        ["Repository", "Tag", "ID", "CreatedSince", "Size"]);
+        ["Repository", "Tag", "ID", "CreatedSince", "Size"])
+    {
+        Terminal = new() { Optional = ["CreatedSince", "ID", "Size"], Notes = ["Digest"] },
+    };
 }

@@ -7,7 +7,7 @@ namespace Orchestrator.Cli.Commands.Images;
 internal static class ImageTree
 {
     /// <param name="platform">The daemon's platform: daemons of 0.1.0 have images only for it, and do not report it with them.</param>
-    internal static string Render(IReadOnlyList<ImageSummary> images, string platform)
+    internal static string Render(IReadOnlyList<ImageSummary> images, string platform, Screen? screen)
     {
         var lines = new List<IReadOnlyList<string>> { (string[])["IMAGE", "ID", "DISK USAGE", "EXTRA"] };
         foreach (var image in images)
@@ -24,7 +24,7 @@ internal static class ImageTree
                 lines.AddRange(parts.Select((part, i) => Row(part, isLast: i == parts.Count - 1)));
         }
 
-        return TextTable.Render(lines);
+        return screen is null ? TextTable.Render(lines) : TerminalTable.Render(lines, screen, ["ID"]);
     }
 
     private static IReadOnlyList<string> Row(ImageManifestSummary part, bool isLast) =>

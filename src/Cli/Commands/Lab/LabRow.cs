@@ -11,12 +11,15 @@ internal sealed record LabRow(string Host, string Address, string State, string 
         [
             new("Host", "HOST", r => r.Host),
             new("Address", "ADDRESS", r => r.Address),
-            new("State", "STATE", r => r.State),
+            new("State", "STATE", r => r.State) { Severity = r => r.State == "running" ? Severity.Good : Severity.Bad },
             new("Role", "ROLE", r => r.Role),
-            new("Status", "NODE", r => r.Status),
+            new("Status", "NODE", r => r.Status) { Severity = r => r.Status == "ready" ? Severity.Good : Severity.Bad },
             new("Cuts", "CUT FROM", r => r.Cuts),
         ],
-        ["Host", "Address", "State", "Role", "Status", "Cuts"]);
+        ["Host", "Address", "State", "Role", "Status", "Cuts"])
+    {
+        Terminal = new() { Notes = ["Cuts"] },
+    };
 
     /// <param name="node">The host as a node of the cluster; null if it is not a member, or no manager could be asked.</param>
     internal static LabRow From(LabHostState host, IReadOnlyList<LabCut> cuts, Node? node) => new(

@@ -11,19 +11,34 @@ internal static class ContainerLogs
     {
         var flags = new LogFlags();
         var name = Flags.One("CONTAINER");
-        return new Command("logs", "Fetch the logs of a container").WithAction(shell, [.. flags.All, name], async (call, stop) =>
+        return new Command("logs", "Fetch the logs of a container, or of a service or stack")
+            .WithAction(shell, [.. flags.All, name], async (call, stop) =>
         {
-            var path = flags.Path(call, $"/containers/{EngineClient.Name(call.Get(name))}/logs", details: false);
-            using var response = await call.Client.OpenAsync(HttpMethod.Get, path, null, stop);
-            await using var stream = await response.Content.ReadAsStreamAsync(stop);
-            if (response.Content.Headers.ContentType?.MediaType == "application/vnd.docker.raw-stream"
-                && await IsTerminalAsync(call, call.Get(name), stop))
-                await stream.CopyToAsync(shell.RawOut, stop);
-            else
-                await LogDemultiplexer.CopyAsync(
-                    stream, async (kind, text) => await (kind == 2 ? shell.RawError : shell.RawOut).WriteAsync(text, stop), stop);
-            return 0;
+            try
+            {
+                await WriteAsync(call, flags, call.Get(name), stop);
+                return 0;
+            }
+            catch (EngineException e) when (e.Status == 404)
+            {
+                if (await ServiceLogs.TryWriteAsync(call, new() { Common = flags }, call.Get(name), stop) is { } code)
+                    return code;
+                throw;
+            }
         });
+    }
+
+    private static async Task WriteAsync(Invocation call, LogFlags flags, string name, CancellationToken stop)
+    {
+        var (shell, path) = (call.Shell, flags.Path(call, $"/containers/{EngineClient.Name(name)}/logs", details: false));
+        using var response = await call.Client.OpenAsync(HttpMethod.Get, path, null, stop);
+        await using var stream = await response.Content.ReadAsStreamAsync(stop);
+        if (response.Content.Headers.ContentType?.MediaType == "application/vnd.docker.raw-stream"
+            && await IsTerminalAsync(call, name, stop))
+            await stream.CopyToAsync(shell.RawOut, stop);
+        else
+            await LogDemultiplexer.CopyAsync(
+                stream, async (kind, text) => await (kind == 2 ? shell.RawError : shell.RawOut).WriteAsync(text, stop), stop);
     }
 
     /// <summary>

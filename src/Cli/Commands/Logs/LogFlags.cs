@@ -18,14 +18,12 @@ internal sealed class LogFlags
 
     internal IEnumerable<Option> All => [follow, since, until, tail, timestamps, details];
 
-    /// <summary>Asks the daemon for timestamps even if the user does not.</summary>
-    internal bool NeedsTimes { get; init; }
-
     internal bool Timestamps(Invocation call) => call.Get(timestamps);
 
     internal bool Follows(Invocation call) => call.Get(follow);
 
-    internal string Path(Invocation call, string path, bool details)
+    /// <param name="needsTimes">Asks the daemon for timestamps even if the user does not.</param>
+    internal string Path(Invocation call, string path, bool details, bool needsTimes = false)
     {
         var lines = call.Get(tail);
         if (lines is not (null or "all") && !ulong.TryParse(lines, NumberStyles.None, CultureInfo.InvariantCulture, out _))
@@ -38,7 +36,7 @@ internal sealed class LogFlags
             ("since", TimeFlag.Unix(call.Get(since), call.Now)),
             ("until", TimeFlag.Unix(call.Get(until), call.Now)),
             ("tail", lines),
-            ("timestamps", NeedsTimes || call.Get(timestamps) ? "1" : null),
+            ("timestamps", needsTimes || call.Get(timestamps) ? "1" : null),
             ("details", details || call.Get(this.details) ? "1" : null));
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Names;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Shared.Model;
@@ -16,44 +17,60 @@ internal static class ServiceLogs
         var flags = new ServiceLogFlags();
         var name = Flags.One("SERVICE|TASK");
         return new Command("logs", "Fetch the logs of a service or task").WithAction(
-            shell, [.. flags.All, name], async (call, stop) =>
-        {
-            var (resource, id, tty) = await FindAsync(call, call.Get(name), stop);
-            using var response = await call.Client.OpenAsync(
-                HttpMethod.Get, flags.Common.Path(call, $"/{resource}/{id}/logs", details: !flags.IsRaw(call)), null, stop);
-            await using var stream = await response.Content.ReadAsStreamAsync(stop);
-            if (tty)
-            {
-                await stream.CopyToAsync(shell.RawOut, stop);
-                return 0;
-            }
-            var names = flags.Names(call);
-            await LogDemultiplexer.CopyAsync(stream, async (kind, text) =>
-            {
-                var to = kind == 2 ? shell.RawError : shell.RawOut;
-                await to.WriteAsync(flags.IsRaw(call) ? text : await names.PrefixAsync(text, flags.Common.Timestamps(call), stop), stop);
-            }, stop);
-            return 0;
-        });
+            shell, [.. flags.All, name], async (call, stop) => await FindAsync(call, call.Get(name), stop) is { } found
+                ? await WriteAsync(call, flags, found, stop)
+                : await TryWriteAsync(call, flags, call.Get(name), stop)
+                    ?? throw new EngineException(404, $"no such task or service: {call.Get(name)}", []));
     }
 
-    private static async Task<(string Resource, string Id, bool Tty)> FindAsync(Invocation call, string name, CancellationToken stop)
+    /// <summary>Prints the logs of the service or stack that a name means, and returns the exit code. Null if it means neither.</summary>
+    internal static async Task<int?> TryWriteAsync(Invocation call, ServiceLogFlags flags, string name, CancellationToken stop) =>
+        await call.InterpretAsync(name, stop) switch
+        {
+            [] => null,
+            [var service] => await WriteAsync(call, flags, Source(service), stop),
+            _ => await new StackLogs(call, flags).RunAsync(name, stop),
+        };
+
+    private static async Task<int> WriteAsync(
+        Invocation call, ServiceLogFlags flags, (string Path, bool Tty) source, CancellationToken stop)
+    {
+        using var response = await call.Client.OpenAsync(
+            HttpMethod.Get, flags.Common.Path(call, source.Path, details: !flags.IsRaw(call)), null, stop);
+        await using var stream = await response.Content.ReadAsStreamAsync(stop);
+        if (source.Tty)
+        {
+            await stream.CopyToAsync(call.Shell.RawOut, stop);
+            return 0;
+        }
+        var names = flags.Names(call);
+        await LogDemultiplexer.CopyAsync(stream, async (kind, text) =>
+        {
+            var to = kind == 2 ? call.Shell.RawError : call.Shell.RawOut;
+            await to.WriteAsync(flags.IsRaw(call) ? text : await names.PrefixAsync(text, flags.Common.Timestamps(call), stop), stop);
+        }, stop);
+        return 0;
+    }
+
+    private static (string Path, bool Tty) Source(Service service) =>
+        ($"/services/{service.Id.Value}/logs", service.Spec.TaskTemplate.ContainerSpec?.Tty ?? false);
+
+    private static async Task<(string Path, bool Tty)?> FindAsync(Invocation call, string name, CancellationToken stop)
     {
         try
         {
-            var service = await call.ServiceAsync(name, stop);
-            return ("services", service.Id.Value, service.Spec.TaskTemplate.ContainerSpec?.Tty ?? false);
+            return Source(await call.ServiceAsync(name, stop));
         }
         catch (EngineException e) when (e.Status == 404)
         {
             try
             {
                 var task = await call.Client.GetAsync<ServiceTask>($"/tasks/{EngineClient.Name(name)}", stop);
-                return ("tasks", task.Id.Value, task.Spec.ContainerSpec?.Tty ?? false);
+                return ($"/tasks/{task.Id.Value}/logs", task.Spec.ContainerSpec?.Tty ?? false);
             }
             catch (EngineException inner) when (inner.Status == 404)
             {
-                throw new EngineException(404, $"no such task or service: {name}", []);
+                return null;
             }
         }
     }

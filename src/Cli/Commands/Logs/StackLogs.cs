@@ -19,13 +19,13 @@ internal sealed class StackLogs(Invocation call, ServiceLogFlags flags)
 
     internal static Command Create(Shell shell)
     {
-        var flags = new ServiceLogFlags { Common = new() { NeedsTimes = true } };
+        var flags = new ServiceLogFlags();
         var name = Flags.One("STACK");
         return new Command("logs", "Fetch the logs of all services in the stack").WithAction(
             shell, [.. flags.All, name], (call, stop) => new StackLogs(call, flags).RunAsync(call.Get(name), stop));
     }
 
-    private async Task<int> RunAsync(string stack, CancellationToken stop)
+    internal async Task<int> RunAsync(string stack, CancellationToken stop)
     {
         var filters = Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}"));
         var services = await call.ServicesAsync(filters, stop);
@@ -94,7 +94,7 @@ internal sealed class StackLogs(Invocation call, ServiceLogFlags flags)
     /// <summary>The failure of one service's log is passed on as a line, and the other logs go on.</summary>
     private async Task ReadAsync(Service service, ChannelWriter<Line> lines, CancellationToken stop)
     {
-        var path = flags.Common.Path(call, $"/services/{service.Id}/logs", details: !flags.IsRaw(call));
+        var path = flags.Common.Path(call, $"/services/{service.Id}/logs", details: !flags.IsRaw(call), needsTimes: true);
         try
         {
             await LogLines.ReadAsync(

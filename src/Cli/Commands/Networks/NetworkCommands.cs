@@ -26,7 +26,10 @@ internal static class NetworkCommands
             new("Labels", "LABELS", n => CellFormat.Labels(n.Labels)),
             new("CreatedAt", "CREATED AT", n => CellFormat.Time(n.Created)),
         ],
-        ["ID", "Name", "Driver", "Scope"]);
+        ["ID", "Name", "Driver", "Scope"])
+    {
+        Terminal = new() { Optional = ["ID"] },
+    };
 
     private static Command List(Shell shell)
     {

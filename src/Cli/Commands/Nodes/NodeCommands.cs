@@ -23,19 +23,38 @@ internal static class NodeCommands
         [
             new("ID", "ID", n => n.Id.Value),
             new("Self", "SELF", n => n.Id.Value == self ? "true" : "false"),
-            new("IDShown", "ID", n => n.Id.Value == self ? $"{n.Id.Value} *" : n.Id.Value),
+            new("IDShown", "ID", n => n.Id.Value == self ? $"{n.Id.Value} *" : n.Id.Value)
+            {
+                Brief = id => CellFormat.Id(id.TrimEnd(' ', '*'), noTrunc: false) + (id.EndsWith('*') ? " *" : ""),
+            },
             new("Hostname", "HOSTNAME", n => n.Description?.Hostname ?? ""),
-            new("Status", "STATUS", n => n.Status.State.ToString()),
-            new("Availability", "AVAILABILITY", n => n.Spec.Availability.ToString()),
-            new("ManagerStatus", "MANAGER STATUS", n => n.ManagerStatus is { } m ? ManagerStatusText(m) : ""),
+            new("Status", "STATUS", n => n.Status.State.ToString())
+            {
+                Severity = n => n.Status.State == NodeState.Ready ? Severity.Good : Severity.Bad,
+            },
+            new("Availability", "AVAILABILITY", n => n.Spec.Availability.ToString())
+            {
+                Severity = n => n.Spec.Availability == NodeAvailability.Active ? Severity.Plain : Severity.Busy,
+            },
+            new("ManagerStatus", "MANAGER STATUS", n => n.ManagerStatus is { } m ? ManagerStatusText(m) : "")
+            {
+                Severity = n => n.ManagerStatus is { Reachability: Reachability.Unreachable } ? Severity.Bad : Severity.Plain,
+                BriefHeader = "MANAGER",
+            },
             new("EngineVersion", "ENGINE VERSION",
                 n => n.ManagerStatus?.GossipStatus is { Release.Length: > 0 } seen
                     ? seen.Release
-                    : n.Description?.Engine.EngineVersion ?? ""),
+                    : n.Description?.Engine.EngineVersion ?? "") { BriefHeader = "VERSION" },
             new("Conditions", "CONDITIONS",
-                n => string.Join(',', n.Status.Conditions.Select(c => c.Type).Distinct(StringComparer.Ordinal))),
+                n => string.Join(',', n.Status.Conditions.Select(c => c.Type).Distinct(StringComparer.Ordinal)))
+            {
+                Severity = _ => Severity.Bad,
+            },
         ],
-        ["IDShown", "Hostname", "Status", "Availability", "ManagerStatus", "EngineVersion"]);
+        ["IDShown", "Hostname", "Status", "Availability", "ManagerStatus", "EngineVersion"])
+    {
+        Terminal = new() { Optional = ["EngineVersion", "IDShown"], Notes = ["Conditions"] },
+    };
 
     private static string ManagerStatusText(ManagerStatus manager) =>
         manager is { GossipStatus.State: MemberState.Leaving, Reachability: Reachability.Reachable }

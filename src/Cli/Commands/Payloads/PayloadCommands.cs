@@ -35,15 +35,18 @@ internal static class PayloadCommands
         var secret = noun == "secret";
         List<Column<StoredPayload>> columns =
         [
-            new("ID", "ID", p => p.Id),
+            new("ID", "ID", p => p.Id) { Brief = id => CellFormat.Id(id, noTrunc: false) },
             new("Name", "NAME", p => p.Content.Name),
-            new("CreatedAt", "CREATED", p => Humanized.Ago(p.CreatedAt, now)),
-            new("UpdatedAt", "UPDATED", p => Humanized.Ago(p.UpdatedAt, now)),
+            new("CreatedAt", "CREATED", p => Humanized.Ago(p.CreatedAt, now)) { Brief = Humanized.Abbreviate },
+            new("UpdatedAt", "UPDATED", p => Humanized.Ago(p.UpdatedAt, now)) { Brief = Humanized.Abbreviate },
             new("Labels", "LABELS", p => CellFormat.Labels(p.Content.Labels)),
         ];
         if (secret)
             columns.Add(new("Driver", "DRIVER", p => (p as Secret)?.Spec.Driver?.Name ?? ""));
-        return new(columns, secret ? ["ID", "Name", "Driver", "CreatedAt", "UpdatedAt"] : ["ID", "Name", "CreatedAt", "UpdatedAt"]);
+        return new(columns, secret ? ["ID", "Name", "Driver", "CreatedAt", "UpdatedAt"] : ["ID", "Name", "CreatedAt", "UpdatedAt"])
+        {
+            Terminal = new() { Optional = ["CreatedAt", "ID"] },
+        };
     }
 
     private static Command List<T>(

@@ -30,7 +30,10 @@ internal static class PluginCommands
             new("Enabled", "ENABLED", p => p.Enabled ? "true" : "false") { IsBoolean = true },
             new("PluginReference", "IMAGE", p => p.PluginReference),
         ],
-        ["ID", "Name", "Description", "Enabled"]);
+        ["ID", "Name", "Description", "Enabled"])
+    {
+        Terminal = new() { Optional = ["Description", "ID"] },
+    };
 
     private static string Described(string text, bool noTrunc)
     {

@@ -1,9 +1,10 @@
+using System.Text.RegularExpressions;
 using Orchestrator.Cli.Output;
 
 namespace Orchestrator.Cli.Commands.Progress;
 
 /// <summary>Shows one line per service. A terminal redraws the lines; elsewhere a line is printed for each change.</summary>
-internal sealed class ServiceProgressDisplay(Shell shell)
+internal sealed partial class ServiceProgressDisplay(Shell shell)
 {
     private readonly Dictionary<string, string> shown = new(StringComparer.Ordinal);
     private int drawn;
@@ -33,24 +34,27 @@ internal sealed class ServiceProgressDisplay(Shell shell)
         // ECMA-48: CUU moves up, EL clears the line. Lines are cut, because a wrapped line would break the count of lines to move up.
         if (drawn > 0)
             await shell.Out.Raw.WriteAsync($"\e[{drawn}A");
-        var columns = Math.Max(20, Console.WindowWidth - 1);
+        var screen = shell.Screen!;
         foreach (var service in services)
         {
-            var outcome = service.HasCaveat ? ConvergenceState.Waiting : service.Outcome; // no green tick
-            var line = DisplayText.Clean($"{Mark(outcome)} {service.Name.PadRight(width)}  {service.Text}");
-            var cut = line.Length > columns ? line[..(columns - 1)] + "…" : line;
-            await shell.Out.Raw.WriteAsync($"\r\e[K{Coloured(outcome, cut)}\n");
+            var (mark, severity) = (service.HasCaveat ? ConvergenceState.Waiting : service.Outcome) switch // no green tick with a caveat
+            {
+                ConvergenceState.Running => ("✔", Severity.Good),
+                ConvergenceState.Failed => ("✘", Severity.Bad),
+                _ => ("…", Severity.Plain),
+            };
+            var line = DisplayText.Clean($"{mark} {service.Name.PadRight(width)}  {Describe(service)}");
+            await shell.Out.Raw.WriteAsync($"\r\e[K{screen.Paint(DisplayText.Fit(line, screen.Columns - 1).TrimEnd(), severity)}\n");
         }
         drawn = services.Count;
     }
 
-    private static string Mark(ConvergenceState outcome) =>
-        outcome switch { ConvergenceState.Running => "✔", ConvergenceState.Failed => "✘", _ => "…" };
+    /// <summary>The cause of a failure would be cut here. The verdict below the lines gives it in full.</summary>
+    internal static string Describe(ServiceProgress service) => service.Outcome == ConvergenceState.Failed
+        ? "failed"
+        : ErrorText.Simplify(AllFinished().Replace(service.Text, "${count}/${count} completed"));
 
-    private string Coloured(ConvergenceState outcome, string line) => shell.Environment.ContainsKey("NO_COLOR") ? line : outcome switch
-    {
-        ConvergenceState.Running => $"\e[32m{line}\e[0m",
-        ConvergenceState.Failed => $"\e[31m{line}\e[0m",
-        _ => line,
-    };
+    [GeneratedRegex(@"^0/(?<count>\d+) running, \k<count> finished|^(?<count>\d+)/\k<count> completed, 0 running",
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant)]
+    private static partial Regex AllFinished();
 }

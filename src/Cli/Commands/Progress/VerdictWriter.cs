@@ -3,6 +3,7 @@ using Orchestrator.Cli.Commands.Logs;
 using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Cli.Commands.Top;
+using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
@@ -83,6 +84,9 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
             && !reason.Contains(cause, StringComparison.Ordinal))
             reason += $": {cause}";
         await call.WarnAsync([reason]);
+        if (call.Shell.ErrorIsTerminal && reason.Contains("out of memory", StringComparison.Ordinal)
+            && culprit?.Spec.Resources?.Limits is { MemoryBytes: > 0 and var limit })
+            await call.WarnAsync([$"Its limit is {Humanized.BinarySize(limit)}: raise deploy.resources.limits.memory, or --limit-memory."]);
         // A full disk or a missing folder is on one host.
         if (culprit is { Status.State: TaskState.Rejected, NodeId.Value: { Length: > 0 } id })
         {

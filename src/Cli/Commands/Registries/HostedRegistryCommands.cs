@@ -71,9 +71,11 @@ internal static class HostedRegistryCommands
             if (!call.Has(format))
             {
                 await call.Shell.Out.WriteLineAsync(status.Spec is not { } spec ? "The registry is off." : string.Create(
-                    CultureInfo.InvariantCulture, $"The registry is on at port {spec.Port}, with {spec.Copies} copies of each image."));
-                await call.Shell.Out.WriteLineAsync(string.Create(
-                    CultureInfo.InvariantCulture, $"{status.Repositories} repositories, {status.Tags} tags, {status.Manifests} manifests, {Humanized.Size(status.Size)}"));
+                    CultureInfo.InvariantCulture,
+                    $"The registry is on at port {spec.Port}, with {Humanized.Count(spec.Copies, "copy", "copies")} of each image."));
+                await call.Shell.Out.WriteLineAsync(string.Join(
+                    ", ", Humanized.Count(status.Repositories, "repository", "repositories"), Humanized.Count(status.Tags, "tag"),
+                    Humanized.Count(status.Manifests, "manifest"), Humanized.Size(status.Size)));
             }
 
             await call.WriteAsync(Nodes(), await NodesAsync(call, stop), call.Get(format));
@@ -139,7 +141,7 @@ internal static class HostedRegistryCommands
         [
             new("ID", "ID", n => n.NodeId.Value),
             new("Hostname", "HOSTNAME", n => n.Hostname),
-            new("State", "STATE", n => n.Open ? "open" : "closed"),
+            new("State", "STATE", n => n.Open ? "open" : "closed") { Severity = n => n.Open ? Severity.Good : Severity.Bad },
             new("Size", "SIZE", n => Humanized.Size(n.Size)),
             new("Missing", "MISSING", n => n.Missing.ToString(CultureInfo.InvariantCulture)),
             new("Problem", "PROBLEM", n => n.Problem ?? ""),
@@ -151,8 +153,11 @@ internal static class HostedRegistryCommands
             new("Repository", "REPOSITORY", i => i.Repository),
             new("Tag", "TAG", i => i.Tag.Length > 0 ? i.Tag : "<none>"),
             new("Digest", "DIGEST", i => untruncated ? i.Digest : i.Digest[..19]),
-            new("PushedAt", "PUSHED", i => Humanized.Ago(i.PushedAt, now)),
+            new("PushedAt", "PUSHED", i => Humanized.Ago(i.PushedAt, now)) { Brief = Humanized.Abbreviate },
             new("Size", "SIZE", i => Humanized.Size(i.Size)),
         ],
-        ["Repository", "Tag", "Digest", "PushedAt", "Size"]);
+        ["Repository", "Tag", "Digest", "PushedAt", "Size"])
+    {
+        Terminal = new() { Optional = ["Digest", "PushedAt"] },
+    };
 }

@@ -62,5 +62,8 @@ internal static class HostedTokenCommands
             new("Repositories", "REPOSITORIES", t => t.Repositories.Length > 0 ? t.Repositories : "all"),
             new("CreatedAt", "CREATED", t => Humanized.Ago(t.CreatedAt, now)),
         ],
-        ["ID", "Name", "Access", "Repositories", "CreatedAt"]);
+        ["ID", "Name", "Access", "Repositories", "CreatedAt"])
+    {
+        Terminal = new() { Optional = ["CreatedAt"], Notes = ["Repositories"] },
+    };
 }

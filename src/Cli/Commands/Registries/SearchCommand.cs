@@ -35,7 +35,10 @@ internal static class SearchCommand
                     new("IsOfficial", "OFFICIAL", r => r.IsOfficial ? "[OK]" : ""),
                     new("IsAutomated", "AUTOMATED", r => r.IsAutomated ? "[OK]" : ""),
                 ],
-                ["Name", "Description", "StarCount", "IsOfficial"]);
+                ["Name", "Description", "StarCount", "IsOfficial"])
+            {
+                Terminal = new() { Optional = ["Description"] },
+            };
             await call.WriteAsync(listing, [.. found.OrderByDescending(r => r.StarCount)], call.Get(format));
             return 0;
         });

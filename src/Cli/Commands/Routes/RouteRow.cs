@@ -16,14 +16,25 @@ internal static class RouteRow
             new("Host", "HOST", row => row.Route.Host),
             new("Path", "PATH", row => row.Route.Path ?? ""),
             new("Service", "SERVICE", row => row.ServiceName),
-            new("Backends", "BACKENDS", row => string.Join(',', row.Backends)) { InTable = row => Backends(row, noTrunc) },
+            new("Backends", "BACKENDS", row => string.Join(',', row.Backends))
+            {
+                InTable = row => Backends(row, noTrunc),
+                Severity = row => row is { Backends.Count: 0, Route.Redirect: null } ? Severity.Bad : Severity.Plain,
+            },
             new("Redirect", "REDIRECT", row => row.Route.Redirect ?? ""),
-            new("Certificate", "CERTIFICATE", row => row.Certificate?.Source.ToWireName() ?? "") { InTable = row => Certificate(row, now) },
+            new("Certificate", "CERTIFICATE", row => row.Certificate?.Source.ToWireName() ?? "")
+            {
+                InTable = row => Certificate(row, now),
+                Severity = row => row.Certificate?.NotAfter is not { } end ? Severity.Busy : end > now ? Severity.Plain : Severity.Bad,
+            },
             new("NotAfter", "NOT AFTER", row => Time(row.Certificate?.NotAfter)),
             new("NextOrder", "NEXT ORDER", row => Time(row.Certificate?.NextOrder)),
             new("Problem", "PROBLEM", row => string.Join("; ", Problems(row))) { InTable = Problem },
         ],
-        ["URL", "Service", "Backends", "Certificate", "Problem"]);
+        ["URL", "Service", "Backends", "Certificate", "Problem"])
+    {
+        Terminal = new() { Optional = ["Backends", "Certificate"] },
+    };
 
     /// <summary>A route for exactly one path may stand beside the route for the paths below it.</summary>
     internal static string Address(RouteOverview row) => row.Route.Match == PathMatch.Exact ? $"{row.Url} (exact)" : row.Url;

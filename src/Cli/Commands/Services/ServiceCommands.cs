@@ -3,6 +3,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.History;
 using Orchestrator.Cli.Commands.Inspection;
 using Orchestrator.Cli.Commands.Logs;
+using Orchestrator.Cli.Commands.Names;
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Tasks;
 
@@ -39,7 +40,19 @@ internal static class ServiceCommands
             .WithAction(shell, [filter, format, noTrunc, noResolve, quiet, names], async (call, stop) =>
         {
             var found = new List<string>();
-            var code = await call.EachAsync(call.Get(names), async name => found.Add((await call.ServiceAsync(name, stop)).Id.Value));
+            var code = await call.EachAsync(call.Get(names), async name =>
+            {
+                try
+                {
+                    found.Add((await call.ServiceAsync(name, stop)).Id.Value);
+                }
+                catch (EngineException e) when (e.Status == 404 && !call.Get(quiet) && !call.Has(format)) // scripts get exact names
+                {
+                    if (await call.InterpretAsync(name, stop) is not [_, ..] meant)
+                        throw;
+                    found.AddRange(meant.Select(service => service.Id.Value));
+                }
+            });
             if (found.Count > 0)
             {
                 var filters = Flags.Filters(call.Get(filter), [.. found.Select(id => ("service", id))]);

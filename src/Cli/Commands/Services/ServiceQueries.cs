@@ -26,10 +26,12 @@ internal static class ServiceQueries
             return (TaskRow.Order(tasks, t => t.ServiceId.Value, n => n.Value), []);
         var services = (await call.Client.GetAsync<IReadOnlyList<Service>>("/services", stop)).ToDictionary(s => s.Id);
         var nodes = (await call.Client.GetAsync<IReadOnlyList<Node>>("/nodes", stop)).ToDictionary(n => n.Id);
+        var down = nodes.Values.Where(n => n.Status.State == NodeState.Down).Select(n => n.Id).ToHashSet();
         var rows = TaskRow.Order(
             tasks,
             t => services.GetValueOrDefault(t.ServiceId)?.Spec.Name ?? (t.ServiceName.Length > 0 ? t.ServiceName : t.ServiceId.Value),
-            n => nodes.GetValueOrDefault(n)?.Description?.Hostname ?? n.Value);
+            n => nodes.GetValueOrDefault(n)?.Description?.Hostname ?? n.Value)
+            .Select(row => row with { IsNodeDown = down.Contains(row.Task.NodeId) }).ToList();
         var troubled = nodes.Values.Where(n => n.Status.Conditions.Count > 0).ToList();
         var volumes = await VolumeQueries.UsedByAsync(
             tasks.Select(t => t.ServiceId).Distinct().Where(services.ContainsKey).Select(id => services[id]),

@@ -11,12 +11,36 @@ internal static class ServiceRow
             new("ID", "ID", s => CellFormat.Id(s.Id.Value, noTrunc)),
             new("Name", "NAME", s => s.Spec.Name),
             new("Mode", "MODE", s => Mode(s.Spec.Mode)),
-            new("Replicas", "REPLICAS", Replicas),
+            new("Replicas", "REPLICAS", Replicas) { OnTerminal = ReplicasInWords, Severity = SeverityOf },
             new("Image", "IMAGE", s => CellFormat.Image(s.Spec.TaskTemplate.ContainerSpec?.Image ?? "", noTrunc)),
             new("Ports", "PORTS", s => CellFormat.IngressPorts(s.Endpoint.Ports)),
             new("Labels", "LABELS", s => CellFormat.Labels(s.Spec.Labels)),
         ],
-        ["ID", "Name", "Mode", "Replicas", "Image", "Ports"]);
+        ["ID", "Name", "Mode", "Replicas", "Image", "Ports"])
+    {
+        Terminal = new() { Optional = ["ID", "Mode", "Image", "Ports"] },
+    };
+
+    internal static Severity SeverityOf(Service service) => (service.ServiceStatus ?? new()) switch
+    {
+        _ when service.UpdateStatus is { IsPaused: true } && !service.UpdatesPaused => Severity.Bad,
+        var status when service.Spec.Mode.IsJob => status.CompletedTasks >= Completions(service) ? Severity.Good : Severity.Busy,
+        { DesiredTasks: 0, RunningTasks: 0, CompletedTasks: 0 } => Severity.Faint,
+        { DesiredTasks: > 0, RunningTasks: 0 } => Severity.Bad,
+        var status => status.RunningTasks < status.DesiredTasks || service.UpdateStatus is { IsInProgress: true }
+            ? Severity.Busy
+            : Severity.Good,
+    };
+
+    /// <summary>A service whose tasks have all completed is <c>1/1 completed</c> on a terminal, as in its deploy.</summary>
+    internal static string ReplicasInWords(Service service) =>
+        service.ServiceStatus is { RunningTasks: 0, CompletedTasks: > 0 and var done } status
+        && (service.Spec.Mode.IsJob ? done >= Completions(service) : status.DesiredTasks == 0)
+            ? $"{done}/{done} completed"
+            : Replicas(service);
+
+    private static ulong Completions(Service job) =>
+        job.Spec.Mode.ReplicatedJob?.TotalCompletions ?? job.ServiceStatus?.DesiredTasks ?? 0;
 
     private static string Mode(ServiceMode mode) => mode switch
     {
@@ -32,7 +56,7 @@ internal static class ServiceRow
         var status = service.ServiceStatus;
         if (service.Spec.Mode.IsJob)
         {
-            var total = service.Spec.Mode.ReplicatedJob?.TotalCompletions ?? status?.DesiredTasks ?? 0;
+            var total = Completions(service);
             return $"{status?.RunningTasks ?? 0}/{status?.DesiredTasks ?? 0} ({status?.CompletedTasks ?? 0}/{total} completed)";
         }
 

@@ -2,11 +2,13 @@ using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.History;
 using Orchestrator.Cli.Commands.Logs;
+using Orchestrator.Cli.Commands.Names;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Commands.Tasks;
+using Orchestrator.Cli.Commands.Top;
 using Orchestrator.Cli.Compose.Conversion;
-using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Stacks;
@@ -14,8 +16,6 @@ namespace Orchestrator.Cli.Commands.Stacks;
 /// <summary><c>orch stack …</c></summary>
 internal static class StackCommands
 {
-    private sealed record StackRow(string Name, int Services);
-
     internal static Command Create(Shell shell) => Flags.Group(
         "stack", "Manage Swarm stacks", Config(shell), StackDeploy.Create(shell), List(shell), Tasks(shell), Remove(shell),
         Services(shell), StackLogs.Create(shell), HistoryCommand.Create(shell, "stack"), StackRollbackCommand.Create(shell));
@@ -42,14 +42,15 @@ internal static class StackCommands
         var format = Flags.Format();
         return new Command("ls", "List stacks").Also("list").WithAction(shell, [format], async (call, stop) =>
         {
-            var services = await call.ServicesAsync(Flags.Filters(null, ("label", StackSpec.NamespaceLabel)), stop);
-            List<StackRow> stacks = [.. services
-                .GroupBy(s => s.Spec.Labels[StackSpec.NamespaceLabel], StringComparer.Ordinal)
-                .Select(g => new StackRow(g.Key, g.Count()))
-                .OrderBy(s => s.Name, StringComparer.Ordinal)];
-            var listing = new Listing<StackRow>(
-                [new("Name", "NAME", s => s.Name), new("Services", "SERVICES", s => $"{s.Services}")], ["Name", "Services"]);
-            await call.WriteAsync(listing, stacks, call.Get(format));
+            var filters = Flags.Filters(null, ("label", StackSpec.NamespaceLabel));
+            var services = await call.ServicesAsync(filters, stop);
+            var snapshot = services.Count == 0 || call.TableScreen(call.Get(format)) is null
+                ? new ClusterSnapshot([], services, [])
+                : new(
+                    await call.Client.GetAsync<IReadOnlyList<Node>>("/nodes", stop), services,
+                    await call.Client.GetAsync<IReadOnlyList<ServiceTask>>(
+                        EngineClient.Query("/tasks", ("filters", EngineClient.Filters(filters))), stop));
+            await call.WriteAsync(StackRow.Listing, StackRow.From(snapshot, call.Now), call.Get(format));
             return 0;
         });
     }
@@ -64,7 +65,7 @@ internal static class StackCommands
             var services = await call.ServicesAsync(Flags.Filters(call.Get(filter), ("label", NamespaceLabel(call.Get(name)))), stop);
             if (services.Count == 0)
             {
-                await shell.Error.WriteLineAsync($"Nothing found in stack: {call.Get(name)}");
+                await ReportMissingAsync(call, call.Get(name), stop);
                 return 0;
             }
             await call.WriteAsync(ServiceRow.Listing(noTrunc: false), [.. services.OrderBy(s => s.Spec.Name, StringComparer.Ordinal)],
@@ -118,10 +119,14 @@ internal static class StackCommands
         }
         catch (EngineException e) when (e.Status == 404)
         {
-            await call.Shell.Error.WriteLineAsync($"Nothing found in stack: {name}");
+            await ReportMissingAsync(call, name, stop);
             return [];
         }
     }
+
+    /// <summary>As in Docker, this is not a failure: scripts remove a stack without asking whether it exists.</summary>
+    private static async Task ReportMissingAsync(Invocation call, string name, CancellationToken stop) =>
+        await call.Shell.WriteErrorAsync(await call.WithHintAsync($"Nothing found in stack: {ControlCharacters.Escape(name)}", stop));
 
     /// <summary>Waits until no task of the stack is left running.</summary>
     internal static async Task WaitUntilGoneAsync(Invocation call, string name, CancellationToken stop)

@@ -50,6 +50,8 @@ internal static class StackDeploy
             var images = new StackImages(call, FlagValues.OneOf(call, resolve, "always", "changed", "never") ?? "always", call.Get(auth));
             var file = await StackFiles.ReadAsync(shell, call.Get(files));
             var stack = Name(call.Get(name) ?? file.Name);
+            await call.WarnAsync(BindWarningPlan.Find(
+                file, StackFiles.FolderOf(shell, call.Get(files)), call.Client.Address is { Tcp: null, Ssh: null } ? Path.Exists : null));
             if (call.Get(dryRun))
                 return await StackDryRun.RunAsync(call, file, stack, images, new() { Prune = call.Get(prune) }, stop);
             return await RunAsync(

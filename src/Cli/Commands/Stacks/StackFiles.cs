@@ -30,6 +30,11 @@ internal static class StackFiles
             : ComposeWriter.WriteTemplate(source);
     }
 
+    /// <summary>The folder that the files' relative paths refer to.</summary>
+    internal static string FolderOf(Shell shell, string[]? given) => given is [not "-" and var first, ..]
+        ? Path.GetDirectoryName(Path.GetFullPath(Path.Combine(shell.Folder, first)))!
+        : shell.Folder;
+
     private static ComposeInputs Inputs(Shell shell, string[]? given)
     {
         string[] paths = given is { Length: > 0 } ? given
@@ -39,7 +44,7 @@ internal static class StackFiles
         return new ComposeInputs
         {
             Files = [.. paths.Select(path => Text(shell, path))],
-            Folder = paths[0] == "-" ? shell.Folder : Path.GetDirectoryName(Path.GetFullPath(Path.Combine(shell.Folder, paths[0])))!,
+            Folder = FolderOf(shell, paths),
             Home = shell.Home,
             Environment = shell.Environment,
             ReadFile = Content,

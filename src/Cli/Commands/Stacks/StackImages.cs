@@ -51,13 +51,20 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
 
             if (blockers.Count > 0)
                 throw new CommandException(string.Join('\n', blockers));
+            if (built.Count == 0)
+                await DeployedAsync(stack, stop); // a host that is not a manager refuses this, which spares the build
             await output.WriteLineAsync($"Building {image} for service {service.Name}");
+            await using var steps = call.Shell.IsTerminal ? new CachedStepFilter(output.Raw) : null;
             try
             {
-                await BuildCommand.RunAsync(call, build with { Tags = [image, .. build.Tags] }, inputs, output, stop);
+                await BuildCommand.RunAsync(
+                    call, build with { Tags = [image, .. build.Tags] }, inputs, steps is null ? output : new(steps), stop);
+                if (steps is { IsHolding: true })
+                    await output.WriteLineAsync("  all steps are cached");
             }
             catch (CommandException e)
             {
+                steps?.Release();
                 var instead = here is null ? "" : "\nTo deploy the image that this host has, set pull_policy: missing";
                 throw new CommandException($"{build.At}: the build of service {service.Name} failed: {e.Message}{instead}");
             }
@@ -151,10 +158,13 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
         return await call.ResolveAsync(image, stop);
     }
 
+    private Task<IReadOnlyList<Service>> DeployedAsync(string stack, CancellationToken stop) =>
+        call.ServicesAsync(Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}")), stop);
+
     /// <summary>The images with the digests of the last deploy, by service and by the image's name in the file.</summary>
     private async Task<Dictionary<(string Service, string Image), ServiceImage>> PinnedAsync(string stack, CancellationToken stop)
     {
-        var services = await call.ServicesAsync(Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}")), stop);
+        var services = await DeployedAsync(stack, stop);
         return services.ToDictionary(
             s => (s.Spec.Name, s.Spec.Labels.GetValueOrDefault(StackSpec.ImageLabel) ?? ""),
             s => new ServiceImage(s.Spec.TaskTemplate.ContainerSpec?.Image ?? "", s.Spec.TaskTemplate.Placement?.Platforms ?? []));

@@ -2,6 +2,8 @@ using System.CommandLine;
 using System.Globalization;
 using System.Net;
 using Orchestrator.Cli.Commands.Images;
+using Orchestrator.Cli.Commands.Systems;
+using Orchestrator.Cli.Output;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
@@ -29,6 +31,10 @@ internal static class BackupCommands
             var path = call.Get(file) is var name and not Standard ? SavedArchive.PathOf(call, name!) : null;
             if (path is null && call.Shell.IsTerminal)
                 throw new CommandException("a backup is not text: redirect the output, or name a file");
+            var replaces = path is not null && FileOps.Status(path) is { Kind: FileKind.Regular, Size: > 0 };
+            if (replaces && call.Shell is { InputIsTerminal: true, IsTerminal: true } && !IsBackup(path!)
+                && !await Confirmation.AskAsync(call, $"{path} exists and is not a backup. Replace it?", stop))
+                return 1;
             var (passphrase, key) = await secret.ReadAsync(call, repeated: true);
             var backup = await call.Client.SendRawAsync(
                 HttpMethod.Post, "/orch/swarm/backup", ModelJson.Write(new SwarmBackupRequest { Passphrase = passphrase, Key = key }),
@@ -37,6 +43,9 @@ internal static class BackupCommands
                 await call.Shell.RawOut.WriteAsync(backup, stop);
             else
                 Save(path, backup);
+            // From cron, any output would become a mail.
+            if (path is not null && call.Shell.ErrorIsTerminal)
+                await call.WarnAsync([$"{(replaces ? "Replaced" : "Wrote")} the backup {path} ({Humanized.Size(backup.Length)})."]);
             return 0;
         });
     }
@@ -55,6 +64,7 @@ internal static class BackupCommands
         {
             var backup = repository.IsChosen(call, call.Get(file)) ? null : await ReadAsync(call, call.Get(file)!, stop);
             var (passphrase, key) = await secret.ReadAsync(call, repeated: false);
+            await call.WaitForDaemonAsync(stop);
             if (backup is null)
                 backup = await repository.ReadAsync(call, passphrase = passphrase?.Trim(), stop);
             var reply = await call.Client.SendAsync<SwarmRestoreRequest, SwarmRestoreReply>(HttpMethod.Post, "/orch/swarm/restore", new()
@@ -71,6 +81,15 @@ internal static class BackupCommands
                 await call.WarnAsync((await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm.Warnings);
             return 0;
         });
+    }
+
+    /// <summary>Backups of every format begin with these words.</summary>
+    private static bool IsBackup(string path)
+    {
+        var mark = "orch-backup "u8;
+        Span<byte> head = stackalloc byte[mark.Length];
+        using var file = File.OpenRead(path);
+        return head[..file.ReadAtLeast(head, head.Length, throwOnEndOfStream: false)].SequenceEqual(mark);
     }
 
     private static void Save(string path, byte[] backup)

@@ -29,6 +29,7 @@ internal static class JoinCommand
                 RemoteAddrs = [.. call.Get(managers)!.SelectMany(
                     m => m.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))],
             };
+            await call.WaitForDaemonAsync(stop);
             await call.Client.SendAsync(HttpMethod.Post, "/swarm/join", request, stop);
             var info = await call.Client.GetAsync<InfoReply>("/info", stop);
             await call.Shell.Out.WriteLineAsync(

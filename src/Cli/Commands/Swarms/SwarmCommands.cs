@@ -56,6 +56,7 @@ internal static class SwarmCommands
                 Availability = FlagValues.OneOf(call, availability, "active", "pause", "drain"),
                 Spec = spec,
             };
+            await call.WaitForDaemonAsync(stop);
             var node = await call.Client.SendAsync<SwarmInitRequest, string>(HttpMethod.Post, "/swarm/init", request, stop);
             await call.Shell.Out.WriteLineAsync(
                 string.Create(CultureInfo.InvariantCulture, $"Swarm initialized: current node ({node}) is now a manager."));

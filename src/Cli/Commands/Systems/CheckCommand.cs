@@ -1,6 +1,8 @@
 using System.CommandLine;
+using Orchestrator.Cli.Output;
 using Orchestrator.Daemon;
 using Orchestrator.Daemon.Diagnosis;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Systems;
 
@@ -21,13 +23,24 @@ internal static class CheckCommand
             var width = findings.Max(f => f.Subject.Length);
             foreach (var finding in findings)
             {
-                await shell.Out.WriteLineAsync($"{Mark(finding.Level)} {finding.Subject.PadRight(width)}  {finding.Text}");
-                if (finding.Advice is { } advice)
-                    await shell.Out.WriteLineAsync($"{new string(' ', width + 10)}{advice}");
+                var head = $"{shell.Screen?.Paint(Mark(finding.Level), SeverityOf(finding.Level)) ?? Mark(finding.Level)} "
+                    + finding.Subject.PadRight(width + 2);
+                foreach (var line in new[] { finding.Text, finding.Advice }.OfType<string>().SelectMany(Lines))
+                {
+                    await shell.Out.Raw.WriteLineAsync(head + line);
+                    head = new string(' ', width + 10);
+                }
             }
             return findings.Any(f => f.Level == FindingLevel.Missing) ? 1 : 0;
+
+            IReadOnlyList<string> Lines(string text) => shell.Screen is { } screen
+                ? WordWrap.Lines(DisplayText.Clean(text), screen.Columns - width - 10)
+                : [ControlCharacters.Escape(text)];
         });
     }
+
+    private static Severity SeverityOf(FindingLevel level) =>
+        level switch { FindingLevel.Good => Severity.Good, FindingLevel.Limited => Severity.Busy, _ => Severity.Bad };
 
     private static string Mark(FindingLevel level) => level switch
     {

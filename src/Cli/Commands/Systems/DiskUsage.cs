@@ -32,7 +32,9 @@ internal static class DiskUsage
             if (call.Get(cluster))
                 return await ShowClusterAsync(call, call.Get(format), stop);
             var usage = await call.Client.GetAsync<DiskUsageReply>("/system/df", stop);
-            await call.Shell.Out.WriteAsync(call.Get(verbose) ? Verbose(usage, call.Now) : Listing.Render(Rows(usage), call.Get(format)));
+            await (call.Get(verbose)
+                ? call.Shell.Out.WriteAsync(Verbose(usage, call.Now, call.TableScreen(call.Get(format))))
+                : call.WriteAsync(Listing, Rows(usage), call.Get(format)));
             return 0;
         });
     }
@@ -91,11 +93,12 @@ internal static class DiskUsage
     private static Listing<UsageRow> ClusterListing { get; } = new(
         [new("Node", "NODE", r => r.Node), .. Columns], ["Node", "Type", "TotalCount", "Active", "Size", "Reclaimable"]);
 
-    private static string Verbose(DiskUsageReply usage, DateTimeOffset now) =>
-        $"Images space usage:\n\n{Images(now).Render(usage.Images.SelectMany(ImageRow.From), null)}\n"
-        + $"Containers space usage:\n\n{Containers(now).Render(usage.Containers, null)}\n"
-        + $"Local Volumes space usage:\n\n{Volumes.Render(usage.Volumes, null)}\n"
-        + $"Build cache usage: {Humanized.Size4(usage.BuildCache.Where(c => !c.Shared).Sum(c => c.Size))}\n\n{Cache(now).Render(usage.BuildCache, null)}";
+    private static string Verbose(DiskUsageReply usage, DateTimeOffset now, Screen? screen) =>
+        $"Images space usage:\n\n{Images(now).RenderTable(usage.Images.SelectMany(ImageRow.From), screen)}\n"
+        + $"Containers space usage:\n\n{Containers(now).RenderTable(usage.Containers, screen)}\n"
+        + $"Local Volumes space usage:\n\n{Volumes.RenderTable(usage.Volumes, screen)}\n"
+        + $"Build cache usage: {Humanized.Size4(usage.BuildCache.Where(c => !c.Shared).Sum(c => c.Size))}\n\n"
+        + Cache(now).RenderTable(usage.BuildCache, screen);
 
     private static Listing<ImageRow> Images(DateTimeOffset now) => new(
         [
@@ -108,7 +111,10 @@ internal static class DiskUsage
             new("UniqueSize", "UNIQUE SIZE", r => Humanized.Size4(r.Image.Size - Math.Max(r.Image.SharedSize, 0))),
             new("Containers", "CONTAINERS", r => r.Image.Containers.ToString(CultureInfo.InvariantCulture)),
         ],
-        ["Repository", "Tag", "ID", "CreatedSince", "VirtualSize", "SharedSize", "UniqueSize", "Containers"]);
+        ["Repository", "Tag", "ID", "CreatedSince", "VirtualSize", "SharedSize", "UniqueSize", "Containers"])
+    {
+        Terminal = new() { Optional = ["CreatedSince", "SharedSize", "ID", "Containers"] },
+    };
 
     private static Listing<ContainerSummary> Containers(DateTimeOffset now) => new(
         [
@@ -121,7 +127,10 @@ internal static class DiskUsage
             new("Status", "STATUS", c => c.Status),
             new("Names", "NAMES", c => string.Join(',', c.Names.Select(n => n.TrimStart('/')))),
         ],
-        ["ID", "Image", "Command", "LocalVolumes", "Size", "RunningFor", "Status", "Names"]);
+        ["ID", "Image", "Command", "LocalVolumes", "Size", "RunningFor", "Status", "Names"])
+    {
+        Terminal = new() { Optional = ["Command", "RunningFor", "Image", "LocalVolumes", "ID", "Status"] },
+    };
 
     private static Listing<Volume> Volumes { get; } = new(
         [
@@ -141,5 +150,8 @@ internal static class DiskUsage
             new("UsageCount", "USAGE", c => c.UsageCount.ToString(CultureInfo.InvariantCulture)),
             new("Shared", "SHARED", c => c.Shared ? "true" : "false"),
         ],
-        ["ID", "CacheType", "Size", "CreatedSince", "LastUsedSince", "UsageCount", "Shared"]);
+        ["ID", "CacheType", "Size", "CreatedSince", "LastUsedSince", "UsageCount", "Shared"])
+    {
+        Terminal = new() { Optional = ["CreatedSince", "CacheType", "Shared"] },
+    };
 }

@@ -107,8 +107,24 @@ internal static class SystemCommands
             var info = EscapedJson.Read<InfoReply>(await call.Client.GetJsonAsync("/info", stop));
             await shell.Out.WriteAsync(InfoText.Write(info, call.Client.Address));
             await call.WarnAsync(info.Warnings);
+            if (shell.ErrorIsTerminal && info.Swarm.Cluster is { Spec.Backup: null } && await LacksBackupFolderAsync(call, stop))
+                await call.WarnAsync(
+                    ["WARNING: this manager makes no backups of the swarm. See --backup-to in: orch help swarm update"]);
             return 0;
         });
+    }
+
+    /// <summary>Whether the daemon runs without <c>--backup-to</c>; false if it does not say.</summary>
+    private static async Task<bool> LacksBackupFolderAsync(Invocation call, CancellationToken stop)
+    {
+        try
+        {
+            return (await call.Client.GetAsync<HealthReply>("/orch/health", stop)).Backups is null;
+        }
+        catch (EngineException)
+        {
+            return false; // a manager without a leader refuses, and the lines above show that
+        }
     }
 
     internal static Command Events(Shell shell)

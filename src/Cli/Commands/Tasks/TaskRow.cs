@@ -9,6 +9,22 @@ internal sealed record TaskRow(ServiceTask Task, string Name, string Node, bool 
 {
     private const int MaxErrorLength = 30;
 
+    /// <summary>The task's node is down, so the state that it last reported may be over.</summary>
+    internal bool IsNodeDown { get; init; }
+
+    private bool IsLost => IsNodeDown && !Task.Status.State.IsTerminal();
+
+    private Severity StateSeverity => IsLost ? Severity.Bad : SeverityOf(Task, IsFormer);
+
+    /// <param name="isFormer">Another task has replaced it.</param>
+    internal static Severity SeverityOf(ServiceTask task, bool isFormer) => task.Status.State switch
+    {
+        TaskState.Failed or TaskState.Rejected when !isFormer => Severity.Bad,
+        var state when state.IsTerminal() => Severity.Faint,
+        TaskState.Running when !task.Status.NotReady => Severity.Good,
+        _ => Severity.Busy,
+    };
+
     /// <summary>Sorts tasks by service and slot, and within a slot from new to old.</summary>
     internal static IReadOnlyList<TaskRow> Order(
         IReadOnlyList<ServiceTask> tasks, Func<ServiceTask, string> service, Func<NodeId, string> node)
@@ -38,15 +54,31 @@ internal sealed record TaskRow(ServiceTask Task, string Name, string Node, bool 
             new("Name", "NAME", r => r.Name) { InTable = r => r.IsFormer ? $" \\_ {r.Name}" : r.Name },
             new("Image", "IMAGE", r => CellFormat.Image(r.Task.Spec.ContainerSpec?.Image ?? "", noTrunc)),
             new("Node", "NODE", r => r.Node),
-            new("DesiredState", "DESIRED STATE", r => r.Task.DesiredState.ToString()),
-            new("CurrentState", "CURRENT STATE",
-                r => $"{r.Task.Status.State} {Humanized.Ago(r.Task.Status.Timestamp, now).ToLowerInvariant()}"),
-            new("Error", "ERROR", r => Error(Fault(r.Task.Status), noTrunc)),
+            new("DesiredState", "DESIRED STATE", r => r.Task.DesiredState.ToString()) { BriefHeader = "DESIRED" },
+            new("CurrentState", "CURRENT STATE", r => State(r.Task, now))
+            {
+                OnTerminal = r => r.IsLost ? "Unknown" : State(r.Task, now),
+                Severity = r => r.StateSeverity,
+                Brief = Humanized.Abbreviate,
+            },
+            new("Error", "ERROR", r => Error(Fault(r.Task.Status), noTrunc))
+            {
+                OnTerminal = r => r.IsLost ? $"its node {r.Node} is down" : Fault(r.Task.Status) ?? "",
+                Severity = r => r.StateSeverity is var severity and not Severity.Good ? severity : Severity.Busy,
+            },
             new("Ports", "PORTS", r => CellFormat.HostPorts(r.Task)),
-            new("NextAttempt", "NEXT ATTEMPT", r => NextAttempt(r.Task, now)),
+            new("NextAttempt", "NEXT ATTEMPT", r => NextAttempt(r.Task, now))
+            {
+                OnTerminal = r => r.Task.Status.GivenUp is { } why ? $"not tried again: {why}"
+                    : NextAttempt(r.Task, now) is { Length: > 0 } next ? $"next attempt {next}" : "",
+                Severity = _ => Severity.Plain,
+            },
         ],
         ["ID", "Name", "Image", "Node", "DesiredState", "CurrentState", "Error", "Ports",
-            .. rows.Any(r => NextAttempt(r.Task, now).Length > 0) ? new[] { "NextAttempt" } : []]);
+            .. rows.Any(r => NextAttempt(r.Task, now).Length > 0) ? new[] { "NextAttempt" } : []])
+    {
+        Terminal = new() { Optional = ["DesiredState", "Image", "ID", "Ports"], Errors = ["Error", "NextAttempt"] },
+    };
 
     /// <summary>The task's error; else the reason why no published port leads to its program; else its lost processes.</summary>
     internal static string? Fault(ServiceTaskStatus status) => status.Err is { Length: > 0 } error ? error
@@ -54,6 +86,9 @@ internal sealed record TaskRow(ServiceTask Task, string Name, string Node, bool 
         : status is { State: TaskState.Starting or TaskState.Running, OomKills: > 0 and var kills }
             ? $"out of memory: {kills} {(kills == 1 ? "process" : "processes")} killed; the task runs on"
         : null;
+
+    private static string State(ServiceTask task, DateTimeOffset now) =>
+        $"{task.Status.State} {Humanized.Ago(task.Status.Timestamp, now).ToLowerInvariant()}";
 
     private static string NextAttempt(ServiceTask task, DateTimeOffset now) => task.Status switch
     {

@@ -13,6 +13,10 @@ internal sealed class StdioSession(Shell shell, UpgradedConnection connection, D
     /// <summary>The program gets our stdin.</summary>
     internal required bool HasInput { get; init; }
 
+    internal Stream Output { get; init; } = shell.RawOut;
+
+    internal Stream Error { get; init; } = shell.RawError;
+
     /// <summary>Runs until the program's output ends, or the user detaches. Returns true if the user detached.</summary>
     internal async Task<bool> RunAsync(CancellationToken stop)
     {
@@ -54,9 +58,9 @@ internal sealed class StdioSession(Shell shell, UpgradedConnection connection, D
         try
         {
             if (Tty)
-                connection.Stream.CopyTo(shell.RawOut);
+                connection.Stream.CopyTo(Output);
             else
-                Client.LogDemultiplexer.Copy(connection.Stream, shell.RawOut, shell.RawError);
+                Client.LogDemultiplexer.Copy(connection.Stream, Output, Error);
         }
         catch (IOException) when (stop.IsCancellationRequested)
         {
@@ -70,10 +74,10 @@ internal sealed class StdioSession(Shell shell, UpgradedConnection connection, D
         try
         {
             if (Tty)
-                await connection.Stream.CopyToAsync(shell.RawOut, stop);
+                await connection.Stream.CopyToAsync(Output, stop);
             else
                 await Client.LogDemultiplexer.CopyAsync(connection.Stream,
-                    async (kind, text) => await (kind == 2 ? shell.RawError : shell.RawOut).WriteAsync(text, stop), stop);
+                    async (kind, text) => await (kind == 2 ? Error : Output).WriteAsync(text, stop), stop);
         }
         catch (IOException e) when (connection.IsEnd(e))
         {

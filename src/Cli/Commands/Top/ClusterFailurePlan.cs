@@ -64,7 +64,7 @@ internal static class ClusterFailurePlan
         .. snapshot.Nodes.OrderBy(ClusterSnapshot.NameOf, StringComparer.Ordinal).SelectMany(ForNode),
         .. snapshot.Volumes.SelectMany(ForVolume),
         .. snapshot.Services.OrderBy(s => s.ServiceStatus is { RunningTasks: > 0 }).ThenBy(s => s.Spec.Name, StringComparer.Ordinal)
-            .SelectMany(s => ForService(s, snapshot.TasksOf[s.Id], now)),
+            .SelectMany(s => ForService(s, snapshot, now)),
     ];
 
     private static IEnumerable<ClusterFailure> ForNode(Node node)
@@ -102,9 +102,9 @@ internal static class ClusterFailurePlan
         });
     }
 
-    private static IEnumerable<ClusterFailure> ForService(Service service, IEnumerable<ServiceTask> tasks, DateTimeOffset now)
+    private static IEnumerable<ClusterFailure> ForService(Service service, ClusterSnapshot snapshot, DateTimeOffset now)
     {
-        var (id, name) = (service.Id.Value, service.Spec.Name);
+        var (id, name, tasks) = (service.Id.Value, service.Spec.Name, snapshot.TasksOf[service.Id]);
         if (ForUpdate(service.UpdateStatus, now) is { } update)
         {
             yield return new(id, name, update, service.UpdateStatus!.CompletedAt ?? service.UpdateStatus.StartedAt)
@@ -116,12 +116,12 @@ internal static class ClusterFailurePlan
         if (service.JobStatus is { } run)
             tasks = tasks.Where(t => t.JobIteration == run.JobIteration);
         // Of thousands of slots, few have a task that failed or waits.
-        var suspects = tasks.Where(t => TaskRow.Fault(t.Status) is not null || HasFailed(t, service.Spec)).Select(TaskSlotKey.From)
-            .ToHashSet(StringComparer.Ordinal);
+        var suspects = tasks.Where(t => TaskRow.Fault(t.Status) is not null || HasFailed(t, service.Spec) || snapshot.IsLost(t))
+            .Select(TaskSlotKey.From).ToHashSet(StringComparer.Ordinal);
         if (suspects.Count == 0)
             yield break;
         var reasons = tasks.GroupBy(TaskSlotKey.From, StringComparer.Ordinal).Where(slot => suspects.Contains(slot.Key))
-            .Select(slot => (Place: slot.Key, Fault: ForSlot([.. slot], service.Spec, now)))
+            .Select(slot => (Place: slot.Key, Fault: ForSlot([.. slot], service, snapshot, now)))
             .Where(p => p.Fault is not null).GroupBy(p => p.Fault!.Reason, StringComparer.Ordinal);
         foreach (var same in reasons.OrderByDescending(g => g.Count()).ThenBy(g => g.Key, StringComparer.Ordinal))
         {
@@ -149,11 +149,19 @@ internal static class ClusterFailurePlan
     };
 
     /// <param name="tasks">All tasks of one slot in a service, the history included.</param>
-    private static SlotFailure? ForSlot(List<ServiceTask> tasks, ServiceSpec service, DateTimeOffset now)
+    private static SlotFailure? ForSlot(List<ServiceTask> tasks, Service service, ClusterSnapshot snapshot, DateTimeOffset now)
     {
-        var newest = tasks.MaxBy(t => (t.CreatedAt, t.Version.Index))!;
+        // An update that starts first and is rolled back leaves the older task running, and the failed one as the slot's newest.
+        var isPaused = service.UpdateStatus is { IsPaused: true };
+        var newest = tasks.MaxBy(t => (!isPaused && t.DesiredState <= TaskState.Running, t.CreatedAt, t.Version.Index))!;
+        if (snapshot.IsLost(newest) && !service.Spec.Mode.IsGlobal)
+        {
+            var since = snapshot.DownNodes[newest.NodeId].Status.SilentSince ?? newest.Status.Timestamp;
+            return new($"its node {snapshot.NodeName(newest.NodeId)} is down", since, 0, null, null, newest.Id, null);
+        }
+
         // Failures of an older spec say nothing about the present one.
-        var failures = tasks.Where(t => t.SpecVersion == newest.SpecVersion && HasFailed(t, service))
+        var failures = tasks.Where(t => t.SpecVersion == newest.SpecVersion && HasFailed(t, service.Spec))
             .OrderByDescending(t => t.Status.Timestamp)
             .ToList();
         var status = newest.Status;

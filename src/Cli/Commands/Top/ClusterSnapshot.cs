@@ -14,6 +14,13 @@ internal sealed record ClusterSnapshot(IReadOnlyList<Node> Nodes, IReadOnlyList<
 
     internal ILookup<ServiceId, ServiceTask> TasksOf { get; } = Tasks.ToLookup(t => t.ServiceId);
 
+    internal IReadOnlyDictionary<NodeId, Node> DownNodes { get; } =
+        Nodes.Where(n => n.Status.State == NodeState.Down).ToDictionary(n => n.Id);
+
+    /// <summary>The task is meant to run on a node that is down. Its state is the last that the node reported.</summary>
+    internal bool IsLost(ServiceTask task) =>
+        task.DesiredState < TaskState.Shutdown && !task.Status.State.IsTerminal() && DownNodes.ContainsKey(task.NodeId);
+
     internal static string NameOf(Node node) => node.Description?.Hostname is { Length: > 0 } host ? host : node.Id.Value;
 
     /// <summary>The name of a task's node; empty before the task has one.</summary>

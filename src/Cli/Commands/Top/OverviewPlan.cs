@@ -18,7 +18,9 @@ internal static class OverviewPlan
     private const decimal Billion = 1_000_000_000;
 
     /// <param name="loads">The resource usage of tasks, by node, as far as it is known.</param>
-    internal static Overview Build(ClusterSnapshot snapshot, IReadOnlyDictionary<NodeId, NodeLoad> loads, DateTimeOffset now)
+    /// <param name="screen">Null: a script reads the tables, so errors and counts keep Docker's words.</param>
+    internal static Overview Build(
+        ClusterSnapshot snapshot, IReadOnlyDictionary<NodeId, NodeLoad> loads, DateTimeOffset now, Screen? screen = null)
     {
         var failures = ClusterFailurePlan.Find(snapshot, now);
         var failing = failures.Select(t => t.OwnerId).ToHashSet(StringComparer.Ordinal);
@@ -26,7 +28,7 @@ internal static class OverviewPlan
         return new(
             snapshot,
             Summary(snapshot, failures),
-            new(["FAILING", "SINCE", "REASON"], [.. failures.Select((t, i) => RowForFailure(t, i, now))], "Nothing fails."),
+            new(["FAILING", "SINCE", "REASON"], [.. failures.Select((t, i) => RowForFailure(t, i, now, screen))], "Nothing fails."),
             new(
                 ["NODES", "STATE", "ROLE", "TASKS", "CPU", "MEMORY", "CPU RESERVED", "MEMORY RESERVED"],
                 [.. snapshot.Nodes.Select(
@@ -35,7 +37,7 @@ internal static class OverviewPlan
                 "No node matches."),
             new(
                 ["SERVICES", "REPLICAS", "UPDATE", "PORTS", "IMAGE"],
-                [.. snapshot.Services.Select(s => RowForService(s, snapshot, failing.Contains(s.Id.Value)))],
+                [.. snapshot.Services.Select(s => RowForService(s, snapshot, failing.Contains(s.Id.Value), screen))],
                 snapshot.Services.Count > 0
                     ? "No service matches."
                     : "There are no services yet: run 'orch stack deploy' or 'orch service create'."));
@@ -45,22 +47,26 @@ internal static class OverviewPlan
     {
         var up = snapshot.Nodes.Count(n => n.Status.State == NodeState.Ready);
         var failing = failures.Where(t => !t.IsNode).DistinctBy(t => t.OwnerId).Count();
-        var running = snapshot.Services.Aggregate(0UL, (sum, s) => sum + (s.ServiceStatus?.RunningTasks ?? 0));
-        var wanted = snapshot.Services.Aggregate(0UL, (sum, s) => sum + DesiredCount(s.ServiceStatus ?? new()));
-        return $"{up}/{snapshot.Nodes.Count} nodes ready   {running}/{wanted} tasks running   {snapshot.Services.Count} services, {failing} failing";
+        return $"{up}/{snapshot.Nodes.Count} nodes ready   {CountTasks(snapshot.Services)} tasks running   "
+            + $"{Humanized.Count(snapshot.Services.Count, "service")}, {failing} failing";
     }
+
+    /// <summary>The tasks that run and those that should, as in <c>3/4</c>.</summary>
+    internal static string CountTasks(IReadOnlyList<Service> services) =>
+        $"{services.Aggregate(0UL, (sum, s) => sum + (s.ServiceStatus?.RunningTasks ?? 0))}"
+        + $"/{services.Aggregate(0UL, (sum, s) => sum + DesiredCount(s.ServiceStatus ?? new()))}";
 
     /// <summary>Tasks that should run now: those that have completed need not.</summary>
     private static ulong DesiredCount(ServiceStatus status) =>
         Math.Max(status.RunningTasks, status.DesiredTasks - Math.Min(status.DesiredTasks, status.CompletedTasks));
 
-    private static TopRow RowForFailure(ClusterFailure failure, int index, DateTimeOffset now) => new(
+    private static TopRow RowForFailure(ClusterFailure failure, int index, DateTimeOffset now, Screen? screen) => new(
         $"trouble {failure.Name} {index}",
         new(failure.IsNode ? SubjectKind.Node : SubjectKind.Service, failure.OwnerId, failure.Owner),
         [
             DisplayText.Clean(failure.Tasks.Count > 1 ? $"{failure.Name} ({failure.Tasks.Count} tasks)" : failure.Name),
             Age(failure.Since, now),
-            DisplayText.Clean(failure.Describe(now)),
+            DisplayText.Clean(screen is null ? failure.Describe(now) : ErrorText.Simplify(failure.Describe(now))),
         ])
     {
         Severity = Severity.Bad,
@@ -96,7 +102,7 @@ internal static class OverviewPlan
         };
     }
 
-    private static TopRow RowForService(Service service, ClusterSnapshot snapshot, bool isFailing)
+    private static TopRow RowForService(Service service, ClusterSnapshot snapshot, bool isFailing, Screen? screen)
     {
         var tasks = snapshot.TasksOf[service.Id].Where(t => t.Status.State == TaskState.Running).ToList();
         var isFull = service.ServiceStatus is not { } status || status.RunningTasks + status.CompletedTasks >= status.DesiredTasks;
@@ -105,7 +111,7 @@ internal static class OverviewPlan
             new(SubjectKind.Service, service.Id.Value, service.Spec.Name),
             [
                 DisplayText.Clean(service.Spec.Name),
-                ServiceRow.Replicas(service),
+                screen is null ? ServiceRow.Replicas(service) : ServiceRow.ReplicasInWords(service),
                 Update(service, tasks),
                 DisplayText.Clean(CellFormat.IngressPorts(service.Endpoint.Ports)),
                 DisplayText.Clean(CellFormat.Image(service.Spec.TaskTemplate.ContainerSpec?.Image ?? "", noTrunc: false)),

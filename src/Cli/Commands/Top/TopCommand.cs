@@ -35,7 +35,8 @@ internal static class TopCommand
 
             var loads = await new TaskUsage(call.Client).MeasureAsync(snapshot, stop);
             snapshot = snapshot with { Routes = await new RouteUsage(call.Client, shell.Time).MeasureAsync(snapshot, stop) };
-            await shell.Out.WriteAsync(TopScreenPlan.Print(OverviewPlan.Build(snapshot, loads, call.Now), call.Now));
+            await shell.Out.WriteAsync(
+                TopScreenPlan.Print(OverviewPlan.Build(snapshot, loads, call.Now, shell.Screen), call.Now, shell.Screen));
             return 0;
         });
     }

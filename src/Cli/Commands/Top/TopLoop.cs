@@ -58,7 +58,7 @@ internal sealed class TopLoop(Invocation call, ClusterWatch watch, VolumePoll vo
 
     private async Task DrawAsync(TopScreen screen, TopLog log, CancellationToken stop)
     {
-        var model = new TopModel(new(), OverviewPlan.Build(snapshot, loads, call.Now), Notice: null, Log: []);
+        var model = new TopModel(new(), OverviewPlan.Build(snapshot, loads, call.Now, call.Shell.Screen), Notice: null, Log: []);
         var afresh = true;
         while (!model.View.IsOver)
         {
@@ -99,7 +99,8 @@ internal sealed class TopLoop(Invocation call, ClusterWatch watch, VolumePoll vo
                 {
                     await watch.WaitForChangeAsync(RedrawInterval, call.Shell.Time, stop);
                     snapshot = await TopCommand.SnapshotAsync(watch, volumes, stop) with { Routes = routes };
-                    await inbox.Writer.WriteAsync(new TopMessage.OverviewUpdated(OverviewPlan.Build(snapshot, loads, call.Now)), stop);
+                    await inbox.Writer.WriteAsync(
+                        new TopMessage.OverviewUpdated(OverviewPlan.Build(snapshot, loads, call.Now, call.Shell.Screen)), stop);
                     await Task.Delay(MinUpdateInterval, call.Shell.Time, stop);
                 }
                 catch (Exception away) when (away is EngineUnreachableException or EngineException)

@@ -65,10 +65,14 @@ internal static class TopScreenPlan
         return ([.. lines.Take(rows).Select(l => Cut(l, columns))], new(tables, height, hidden));
     }
 
-    /// <summary>All tables in full, for output that is not a terminal.</summary>
-    internal static string Print(Overview overview, DateTimeOffset now) =>
+    /// <summary>All tables in full, for a pipe, or for a terminal that cannot be redrawn or sends no keys.</summary>
+    internal static string Print(Overview overview, DateTimeOffset now, Screen? screen = null) =>
         $"{overview.Summary}\n\n" + string.Join('\n', TopTablesPlan.Build(new(), overview, now)
-        .Select(t => t.Rows.IsEmpty ? $"{t.Headers[0]}\n{t.Empty}\n" : TextTable.Render([t.Headers, .. t.Rows.Select(r => r.Cells)])));
+        .Select(t => t.Rows.IsEmpty ? $"{t.Headers[0]}\n{t.Empty}\n" : Print([t.Headers, .. t.Rows.Select(r => r.Cells)], screen)));
+
+    private static string Print(IReadOnlyList<IReadOnlyList<string>> lines, Screen? screen) => screen is null
+        ? TextTable.Render(lines)
+        : TerminalTable.Render(lines, screen, ["CPU RESERVED", "MEMORY RESERVED", "IMAGE", "PORTS"], note: "REASON");
 
     private static TopLine Head(TopModel model) => model switch
     {

@@ -72,15 +72,11 @@ internal static class TopTablesPlan
                 DisplayText.Clean(snapshot.NodeName(task.NodeId)),
                 state.ToString().ToLowerInvariant(),
                 OverviewPlan.Age(task.Status.Timestamp, now),
-                DisplayText.Clean(
-                    state is TaskState.Failed or TaskState.Rejected ? Convergence.FailureReason(task) : TaskRow.Fault(task.Status) ?? ""),
+                DisplayText.Clean(ErrorText.Simplify(
+                    state is TaskState.Failed or TaskState.Rejected ? Convergence.FailureReason(task) : TaskRow.Fault(task.Status) ?? "")),
             ])
         {
-            Severity = isFormer && state.IsTerminal() ? Severity.Faint
-                : state is TaskState.Failed or TaskState.Rejected ? Severity.Bad
-                : state.IsTerminal() ? Severity.Faint
-                : state == TaskState.Running && !task.Status.NotReady ? Severity.Good
-                : Severity.Busy,
+            Severity = TaskRow.SeverityOf(task, isFormer),
             Changed = task.Status.Timestamp,
         };
     }

@@ -34,12 +34,15 @@ internal sealed record VolumeRow(Volume Volume, string Node, VolumeOverview? Own
             new("Node", "NODE", r => r.Owned is { } owned ? owned.NameOf(owned.Volume.Primary) : r.Node) { InTable = r => r.Node },
             Column("Size", "SIZE", owned => VolumeText.Size(owned.Volume)),
             Column("UsedBy", "USED BY", VolumeText.Users),
-            Column("Copies", "COPIES", owned => VolumeText.Copies(owned.Volume, now)),
-            Column("LastBackup", "LAST BACKUP", owned => VolumeText.LastBackup(owned.Volume, now)),
+            Column("Copies", "COPIES", owned => VolumeText.Copies(owned.Volume, now)) with { Brief = Humanized.Abbreviate },
+            Column("LastBackup", "LAST BACKUP", owned => VolumeText.LastBackup(owned.Volume, now)) with { Brief = Humanized.Abbreviate },
             Column("Progress", "PROGRESS", owned => VolumeText.Progress(owned) ?? ""),
             Column("Problems", "PROBLEMS", owned => string.Join("; ", owned.Problems)),
         ],
-        ["Driver", "Name", "Node", "Size", "UsedBy", "Copies", "LastBackup"]);
+        ["Driver", "Name", "Node", "Size", "UsedBy", "Copies", "LastBackup"])
+    {
+        Terminal = new() { Optional = ["Driver", "UsedBy", "Size", "Copies", "LastBackup"], Notes = ["Progress"] },
+    };
 
     private static Column<VolumeRow> Column(string field, string header, Func<VolumeOverview, string> text) =>
         new(field, header, row => row.Owned is { } owned ? text(owned) : "");

@@ -32,7 +32,10 @@ internal static class VolumeSnapshotsCommand
             new("History", "HISTORY", s => s.History),
             new("Remark", "REMARK", s => Remark(s, latest, source)),
         ],
-        ["ID", "Time", "Size", "Node", "History", "Remark"]);
+        ["ID", "Time", "Size", "Node", "History", "Remark"])
+    {
+        Terminal = new() { Optional = ["History", "Node"], Notes = ["Remark"] },
+    };
 
     private static string Remark(BackupSnapshot snapshot, BackupSnapshot? latest, string? source) =>
         snapshot == latest ? "latest"
