@@ -25,13 +25,19 @@ internal static class LogPlan
     }
 
     /// <summary>
-    /// Fills in the daemon's log settings if the request has none. If the request has options but no driver, it gets the daemon's driver.
+    /// Fills in the daemon's driver if the request names none. As in Docker, a container with that driver also gets each of the daemon's
+    /// options that it does not set, so that a tag alone does not lift the size limit. It gets none if they contradict its own.
     /// </summary>
     internal static HostConfig Fill(HostConfig host, LogConfig standard)
     {
         if (host.LogConfig is null or { Type.Length: 0, Config.Count: 0 })
             return host with { LogConfig = standard };
-        return host.LogConfig.Type.Length == 0 ? host with { LogConfig = host.LogConfig with { Type = standard.Type } } : host;
+        var own = host.LogConfig;
+        if (own.Type.Length > 0 && own.Type != standard.Type)
+            return host;
+        var merged = standard.Config.Where(o => !own.Config.ContainsKey(o.Key)).Concat(own.Config).ToDictionary(StringComparer.Ordinal);
+        var fits = LogOptions.Check(standard.Type, merged).Count == 0;
+        return host with { LogConfig = fits ? standard with { Config = merged } : own with { Type = standard.Type } };
     }
 
     /// <summary>

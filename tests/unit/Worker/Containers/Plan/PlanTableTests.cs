@@ -278,7 +278,27 @@ public sealed class PlanTableTests
         var options = LogPlan.Fill(
             new HostConfig { LogConfig = new LogConfig { Config = new Dictionary<string, string> { ["max-size"] = "1m" } } },
             standard).LogConfig!;
-        Assert.Equal(("local", "max-size"), (options.Type, Assert.Single(options.Config.Keys)));
+        Assert.Equal(("local", "2", "1m"), (options.Type, options.Config["max-file"], options.Config["max-size"]));
+    }
+
+    [Theory]
+    [InlineData("json-file", "tag", "web", "compress=true max-file=3 max-size=10m tag=web")]
+    [InlineData("", "max-size", "1g", "compress=true max-file=3 max-size=1g")]
+    [InlineData("json-file", "max-file", "1", "max-file=1")]
+    [InlineData("journald", "tag", "web", "tag=web")]
+    public void A_container_with_the_daemons_log_driver_gets_its_other_options(string driver, string option, string value, string expected)
+    {
+        var standard = new LogConfig
+        {
+            Type = "json-file",
+            Config = new Dictionary<string, string>(StringComparer.Ordinal)
+            {
+                ["max-size"] = "10m", ["max-file"] = "3", ["compress"] = "true",
+            },
+        };
+        var own = new LogConfig { Type = driver, Config = new Dictionary<string, string>(StringComparer.Ordinal) { [option] = value } };
+        var filled = LogPlan.Fill(new HostConfig { LogConfig = own }, standard).LogConfig!;
+        Assert.Equal(expected, string.Join(' ', filled.Config.Select(o => $"{o.Key}={o.Value}").Order(StringComparer.Ordinal)));
     }
 
     [Theory]
