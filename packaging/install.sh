@@ -1,98 +1,141 @@
 #!/bin/sh
-# Installs orch from the folder of this script on a host with systemd, or upgrades it. Containers keep running over an upgrade.
+# Installs orch from the directory of this script, or upgrades it. Containers keep running through an upgrade.
 #
-#   ./install.sh            installs the program below /usr/local (or $PREFIX), the unit orch.service and, if there is none, /etc/orch/daemon.json;
+#   ./install.sh            installs the program and its manual below /usr/local (or $PREFIX), and the unit orch.service;
 #                           starts the daemon, or restarts it if something has changed
-#   ./install.sh remove     stops the daemon and the containers, and removes the program; the data and the configuration stay
-#   ./install.sh purge      removes the data and the configuration too, which cannot be undone
+#   ./install.sh --quiet    the same, without the next steps
+#   ./install.sh remove     stops the daemon and the containers, and removes the program; the data and the settings stay
+#   ./install.sh purge      removes the data and the settings too, which cannot be undone
 set -eu
+umask 022
 cd "$(dirname "$0")"
+# shellcheck source=packaging/lifecycle.sh
+. ./lifecycle.sh
+PATH=$PATH:/usr/sbin:/sbin
 prefix=${PREFIX:-/usr/local}
 program=$prefix/bin/orch
 unit=/etc/systemd/system/orch.service
-manual=$prefix/share/man/man1
+pages=$prefix/share/man/man1
+manual=$prefix/share/doc/orch
+profiles=$prefix/share/orch
+completion=$prefix/share/bash-completion/completions/orch
 
 fail() { echo "install.sh: $*" >&2; exit 1; }
-[ "$(id -u)" = 0 ] || fail "this needs root: sudo $0 ${1-}"
-[ -d /run/systemd/system ] || fail "systemd does not run this host: copy the file orch into the PATH, and let the host's service manager run 'orch daemon'"
 
-# A package has its own way to install and remove.
-if [ -e /usr/bin/orch ] && command -v dpkg-query >/dev/null && dpkg-query -S /usr/bin/orch >/dev/null 2>&1; then
-    fail "orch is installed here from its Debian package: upgrade or remove that with apt"
-fi
+# The program opens these libraries itself. Prints the missing ones: by file (1), or by the package for apt-get (2) or dnf (3).
+missing_libraries() { # COLUMN
+    known=$(ldconfig -p)
+    for row in libsqlite3.so.0:libsqlite3-0:sqlite-libs libssl.so.3:libssl3:openssl-libs libzstd.so.1:libzstd1:libzstd; do
+        case $known in *"${row%%:*} "*) ;; *) echo "$row" | cut -d: -f"$1" ;; esac
+    done
+}
 
-# Replaces a file only if it differs, and by a rename, because the old program may be running. Sets $changed then.
+install_libraries() {
+    [ -n "$(missing_libraries 1)" ] || return 0
+    if command -v apt-get >/dev/null; then
+        apt-get update -qq >&2 || true # one broken source need not stop the installation
+        missing_libraries 2 | DEBIAN_FRONTEND=noninteractive xargs apt-get install -y --no-install-recommends >&2 || true
+    elif command -v dnf >/dev/null; then
+        missing_libraries 3 | xargs dnf install -y >&2 || true
+    fi
+    [ -z "$(missing_libraries 1)" ] || fail "install these libraries first: $(missing_libraries 1 | xargs)"
+}
+
+# Files are replaced by a rename, because the old program may be running. Both functions set $changed.
 changed=
-put() { # FROM TO MODE
-    if cmp -s "$1" "$2" 2>/dev/null; then return; fi
-    mkdir -p "$(dirname "$2")"
-    cp "$1" "$2.new"
-    chmod "$3" "$2.new"
-    mv "$2.new" "$2"
+install_program() {
+    ! cmp -s orch "$program" || return 0
+    mkdir -p "$prefix/bin"
+    install -m 755 orch "$program.new"
+    # It is tried there, because this directory may be mounted with noexec.
+    if ! "$program.new" --version >/dev/null; then
+        rm "$program.new"
+        fail "this build of orch does not run here: it is for another CPU architecture, or needs a newer C library"
+    fi
+    mv "$program.new" "$program"
     changed=yes
 }
 
-# The libraries that the program opens by itself, by their Debian packages.
-missing_libraries() {
-    known=$(ldconfig -p)
-    case $known in *libsqlite3.so.0*) ;; *) printf 'libsqlite3-0 ' ;; esac
-    case $known in *libssl.so.3*) ;; *) printf 'libssl3 ' ;; esac
+install_unit() {
+    mkdir -p "$(dirname $unit)"
+    sed "s#/usr/bin/orch#$program#g" orch.service >$unit.new
+    if cmp -s $unit.new $unit; then rm $unit.new; else mv $unit.new $unit && changed=yes; fi
 }
 
-case ${1-install} in
-install)
-    missing=$(missing_libraries)
-    if [ -n "$missing" ] && command -v apt-get >/dev/null; then
-        # shellcheck disable=SC2086  # several names
-        DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends $missing >&2 || fail "libraries are missing, and apt-get cannot install them: $missing"
-        missing=$(missing_libraries)
-    fi
-    [ -z "$missing" ] || fail "libraries are missing; install what Debian calls $missing"
-    getent group orch >/dev/null || groupadd --system orch
-    put orch "$program" 755
-    sed "s#/usr/bin/orch#$program#g" orch.service >orch.service.here
-    put orch.service.here "$unit" 644
-    rm -f orch.service.here
-    [ -e /etc/orch/daemon.json ] || { before=$changed; put daemon.json /etc/orch/daemon.json 644; changed=$before; }
+remove_pages() {
+    for page in "$pages"/orch.1 "$pages"/orch-*.1; do
+        if grep -qs '^\.TH "ORCH[^"]*" 1 "" "orch ' "$page"; then rm "$page"; fi # other programs may have such names
+    done
+}
+
+install_documents() {
     if [ -n "$changed" ]; then
-        "$program" system manual "$manual" 2>/dev/null || echo "install.sh: this release has no manual pages" >&2
-        mkdir -p "$prefix/share/bash-completion/completions"
-        "$program" completion bash >"$prefix/share/bash-completion/completions/orch"
-        systemctl daemon-reload
+        remove_pages
+        "$program" system manual "$pages" 2>/dev/null || note "this version has no manual pages"
+        mkdir -p "$(dirname "$completion")"
+        "$program" completion bash >"$completion"
     fi
-    systemctl enable --quiet orch.service
-    # A former run may have ended before it restarted the daemon.
-    runs=$(readlink "/proc/$(systemctl show -P MainPID orch.service)/exe" || true)
-    if [ -n "$runs" ] && { [ -n "$changed" ] || [ "$runs" != "$program" ]; }; then
-        systemctl restart orch.service || fail "the new daemon does not start: 'journalctl -u orch' says why"
-    else
-        systemctl start orch.service || fail "the daemon does not start: 'journalctl -u orch' says why"
+    mkdir -p "$profiles"
+    install -m 644 orch.ufw orch.xml "$profiles/"
+    [ -d doc ] || return 0 # "orch node add" sends no manual
+    rm -rf "$manual"
+    mkdir -p "$(dirname "$manual")"
+    cp -RP doc "$manual"
+    chmod -R go+rX "$manual"
+}
+
+install_all() {
+    first=
+    [ -e "$program" ] || [ -e $unit ] || first=yes
+    install_libraries
+    install_program
+    create_group
+    [ -z "$first" ] || create_settings daemon.json
+    install_unit
+    install_documents
+    ! command -v systemctl >/dev/null || systemctl enable --quiet orch.service
+    if has_systemd; then
+        # An earlier run may have ended before it restarted the daemon.
+        running=$(readlink "/proc/$(systemctl show -P MainPID orch.service)/exe" || true)
+        if [ -z "$changed" ] && [ "$running" = "$program" ]; then action=start; else action=restart; fi
+        start_daemon systemctl $action
+        echo "orch $("$program" --version | sed 's/.* //') runs. It starts at every boot."
+    elif [ -z "$first" ] && [ -n "$changed" ]; then
+        note "systemd is not running: restart the daemon yourself, so that it runs the new program"
     fi
-    echo "orch $("$program" --version | sed 's/.* //') runs. It starts at every boot."
-    ;;
-remove | purge)
-    if [ -e "$unit" ]; then
-        systemctl disable --quiet --now orch.service
-    fi
+}
+
+remove_all() { # remove|purge
+    [ ! -e $unit ] || stop_daemon systemctl
     if [ -x "$program" ] && [ "$1" = purge ]; then
         "$program" system teardown --yes || fail "the data is not deleted; '$0 remove' removes only the program"
     elif [ -x "$program" ]; then
-        # The teardown refuses a data root of others. That does not stop the removal, unless containers may be left running.
-        "$program" system teardown --keep-data --yes || [ ! -S /run/orch/shim.sock ]
+        stop_containers "$program"
+    elif [ -d $data ] && [ "$1" = purge ]; then
+        delete_data
     fi
-    rm -f "$unit" "$program" "$prefix/share/bash-completion/completions/orch"
-    for page in "$manual"/orch.1 "$manual"/orch-*.1; do
-        if grep -qs '^\.TH "ORCH[^"]*" 1 "" "orch ' "$page"; then rm "$page"; fi # other programs may have such names
-    done
-    systemctl daemon-reload
-    if [ "$1" = purge ]; then
-        rm -f /etc/orch/daemon.json
-        rmdir /etc/orch 2>/dev/null || true # other files stay
-        [ -n "$(getent group orch | cut -d: -f4)" ] || groupdel orch 2>/dev/null || true
-        echo "orch is removed, with its data."
+    if [ -e $unit ] && command -v systemctl >/dev/null; then systemctl disable --quiet orch.service; fi
+    rm -rf $unit "$program" "$completion" "$manual" "$profiles/orch.ufw" "$profiles/orch.xml"
+    rmdir "$profiles" 2>/dev/null || true
+    remove_pages
+    reload_units
+    [ "$1" != purge ] || delete_settings
+    if [ "$1" = remove ] || [ -e $data/orch-data-root ]; then
+        echo "orch is removed. Its data is in $data."
     else
-        echo "orch is removed. Its data is in /var/lib/orch."
+        echo "orch is removed, with its data."
     fi
-    ;;
-*) fail "unknown word '$1': write nothing, remove or purge" ;;
+}
+
+[ $# -le 1 ] || fail "too many arguments: write nothing, --quiet, remove or purge"
+[ "$(id -u)" = 0 ] || fail "this needs root: sudo $0 ${1-}"
+case $(package_format) in
+deb) fail "orch is installed here from its Debian package: upgrade or remove that with apt" ;;
+rpm) fail "orch is installed here from its RPM: upgrade or remove that with dnf or rpm" ;;
+esac
+case ${1-install} in
+install) install_all; [ -z "$first" ] || print_next_steps "$manual" ;;
+--quiet) install_all ;;
+remove | purge) remove_all "$1" ;;
+*) fail "unknown argument '$1': write nothing, --quiet, remove or purge" ;;
 esac

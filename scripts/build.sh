@@ -1,10 +1,11 @@
+# shellcheck shell=bash disable=SC2154
 # Sourced by scripts that have set $root and say(). build_orch KIND builds build/KIND/orch if the sources have changed since the last build:
 #   release   machine code, for hosts: takes some minutes
 #   unfolded  the same without the folding of identical methods, which saves a tenth of the size and takes a quarter of the time. It is
 #             for ./test, and is made from the assemblies that ./test has built
 #   quick     code that is compiled while it runs: takes up to a minute
 #   portable  the same in one file with .NET's runtime, for hosts without .NET
-#   arm64     the same in one file for arm64 hosts, on any machine
+#   arm64     the release binary for arm64 hosts, built on x86-64
 
 # Settings of .NET for the compilers. They run too briefly to gain from profiling themselves, which costs a third of their time, and they
 # allocate so much that few large garbage collections on one thread are the cheapest.
@@ -63,10 +64,10 @@ publish() {
         say "building, which takes some minutes…"
         options=(-p:PublishAot=false -p:SelfContained=true -p:PublishSingleFile=true)
     elif [ "$1" = arm64 ]; then
-        say "building for arm64, which takes some minutes…"
-        # Partly compiled in advance: an emulator needs minutes to compile what a start uses.
-        options=(-r linux-arm64 -p:PublishAot=false -p:SelfContained=true -p:PublishSingleFile=true
-            -p:PublishReadyToRun=true -p:PublishReadyToRunComposite=false)
+        need_packages gcc-aarch64-linux-gnu libc6-dev-arm64-cross
+        options=(-r linux-arm64 -p:NativeDebugSymbols=false
+            -p:CppCompilerAndLinker=aarch64-linux-gnu-gcc -p:ObjCopyName=aarch64-linux-gnu-objcopy)
+        say "building the release binary for arm64, which takes some minutes…"
     else
         say "building, which takes up to a minute (scripts/release builds the faster binary for hosts)…"
         options=(-p:PublishAot=false --self-contained false)

@@ -1,7 +1,9 @@
+# shellcheck shell=bash disable=SC2154
 # Sourced by scripts that have set $root and say(). build_journal builds build/journal/orch-journal, which keeps a manager's journal on MySQL or MariaDB, if
 # its sources have changed since the last build. It is an ordinary .NET program in one file that contains its runtime. It is not compiled ahead of time,
 # because that compiler does not finish with LanguageExt.
 build_journal() {
+    # shellcheck source=scripts/build.sh
     . "$root/scripts/build.sh"
     local made="$root/build/journal" log="$root/build/journal.log" stamp
     stamp=$(digest src/Journal src/Manager src/Shared)

@@ -1,20 +1,21 @@
-# Sourced by ./orch and ./test. need_packages NAME… installs the Debian packages that are missing, or says which ones to install.
+# shellcheck shell=bash
+# Sourced by scripts that have set say(). need_packages NAME… takes Debian's names. On Debian and its relatives it installs the packages
+# that are missing, or says which ones to install. Elsewhere it looks for their contents, and stops if one is missing.
 need_packages() {
-    local missing=() name
+    if command -v dpkg-query >/dev/null && command -v apt-get >/dev/null; then install_with_apt "$@"; else require_contents "$@"; fi
+}
+
+install_with_apt() {
+    local missing=() name log
     for name in "$@"; do
-        [ "$(dpkg-query -W -f '${db:Status-Abbrev}' "$name" 2>/dev/null | cut -c1-2)" = ii ] || missing+=("$name")
+        [ "$(dpkg-query -W -f '${db:Status-Abbrev}' "$name" 2>/dev/null | cut -c2)" = i ] || missing+=("$name")
     done
     [ ${#missing[@]} -gt 0 ] || return 0
-    if ! command -v apt-get >/dev/null; then
-        say "this is not a Debian system: install what these packages contain: ${missing[*]}"
-        exit 1
-    fi
     if [ "$(id -u)" != 0 ]; then
         say "packages are missing; install them as root: apt-get install ${missing[*]}"
         exit 1
     fi
     say "installing ${missing[*]}"
-    local log
     log=$(mktemp)
     if ! { apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "${missing[@]}"; } >"$log" 2>&1; then
         tail -n 20 "$log" >&2
@@ -23,4 +24,24 @@ need_packages() {
         exit 1
     fi
     rm -f "$log"
+}
+
+# Knows everything that building and packaging need. The tests' other packages are only named.
+require_contents() {
+    local absent='' unknown=() name
+    for name in "$@"; do
+        case $name in
+        gcc) command -v gcc >/dev/null || absent+=", gcc" ;;
+        libc6-dev) [ -e /usr/include/stdio.h ] || absent+=", the C library's headers (glibc-devel)" ;;
+        binutils) command -v readelf >/dev/null || absent+=", binutils" ;;
+        libsqlite3-0) [[ $(PATH=$PATH:/usr/sbin:/sbin ldconfig -p) = *libsqlite3.so.0* ]] || absent+=", libsqlite3.so.0 (sqlite-libs)" ;;
+        rpm) command -v rpmbuild >/dev/null || absent+=", rpmbuild (rpm-build)" ;;
+        dpkg) command -v dpkg-deb >/dev/null || absent+=", dpkg-deb (dpkg)" ;;
+        gcc-aarch64-linux-gnu) command -v aarch64-linux-gnu-gcc >/dev/null || absent+=", aarch64-linux-gnu-gcc" ;;
+        qemu-user) command -v qemu-aarch64 >/dev/null || absent+=", qemu-aarch64 (qemu-user)" ;;
+        *) unknown+=("$name") ;;
+        esac
+    done
+    [ ${#unknown[@]} = 0 ] || say "this host has no apt, so it is not checked for what Debian calls ${unknown[*]}"
+    [ -z "$absent" ] || { say "install these with this host's package manager, and try again: ${absent#, }"; exit 1; }
 }

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2016
-# The part "package": the service under systemd, adding and removing a host through ssh, and the package's removal.
+# The part "package": the service under systemd, adding and removing a host through ssh, the package's removal, and the RPM.
 # Sourced by scripts/prove-hosts.
 
 part_package() {
@@ -10,15 +10,25 @@ part_package() {
     require "the package installs, and systemd runs the daemon" package_install 12 first || return 0
     claim "members of the group orch may use the socket" prints '^660 orch$' on 12 stat -L -c '%a %G' /run/orch/orch.sock
     claim "the manual page of a command is there" on 12 test -s /usr/share/man/man1/orch-service-create.1.gz
+    claim "the manual and the examples are there" on 12 ls /usr/share/doc/orch/{docs/install.md,examples/stacks/hello.yml}
+    claim "Docker's socket path leads to orch" prints OK on 12 curl -fsS --unix-socket /var/run/docker.sock http://orch/_ping
     require "a swarm starts" swarm_init && require "an image is imported" image_import || return 0
-    require "a service runs" on 12 orch service create --name web --publish 8012:80 --mount source=data,target=/data \
-        --constraint node.hostname==debian12 --stop-grace-period 0s web:1 busybox httpd -f -h /www || return 0
+    require "a service runs" web_create || return 0
     claim "a client gets an answer" eventually 60 prints hello ask 12 12
+    claim "the size of its log is limited" logs_are_limited 12
     claim "no request fails during a restart of the daemon" no_request_fails 12 12 on 12 systemctl restart orch
     prove_unit
     prove_node_add
     prove_removal
+    prove_rpm
 }
+
+web_create() {
+    on 12 orch service create --name web --publish 8012:80 --mount source=data,target=/data \
+        --constraint node.hostname==debian12 --stop-grace-period 0s web:1 busybox httpd -f -h /www
+}
+
+logs_are_limited() { prints '"max-size": "10m"' on "$1" sh -c 'orch inspect $(orch ps -q)'; }
 
 files() {
     on 12 find / -xdev \( -path /tmp -o -path /root -o -path /var/tmp -o -path /var/log -o -path /var/cache -o -path /var/lib/dpkg \
@@ -71,6 +81,7 @@ prove_node_add() {
     claim "both nodes are ready" nodes_ready 2
     claim "the label is set" prints '^fast$' on 12 orch node inspect debian13 --format '{{.Spec.Labels.disk}}'
     claim "a service runs on both" on 12 orch service create --name everywhere --mode global --stop-grace-period 0s web:1 busybox sleep 9999
+    claim "the size of logs is limited there" logs_are_limited 13
     claim "orch node rm --wipe removes the manager" node_wipe
     claim "nothing of orch is left on it" has_no_orch 13
     require "orch node add adds it as a worker" node_add || return 0
@@ -98,4 +109,26 @@ prove_removal() {
     claim "it leaves no file" diff "$work/files" "$work/files.purged"
     claim "it leaves no link, rule, process or cgroup" has_no_orch 12
     claim "it leaves no group" not on 12 getent group orch
+}
+
+# Debian's rpm knows none of the installed libraries. tests/packaging/prove checks the dependencies.
+rpm_upgrade() { on "$1" rpm -U --nodeps "/mnt/share/$2.rpm" && on "$1" systemctl is-active orch; }
+
+prove_rpm() {
+    local before
+    package_create first "$binary" '~1' rpm
+    package_create later "$binary" '' rpm
+    require "the RPM installs, and says what to do next" prints 'orch swarm init' on 12 rpm -i --nodeps /mnt/share/first.rpm || return 0
+    claim "its daemon starts at every boot" on 12 systemctl is-enabled orch
+    require "a swarm starts" swarm_init && require "an image is imported" image_import && require "a service runs" web_create || return 0
+    claim "a client gets an answer" eventually 60 prints hello ask 12 12
+    before=$(daemon_pid 12)
+    claim "no request fails during an upgrade of the RPM" no_request_fails 12 12 rpm_upgrade 12 later
+    claim "it has restarted the daemon" not prints "^$before\$" daemon_pid 12
+    require "debian13 gets the RPM" rpm_upgrade 13 later && require "orch node add adds it" node_add || return 0
+    claim "it keeps the package's program" not on 13 test -e /usr/local/bin/orch
+    claim "orch node rm --wipe removes it" node_wipe
+    claim "nothing of orch is left on it" has_no_orch 13
+    claim "a removal of the RPM stops the containers and keeps the data" on 12 sh -exc \
+        'rpm -e orch; [ -d /var/lib/orch/volumes ]; [ ! -e /run/orch ]; [ ! -e /usr/bin/orch ]; [ -z "$(pgrep -x busybox)" ]'
 }

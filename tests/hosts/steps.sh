@@ -13,13 +13,15 @@ both() {
     wait "$other" && return $status
 }
 
-# package_create NAME BINARY|PACKAGE [SUFFIX]: puts NAME.deb where the guests find it. The suffix is added to the binary's version.
+# package_create NAME BINARY|PACKAGE [SUFFIX] [deb|rpm]: puts NAME.deb or NAME.rpm where the guests find it.
+# The suffix is added to the binary's version.
 package_create() {
     local made=$2
     if [[ $2 != *.deb ]]; then
-        made=$(ORCH_PACKAGE_FAST=1 ORCH_PACKAGE_VERSION=$("$2" --version | sed 's/.* //')${3-} "$root/scripts/package" "$2" | sed -n 1p)
+        made=$(ORCH_PACKAGE_FAST=1 ORCH_PACKAGE_FORMATS=${4:-deb} ORCH_PACKAGE_VERSION=$("$2" --version | sed 's/.* //')${3-} \
+            "$root/scripts/package" "$2")
     fi
-    cp "$made" "$work/share/$1.deb"
+    cp "$made" "$work/share/$1.${4:-deb}"
 }
 
 # The guests have what the package depends on. apt would compute four digests of it, which takes a minute in an emulator.

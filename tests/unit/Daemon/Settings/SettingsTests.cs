@@ -28,6 +28,15 @@ public sealed class SettingsTests
     }
 
     [Fact]
+    public void The_settings_of_a_new_installation_limit_the_size_of_logs()
+    {
+        var loaded = Load(File.ReadAllText(Checkout.At("packaging/daemon.json")));
+        Assert.Empty(loaded.Problems);
+        Assert.Empty(loaded.Warnings);
+        Assert.Equal(("10m", "3"), (loaded.Options.DefaultLog.Config["max-size"], loaded.Options.DefaultLog.Config["max-file"]));
+    }
+
+    [Fact]
     public void An_operators_file_from_docker_is_taken_as_it_is()
     {
         var loaded = Load("""

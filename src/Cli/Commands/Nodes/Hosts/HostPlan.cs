@@ -19,8 +19,10 @@ internal sealed record HostPlan(IReadOnlyList<string> Problems, bool Installs)
         if (host.Root == "no")
             problems.Add(
                 "this user is not root, and sudo wants a password: log in as root, or allow this user sudo without a password (NOPASSWD)");
-        if (host.Machine != program.Machine)
-            problems.Add($"its processor is {host.Machine}, but this orch is for {program.Machine}");
+        if (host.Machine != program.Machine && !host.Packaged)
+            problems.Add(
+                $"its CPU is {host.Machine}, but this orch is for {program.Machine}: "
+                    + $"install a package there first, or name a binary for {host.Machine} with --program");
         if (KernelOf(host.Kernel) < HostFindings.OldestKernel)
             problems.Add($"its kernel {host.Kernel} is older than {HostFindings.OldestKernel}");
         if (!host.Systemd)
@@ -29,6 +31,8 @@ internal sealed record HostPlan(IReadOnlyList<string> Problems, bool Installs)
             problems.Add(
                 string.Create(CultureInfo.InvariantCulture,
                     $"only {host.FreeBytes >> 20} MiB are free in /var/lib, and {MinFreeBytes >> 20} are needed"));
+        if (host.Packaged && !host.Active)
+            problems.Add("orch is installed there, but its daemon is not running: run 'systemctl start orch' there");
         problems.AddRange(host.Busy.Select(port => $"another program uses port {port}, which nodes need"));
         // A package is the administrator's choice, and nodes of different releases work together.
         return new HostPlan(problems, Installs: !host.Packaged && (host.Digest != program.Digest || !host.Active));

@@ -23,7 +23,7 @@ internal sealed record RemoteHostFacts
     /// <summary>The SHA-256 of the installed program, in hexadecimal.</summary>
     internal string? Digest { get; init; }
 
-    /// <summary>It belongs to a Debian package.</summary>
+    /// <summary>It belongs to a Debian package or an RPM.</summary>
     internal bool Packaged { get; init; }
 
     /// <summary>Its daemon runs.</summary>

@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# Run by "orch node add" and "orch node rm --wipe" on the other host. Prints what HostFacts reads, one KEY=VALUE a line, and changes nothing.
+# Run by "orch node add" and "orch node rm --wipe" on the other host. Changes nothing.
+# Prints one KEY=VALUE a line, which RemoteHostFacts reads.
 say() { printf '%s=%s\n' "$1" "$2"; }
 sudo=
 if [ "$(id -u)" = 0 ]; then say root yes; elif sudo -n true 2>/dev/null; then say root sudo && sudo="sudo -n"; else say root no; fi
@@ -11,7 +12,8 @@ folder=/var/lib/orch
 say free "$(df -Pk "$folder" | tail -n 1 | tr -s ' ' | cut -d ' ' -f 4)"
 if program=$(command -v orch); then
     say version "$("$program" --version)"
-    if dpkg-query -S "$program" >/dev/null 2>&1; then say package yes; fi
+    program=$(readlink -f "$program")
+    if dpkg-query -S "$program" >/dev/null 2>&1 || rpm -qf "$program" >/dev/null 2>&1; then say package yes; fi
 fi
 if systemctl is-active --quiet orch.service 2>/dev/null; then
     say active yes

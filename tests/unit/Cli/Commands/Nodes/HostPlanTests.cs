@@ -20,6 +20,13 @@ public sealed class HostPlanTests
         Assert.Equal((0, installs),
             Decide($"root=sudo\nkernel=5.14.0-4.el9\nmachine=x86_64\nsystemd=yes\nfree=9000000\nversion=orch version 0.5.0\n{found}\n"));
 
+    [Theory]
+    [InlineData("active=yes\npackage=yes", 0)]
+    [InlineData("package=yes", 1)]
+    [InlineData("active=yes", 1)]
+    public void A_host_with_another_cpu_can_join_if_it_runs_a_package(string found, int problems) =>
+        Assert.Equal(problems, Decide($"root=yes\nkernel=6.1.0\nmachine=aarch64\nsystemd=yes\nfree=9000000\n{found}\n").Problems);
+
     [Fact]
     public void All_problems_are_named_at_once()
     {

@@ -1,0 +1,21 @@
+#!/bin/sh
+# Run by "orch node rm --wipe": removes orch with its data and settings, however it was installed.
+set -eu
+cd "$(dirname "$0")"
+# shellcheck source=packaging/lifecycle.sh
+. ./lifecycle.sh
+
+case $(package_format) in
+deb)
+    echo 'orch orch/purge-data boolean true' | debconf-set-selections
+    DEBIAN_FRONTEND=noninteractive apt-get purge -y orch
+    ;;
+rpm)
+    stop_daemon systemctl
+    /usr/bin/orch system teardown --yes
+    rpm --erase orch
+    delete_settings
+    echo "orch is removed, with its data."
+    ;;
+*) exec sh install.sh purge ;;
+esac
