@@ -26,6 +26,9 @@ public static class ProxyHost
 
     private const int MaxPollThreads = 16;
 
+    /// <summary>Generation 0 has a MiB for each thread, but at least this: with one MiB, collections take 4 % of the time.</summary>
+    private const int MinGen0MiB = 4;
+
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments)
     {
         if (arguments is not ["--dir", [_, ..] directory])
@@ -125,8 +128,8 @@ public static class ProxyHost
             ["DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"] = threads.ToString(CultureInfo.InvariantCulture),
             ["DOTNET_gcConcurrent"] = "0",
 
-            // A MiB for each thread. The value is hexadecimal, and the runtime of machine code ignores one that begins with "0x".
-            ["DOTNET_GCgen0size"] = (threads << 20).ToString("X", CultureInfo.InvariantCulture),
+            // The value is hexadecimal, and the runtime of machine code ignores one that begins with "0x".
+            ["DOTNET_GCgen0size"] = (Math.Max(threads, MinGen0MiB) << 20).ToString("X", CultureInfo.InvariantCulture),
             ["DOTNET_EnableDiagnostics"] = "0",
             ["MALLOC_ARENA_MAX"] = "2",
 

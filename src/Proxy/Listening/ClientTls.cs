@@ -6,7 +6,6 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Orchestrator.Proxy.Routing;
-using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Proxy.Listening;
 
@@ -18,7 +17,7 @@ internal sealed class ClientTls : IDuplexPipe, ITlsConnectionFeature, ITlsApplic
     /// <summary>A fatal alert unrecognized_name (RFC 6066, section 3), which <see cref="SslStream"/> cannot send.</summary>
     private static readonly byte[] UnrecognizedName = [21, 3, 3, 0, 2, 2, 112];
 
-    private static readonly StreamPipeReaderOptions Reading = new(leaveOpen: true, useZeroByteReads: true);
+    private static readonly StreamPipeReaderOptions Reading = new(leaveOpen: true);
     private static readonly StreamPipeWriterOptions Writing = new(minimumBufferSize: 16 << 10, leaveOpen: true);
 
     private readonly ConnectionContext connection;
@@ -28,7 +27,7 @@ internal sealed class ClientTls : IDuplexPipe, ITlsConnectionFeature, ITlsApplic
     internal ClientTls(ConnectionContext connection)
     {
         (this.connection, plain) = (connection, connection.Transport);
-        tls = new(new DuplexStream(plain));
+        tls = new(new RecordStream(plain));
         (Input, Output) = (PipeReader.Create(tls, Reading), PipeWriter.Create(tls, Writing));
     }
 
@@ -82,6 +81,7 @@ internal sealed class ClientTls : IDuplexPipe, ITlsConnectionFeature, ITlsApplic
             await Output.CompleteAsync();
             if (tls.IsAuthenticated)
                 await tls.ShutdownAsync();
+            await plain.Output.FlushAsync();
         }
         catch (Exception gone)
             when (gone is IOException or InvalidOperationException or NotSupportedException or OperationCanceledException)

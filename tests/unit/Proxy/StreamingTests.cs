@@ -131,6 +131,28 @@ public sealed class StreamingTests
         Assert.Equal("31000000", await response.Content.ReadAsStringAsync());
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Bodies_of_many_TLS_records_arrive_unchanged_in_both_directions(int version)
+    {
+        await using var task = await FakeTask.StartAsync(async http =>
+        {
+            using var received = new MemoryStream();
+            await http.Request.Body.CopyToAsync(received);
+            await http.Response.Body.WriteAsync(received.ToArray());
+        });
+        await using var proxy = await StartAsync();
+        await proxy.ServeAsync(Both, task.Backend);
+        var body = RandomNumberGenerator.GetBytes(3_000_001);
+        using var request = Request(HttpMethod.Post, "https", version);
+        request.Content = new ByteArrayContent(body);
+
+        using var response = await proxy.Http.SendAsync(request, proxy.Deadline);
+
+        Assert.Equal(SHA256.HashData(body), SHA256.HashData(await response.Content.ReadAsByteArrayAsync(proxy.Deadline)));
+    }
+
     internal static async Task<ClientWebSocket> OpenSocketAsync(TestProxy proxy, string scheme, int version)
     {
         var socket = new ClientWebSocket();
