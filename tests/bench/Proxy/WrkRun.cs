@@ -24,8 +24,12 @@ internal sealed record WrkRun(double Rate, double P99, double Cpu)
         await File.WriteAllTextAsync(script, Script);
         var before = CpuTime.ReadSeconds(server.Pid);
         string[] arguments = ["-c", "1", "wrk", "-t1", "-c32", $"-d{seconds}s", "-s", script, url];
-        using var wrk = Process.Start(
-            new ProcessStartInfo("taskset", arguments) { RedirectStandardOutput = true, UseShellExecute = false })!;
+
+        // With OpenSSL's defaults wrk offers X25519, as browsers do. A host may prefer P-384, which makes a handshake five times as long.
+        using var wrk = Process.Start(new ProcessStartInfo("taskset", arguments)
+        {
+            RedirectStandardOutput = true, UseShellExecute = false, Environment = { ["OPENSSL_CONF"] = "/dev/null" },
+        })!;
         var output = await wrk.StandardOutput.ReadToEndAsync();
         await wrk.WaitForExitAsync();
         var cpu = CpuTime.ReadSeconds(server.Pid) - before;
