@@ -97,7 +97,7 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
         foreach (var guard in exchange.Guards)
         {
             if (guard.Spec.RateLimit is { } limit
-                && rates.Take(guard.Counters, limit, exchange.Client, exchange.Began) is { Ticks: > 0 } wait)
+                && rates.Take((guard.Counters, guard.Spec.Match), limit, exchange.Client, exchange.Began) is { Ticks: > 0 } wait)
                 return ThrottleAsync(exchange, wait, "too many requests");
         }
 

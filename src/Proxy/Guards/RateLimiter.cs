@@ -19,7 +19,7 @@ internal sealed class RateLimiter
     internal static bool IsValid(RateLimitConfig limit) => limit is { Requests: > 0, Period.Ticks: > 0, Burst: null or > 0 };
 
     /// <summary>Takes a token and returns zero, or returns the time until there is one.</summary>
-    /// <param name="route">Stands for the route, by its reference.</param>
+    /// <param name="route">Stands for the route, by its equality.</param>
     /// <param name="now">Of a monotonic clock.</param>
     internal TimeSpan Take(object route, RateLimitConfig limit, IPAddress client, TimeSpan now)
     {

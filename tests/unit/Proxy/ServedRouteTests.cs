@@ -169,6 +169,17 @@ public sealed class ServedRouteTests : IAsyncLifetime
         Assert.Matches(@"(?s)^HTTP/1.1 429.*Retry-After: 3\d\d\d\r", await proxy.GetAsync("/"));
     }
 
+    [Fact]
+    public async Task An_exact_route_has_another_bucket_than_the_route_below_the_same_path()
+    {
+        var below = Plain with { Path = "/login", RateLimit = new() { Requests = 1, Period = TimeSpan.FromHours(1) } };
+        await proxy.ApplyAsync(Service("web", [below, below with { Match = PathMatch.Exact }], task.Backend));
+
+        Assert.StartsWith("HTTP/1.1 200", await proxy.GetAsync("/login/logo.png"));
+        Assert.StartsWith("HTTP/1.1 200", await proxy.GetAsync("/login"));
+        Assert.StartsWith("HTTP/1.1 429", await proxy.GetAsync("/login"));
+    }
+
     [Theory]
     [InlineData("Content-Length: 5\r\n\r\n12345", 200)]
     [InlineData("Content-Length: 6\r\n\r\n123456", 413)]
