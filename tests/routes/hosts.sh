@@ -21,7 +21,7 @@ until_true() {
     done
 }
 
-start_hosts() { # PROGRAM
+start_hosts() { # PROGRAM [OPTION…]
     local host
     work=$(mktemp -d /tmp/orch-routes-XXXXXX)
     chmod 755 "$work"
@@ -30,7 +30,7 @@ start_hosts() { # PROGRAM
     [ ! -e "$1.dll" ] || cp -r "$(dirname "$1")/." "$work/program" # a build that is not native
     cp "$1" "$work/program/orch"
     trap stop_hosts EXIT
-    lab up ${#hosts[@]} >/dev/null
+    lab up ${#hosts[@]} "${@:2}" >/dev/null
     echo "127.0.0.1 localhost" >"$work/hosts"
     for host in "${hosts[@]}"; do
         sockets[$host]=$(lab env "$host" | grep -o -m 1 "unix://[^\"' ]*" | head -n 1)

@@ -48,6 +48,21 @@ public sealed class SeveralNodesTests
             status => status.Contains("rollback_", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task A_canary_gets_its_weight_of_the_requests()
+    {
+        await using var lab = await UpAsync();
+        await OrchAsync(lab, "service", "scale", "web=2");
+
+        await OrchAsync(
+            lab, "service", "update", "--canary-replicas", "1", "--canary-weight", "10%",
+            "--args", $"sh -c '{RoutedHost.Program.Replace("hello", "canary", StringComparison.Ordinal)}'", "web");
+
+        await Shell.EventuallyAsync(
+            "20 responses of the canary among 200", () => lab.InsideAsync("switch", [.. Curl(lab, "host2"), "http://shop.test/?[1-200]"]),
+            result => result.Output.Split('\n') is var lines && (lines.Count("canary"), lines.Count("hello")) is (20, 180));
+    }
+
     private static async Task<LabCluster> UpAsync()
     {
         var lab = await LabCluster.UpAsync(2, "--managers", "1");

@@ -86,6 +86,8 @@ public sealed class SupervisionTests
             "the registry's demand for a token",
             () => site.CurlAsync("-o", "/dev/null", "-w", "%{http_code}", "https://registry.test:8443/v2/"),
             result => result.Output == "401");
+        await PushAsync(site, "registry.test:8443/app:1");
+        Assert.Matches(@"\napp +1 ", await site.OrchAsync("registry", "ls"));
 
         await site.OrchAsync("swarm", "leave", "--force");
         Assert.False(Directory.Exists(site.ProxyFolder));
@@ -104,6 +106,21 @@ public sealed class SupervisionTests
         Assert.Empty(StockNetwork.OrchRules((await site.Host.InsideAsync("nft", "list", "ruleset")).Output));
         await site.Host.StartDaemonAsync();
         await site.ServesAsync();
+    }
+
+    /// <summary>Pushes with skopeo, which trusts only the CA of routes, and for which <c>registry.test</c> is the host.</summary>
+    private static async Task PushAsync(RoutedHost site, string image)
+    {
+        var folder = Directory.CreateDirectory($"{site.Host.Root}/client").FullName;
+        await File.WriteAllTextAsync($"{folder}/ca.crt", await site.OrchAsync("route", "ca"));
+        await File.WriteAllTextAsync($"{folder}/hosts", $"{site.Host.Address} registry.test\n");
+        await site.OrchAsync("save", "-o", $"{folder}/image.tar", "busybox:latest");
+        var token = (await site.OrchAsync("registry", "token", "create", "--push", "ci")).Trim();
+        (await Shell.RunAsync("unshare",
+        [
+            "--mount", "sh", "-c", $"mount --bind {folder}/hosts /etc/hosts && exec \"$@\"", "-", "skopeo", "--insecure-policy", "copy",
+            "--dest-cert-dir", folder, "--dest-creds", $"ci:{token}", $"docker-archive:{folder}/image.tar", $"docker://{image}",
+        ])).Succeeded();
     }
 
     private static async Task<RoutedHost> ServingAsync()
