@@ -54,7 +54,7 @@ internal sealed partial class MapReader
     {
         if (item is not ScalarNode { IsEmpty: true, IsNull: false })
             return false;
-        problems.Add(item.At, $"{subject}.{key} contains an empty string: its variables are empty or not set");
+        problems.Add(item.At, $"{PathOf(key)} contains an empty string: its variables are empty or not set");
         return true;
     }
 
@@ -62,7 +62,7 @@ internal sealed partial class MapReader
     private List<ScalarNode> Scalars(SequenceNode sequence, string key)
     {
         foreach (var item in sequence.Items.Where(i => i is not ScalarNode { IsNull: false }))
-            problems.Add(item.At, $"{subject}.{key} must contain strings, not {item.Kind}");
+            problems.Add(item.At, $"{PathOf(key)} must contain strings, not {item.Kind}");
         return [.. sequence.Items.OfType<ScalarNode>().Where(i => !i.IsNull)];
     }
 
@@ -77,7 +77,7 @@ internal sealed partial class MapReader
                 var words = ShellWords.Split(text.Text);
                 if (words.Error is null)
                     return words.Value;
-                problems.Add(text.At, $"{subject}.{key}: {words.Error}");
+                problems.Add(text.At, $"{PathOf(key)}: {words.Error}");
                 return null;
             case SequenceNode list:
                 return [.. Scalars(list, key).Select(s => s.Text)];
@@ -98,7 +98,7 @@ internal sealed partial class MapReader
                 return [];
             case MappingNode mapping:
                 foreach (var entry in mapping.Entries.Where(e => e.Value is not ScalarNode))
-                    problems.Add(entry.Value.At, $"{subject}.{key}.{entry.Key} must be a string, not {entry.Value.Kind}");
+                    problems.Add(entry.Value.At, $"{PathOf(key)}.{entry.Key} must be a string, not {entry.Value.Kind}");
                 return [.. mapping.Entries
                     .Where(e => e.Value is ScalarNode)
                     .Select(e => new PairNode(e.Key, e.Value is ScalarNode { IsNull: false } s ? s.Text : null, e.At))];
@@ -117,7 +117,7 @@ internal sealed partial class MapReader
         foreach (var pair in Pairs(key))
         {
             if (pair.Name.Length == 0)
-                problems.Add(pair.At, $"{subject}.{key} contains a pair without a name");
+                problems.Add(pair.At, $"{PathOf(key)} contains a pair without a name");
             else
                 labels[pair.Name] = pair.Value ?? "";
         }

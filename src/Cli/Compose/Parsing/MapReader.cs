@@ -34,12 +34,14 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
     /// <summary>Like <see cref="Take(string)"/>, and records the type of the value.</summary>
     private ComposeNode? Take(string key, ScalarType type)
     {
-        types.Record(ScalarTypes.Join(subject, key), type);
+        types.Record(PathOf(key), type);
         return Take(key);
     }
 
     /// <summary>A reader for a mapping inside this one: the value of the key, or an item of the list there.</summary>
-    internal MapReader Nested(MappingNode inner, string key) => new(inner, ScalarTypes.Join(subject, key), problems, types);
+    internal MapReader Nested(MappingNode inner, string key) => new(inner, PathOf(key), problems, types);
+
+    private string PathOf(string key) => ScalarTypes.Join(subject, key);
 
     internal SourceLocation? LocationOf(string key) => map.Find(key)?.At;
 
@@ -75,11 +77,11 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
     {
         known.Add(key);
         if (map.Find(key) is { } entry && entry.Value is not ScalarNode { IsEmpty: true })
-            problems.Add(entry.At, $"{subject}.{key} {sentence}");
+            problems.Add(entry.At, $"{PathOf(key)} {sentence}");
     }
 
     internal void Wrong(ComposeNode node, string key, string expected) =>
-        problems.Add(node.At, $"{subject}.{key} must be {expected}, not {node.Kind}");
+        problems.Add(node.At, $"{PathOf(key)} must be {expected}, not {node.Kind}");
 
     internal string? Text(string key)
     {
@@ -90,7 +92,7 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
             case ScalarNode { IsBoolean: false, IsNumber: false } scalar:
                 return scalar.Text;
             case ScalarNode scalar:
-                problems.Add(scalar.At, $"{subject}.{key} must be a string, not {scalar.Kind}: write \"{scalar.Text}\" if you mean it");
+                problems.Add(scalar.At, $"{PathOf(key)} must be a string, not {scalar.Kind}: write \"{scalar.Text}\" if you mean it");
                 return null;
             case var node:
                 Wrong(node, key, "a string");
@@ -126,7 +128,7 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
             return text;
         var hint = Spelling.Nearest(text, allowed.ToArray()) is { } near ? $" (did you mean '{near}'?)" : "";
         problems.Add(Take(key)!.At,
-            $"{subject}.{key} must be {(allowed.Length == 1 ? "" : "one of ")}{string.Join(", ", allowed.ToArray())}, not '{text}'{hint}");
+            $"{PathOf(key)} must be {(allowed.Length == 1 ? "" : "one of ")}{string.Join(", ", allowed.ToArray())}, not '{text}'{hint}");
         return null;
     }
 
@@ -160,7 +162,7 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
 
     private ulong? Refused(string key, string what)
     {
-        problems.Add(Take(key)!.At, $"{subject}.{key} {what}");
+        problems.Add(Take(key)!.At, $"{PathOf(key)} {what}");
         return null;
     }
 
@@ -174,7 +176,7 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
                 scalar.Text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var value):
                 return value;
             case ScalarNode scalar:
-                problems.Add(scalar.At, $"{subject}.{key} must be a whole number, not '{scalar.Text}'");
+                problems.Add(scalar.At, $"{PathOf(key)} must be a whole number, not '{scalar.Text}'");
                 return null;
             case var node:
                 Wrong(node, key, "a whole number");
@@ -207,7 +209,7 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
                 var parsed = parse(scalar.Text);
                 if (parsed.Error is null)
                     return parsed.Value;
-                problems.Add(scalar.At, $"{subject}.{key}: {parsed.Error}");
+                problems.Add(scalar.At, $"{PathOf(key)}: {parsed.Error}");
                 return null;
             case var node:
                 Wrong(node, key, "a string");
@@ -220,7 +222,7 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
         var value = Parse(key, GoDurations.Parse);
         if (value is not { Ticks: < 0 })
             return value;
-        problems.Add(Take(key)!.At, $"{subject}.{key} must not be negative");
+        problems.Add(Take(key)!.At, $"{PathOf(key)} must not be negative");
         return null;
     }
 
