@@ -2,6 +2,10 @@ global:
   scrape_interval: 15s
   evaluation_interval: 15s
 rule_files: [/etc/prometheus/alerts.yml]
+# The service of notify.yml. Without it, alerts are only shown on Prometheus' page.
+alerting:
+  alertmanagers:
+    - dns_sd_configs: [{names: [tasks.alertmanager], type: A, port: 9093}]
 scrape_configs:
   # Every node of the swarm, also those that join later.
   - job_name: orch

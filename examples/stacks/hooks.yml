@@ -1,12 +1,14 @@
-# Programs at both ends of a container's life: a replica gets traffic when its page is written, and says goodbye in its log before it is stopped.
-#   orch stack deploy -c examples/stacks/hooks.yml hooks && curl http://localhost:8088/
-#   orch service update --force hooks_web && orch service logs hooks_web
+# Lifecycle hooks: a replica gets traffic when its page is written, and says goodbye in its log before it is stopped.
+#   orch stack deploy -c examples/stacks/hooks.yml hooks
+#   curl localhost:8089                          # on a node; in a lab: orch lab exec host1 -- curl localhost:8089
+#   orch service update --force hooks_web
+#   orch service logs hooks_web
 services:
   web:
     image: busybox:latest
     init: true
     command: ["sh", "-c", "mkdir -p /www && exec httpd -f -p 80 -h /www"]
-    ports: ["8088:80"]
+    ports: ["8089:80"]
     deploy:
       replicas: 2
     post_start:

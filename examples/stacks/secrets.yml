@@ -1,7 +1,8 @@
-# A secret and a config: 'page' is filled in for the service that shows it, and neither lies on a disk of the host.
-#   echo -n hunter2 >/tmp/password && PASSWORD_FILE=/tmp/password orch stack deploy -c examples/stacks/secrets.yml secrets
+# A secret, and a config that is filled in for each task. Both are files in memory, and never on the disk of the task's node.
+#   echo -n hunter2 >/tmp/password
+#   PASSWORD_FILE=/tmp/password orch stack deploy -c examples/stacks/secrets.yml secrets
 #   orch service logs secrets_show
-# Another password needs another name: 'name: secrets_password_v2' under 'password', and --prune to take the old one away.
+# To change the password, change the file and deploy again: the task is replaced.
 services:
   show:
     image: busybox:latest

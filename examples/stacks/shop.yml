@@ -2,7 +2,7 @@
 # 'migrate' makes its table, and that is done before worker and web start. Passwords are a secret, files are configs.
 #   examples/images/postgres/make
 #   orch stack deploy -c examples/stacks/shop.yml shop
-#   curl localhost:8088/cgi-bin/page
+#   curl localhost:8088/cgi-bin/page             # on a node; in a lab: orch lab exec host1 -- curl localhost:8088/cgi-bin/page
 #   orch stack ps shop
 # An update, some replicas at a time, no request lost:
 #   VERSION=2 orch stack deploy -c examples/stacks/shop.yml shop
