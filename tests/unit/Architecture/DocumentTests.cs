@@ -1,51 +1,100 @@
 using System.Text.RegularExpressions;
 using Orchestrator.Cli.Commands;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Tests.Unit.Compatibility;
+using Orchestrator.Tests.Unit.Manual;
 
 namespace Orchestrator.Tests.Unit.Architecture;
 
 /// <summary>
-/// README, ARCHITECTURE, CONTRIBUTING and the pages in docs name paths, commands and other pages: all of these must exist.
+/// The pages name paths, commands and other pages: all of these must exist. They describe the present product, and only those for
+/// developers name its sources.
 /// </summary>
 public sealed partial class DocumentTests
 {
-    private static readonly string[] Pages =
-    [
-        "README.md", "ARCHITECTURE.md", "CONTRIBUTING.md",
-        .. Directory.GetFiles(Checkout.At("docs"), "*.md").Select(file => $"docs/{Path.GetFileName(file)}").Order(StringComparer.Ordinal),
-    ];
+    private static readonly DocumentPage[] Written = [.. DocumentPage.All.Where(page => !page.IsGenerated)];
 
     [Fact]
     public void Every_path_exists() => AssertNone(
-        from page in Pages
-        from code in Code(Read(page))
+        from page in Written
+        from code in page.Code()
         from path in RepositoryPath().Matches(code)
         where !Path.Exists(Checkout.At(path.Groups["path"].Value))
-        select $"{page}: there is no {path.Groups["path"].Value}");
+        select $"{page.Name}: there is no {path.Groups["path"].Value}");
 
     [Fact]
     public void Every_command_exists_with_its_flags() => AssertNone(
-        from page in Pages
-        from code in Code(Read(page))
+        from page in Written.Concat(ExampleHeaders())
+        from code in page.Code()
         from command in OrchCommand().Matches(code)
         let problem = ProblemOf(command.Groups["words"].Value.Split(' ', StringSplitOptions.RemoveEmptyEntries))
         where problem is not null
-        select $"{page}: {command.Value.Trim()}: {problem}");
+        select $"{page.Name}: {command.Value.Trim()}: {problem}");
 
     [Fact]
-    public void Every_link_leads_to_a_file_and_a_heading() => AssertNone(
-        from page in Pages
-        from link in Link().Matches(Read(page))
-        let file = link.Groups["file"].Value is { Length: > 0 } named
-            ? Path.GetFullPath(named, Path.GetDirectoryName(Checkout.At(page))!)
-            : Checkout.At(page)
-        let heading = link.Groups["heading"].Value
-        where !Path.Exists(file) || (heading.Length > 0 && !Headings(File.ReadAllText(file)).Contains(heading, StringComparer.Ordinal))
-        select $"{page}: {link.Value} leads nowhere");
+    public void Every_link_leads_to_a_file_and_a_heading()
+    {
+        var anchors = DocumentPage.All.SelectMany(page => page.Anchors().Select(anchor => $"{Checkout.At(page.Name)}#{anchor}"))
+            .ToHashSet(StringComparer.Ordinal);
+        AssertNone(
+            from page in DocumentPage.All
+            from link in Link().Matches(page.Text)
+            let file = link.Groups["file"].Value is { Length: > 0 } named
+                ? Path.GetFullPath(named, Path.GetDirectoryName(Checkout.At(page.Name))!)
+                : Checkout.At(page.Name)
+            let heading = link.Groups["heading"].Value
+            where !Path.Exists(file) || (heading.Length > 0 && !anchors.Contains($"{file}#{heading}"))
+            select $"{page.Name}: {link.Value} leads nowhere");
+    }
 
     [Fact]
-    public void The_readme_lists_every_page() =>
-        Assert.Empty(
-            Pages.Skip(1).Except(Link().Matches(Read("README.md")).Select(link => link.Groups["file"].Value), StringComparer.Ordinal));
+    public void Every_page_that_the_code_or_an_example_names_exists() => AssertNone(
+        from file in Checkout.Sources().Concat(Examples())
+        from mention in PageMention().Matches(File.ReadAllText(file))
+        let page = DocumentPage.All.FirstOrDefault(known => known.Name == mention.Groups["page"].Value)
+        let heading = mention.Groups["heading"].Value
+        where page is null || (heading.Length > 0 && !page.Anchors().Contains(heading, StringComparer.Ordinal))
+        select $"{file}: there is no {mention.Value}");
+
+    /// <summary>The page of a single command is listed by the index of commands.</summary>
+    [Fact]
+    public void The_readme_lists_every_page() => Assert.Empty(
+        DocumentPage.All.Skip(1).Select(page => page.Name)
+            .Where(name => !name.StartsWith("docs/reference/commands/", StringComparison.Ordinal))
+            .Except(Link().Matches(DocumentPage.All[0].Text).Select(link => link.Groups["file"].Value), StringComparer.Ordinal));
+
+    [Fact]
+    public void Only_pages_for_developers_name_the_sources() => AssertNone(
+        from page in DocumentPage.All
+        where !page.IsForDevelopers
+        from path in SourcePath().Matches(page.Text)
+        select $"{page.Name}: {path.Value} belongs in docs/design");
+
+    [Fact]
+    public void No_page_names_a_version_that_was_not_released()
+    {
+        var present = Version.Parse(Release.Version);
+        List<Version> released = [.. ReleasedLists.Versions("commands"), present];
+        AssertNone(
+            from page in DocumentPage.All
+            from mention in VersionMention().Matches(page.Text)
+            let version = Version.Parse(mention.Groups["version"].Value)
+            where version <= present && !released.Contains(version)
+            select $"{page.Name}: '{mention.Value}' is not one of {string.Join(", ", released)}");
+    }
+
+    [Fact]
+    public void No_page_reports_what_was_tried() => AssertNone(
+        from page in DocumentPage.All
+        from report in Report().Matches(page.Text)
+        select $"{page.Name}: '{report.Value}': say what works, or what the tests cover");
+
+    private static string[] Examples() => Directory.GetFiles(Checkout.At("examples"), "*.yml", SearchOption.AllDirectories);
+
+    /// <summary>In the comment at the top of an example, commands are indented.</summary>
+    private static IEnumerable<DocumentPage> ExampleHeaders() => Examples().Select(file => new DocumentPage(
+        Path.GetFileName(file),
+        string.Join('\n', File.ReadLines(file).TakeWhile(line => line.StartsWith('#')).Select(line => $" {line[1..]}"))));
 
     private static void AssertNone(IEnumerable<string> problems) =>
         Assert.Equal("", string.Join('\n', problems.Distinct(StringComparer.Ordinal)));
@@ -53,7 +102,8 @@ public sealed partial class DocumentTests
     /// <summary>Null: the command line has such a command with such flags.</summary>
     private static string? ProblemOf(string[] words)
     {
-        if (words[0].StartsWith("--", StringComparison.Ordinal) && Read("orch").Contains($" = {words[0]} ]", StringComparison.Ordinal))
+        if (words[0].StartsWith("--", StringComparison.Ordinal)
+            && File.ReadAllText(Checkout.At("orch")).Contains($" = {words[0]} ]", StringComparison.Ordinal))
             words = words[1..]; // a flag of the script ./orch
         if (words is ["proxy"] or ["proxy", "--dir", _])
             return null; // Program runs it without the command line
@@ -84,24 +134,6 @@ public sealed partial class DocumentTests
     private static bool IsFlag(string token, HashSet<string> names) =>
         names.Contains(token) || (token[1] != '-' && token.Skip(1).All(letter => names.Contains($"-{letter}")));
 
-    /// <summary>Indented lines without their comments, a command on several lines as one; and what stands between backticks.</summary>
-    private static IEnumerable<string> Code(string page)
-    {
-        var lines = page.Replace("\\\n", " ", StringComparison.Ordinal).Split('\n')
-            .ToLookup(line => line.StartsWith("    ", StringComparison.Ordinal));
-        return [.. lines[true].Select(line => Comment().Replace(line, "")),
-            .. Span().Matches(string.Join(' ', lines[false])).Select(span => span.Groups["code"].Value)];
-    }
-
-    /// <summary>As the names by which links reach them.</summary>
-    private static IEnumerable<string> Headings(string page) =>
-        page.Split('\n').Where(line => line.StartsWith('#'))
-            .Select(line =>
-                string.Concat(line.TrimStart('#').Trim().ToLowerInvariant().Where(c => char.IsLetterOrDigit(c) || c is ' ' or '-' or '_'))
-                .Replace(' ', '-'));
-
-    private static string Read(string file) => File.ReadAllText(Checkout.At(file));
-
     [GeneratedRegex(@"(?<![\w./~-])(\./)?(?<path>((src|tests|scripts|docs|examples)/[\w./-]*\w)|([A-Z]\w+(\.\w+)*\.(md|props|txt)))",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex RepositoryPath();
@@ -113,9 +145,19 @@ public sealed partial class DocumentTests
     [GeneratedRegex(@"\]\((?<file>[^)#\s:]*)(#(?<heading>[^)\s]+))?\)", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Link();
 
-    [GeneratedRegex("`(?<code>[^`]+)`", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
-    private static partial Regex Span();
+    [GeneratedRegex(@"(?<![\w./-])(?<page>docs/(design/|reference/)?[a-z-]+\.md)(#(?<heading>[a-z0-9-]+))?",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex PageMention();
 
-    [GeneratedRegex(@"\s#\s.*$", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
-    private static partial Regex Comment();
+    [GeneratedRegex(@"\bsrc/[A-Z][\w./-]*", RegexOptions.CultureInvariant)]
+    private static partial Regex SourcePath();
+
+    /// <summary>Three numbers that are not part of an address, or two after a word that announces a version.</summary>
+    [GeneratedRegex(@"((?<![\d.])(?<version>0\.\d+\.\d+)|\b(orch|versions?|releases?)( before)?\s(?<version>0\.\d+))(?!\.?\d)",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex VersionMention();
+
+    [GeneratedRegex(@"\b(untried|(we|was|were|been|not)\stried(?!\sagain)|so\sfar|turned\sout)\b",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase)]
+    private static partial Regex Report();
 }

@@ -1,0 +1,91 @@
+namespace Orchestrator.Tests.Unit.Manual;
+
+/// <summary>
+/// The reference of stack files. The keys, their values and the reasons of refusals are the parser's (<see cref="StackKeyProbe"/>). The
+/// meanings are in <c>stack-keys.txt</c>, which must describe exactly the keys that work.
+/// </summary>
+internal static class StackKeyPage
+{
+    private const string MeaningsFile = "tests/unit/Manual/stack-keys.txt";
+
+    /// <summary>Mappings that have the same keys, and the meanings of these in the file's order.</summary>
+    private sealed record Section(string[] Paths, List<(string Key, string Meaning)> Rows);
+
+    /// <exception cref="InvalidDataException">The file of meanings and the parser differ.</exception>
+    internal static string Build()
+    {
+        var sections = ReadSections();
+        var described = sections.SelectMany(section => section.Paths).ToHashSet(StringComparer.Ordinal);
+        var problems = new List<string>();
+        var text = string.Concat(sections.Select(section => Describe(section, described, problems)));
+        if (problems.Count > 0)
+            throw new InvalidDataException($"{MeaningsFile}:\n{string.Join('\n', problems)}");
+        return Markdown.Title("Keys of a stack file") + """
+            Every key that `orch stack deploy` knows. Any other key is an error, unless it begins with `x-`. In the headings, `NAME` is a
+            name that you choose, and `[]` is an item of a list. [Stack files](../stack-files.md) explains variables, templates and several
+            files. Durations are written as `1m30s`, and amounts of memory as `512M`.
+
+
+            """ + text;
+    }
+
+    private static string Describe(Section section, HashSet<string> described, List<string> problems)
+    {
+        var first = section.Paths[0];
+        var keys = StackKeyProbe.Keys(first).ToList();
+        problems.AddRange(section.Paths.Skip(1).Where(path => !StackKeyProbe.Keys(path).SequenceEqual(keys, StringComparer.Ordinal))
+            .Select(path => $"{path} has other keys than {first}"));
+        problems.AddRange(section.Rows
+            .Where(row => !keys.Contains(row.Key, StringComparer.Ordinal) && !described.Contains(StackKeyProbe.Join(first, row.Key)))
+            .Select(row => $"the parser has no key {StackKeyProbe.Join(first, row.Key)}"));
+        problems.AddRange(
+            from row in section.Rows
+            let path = StackKeyProbe.Join(first, row.Key)
+            let forms = new[] { path, $"{path}[]", $"{path}.NAME" }
+            where !forms.Any(described.Contains)
+            from inner in forms
+            where StackKeyProbe.HasKeys(inner)
+            select $"add a section for {inner}");
+
+        var (refused, ignored) = (new List<string[]>(), new List<string>());
+        foreach (var key in keys.Except(section.Rows.Select(row => row.Key), StringComparer.Ordinal))
+        {
+            var path = StackKeyProbe.Join(first, key);
+            if (StackKeyProbe.Refusal(path) is { } reason)
+                refused.Add([$"`{key}`", Markdown.Escape(reason)]);
+            else if (StackKeyProbe.IsIgnoredWithWarning(path))
+                ignored.Add(key);
+            else
+                problems.Add($"add the meaning of {path}");
+        }
+
+        return section.Rows.Count == 0 ? "" : $"## {(first.Length == 0 ? "Top level" : Markdown.CodeList(section.Paths))}\n\n"
+            + Markdown.Table(["key", "value", "meaning"], section.Rows.Select(row =>
+                new[] { $"`{row.Key}`", Value(StackKeyProbe.Form(StackKeyProbe.Join(first, row.Key))), row.Meaning }))
+            + (ignored.Count > 0 ? $"Ignored with a warning: {Markdown.CodeList(ignored)}.\n\n" : "")
+            + Markdown.Table(["refused key", "error"], refused);
+    }
+
+    private static string Value(string form) => form switch
+    {
+        "true or false" => "`true`, `false`",
+        _ when form.StartsWith("one of ", StringComparison.Ordinal) => Markdown.CodeList(form["one of ".Length..].Split(", ")),
+        _ => Markdown.Escape(form),
+    };
+
+    private static List<Section> ReadSections()
+    {
+        var sections = new List<Section>();
+        foreach (var line in File.ReadLines(Checkout.At(MeaningsFile)).Where(line => line is [not '#', ..]))
+        {
+            if (line[0] == '=')
+                sections.Add(new(line[1..].Trim().Split(' '), []));
+            else if (line.Split(": ", 2) is [var key, var meaning])
+                sections[^1].Rows.Add((key, meaning));
+            else
+                throw new InvalidDataException($"{MeaningsFile}: '{line}' is not KEY: MEANING");
+        }
+
+        return sections;
+    }
+}
