@@ -18,6 +18,7 @@ internal static partial class ErrorText
         error = OutOfMemory().Replace(error, "out of memory: killed at its memory limit");
         error = ExitCode().Replace(error, match => Exit(match.Groups["code"].Value));
         error = MissingImage().Replace(error, "no manager has the image ${image}, and ${reason}");
+        error = RegistryUrl().Replace(error, "");
         error = MissingBindSource().Replace(error, "the node has no ${path}, the source of a bind mount");
         error = NoNode().Replace(error, "no suitable node: ${reasons}");
         error = FailedUpdate().Replace(error, "${outcome}");
@@ -51,7 +52,10 @@ internal static partial class ErrorText
     [GeneratedRegex(@"No such image: (?<image>\S+) \(no manager has it; (?<reason>([^()]|\([^()]*\))*)\)", Options)]
     private static partial Regex MissingImage();
 
-    [GeneratedRegex("""(\S+: )?invalid mount config for type "bind": bind source path does not exist: (?<path>[^;(]*[^;( ])""", Options)]
+    [GeneratedRegex(@"(?<=\bregistry \S+) at https?://\S+(?= cannot be reached)", Options)]
+    private static partial Regex RegistryUrl();
+
+    [GeneratedRegex("""invalid mount config for type "bind": bind source path does not exist: (?<path>[^;(]*[^;( ])""", Options)]
     private static partial Regex MissingBindSource();
 
     [GeneratedRegex(@"no suitable node \((?<reasons>([^()]|\([^()]*\))*)\)", Options)]

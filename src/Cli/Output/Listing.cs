@@ -82,7 +82,7 @@ internal sealed record Listing<T>(IReadOnlyList<Column<T>> Columns, IReadOnlyLis
             column.Severity?.Invoke(row) ?? (isError ? Severity.Bad : Severity.Plain)));
         return new(column.Header, cells)
         {
-            Role = isError ? ColumnRole.Error : Terminal.Notes.Contains(column.Field) ? ColumnRole.Note : ColumnRole.Cell,
+            Role = isError ? ColumnRole.Error : Terminal.Sentences.Contains(column.Field) ? ColumnRole.Note : ColumnRole.Cell,
             Rank = Terminal.Optional.Contains(column.Field) ? Terminal.Optional.TakeWhile(f => f != column.Field).Count() : null,
             Brief = new(
                 column.BriefHeader ?? column.Header,

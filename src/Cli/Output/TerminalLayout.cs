@@ -7,7 +7,7 @@ internal sealed record TerminalLayout<T>
     internal IReadOnlyList<string> Optional { get; init; } = [];
 
     /// <summary>Columns of sentences, which move below their rows if the table is too wide.</summary>
-    internal IReadOnlyList<string> Notes { get; init; } = [];
+    internal IReadOnlyList<string> Sentences { get; init; } = [];
 
     /// <summary>Columns that always stand below their rows, in full.</summary>
     internal IReadOnlyList<string> Errors { get; init; } = ["Error", "Problem"];

@@ -60,8 +60,8 @@ internal static class TerminalTable
             columns = columns.ConvertAll(c => c.Brief is { } brief ? c with { Header = brief.Header, Cells = brief.Cells } : c);
         if (!Fits(columns, TableWidthPlan.Gap, screen))
             columns.RemoveAll(c => c.Role == ColumnRole.Note);
-        var hasNotesInside = columns.Exists(c => c.Role == ColumnRole.Note);
-        var below = filled.FindAll(c => c.Role == ColumnRole.Error || (c.Role == ColumnRole.Note && !hasNotesInside));
+        var isNoteInside = columns.Exists(c => c.Role == ColumnRole.Note);
+        var below = filled.FindAll(c => c.Role == ColumnRole.Error || (c.Role == ColumnRole.Note && !isNoteInside));
         var gap = Fits(columns, WideGap, screen) ? WideGap : TableWidthPlan.Gap;
         var shown = columns.Zip(TableWidthPlan.Fit([.. columns.Select(c => (c.Width, c.Rank))], screen.Columns))
             .Where(c => c.Second > 0).ToList();
@@ -71,8 +71,8 @@ internal static class TerminalTable
         for (var row = 0; row < rows; row++)
         {
             WriteRow(column => column.Cells[row]);
-            foreach (var note in below.Select(column => column.Cells[row]).Where(cell => cell.Text.Length > 0))
-                WriteNote(text, note, screen);
+            foreach (var column in below.Where(c => c.Cells[row].Text.Length > 0))
+                WriteNote(text, column.Cells[row], row > 0 ? column.Cells[row - 1].Text : null, screen);
         }
 
         return text.ToString();
@@ -91,10 +91,11 @@ internal static class TerminalTable
         }
     }
 
-    private static void WriteNote(StringBuilder text, TerminalCell note, Screen screen)
+    /// <param name="above">The text of the row above. A text of several lines is not repeated.</param>
+    private static void WriteNote(StringBuilder text, TerminalCell note, string? above, Screen screen)
     {
-        var mark = NoteMark;
-        foreach (var line in WordWrap.Fit(note.Text, Math.Max(1, screen.Columns - NoteMark.Length)))
+        var (mark, columns) = (NoteMark, Math.Max(1, screen.Columns - NoteMark.Length));
+        foreach (var line in WordWrap.Fit(note.Text == above && DisplayText.Width(note.Text) > columns ? "as above" : note.Text, columns))
         {
             text.Append(screen.Paint(mark + line, note.Severity)).Append('\n');
             mark = new string(' ', NoteMark.Length);

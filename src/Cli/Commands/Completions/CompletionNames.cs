@@ -27,7 +27,8 @@ internal static class CompletionNames
                 "CONFIG" => await NamesAsync("/configs", "Spec", "Name"),
                 "NETWORK" => await NamesAsync("/networks", "Name"),
                 "CONTAINER" =>
-                    [.. (await ListAsync("/containers/json?all=1")).Select(c => c.GetProperty("Names")[0].GetString()!.TrimStart('/'))],
+                    [.. (await ListAsync("/containers/json?all=1")).SelectMany(c => Strings(c, "Names").Take(1))
+                        .Select(n => n.TrimStart('/'))],
                 "IMAGE" => [.. (await ListAsync("/images/json")).SelectMany(i => Strings(i, "RepoTags"))],
                 "CONTEXT" => [Client.Contexts.SelectedContext.Default, .. call.Contexts().List().Select(c => c.Name)],
                 "VOLUME" => [.. ((await call.Client.GetJsonAsync("/volumes", deadline.Token)).TryGetProperty("Volumes", out var volumes)
@@ -44,17 +45,23 @@ internal static class CompletionNames
             };
         }
         catch (Exception e) when (e is EngineException or EngineUnreachableException or HttpRequestException or IOException
-            or OperationCanceledException)
+            or JsonException or OperationCanceledException)
         {
             return [];
         }
 
         async Task<IReadOnlyList<JsonElement>> ListAsync(string path) =>
-            [.. (await call.Client.GetJsonAsync(path, deadline.Token)).EnumerateArray()];
+            await call.Client.GetJsonAsync(path, deadline.Token) is { ValueKind: JsonValueKind.Array } list
+                ? [.. list.EnumerateArray()]
+                : [];
 
         async Task<IReadOnlyList<string>> NamesAsync(string path, params string[] members) =>
-            [.. (await ListAsync(path))
-                .Select(item => members.Aggregate(item, (value, member) => value.GetProperty(member)).GetString() ?? "")];
+            [.. (await ListAsync(path)).Select(item => members.Aggregate(item, Member))
+                .Where(name => name.ValueKind == JsonValueKind.String).Select(name => name.GetString()!)];
+
+        // A node that has not connected yet has no description.
+        static JsonElement Member(JsonElement value, string name) =>
+            value.ValueKind == JsonValueKind.Object && value.TryGetProperty(name, out var member) ? member : default;
 
         static IEnumerable<string> Strings(JsonElement item, string name) =>
             item.TryGetProperty(name, out var list) && list.ValueKind == JsonValueKind.Array

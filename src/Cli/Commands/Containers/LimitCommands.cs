@@ -87,7 +87,7 @@ internal static class LimitCommands
                 var reply = await call.Client.SendAsync<ContainerUpdateRequest, ContainerUpdateReply>(
                     HttpMethod.Post, $"/containers/{EngineClient.Name(name)}/update", request, stop);
                 foreach (var warning in reply.Warnings)
-                    await call.Shell.Error.WriteLineAsync(ControlCharacters.Escape(warning));
+                    await call.Shell.WriteErrorAsync(ControlCharacters.Escape(warning));
                 await call.Shell.Out.WriteLineAsync(name);
             });
         });

@@ -36,7 +36,7 @@ internal static partial class HistoryCommand
                 ],
                 ["Version", "CreatedSince", "By", "Action", "Changes"])
             {
-                Terminal = new() { Optional = ["By"], Notes = ["Changes"] },
+                Terminal = new() { Optional = ["By"], Sentences = ["Changes"] },
             };
             await call.WriteAsync(listing, entries.Reverse(), call.FormatOf(null, format, quiet, "{{.Version}}"));
             return 0;

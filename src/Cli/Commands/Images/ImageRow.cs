@@ -49,6 +49,6 @@ internal sealed record ImageRow(ImageSummary Image, string Repository, string Ta
         ],
         ["Repository", "Tag", "ID", "CreatedSince", "Size"])
     {
-        Terminal = new() { Optional = ["CreatedSince", "ID", "Size"], Notes = ["Digest"] },
+        Terminal = new() { Optional = ["CreatedSince", "ID", "Size"], Sentences = ["Digest"] },
     };
 }

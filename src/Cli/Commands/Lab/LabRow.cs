@@ -18,7 +18,7 @@ internal sealed record LabRow(string Host, string Address, string State, string 
         ],
         ["Host", "Address", "State", "Role", "Status", "Cuts"])
     {
-        Terminal = new() { Notes = ["Cuts"] },
+        Terminal = new() { Sentences = ["Cuts"] },
     };
 
     /// <param name="node">The host as a node of the cluster; null if it is not a member, or no manager could be asked.</param>

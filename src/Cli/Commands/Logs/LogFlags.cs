@@ -5,7 +5,7 @@ using Orchestrator.Cli.Client;
 namespace Orchestrator.Cli.Commands.Logs;
 
 /// <summary>The flags of <c>orch logs</c> and <c>orch service logs</c>.</summary>
-internal sealed class LogFlags
+internal sealed record LogFlags
 {
     private readonly Option<bool> follow = Flags.Switch("--follow", "Follow log output", "-f");
     private readonly Option<string?> since = Flags.Text(
@@ -18,12 +18,14 @@ internal sealed class LogFlags
 
     internal IEnumerable<Option> All => [follow, since, until, tail, timestamps, details];
 
+    /// <summary>Asks the daemon for timestamps even if the user does not.</summary>
+    internal bool NeedsTimes { get; init; }
+
     internal bool Timestamps(Invocation call) => call.Get(timestamps);
 
     internal bool Follows(Invocation call) => call.Get(follow);
 
-    /// <param name="needsTimes">Asks the daemon for timestamps even if the user does not.</param>
-    internal string Path(Invocation call, string path, bool details, bool needsTimes = false)
+    internal string Path(Invocation call, string path, bool details)
     {
         var lines = call.Get(tail);
         if (lines is not (null or "all") && !ulong.TryParse(lines, NumberStyles.None, CultureInfo.InvariantCulture, out _))
@@ -36,7 +38,7 @@ internal sealed class LogFlags
             ("since", TimeFlag.Unix(call.Get(since), call.Now)),
             ("until", TimeFlag.Unix(call.Get(until), call.Now)),
             ("tail", lines),
-            ("timestamps", needsTimes || call.Get(timestamps) ? "1" : null),
+            ("timestamps", NeedsTimes || call.Get(timestamps) ? "1" : null),
             ("details", details || call.Get(this.details) ? "1" : null));
     }
 }

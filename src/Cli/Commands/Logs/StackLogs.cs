@@ -94,7 +94,7 @@ internal sealed class StackLogs(Invocation call, ServiceLogFlags flags)
     /// <summary>The failure of one service's log is passed on as a line, and the other logs go on.</summary>
     private async Task ReadAsync(Service service, ChannelWriter<Line> lines, CancellationToken stop)
     {
-        var path = flags.Common.Path(call, $"/services/{service.Id}/logs", details: !flags.IsRaw(call), needsTimes: true);
+        var path = (flags.Common with { NeedsTimes = true }).Path(call, $"/services/{service.Id}/logs", details: !flags.IsRaw(call));
         try
         {
             await LogLines.ReadAsync(

@@ -53,7 +53,7 @@ internal static class NodeCommands
         ],
         ["IDShown", "Hostname", "Status", "Availability", "ManagerStatus", "EngineVersion"])
     {
-        Terminal = new() { Optional = ["EngineVersion", "IDShown"], Notes = ["Conditions"] },
+        Terminal = new() { Optional = ["EngineVersion", "IDShown"], Sentences = ["Conditions"] },
     };
 
     private static string ManagerStatusText(ManagerStatus manager) =>

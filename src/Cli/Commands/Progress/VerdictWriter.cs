@@ -103,7 +103,8 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
             || await TaskLogTail.ReadAsync(call, culprit, stop) is not { Count: > 0 } lines)
             return;
         var task = $"{service.Spec.Name}.{TaskSlotKey.From(culprit)}";
-        await call.WarnAsync([$"Last lines of {task} (all of them: orch service logs {culprit.Id}):", .. lines.Select(l => $"  | {l}")]);
+        var taskId = CellFormat.Id(culprit.Id.Value, noTrunc: !call.Shell.ErrorIsTerminal);
+        await call.WarnAsync([$"Last lines of {task} (all of them: orch service logs {taskId}):", .. lines.Select(l => $"  | {l}")]);
     }
 
     private async Task<string?> FindSimilarImageAsync(string image, CancellationToken stop)

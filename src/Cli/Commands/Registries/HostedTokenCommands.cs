@@ -64,6 +64,6 @@ internal static class HostedTokenCommands
         ],
         ["ID", "Name", "Access", "Repositories", "CreatedAt"])
     {
-        Terminal = new() { Optional = ["CreatedAt"], Notes = ["Repositories"] },
+        Terminal = new() { Optional = ["CreatedAt"], Sentences = ["Repositories"] },
     };
 }

@@ -29,12 +29,7 @@ internal static class ImageResolver
         catch (EngineException e)
         {
             if (call.Shell.ErrorIsTerminal)
-            {
-                // If a node cannot get the image either, its task reports the reason.
-                await call.WarnAsync([$"WARNING: no digest found for {image}, so each node pulls the tag by itself."]);
-                return new(image);
-            }
-
+                return new(image); // the manager warns of the same, and a task that cannot get the image reports the reason
             await call.Shell.Error.WriteLineAsync(
                 $"image {image} could not be accessed on a registry to record its digest: {e.Message}. Each node will access {image} independently, possibly leading to different nodes running different versions of the image.");
             return new(image);

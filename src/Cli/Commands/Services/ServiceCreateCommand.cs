@@ -52,7 +52,7 @@ internal static class ServiceCreateCommand
             var wait = new ServiceWaiter(call) { Quiet = call.Get(quiet) };
             var reply = await call.Client.SendAsync<ServiceSpec, CreatedReply>(HttpMethod.Post, "/services/create", spec, stop, asked);
             foreach (var warning in reply.Warnings ?? [])
-                await call.Shell.Error.WriteLineAsync(ControlCharacters.Escape(warning));
+                await call.Shell.WriteErrorAsync(ControlCharacters.Escape(warning));
             await call.Shell.Out.WriteLineAsync(reply.Id);
             await call.Shell.Out.FlushAsync(stop);
             if (call.Get(detach))

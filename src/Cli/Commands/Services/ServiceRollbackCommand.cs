@@ -40,7 +40,7 @@ internal static class ServiceRollbackCommand
             HttpMethod.Post, path, version is null ? ModelJson.Write(service.Spec) : null, body => ModelJson.Read<ServiceUpdateReply>(body),
             stop);
         foreach (var warning in reply.Warnings ?? [])
-            await call.Shell.Error.WriteLineAsync(ControlCharacters.Escape(warning));
+            await call.Shell.WriteErrorAsync(ControlCharacters.Escape(warning));
         await call.Shell.Out.WriteLineAsync(name);
         return detach ? 0 : await wait.WaitAsync([service.Id.Value], $"orch service ps {service.Spec.Name}", stop);
     }

@@ -89,7 +89,7 @@ internal static class ServiceUpdateCommand
             stop,
             asked);
         foreach (var warning in reply.Warnings ?? [])
-            await call.Shell.Error.WriteLineAsync(ControlCharacters.Escape(warning));
+            await call.Shell.WriteErrorAsync(ControlCharacters.Escape(warning));
     }
 
     private static IReadOnlyList<string> Words(string text)

@@ -72,7 +72,7 @@ internal static class StackDeploy
             HttpMethod.Put, StackImages.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}", file, stack), spec, stop,
             await images.CredentialsAsync(spec, stop)));
         foreach (var warning in reply.Warnings)
-            await call.Shell.Error.WriteLineAsync(ControlCharacters.Escape(warning));
+            await call.Shell.WriteErrorAsync(ControlCharacters.Escape(warning));
         foreach (var change in reply.Changes)
             await output.WriteLineAsync(Words(change));
         await output.FlushAsync(stop);

@@ -15,9 +15,8 @@ internal static class AvoidedNodes
         if (!rows.Any(IsScheduled))
             return;
         var lines = Describe(rows, await call.Client.GetAsync<IReadOnlyList<Node>>("/nodes", stop), call.Now);
-        await call.Shell.Out.FlushAsync(stop);
         foreach (var line in lines)
-            await call.Shell.Error.WriteLineAsync(ControlCharacters.Escape(line));
+            await call.Shell.WriteErrorAsync(ControlCharacters.Escape(line));
     }
 
     internal static IReadOnlyList<string> Describe(IReadOnlyList<TaskRow> rows, IReadOnlyList<Node> nodes, DateTimeOffset now)

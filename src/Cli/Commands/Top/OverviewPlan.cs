@@ -27,7 +27,7 @@ internal static class OverviewPlan
         var live = snapshot.Tasks.Where(t => t.Status.State == TaskState.Running).ToLookup(t => t.NodeId);
         return new(
             snapshot,
-            Summary(snapshot, failures),
+            Summary(snapshot, failures, screen),
             new(["FAILING", "SINCE", "REASON"], [.. failures.Select((t, i) => RowForFailure(t, i, now, screen))], "Nothing fails."),
             new(
                 ["NODES", "STATE", "ROLE", "TASKS", "CPU", "MEMORY", "CPU RESERVED", "MEMORY RESERVED"],
@@ -43,12 +43,12 @@ internal static class OverviewPlan
                     : "There are no services yet: run 'orch stack deploy' or 'orch service create'."));
     }
 
-    private static string Summary(ClusterSnapshot snapshot, ImmutableArray<ClusterFailure> failures)
+    private static string Summary(ClusterSnapshot snapshot, ImmutableArray<ClusterFailure> failures, Screen? screen)
     {
         var up = snapshot.Nodes.Count(n => n.Status.State == NodeState.Ready);
         var failing = failures.Where(t => !t.IsNode).DistinctBy(t => t.OwnerId).Count();
-        return $"{up}/{snapshot.Nodes.Count} nodes ready   {CountTasks(snapshot.Services)} tasks running   "
-            + $"{Humanized.Count(snapshot.Services.Count, "service")}, {failing} failing";
+        var services = screen is null ? $"{snapshot.Services.Count} services" : Humanized.Count(snapshot.Services.Count, "service");
+        return $"{up}/{snapshot.Nodes.Count} nodes ready   {CountTasks(snapshot.Services)} tasks running   {services}, {failing} failing";
     }
 
     /// <summary>The tasks that run and those that should, as in <c>3/4</c>.</summary>

@@ -41,7 +41,7 @@ internal sealed record VolumeRow(Volume Volume, string Node, VolumeOverview? Own
         ],
         ["Driver", "Name", "Node", "Size", "UsedBy", "Copies", "LastBackup"])
     {
-        Terminal = new() { Optional = ["Driver", "UsedBy", "Size", "Copies", "LastBackup"], Notes = ["Progress"] },
+        Terminal = new() { Optional = ["Driver", "UsedBy", "Size", "Copies", "LastBackup"], Sentences = ["Progress"] },
     };
 
     private static Column<VolumeRow> Column(string field, string header, Func<VolumeOverview, string> text) =>

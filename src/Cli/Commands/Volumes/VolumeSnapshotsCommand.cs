@@ -34,7 +34,7 @@ internal static class VolumeSnapshotsCommand
         ],
         ["ID", "Time", "Size", "Node", "History", "Remark"])
     {
-        Terminal = new() { Optional = ["History", "Node"], Notes = ["Remark"] },
+        Terminal = new() { Optional = ["History", "Node"], Sentences = ["Remark"] },
     };
 
     private static string Remark(BackupSnapshot snapshot, BackupSnapshot? latest, string? source) =>

@@ -90,6 +90,10 @@ public sealed class FakeEngine : IAsyncDisposable
 
     internal Task<CliResult> RunAsync(TimeProvider time, params string[] args) => Run.OrchAsync(time, ["-H", "unix://" + Socket, .. args]);
 
+    /// <summary>Runs with both outputs on a terminal of this width, without colours.</summary>
+    internal Task<CliResult> RunOnTerminalAsync(int columns, params string[] args) =>
+        Run.OnTerminalAsync(columns, ["-H", "unix://" + Socket, .. args], ("NO_COLOR", "1"));
+
     public async ValueTask DisposeAsync()
     {
         await app.StopAsync();
@@ -106,8 +110,15 @@ internal static class Run
         string[] args, string folder = "/", string input = "", params (string Name, string Value)[] environment) =>
         OrchAsync(TimeProvider.System, args, folder, input, environment);
 
-    internal static async Task<CliResult> OrchAsync(
-        TimeProvider time, string[] args, string folder = "/", string input = "", params (string Name, string Value)[] environment)
+    internal static Task<CliResult> OrchAsync(
+        TimeProvider time, string[] args, string folder = "/", string input = "", params (string Name, string Value)[] environment) =>
+        RunAsync(time, args, folder, input, columns: null, environment);
+
+    internal static Task<CliResult> OnTerminalAsync(int columns, string[] args, params (string Name, string Value)[] environment) =>
+        RunAsync(TimeProvider.System, args, "/", "", columns, environment);
+
+    private static async Task<CliResult> RunAsync(
+        TimeProvider time, string[] args, string folder, string input, int? columns, (string Name, string Value)[] environment)
     {
         using var output = new StringWriter();
         using var error = new StringWriter();
@@ -123,6 +134,9 @@ internal static class Run
             Environment = environment.ToDictionary(e => e.Name, e => e.Value, StringComparer.Ordinal),
             Folder = folder,
             Time = time,
+            IsTerminal = columns is not null,
+            ErrorIsTerminal = columns is not null,
+            ReadColumns = _ => columns ?? 0,
         };
         // It makes blocking calls on its process's main thread: here it gets a thread too, so that the pool's are left to the server.
         var stop = TestContext.Current.CancellationToken;

@@ -95,6 +95,15 @@ public sealed class StackImageTests
     }
 
     [Fact]
+    public async Task A_host_that_is_not_a_manager_refuses_before_the_build()
+    {
+        await using var engine = (await StartAsync()).On("GET /services", """{"message":"This node is not a swarm manager."}""", 503);
+        var ran = await DeployAsync(engine, "build: 'https://git.example/shop.git'");
+        Assert.Equal((1, "", "Error response from daemon: This node is not a swarm manager.\n"), (ran.Code, ran.Out, ran.Error));
+        Assert.DoesNotContain(engine.Calls, c => c.Call.StartsWith("POST", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Everything_that_a_build_lacks_is_named_with_its_place()
     {
         await using var engine = await StartAsync();
@@ -161,7 +170,8 @@ public sealed class StackImageTests
     }
 
     private static async Task<FakeEngine> StartAsync() =>
-        (await FakeEngine.StartAsync()).On("PUT /orch/stacks/shop", """{"Changes":[]}""").On("GET /distribution/shop:1/json", Distribution);
+        (await FakeEngine.StartAsync()).On("PUT /orch/stacks/shop", """{"Changes":[]}""").On("GET /distribution/shop:1/json", Distribution)
+            .On("GET /services", "[]");
 
     private static Task<CliResult> DeployAsync(FakeEngine engine, string service, string folder = "/") =>
         Run.OrchAsync(["-H", "unix://" + engine.Socket, "stack", "deploy", "--detach", "-c", "-", "shop"], folder,

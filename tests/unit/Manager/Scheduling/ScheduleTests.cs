@@ -25,7 +25,8 @@ public sealed class ScheduleTests
         scene.Create(Placed("web", new() { Constraints = ["node.role==manager"] }, memory: 2L << 30));
         scene.Settle();
         Assert.Equal(
-            "no suitable node (insufficient resources on 3 nodes: 2 GiB of memory wanted by each task, but they have at most 1 GiB of memory)",
+            "no suitable node (insufficient resources on 3 nodes: 2 GiB of memory wanted by each task, "
+            + "but they have at most 1 GiB of memory)",
             Error(scene));
         Assert.Equal(TaskState.Pending, scene.Tasks[0].Status.State);
     }

@@ -26,6 +26,27 @@ public sealed class ClusterFailureTests
     }
 
     [Fact]
+    public void A_task_on_a_node_that_is_down_fails_although_its_last_state_is_running() => Assert.Equal(
+        "one: the node is down: the managers no longer hear from it\ndb.1: its node one is down",
+        Describe(Snapshot([Node("one", NodeState.Down)], [Service("db", 0, 1)], Task("db", 1, TaskState.Running))));
+
+    [Fact]
+    public void The_failed_task_of_an_update_is_over_once_the_older_task_serves_again()
+    {
+        ServiceTask[] tasks =
+        [
+            Task("web", 1, TaskState.Running, 900) with { SpecVersion = new(1) },
+            Task("web", 1, TaskState.Failed, 300, "broken on purpose") with { SpecVersion = new(2) },
+        ];
+        var rolledBack = new UpdateStatus { State = UpdateState.RollbackCompleted, CompletedAt = Now.AddMinutes(-5) };
+        Assert.Equal("web: the update was rolled back", Describe(Snapshot(services: [Service("web", 1, 1, rolledBack)], tasks: tasks)));
+        Assert.EndsWith(
+            "web.1: broken on purpose",
+            Describe(Snapshot(services: [Service("web", 1, 1, new() { State = UpdateState.Paused })], tasks: tasks)),
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Nothing_fails_where_all_runs() =>
         Assert.Equal("", Describe(Snapshot(services: [Service("web", 1, 1)], tasks: Task("web", 1, TaskState.Running))));
 
