@@ -12,6 +12,7 @@ using Orchestrator.Daemon.Registry;
 using Orchestrator.Daemon.Roots;
 using Orchestrator.Daemon.Routes;
 using Orchestrator.Daemon.Settings;
+using Orchestrator.Daemon.Users;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Raft.Storage;
 using Orchestrator.Runtime;
@@ -206,11 +207,11 @@ public sealed class DaemonHost
         parts.Add("cluster channel", channel);
         var membership = new NodeMembership();
         var monitor = new ConditionMonitor(worker.Conditions, membership, logs, options.DataRoot);
-        var (node, router) = Map(worker, proxy, membership, monitor, DispatcherRpc.Client(channel));
+        var (node, router, users) = Map(worker, proxy, membership, monitor, DispatcherRpc.Client(channel));
         await listeners.ListenClusterAsync(ClusterSocket, membership, stop);
         parts.Add("cluster node", node.DisposeAsync);
         await node.ResumeAsync(stop);
-        await listeners.ListenApiAsync(router, sockets, worker.Conditions, stop);
+        await listeners.ListenApiAsync(users.ServeTrustedAsync, sockets, worker.Conditions, stop);
         await listeners.ListenMetricsAsync(router, stop);
         StartBackups(membership);
         StartExport(new(worker, proxy, membership, router.Requests), worker.Conditions);
@@ -264,7 +265,7 @@ public sealed class DaemonHost
     /// that run the tasks.
     /// </summary>
     /// <param name="local">The dispatcher of this process's own manager.</param>
-    private (SwarmNode Node, ApiRouter Router) Map(
+    private (SwarmNode Node, ApiRouter Router, UserAuthenticator Users) Map(
         WorkerHost worker, ProxySupervisor proxy, NodeMembership membership, ConditionMonitor monitor, IDispatcher local)
     {
         var router = new ApiRouter(Release.Version, time, logs.CreateLogger<ApiRouter>());
@@ -301,6 +302,7 @@ public sealed class DaemonHost
         });
         new SnapshotApi(membership, new(options.DataRoot, time), time).Map(router);
         new ProxyApi(proxy, time).Map(router);
+        var users = new UserAuthenticator(membership, router.DispatchAsync, time, log);
         var node = new SwarmNode(
             new()
             {
@@ -308,6 +310,7 @@ public sealed class DaemonHost
                 Local = local,
                 ProxyServer = new NodeProxyServer(router, new SharedImages(worker.Images), time, log),
                 RouteProxy = proxy,
+                ServeUser = users.ServeUserAsync,
                 Options = options,
                 Time = time,
                 Logs = logs,
@@ -316,11 +319,12 @@ public sealed class DaemonHost
         ClusterApi.Map(router, node, new(networks, worker.Images.PinAsync), time, logs);
         (clusterVolumes = new(node, time)).Map(router);
         new NodeProxyApi(node, () => membership.ProxyClient, worker.Containers, time, log).Wrap(router);
+        new ContainerGuard(node).Wrap(router);
         new StorageApi(node, () => membership.ProxyClient, time).Map(router);
         new RouteTrafficApi(node, () => membership.ProxyClient, time).Map(router);
         new RegistryNodesApi(membership, time).Map(router);
         new MonitoringRoutes(new(worker, proxy, membership, router.Requests), membership).Map(router);
-        return (node, router);
+        return (node, router, users);
     }
 
     private void StartWatchdog()

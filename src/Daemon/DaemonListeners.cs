@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Members;
@@ -27,6 +28,17 @@ internal sealed class DaemonListeners(
 
     /// <summary>Set by the systemd unit. A daemon that is started by hand, perhaps beside that one, creates no link.</summary>
     private const string LinkVariable = "ORCH_LINK_DOCKER_SOCKET";
+
+    internal static void SetApiLimits(KestrelServerOptions server)
+    {
+        // No limits: archives can be large and logs slow. The body of a client that is not admitted is never read.
+        server.Limits.MaxRequestBodySize = null;
+        server.Limits.MinRequestBodyDataRate = null;
+        server.Limits.MinResponseDataRate = null;
+        // As in Docker: a build's arguments are in the query, and its credentials for every registry in a header.
+        server.Limits.MaxRequestLineSize = MaxHeadBytes;
+        server.Limits.MaxRequestHeadersTotalSize = MaxHeadBytes;
+    }
 
     /// <summary>Opens the gRPC socket on which this node's agent calls this node's manager. Only root may use it.</summary>
     internal async Task ListenClusterAsync(string path, NodeMembership membership, CancellationToken stop)
@@ -69,7 +81,7 @@ internal sealed class DaemonListeners(
 
     /// <summary>Opens the Engine API on every address in the options.</summary>
     internal async Task ListenApiAsync(
-        ApiRouter router, IReadOnlyList<ApiSocket> sockets, NodeConditions conditions, CancellationToken stop)
+        RequestDelegate serve, IReadOnlyList<ApiSocket> sockets, NodeConditions conditions, CancellationToken stop)
     {
         var log = logs.CreateLogger("ApiTls");
         var secured = tls is null
@@ -78,13 +90,7 @@ internal sealed class DaemonListeners(
         var host = await HttpHost.StartAsync(
             server =>
             {
-                // No limits: archives can be large and logs slow, and the API's clients have full control of this host anyway.
-                server.Limits.MaxRequestBodySize = null;
-                server.Limits.MinRequestBodyDataRate = null;
-                server.Limits.MinResponseDataRate = null;
-                // As in Docker: a build's arguments are in the query, and its credentials for every registry in a header.
-                server.Limits.MaxRequestLineSize = MaxHeadBytes;
-                server.Limits.MaxRequestHeadersTotalSize = MaxHeadBytes;
+                SetApiLimits(server);
                 foreach (var socket in sockets)
                 {
                     server.ListenHandle((ulong)socket.Listener.DangerousGetHandle(), endpoint =>
@@ -106,7 +112,7 @@ internal sealed class DaemonListeners(
                     });
                 }
             },
-            ApiTls.Guard(router.DispatchAsync),
+            ApiTls.Guard(serve),
             logs,
             stop);
         parts.Add("API", async () =>

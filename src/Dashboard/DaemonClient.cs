@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Model.Users;
+
 namespace Orchestrator.Dashboard;
 
 /// <summary>
@@ -11,4 +13,14 @@ namespace Orchestrator.Dashboard;
 public sealed record DaemonClient(
     string Name,
     Func<HttpMethod, string, HttpContent?, CancellationToken, Task<HttpResponseMessage>> SendAsync,
-    Func<string, byte[], CancellationToken, Task<Stream>> HijackAsync);
+    Func<string, byte[], CancellationToken, Task<Stream>> HijackAsync)
+{
+    /// <summary>
+    /// Makes all further calls of this asynchronous flow with a user's token, so that the daemon checks that user's rights. With null they
+    /// have the rights of the command's own client.
+    /// </summary>
+    public Action<string?> ActAs { get; init; } = _ => { };
+
+    /// <summary>Asks the daemon for the caller's name and rights; null if it does not know the caller.</summary>
+    public Func<CancellationToken, Task<UserSpec?>> IdentifyAsync { get; init; } = _ => Task.FromResult<UserSpec?>(null);
+}

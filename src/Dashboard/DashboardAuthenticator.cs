@@ -13,13 +13,12 @@ namespace Orchestrator.Dashboard;
 internal sealed class DashboardAuthenticator(string? password, TimeProvider time)
 {
     private readonly Lock guard = new();
-    private readonly HashSet<string> sessions = new(StringComparer.Ordinal);
+
+    /// <summary>The token of each session's user, by its cookie. Null: the session has the rights of the command's own client.</summary>
+    private readonly Dictionary<string, string?> sessions = new(StringComparer.Ordinal);
     private readonly byte[]? expected = password is null ? null : Digest(password);
     private readonly LoginThrottle throttle = new(time);
     private string? key;
-
-    /// <summary>Whether users log in with a password.</summary>
-    internal bool HasPassword => expected is not null;
 
     /// <summary>A new one-time key. The previous key becomes invalid.</summary>
     internal string NewKey()
@@ -55,10 +54,20 @@ internal sealed class DashboardAuthenticator(string? password, TimeProvider time
         }
     }
 
-    internal bool HasSession(string? cookie)
+    /// <summary>The new cookie of a browser whose token the daemon has accepted.</summary>
+    internal string LogInUser(string token)
     {
         lock (guard)
-            return cookie is not null && sessions.Contains(cookie);
+            return CreateSession(token);
+    }
+
+    internal bool HasSession(string? cookie) => HasSession(cookie, out _);
+
+    /// <param name="token">The token of the session's user, if it has one.</param>
+    internal bool HasSession(string? cookie, out string? token)
+    {
+        lock (guard)
+            return sessions.TryGetValue(cookie ?? "", out token);
     }
 
     internal void EndSession(string cookie)
@@ -67,10 +76,10 @@ internal sealed class DashboardAuthenticator(string? password, TimeProvider time
             sessions.Remove(cookie);
     }
 
-    private string CreateSession()
+    private string CreateSession(string? token = null)
     {
         var cookie = Secret();
-        sessions.Add(cookie);
+        sessions.Add(cookie, token);
         return cookie;
     }
 

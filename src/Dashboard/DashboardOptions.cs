@@ -17,4 +17,9 @@ public sealed record DashboardOptions
 
     /// <summary>The login password; null: only the one-time key opens the page.</summary>
     public string? Password { get; init; }
+
+    /// <summary>Shows the login page even without a <see cref="Password"/>. That page always accepts a user's token.</summary>
+    public bool AsksForToken { get; init; }
+
+    public bool HasLogin => Password is not null || AsksForToken;
 }

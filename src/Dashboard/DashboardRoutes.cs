@@ -6,15 +6,18 @@ using Orchestrator.Shared.Http.Hijacking;
 namespace Orchestrator.Dashboard;
 
 /// <summary>The dashboard's routes. Each is guarded by the request's origin, by the browser's cookie, and by <c>--read-only</c>.</summary>
+/// <remarks>The daemon checks a user's role: a handler's calls carry the token of its session.</remarks>
 public sealed class DashboardRoutes
 {
     private readonly ApiRouter router;
     private readonly DashboardOptions options;
     private readonly DashboardAuthenticator authenticator;
+    private readonly DaemonClient daemon;
     private readonly TimeProvider time;
 
-    internal DashboardRoutes(ApiRouter router, DashboardOptions options, DashboardAuthenticator authenticator, TimeProvider time) =>
-        (this.router, this.options, this.authenticator, this.time) = (router, options, authenticator, time);
+    internal DashboardRoutes(
+        ApiRouter router, DashboardOptions options, DashboardAuthenticator authenticator, DaemonClient daemon, TimeProvider time) =>
+        (this.router, this.options, this.authenticator, this.daemon, this.time) = (router, options, authenticator, daemon, time);
 
     /// <summary>Maps <c>METHOD /path</c>. A read-only dashboard refuses it, unless <see cref="AllowedCalls.ReadOnly"/> has it.</summary>
     public void Map(string call, ApiHandler handler) => MapPublic(call, request =>
@@ -50,9 +53,10 @@ public sealed class DashboardRoutes
 
     private void Demand(HttpContext http)
     {
-        if (!authenticator.HasSession(SessionCookie.Read(http)))
-            throw new ApiException(401, authenticator.HasPassword
+        if (!authenticator.HasSession(SessionCookie.Read(http), out var token))
+            throw new ApiException(401, options.HasLogin
                 ? "log in first: load this page again"
                 : "this browser has no key for the dashboard: open the address that \"orch dashboard\" prints");
+        daemon.ActAs(token);
     }
 }

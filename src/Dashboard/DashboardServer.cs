@@ -8,6 +8,8 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Hijacking;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Dashboard;
 
@@ -25,6 +27,9 @@ public sealed class DashboardServer : IAsyncDisposable
     private readonly TimeProvider time;
     private HttpHost? host;
     private IPEndPoint bound;
+
+    /// <summary>The rights of the command's own client. A daemon that knows no users serves every client as an admin.</summary>
+    private UserSpec self = new() { Role = UserRole.Admin };
 
     private DashboardServer(DashboardOptions options, DaemonClient daemon, TimeProvider time)
     {
@@ -46,8 +51,9 @@ public sealed class DashboardServer : IAsyncDisposable
         CancellationToken stop)
     {
         var server = new DashboardServer(options, daemon, time);
+        server.self = await daemon.IdentifyAsync(stop) ?? server.self;
         var router = new ApiRouter(Release.Version, time, logs.CreateLogger<ApiRouter>());
-        server.Map(new DashboardRoutes(router, options, server.authenticator, time), router, more);
+        server.Map(new DashboardRoutes(router, options, server.authenticator, daemon, time), router, more);
         ListenOptions? endpoint = null;
         server.host = await HttpHost.StartAsync(
             kestrel => kestrel.Listen(options.Listen, own => server.Configure(endpoint = own, logs)),
@@ -80,6 +86,7 @@ public sealed class DashboardServer : IAsyncDisposable
         more(routes, router);
         routes.MapPublic("GET /web/{file*}", request => PageFiles.SendAsync(request.Http, request.Argument("file")));
         routes.MapPublic("POST /login", LogInAsync);
+        routes.MapPublic("POST /logout", LogOutAsync);
         routes.MapPublic("GET /", PageAsync);
         foreach (var unknown in (string[])["api", "own", "terminal"])
             routes.MapPublic($"GET /{unknown}/{{path*}}",
@@ -106,37 +113,67 @@ public sealed class DashboardServer : IAsyncDisposable
     }
 
     /// <summary>Every page is the same file, whose modules read the address. A browser without a cookie gets another one.</summary>
-    private Task PageAsync(ApiRequest request)
+    private async Task PageAsync(ApiRequest request)
     {
         if (request.Query("key") is { } key && authenticator.Redeem(key) is { } cookie)
             SessionCookie.Set(request.Http, cookie, options.Certificate is not null);
-        else if (!authenticator.HasSession(SessionCookie.Read(request.Http)))
+        else if (!authenticator.HasSession(SessionCookie.Read(request.Http), out var token)
+            || (token is not null && !await IsUserAsync(token, request.Stop)))
         {
             request.Http.Response.StatusCode = StatusCodes.Status401Unauthorized;
-            return PageFiles.SendAsync(request.Http, authenticator.HasPassword ? "login.html" : "closed.html");
+            await PageFiles.SendAsync(request.Http, options.HasLogin ? "login.html" : "closed.html");
+            return;
         }
 
-        return PageFiles.SendAsync(request.Http, PageFiles.Index);
+        await PageFiles.SendAsync(request.Http, PageFiles.Index);
+    }
+
+    private async Task<bool> IsUserAsync(string token, CancellationToken stop)
+    {
+        daemon.ActAs(token);
+        return await daemon.IdentifyAsync(stop) is not null;
     }
 
     private async Task LogInAsync(ApiRequest request)
     {
         using var body = new StreamReader(request.Http.Request.Body);
         var typed = new char[MaxPasswordLength];
-        var cookie = authenticator.LogIn(
-            new(typed, 0, await body.ReadBlockAsync(typed, request.Stop)), request.Http.Connection.RemoteIpAddress);
+        var given = new string(typed, 0, await body.ReadBlockAsync(typed, request.Stop));
+
+        // A token is random and long, so attempts to guess one need no delay.
+        var cookie = !options.HasLogin || UserToken.Parse(given.Trim()) is not { Text: var token }
+            ? authenticator.LogIn(given, request.Http.Connection.RemoteIpAddress)
+            : await IsUserAsync(token, request.Stop) ? authenticator.LogInUser(token)
+            : throw new ApiException(StatusCodes.Status403Forbidden, "This is not the token of a user of this cluster.");
         SessionCookie.Set(request.Http, cookie, options.Certificate is not null);
         await request.ReplyAsync(StatusCodes.Status204NoContent);
     }
 
+    private Task LogOutAsync(ApiRequest request)
+    {
+        authenticator.EndSession(SessionCookie.Read(request.Http) ?? "");
+        return request.ReplyAsync(StatusCodes.Status204NoContent);
+    }
+
+    /// <summary>Pages hide what the role cannot do.</summary>
     private async Task SessionAsync(ApiRequest request)
     {
+        authenticator.HasSession(SessionCookie.Read(request.Http), out var token);
+        var user = (token is null ? self : await daemon.IdentifyAsync(request.Stop))
+            ?? throw new ApiException(StatusCodes.Status401Unauthorized, "log in first: load this page again");
         request.Http.Response.ContentType = "application/json";
         await using var json = new Utf8JsonWriter(request.Http.Response.BodyWriter);
         json.WriteStartObject();
         json.WriteString("Daemon", daemon.Name);
         json.WriteString("Release", Release.Version);
         json.WriteBoolean("ReadOnly", options.ReadOnly);
+        json.WriteBoolean("HasLogin", options.HasLogin);
+        json.WriteString("User", user.Name);
+        json.WriteString("Role", user.Role.ToWireName());
+        json.WriteStartArray("Stacks");
+        foreach (var stack in user.Stacks)
+            json.WriteStringValue(stack);
+        json.WriteEndArray();
         json.WriteEndObject();
     }
 }

@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Client.Contexts;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Cli.Client;
@@ -11,6 +12,14 @@ namespace Orchestrator.Cli.Client;
 internal sealed record EngineAddress(string Path, string ChosenBy)
 {
     internal const string DefaultPath = "/run/orch/orch.sock";
+
+    internal const string TokenVariable = "ORCH_TOKEN";
+
+    /// <summary>The user's token, which every call carries; null if the client has none.</summary>
+    internal UserToken? Token { get; init; }
+
+    /// <summary>Further managers, which are tried if <see cref="Tcp"/> cannot be reached.</summary>
+    internal IReadOnlyList<EngineTcp> Fallbacks { get; init; } = [];
 
     /// <summary>Host, port and certificate files for TCP; null for a unix socket.</summary>
     internal EngineTcp? Tcp { get; init; }
@@ -26,12 +35,14 @@ internal sealed record EngineAddress(string Path, string ChosenBy)
             : $"unix://{Path}";
 
     /// <summary>
-    /// Uses the flag if given, otherwise ORCH_HOST, DOCKER_HOST, the context in force or the default socket, in this order.
+    /// Uses the flag if given, otherwise ORCH_HOST, ORCH_TOKEN, DOCKER_HOST, the context in force or the default socket, in this order.
     /// </summary>
     /// <exception cref="EngineUnreachableException">The text is not an address that this client can use, or there is no such
     /// context.</exception>
     internal static EngineAddress Find(EngineFlags flags, IReadOnlyDictionary<string, string> environment)
     {
+        if (string.IsNullOrEmpty(flags.Context) && environment.GetValueOrDefault(TokenVariable) is { Length: > 0 } token)
+            return FromToken(token.Trim(), flags, environment);
         var choice = SelectedContext.Resolve(flags, environment);
         if (!choice.IsDefault)
             return FromContext(choice, flags, environment);
@@ -44,6 +55,22 @@ internal sealed record EngineAddress(string Path, string ChosenBy)
         }
 
         return Socket(DefaultPath, "default", flags);
+    }
+
+    /// <summary>DOCKER_HOST does not count: in a CI job it names the daemon that builds, which must not get the token.</summary>
+    private static EngineAddress FromToken(string text, EngineFlags flags, IReadOnlyDictionary<string, string> environment)
+    {
+        var token = UserToken.Parse(text) ?? throw new EngineUnreachableException(
+            $"{TokenVariable} is not a user's token: set it to the whole line that \"orch user create\" has printed");
+        List<EngineAddress> managers = !string.IsNullOrEmpty(flags.Host) ? [Parse(flags.Host, "-H", flags, environment)]
+            : environment.GetValueOrDefault("ORCH_HOST") is { Length: > 0 } host ? [Parse(host, "ORCH_HOST", flags, environment)]
+            : [.. token.Addresses.Select(address => Parse($"tcp://{address}", TokenVariable, flags, environment))];
+        return managers[0] with
+        {
+            Token = token,
+            Tcp = managers[0].Tcp is { } first ? first with { Pin = token.Pin } : null,
+            Fallbacks = [.. managers.Skip(1).Select(other => other.Tcp! with { Pin = token.Pin })],
+        };
     }
 
     private static EngineAddress FromContext(SelectedContext choice, EngineFlags flags, IReadOnlyDictionary<string, string> environment)
@@ -117,5 +144,9 @@ internal sealed record EngineAddress(string Path, string ChosenBy)
     }
 }
 
-/// <summary>A daemon over TCP. Both sides always use TLS certificates.</summary>
-internal sealed record EngineTcp(string Host, int Port, TlsFiles Files);
+/// <summary>A daemon over TCP, which always uses TLS.</summary>
+internal sealed record EngineTcp(string Host, int Port, TlsFiles Files)
+{
+    /// <summary>The digest of the daemon's key, from a user's token. With it the files are not used.</summary>
+    internal string? Pin { get; init; }
+}

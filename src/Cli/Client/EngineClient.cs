@@ -14,10 +14,12 @@ namespace Orchestrator.Cli.Client;
 internal sealed class EngineClient : IDisposable
 {
     private readonly BlockingHttpClient wire;
-    private readonly EngineTls? tls;
+    private readonly EngineTls[] managers;
+    private readonly AsyncLocal<string?> actingToken = new();
     private readonly EngineSsh? ssh;
     private readonly Lock guard = new();
     private HttpClient? http;
+    private volatile int reachable;
 
     /// <param name="time">The clock for checking certificates; null for the system's.</param>
     /// <param name="sshProgram">For an address with <c>ssh://</c>.</param>
@@ -25,7 +27,7 @@ internal sealed class EngineClient : IDisposable
     {
         Address = address;
         ssh = address.Ssh is { } sshAddress ? new EngineSsh(sshAddress, sshProgram) : null;
-        tls = address.Tcp is { } tcp ? new EngineTls(tcp, address.Url, time ?? TimeProvider.System) : null;
+        managers = address.Tcp is null ? [] : CreateTls(address, time ?? TimeProvider.System);
         wire = new BlockingHttpClient(Dial);
     }
 
@@ -33,6 +35,16 @@ internal sealed class EngineClient : IDisposable
 
     /// <summary>Receives a line for each call; null: calls are not traced.</summary>
     internal Action<string>? Trace { get; init; }
+
+    /// <summary>
+    /// The token of the user for whom the calls of this asynchronous flow are made; null: the client's own rights. The dashboard sets it
+    /// for each request, so that no handler can forget it.
+    /// </summary>
+    internal string? ActingToken { get => actingToken.Value; set => actingToken.Value = value; }
+
+    private string? Authorization => (ActingToken ?? Address.Token?.Text) is { } token ? $"Bearer {token}" : null;
+
+    private string AuthorizationLine => Authorization is { } value ? $"Authorization: {value}\r\n" : "";
 
     public void Dispose()
     {
@@ -85,7 +97,8 @@ internal sealed class EngineClient : IDisposable
     internal Task<Stream> PostAsync(string path, byte[] archive, RegistryHeader credentials, CancellationToken stop) =>
         AsTask<Stream>(() => TranslateErrors(() =>
         {
-            var request = BlockingHttpClient.Request(HttpMethod.Post, path, archive, credentials.Line, "application/x-tar");
+            var request = BlockingHttpClient.Request(
+                HttpMethod.Post, path, archive, AuthorizationLine + credentials.Line, "application/x-tar");
             var (wireResponse, refusal) = StreamingResponse.Open(Dial(stop), request, stop);
             Trace?.Invoke($"POST {path}: {(wireResponse is null ? refusal.Status : 200)}");
             return wireResponse ?? throw Error(refusal.Status, refusal.Reason, refusal.Body);
@@ -94,7 +107,7 @@ internal sealed class EngineClient : IDisposable
     /// <summary>A call after which the connection carries a program's stdio instead of HTTP.</summary>
     internal Task<UpgradedConnection> HijackAsync(string path, byte[] body, CancellationToken stop) => AsTask(() => TranslateErrors(() =>
     {
-        var (connection, refusal) = UpgradedConnection.Open(Dial(stop), path, body, stop);
+        var (connection, refusal) = UpgradedConnection.Open(Dial(stop), path, body, stop, AuthorizationLine);
         Trace?.Invoke($"POST {path}: {refusal.Status}");
         return connection ?? throw Error(refusal.Status, refusal.Reason, refusal.Body);
     }));
@@ -169,7 +182,7 @@ internal sealed class EngineClient : IDisposable
     private byte[] Send(HttpMethod method, string path, byte[]? body, CancellationToken stop, RegistryHeader? credentials = null)
     {
         var wireResponse = TranslateErrors(
-            () => wire.Send(method, path, body, stop, credentials?.Line ?? ""));
+            () => wire.Send(method, path, body, stop, AuthorizationLine + credentials?.Line));
         Trace?.Invoke($"{method} {path}: {wireResponse.Status}");
         return wireResponse.Status is (>= 200 and < 300) or 304
             ? wireResponse.Body
@@ -198,6 +211,8 @@ internal sealed class EngineClient : IDisposable
         using var request = new HttpRequestMessage(method, path) { Content = body };
         if (credentials is not null)
             request.Headers.Add(credentials.Name, credentials.Value);
+        if (Authorization is { } authorization)
+            request.Headers.TryAddWithoutValidation("Authorization", authorization);
         HttpResponseMessage response;
         try
         {
@@ -233,7 +248,7 @@ internal sealed class EngineClient : IDisposable
         {
             return http ??= new HttpClient(new SocketsHttpHandler
             {
-                ConnectCallback = async (_, stop) => (tls is null ? Dial(stop) : await tls.DialAsync(stop)).Stream,
+                ConnectCallback = async (_, stop) => (managers is [] ? Dial(stop) : await DialTlsAsync(stop)).Stream,
                 UseProxy = false,
                 UseCookies = false,
                 AllowAutoRedirect = false,
@@ -250,7 +265,30 @@ internal sealed class EngineClient : IDisposable
         stop.ThrowIfCancellationRequested();
         return ssh is not null
             ? ssh.Dial()
-            : tls is null ? DaemonConnection.Unix(Address.Path) : tls.DialAsync(stop).GetAwaiter().GetResult();
+            : managers is [] ? DaemonConnection.Unix(Address.Path) : DialTlsAsync(stop).GetAwaiter().GetResult();
+    }
+
+    private static EngineTls[] CreateTls(EngineAddress address, TimeProvider time) =>
+        [.. address.Fallbacks.Prepend(address.Tcp!).Select(tcp => new EngineTls(tcp, (address with { Tcp = tcp }).Url, time))];
+
+    /// <summary>Begins with the manager that was reached last. If none is reached, the error is that of the last attempt.</summary>
+    private async Task<DaemonConnection> DialTlsAsync(CancellationToken stop)
+    {
+        var first = reachable;
+        for (var tried = 1; ; tried++)
+        {
+            var at = (first + tried - 1) % managers.Length;
+            try
+            {
+                var connection = await managers[at].DialAsync(stop);
+                reachable = at;
+                return connection;
+            }
+            catch (Exception away) when (away is SocketException or EngineUnreachableException && tried < managers.Length)
+            {
+                Trace?.Invoke($"manager {at + 1} of {managers.Length}: {away.Message}");
+            }
+        }
     }
 
     private EngineUnreachableException BrokenOff(Exception e) =>
@@ -260,6 +298,12 @@ internal sealed class EngineClient : IDisposable
 
     private EngineUnreachableException Unreachable(SocketException e)
     {
+        if (Address is { Tcp: not null, Token: not null })
+        {
+            return new EngineUnreachableException(
+                $"Cannot connect to a manager at {Address.Url}{(managers.Length > 1 ? " or at the token's other addresses" : "")}: {e.Message}. Managers open port {Address.Tcp.Port} while the cluster has a user; a firewall has to admit it", e);
+        }
+
         if (Address.Tcp is not null)
         {
             return new EngineUnreachableException(

@@ -4,6 +4,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
 
@@ -15,18 +16,18 @@ namespace Orchestrator.Cli.Client;
 /// </summary>
 internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
 {
-    /// <summary>The timeout for connecting, including the TLS handshake. After it the daemon counts as unreachable.</summary>
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(15);
-
     private readonly Lock guard = new();
     private TlsCertificates? own;
+
+    /// <summary>The timeout for connecting, including the TLS handshake. After it the daemon counts as unreachable.</summary>
+    private TimeSpan ConnectTimeout => TimeSpan.FromSeconds(to.Pin is null ? 15 : 5); // a token has further managers to try
 
     /// <exception cref="EngineUnreachableException">The certificate files are not valid, or the server is not the expected
     /// daemon.</exception>
     /// <exception cref="SocketException">No daemon listens there.</exception>
     internal async Task<DaemonConnection> DialAsync(CancellationToken stop)
     {
-        var ownCertificate = Own();
+        var ownCertificate = to.Pin is null ? Own() : null;
         using var timeout = new CancellationTokenSource(ConnectTimeout, time);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
@@ -81,15 +82,15 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
         [.. certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
             .SelectMany(e => e.EnumerateDnsNames().Concat(e.EnumerateIPAddresses().Select(a => a.ToString())))];
 
-    private SslClientAuthenticationOptions Options(TlsCertificates own) => new()
+    private SslClientAuthenticationOptions Options(TlsCertificates? own) => new()
     {
         EnabledSslProtocols = SslProtocols.Tls13,
         AllowTlsResume = false,
         AllowRenegotiation = false,
         TargetHost = to.Host,
         ApplicationProtocols = [MutualTls.Http11],
-        ClientCertificateContext = own.Own,
-        CertificateChainPolicy = CertificateTrust.Policy(own.Authorities, time.GetUtcNow()),
+        ClientCertificateContext = own?.Own,
+        CertificateChainPolicy = CertificateTrust.Policy(own?.Authorities ?? [], time.GetUtcNow()),
         RemoteCertificateValidationCallback = (_, certificate, chain, _) => Accept(certificate, chain),
     };
 
@@ -97,6 +98,12 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
     {
         if (certificate is not X509Certificate2 presented || chain is null)
             return false;
+        if (to.Pin is { } pin)
+        {
+            return UserToken.PinOf(presented.PublicKey.ExportSubjectPublicKeyInfo()) == pin ? true : throw new EngineUnreachableException(
+                $"the server at {url} is not a manager of the token's cluster, so it does not get the token: check the address");
+        }
+
         return CertificateError(presented, chain, to.Host, to.Files.Authority, time.GetUtcNow()) is not { } refusal
             ? true
             : throw new EngineUnreachableException($"the daemon at {url} cannot be verified: {refusal}");

@@ -38,13 +38,14 @@ internal sealed class UpgradedConnection : IAsyncDisposable
     public ValueTask DisposeAsync() => Stream.DisposeAsync();
 
     /// <summary>Sends the request over a new connection and waits for the response's header.</summary>
+    /// <param name="more">Additional header lines, each ending in CR LF.</param>
     /// <returns>The connection, or the daemon's response if it refused.</returns>
     internal static (UpgradedConnection? Connection, BufferedResponse Refusal) Open(
-        DaemonConnection connection, string path, byte[] body, CancellationToken stop) =>
+        DaemonConnection connection, string path, byte[] body, CancellationToken stop, string more = "") =>
         connection.Exchange<(UpgradedConnection?, BufferedResponse)>(
             c =>
             {
-                c.Stream.Write(BlockingHttpClient.Request(HttpMethod.Post, path, body, "Connection: Upgrade\r\nUpgrade: tcp\r\n"));
+                c.Stream.Write(BlockingHttpClient.Request(HttpMethod.Post, path, body, more + "Connection: Upgrade\r\nUpgrade: tcp\r\n"));
                 var reader = new HttpResponseReader(c.Stream);
                 var response = reader.Read(hasBody: true);
                 if (response.Status == 101)

@@ -24,6 +24,7 @@ using Orchestrator.Cli.Commands.Stacks;
 using Orchestrator.Cli.Commands.Swarms;
 using Orchestrator.Cli.Commands.Systems;
 using Orchestrator.Cli.Commands.Top;
+using Orchestrator.Cli.Commands.Users;
 using Orchestrator.Cli.Commands.Volumes;
 
 namespace Orchestrator.Cli.Commands;
@@ -37,7 +38,7 @@ internal static class CommandTable
     internal static IReadOnlyList<string> Names { get; } =
     [
         "stack", "service", "node", "swarm", "container", "image", "network", "secret", "config", "volume", "route",
-        "plugin", "cp", "diff", "export",
+        "user", "plugin", "cp", "diff", "export",
         "commit", "ps", "logs", "inspect", "run", "create", "exec", "attach", "start", "restart", "rename", "port", "stop", "kill", "wait",
         "rm", "pause", "unpause", "update", "top", "stats", "images", "build", "builder", "load", "import", "save", "tag", "rmi",
         "history", "pull", "push",
@@ -87,6 +88,7 @@ internal static class CommandTable
         "config" => PayloadCommands.Configs(shell),
         "volume" => VolumeCommands.Create(shell),
         "route" => RouteCommands.Create(shell),
+        "user" => UserCommands.Create(shell),
         "plugin" => PluginCommands.Create(shell),
         "cp" => CopyCommand.Create(shell),
         "diff" => FileCommands.Diff(shell),

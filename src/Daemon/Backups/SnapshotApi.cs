@@ -26,7 +26,7 @@ internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic, 
             failure => failure is ResticException ? new(StatusCodes.Status502BadGateway, failure.Message, inner: failure) : null);
         router.Map("POST", ListRoute, Permission.Admin, async request =>
             await request.ReplyAsync(await ListHereAsync(await request.StrictBodyAsync<SnapshotListRequest>(), request.Stop)));
-        router.Map("GET", "/orch/volumes/{name}/snapshots", Permission.ReadCluster, ListAsync);
+        router.Map("GET", "/orch/volumes/{name}/snapshots", Permission.Admin, ListAsync);
         router.Map("POST", "/orch/swarm/snapshots", Permission.Admin, SaveSwarmAsync);
         router.Map("POST", "/orch/swarm/snapshots/read", Permission.Admin, async request => await request.ReplyAsync(
             await new SwarmRepository(restic, time).ReadAsync(await request.StrictBodyAsync<SwarmSnapshotRequest>(), request.Stop)));

@@ -6,6 +6,7 @@ using Orchestrator.Daemon.Members.Identity;
 using Orchestrator.Daemon.Members.Roles;
 using Orchestrator.Daemon.NodeProxy;
 using Orchestrator.Daemon.Registry;
+using Orchestrator.Daemon.Users;
 using Orchestrator.Manager;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Raft.Storage;
@@ -210,8 +211,8 @@ internal sealed class SwarmMember : IAsyncDisposable
     }
 
     /// <summary>
-    /// Publishes the cluster's events on this host, builds watched branches, and watches for the manager's failure, for as long as the
-    /// manager runs.
+    /// Publishes the cluster's events on this host, serves users, builds watched branches, and watches for the manager's failure, for as
+    /// long as the manager runs.
     /// </summary>
     private void Follow(ManagerHost manager)
     {
@@ -239,6 +240,7 @@ internal sealed class SwarmMember : IAsyncDisposable
             manager, new(new(parts.Options.DataRoot, parts.Time), parts.Time), new(manager.Dispatcher, own.NodeId, parts.Time),
             parts.Worker.Conditions);
         WithManager("swarm backups", stop => backups.RunAsync(parts.Time, log, stop));
+        WithManager("users' port", new UserPort(manager, own, parts).RunAsync);
         WithManager("watched branches", WatchedBuild.Loop(manager, parts).RunAsync);
         loops.Start("manager", async stop =>
         {

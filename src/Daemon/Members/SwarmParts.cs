@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.NodeProxy;
 using Orchestrator.Daemon.Routes;
@@ -23,6 +24,9 @@ internal sealed record SwarmParts
 
     /// <summary>Runs the process that serves the cluster's routes on this host.</summary>
     public required ProxySupervisor RouteProxy { get; init; }
+
+    /// <summary>Serves a call at the port for users.</summary>
+    public required RequestDelegate ServeUser { get; init; }
 
     public required DaemonOptions Options { get; init; }
     public required TimeProvider Time { get; init; }

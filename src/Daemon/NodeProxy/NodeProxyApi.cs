@@ -62,6 +62,8 @@ internal sealed class NodeProxyApi(
         var id = task.Status.ContainerStatus!.ContainerId;
         if (task.NodeId == manager.Self)
             await local(request.With("id", id));
+        else if (route.ShowsTasks && request.User is { IsRedacted: true })
+            await InspectAsync(request, proxy, manager.Cluster.Current, task, route.PathOf(id));
         else if (route.MakesExec)
             await MakeExecAsync(request, proxy, manager.Cluster.Current, task, id);
         else
@@ -162,19 +164,37 @@ internal sealed class NodeProxyApi(
     {
         using var body = new MemoryStream();
         await request.Http.Request.Body.CopyToAsync(body, request.Stop);
-        NodeResponse nodeResponse;
+        var created = await AskAsync(request, proxy, state, task, $"/containers/{container}/exec", body.ToArray());
+        if (created.Status == StatusCodes.Status201Created)
+            execs.Add(ModelJson.Read<ContainerCreateReply>(created.Body).Id, task.NodeId);
+        await RelayAsync(request, created);
+    }
+
+    /// <summary>The other node knows no users, so this manager reads the response and hides what the caller may not see.</summary>
+    private static async Task InspectAsync(ApiRequest request, NodeProxyClient proxy, ClusterState state, ServiceTask task, string path)
+    {
+        var inspected = await AskAsync(request, proxy, state, task, request.Flag("size") ? $"{path}?size=1" : path, body: null);
+        await (inspected.Status == StatusCodes.Status200OK
+            ? request.ReplyAsync(ModelJson.Read<ContainerInspect>(inspected.Body))
+            : RelayAsync(request, inspected));
+    }
+
+    private static async Task<NodeResponse> AskAsync(
+        ApiRequest request, NodeProxyClient proxy, ClusterState state, ServiceTask task, string path, byte[]? body)
+    {
         try
         {
-            nodeResponse = await proxy.Engine.AskAsync(
-                state, task.NodeId, HttpMethod.Post, Path(request, $"/containers/{container}/exec"), body.ToArray(), request.Stop);
+            return await proxy.Engine.AskAsync(
+                state, task.NodeId, body is null ? HttpMethod.Get : HttpMethod.Post, Path(request, path), body, request.Stop);
         }
         catch (NodeUnreachableException silent)
         {
             throw Unreachable(silent, TaskText.Name(task));
         }
+    }
 
-        if (nodeResponse.Status == StatusCodes.Status201Created)
-            execs.Add(ModelJson.Read<ContainerCreateReply>(nodeResponse.Body).Id, task.NodeId);
+    private static async Task RelayAsync(ApiRequest request, NodeResponse nodeResponse)
+    {
         var response = request.Http.Response;
         response.StatusCode = nodeResponse.Status;
         response.ContentType = nodeResponse.ContentType;

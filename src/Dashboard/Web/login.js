@@ -1,4 +1,4 @@
-// The page that asks for the password. The server answers with a cookie, and then shows the page that the user asked for.
+// The page that asks for a token or the password. The server responds with a cookie, and then shows the page that the user asked for.
 const problem = document.querySelector('#problem');
 
 document.querySelector('form').addEventListener('submit', async event => {

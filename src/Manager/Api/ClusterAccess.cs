@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
+using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Formats;
 
@@ -25,6 +26,12 @@ public sealed class ClusterAccess(ISwarmNode node, TimeProvider time)
     /// <summary>The newest state, else 503.</summary>
     internal ClusterState State => Manager.Cluster.Current;
 
+    /// <summary>The newest state as the caller may see it, else 503. Routes that admit deployers read this one.</summary>
+    internal ClusterState StateFor(ApiRequest request) => Restrict(State, request);
+
+    internal static ClusterState Restrict(ClusterState state, ApiRequest request) =>
+        request.Deployer is { } deployer ? DeployerView.Build(state, deployer.Spec) : state;
+
     /// <summary>The newest state, or null when this node is not a manager.</summary>
     internal ClusterState? StateOrNone => node.Manager?.Cluster.Current;
 
@@ -44,8 +51,7 @@ public sealed class ClusterAccess(ISwarmNode node, TimeProvider time)
             throw new ApiException(503, $"{problem}. Nothing was changed");
         try
         {
-            var outcome = await manager.Cluster.ProposeAsync(
-                command with { By = request.Http.Features.Get<ICallerFeature>()?.Name }, request.Stop);
+            var outcome = await manager.Cluster.ProposeAsync(Sign(command, request), request.Stop);
             return outcome.Refusal is { } refusal ? throw Refused(refusal) : outcome;
         }
         catch (ClusterUnavailableException lost) when (manager.JournalProblem() is { } cause)
@@ -55,12 +61,18 @@ public sealed class ClusterAccess(ISwarmNode node, TimeProvider time)
         }
     }
 
+    /// <summary>Names the request's client in the command: for the audit trail, and for the check of a user's rights.</summary>
+    private static Command Sign(Command command, ApiRequest request) => request.User is { User: var user }
+        ? command with { By = user.CallerName, UserId = user.Id }
+        : command with { By = request.Http.Features.Get<ICallerFeature>()?.Name };
+
     internal static string NewId() => IdText.Cluster(RandomNumberGenerator.GetBytes(17));
 
     public static ApiException Refused(Refusal refusal) => new(
         refusal.Kind switch
         {
             RefusalKind.Invalid => 400,
+            RefusalKind.Denied => 403,
             RefusalKind.NotFound => 404,
             RefusalKind.Conflict => 409,
             RefusalKind.OutOfSequence => 500, // as Docker responds

@@ -19,18 +19,21 @@ internal sealed class HistoryApi(ClusterAccess access)
 
     private ServiceHistory ReadService(ApiRequest request)
     {
-        var state = access.State;
+        var state = access.StateFor(request);
         return ServiceHistory.Read(state, ClusterLookup.Service(state, request.Argument("id")));
     }
 
-    private StackHistory ReadStack(ApiRequest request) =>
-        StackHistory.Read(access.State, request.Argument("name")) is { Revisions.Count: > 0 } history
+    private StackHistory ReadStack(ApiRequest request)
+    {
+        var name = StackApi.Name(request);
+        return StackHistory.Read(access.State, name) is { Revisions.Count: > 0 } history
             ? history
-            : throw new ApiException(404, $"stack {request.Argument("name")} not found");
+            : throw new ApiException(404, $"stack {name} not found");
+    }
 
     private async Task RollBackServiceAsync(ApiRequest request)
     {
-        var service = ClusterLookup.Service(access.State, request.Argument("id"));
+        var service = ClusterLookup.Service(access.StateFor(request), request.Argument("id"));
         await access.ProposeAsync(new RestoreService(service.Id, ToNumber(request.Number("to"))) { At = access.Now }, request);
         await request.ReplyAsync(new ServiceUpdateReply());
     }

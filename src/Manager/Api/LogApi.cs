@@ -17,12 +17,12 @@ internal sealed class LogApi(ClusterAccess access, LoggedTasks sent, TimeProvide
     {
         router.Map("GET", "/services/{id}/logs", Permission.ReadStack, r =>
         {
-            var service = ClusterLookup.Service(access.State, r.Argument("id"));
+            var service = ClusterLookup.Service(access.StateFor(r), r.Argument("id"));
             return RespondAsync(r, service.Spec.TaskTemplate.ContainerSpec?.Tty ?? false, new(service.Id));
         });
         router.Map("GET", "/tasks/{id}/logs", Permission.ReadStack, r =>
         {
-            var task = ClusterLookup.Task(access.State, r.Argument("id"));
+            var task = ClusterLookup.Task(access.StateFor(r), r.Argument("id"));
             return RespondAsync(r, task.Spec.ContainerSpec?.Tty ?? false, new(task.ServiceId, task.Id));
         });
     }

@@ -49,13 +49,14 @@ internal sealed class NetworkApi(ClusterAccess access, IHostNetworks host)
     internal static bool IsBuiltIn(Network network) =>
         network is { Scope: "local", Name: "bridge" or "host" or "none" } || network.Ingress;
 
-    private async Task<IReadOnlyList<Network>> AllAsync(CancellationToken stop) =>
-        [.. access.StateOrNone?.Networks.Values.Select(ChosenRanges.Shown) ?? await host.ListExistingAsync(stop),
-            .. await host.ListAsync(stop)];
+    private async Task<IReadOnlyList<Network>> AllAsync(ApiRequest request) => request.Deployer is not null
+        ? [.. access.StateFor(request).Networks.Values.Select(ChosenRanges.Shown)]
+        : [.. access.StateOrNone?.Networks.Values.Select(ChosenRanges.Shown) ?? await host.ListExistingAsync(request.Stop),
+            .. await host.ListAsync(request.Stop)];
 
-    private async Task<Network> FindAsync(string reference, string? scope, CancellationToken stop)
+    private async Task<Network> FindAsync(ApiRequest request, string? scope)
     {
-        var all = await AllAsync(stop);
+        var (reference, all) = (request.Argument("id"), await AllAsync(request));
         return ClusterLookup.Network(scope is null or "" ? all : all.Where(n => n.Scope == scope), reference)
             ?? (scope == "swarm" ? PredefinedNetworks.Find(reference) : null)
             // The stock client asks for the swarm's network of this name before it creates a service.
@@ -68,7 +69,7 @@ internal sealed class NetworkApi(ClusterAccess access, IHostNetworks host)
     {
         var filters = request.Filters(KnownFilters);
         var used = await UsedAsync(request.Stop);
-        await request.ReplyAsync(Filter(await AllAsync(request.Stop), filters, n => used(n.Id)));
+        await request.ReplyAsync(Filter(await AllAsync(request), filters, n => used(n.Id)));
     }
 
     private async Task<Func<NetworkId, bool>> UsedAsync(CancellationToken stop)
@@ -86,9 +87,11 @@ internal sealed class NetworkApi(ClusterAccess access, IHostNetworks host)
 
     private async Task InspectAsync(ApiRequest request)
     {
-        var network = await FindAsync(request.Argument("id"), request.Query("scope"), request.Stop);
-        var here = await host.ContainersAsync(network.Id, request.Stop);
-        var state = access.StateOrNone;
+        var network = await FindAsync(request, request.Query("scope"));
+        var here = request.Deployer?.Spec.Owns(network.Labels) == false
+            ? new Dictionary<string, NetworkContainer>(StringComparer.Ordinal) // a shared network has the containers of other stacks
+            : await host.ContainersAsync(network.Id, request.Stop);
+        var state = access.StateOrNone is { } all ? ClusterAccess.Restrict(all, request) : null;
         await request.ReplyAsync(network with
         {
             Containers = state is null ? here : WithAttached(state, network, here),
@@ -124,6 +127,8 @@ internal sealed class NetworkApi(ClusterAccess access, IHostNetworks host)
     {
         var wanted = await request.BodyAsync<NetworkCreateRequest>();
         var ofCluster = wanted.Driver == "overlay" || wanted.Scope == "swarm";
+        if (!ofCluster && request.Deployer is not null)
+            throw new ApiException(403, "only an admin can create a network of a host: use the driver overlay");
         // for a cluster's network a missing manager is reported before anything else
         var state = ofCluster ? access.State : access.StateOrNone;
         if (wanted.Name.Length == 0)
@@ -164,12 +169,12 @@ internal sealed class NetworkApi(ClusterAccess access, IHostNetworks host)
     /// the container connects.
     /// </summary>
     private async Task<string> NameAsync(ApiRequest request) => access.StateOrNone is null
-        ? ClusterLookup.Network(await AllAsync(request.Stop), request.Argument("id"))?.Name ?? request.Argument("id")
-        : (await FindAsync(request.Argument("id"), scope: null, request.Stop)).Name;
+        ? ClusterLookup.Network(await AllAsync(request), request.Argument("id"))?.Name ?? request.Argument("id")
+        : (await FindAsync(request, scope: null)).Name;
 
     private async Task RemoveAsync(ApiRequest request)
     {
-        await RemoveAsync(await FindAsync(request.Argument("id"), scope: null, request.Stop), request);
+        await RemoveAsync(await FindAsync(request, scope: null), request);
         await request.ReplyAsync(204);
     }
 
@@ -191,7 +196,7 @@ internal sealed class NetworkApi(ClusterAccess access, IHostNetworks host)
             : (DateTimeOffset?)null;
         var used = await UsedAsync(request.Stop);
         var removed = new List<string>();
-        foreach (var network in await AllAsync(request.Stop))
+        foreach (var network in await AllAsync(request))
         {
             var isClusters = network.Scope == "swarm" && access.StateOrNone is null; // a worker cannot remove the cluster's networks
             if (isClusters || IsBuiltIn(network) || used(network.Id) || !filters.Labels("label", network.Labels) || network.Created > until

@@ -38,13 +38,13 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
 
     private Task ListAsync(ApiRequest request)
     {
-        var (state, now) = (access.State, access.Now);
+        var (state, now) = (access.StateFor(request), access.Now);
         return request.ReplyAsync<IReadOnlyList<VolumeOverview>>([.. state.Volumes.Values.Select(volume => Describe(state, volume, now))]);
     }
 
     private Task InspectAsync(ApiRequest request)
     {
-        var (state, name) = (access.State, request.Argument("name"));
+        var (state, name) = (access.StateFor(request), request.Argument("name"));
         var volume = state.Volumes.GetValueOrDefault(name) ?? throw new ApiException(404, VolumeReasons.NotOwned(name));
         return request.ReplyAsync(Describe(state, volume, access.Now));
     }

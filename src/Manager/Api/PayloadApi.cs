@@ -51,7 +51,7 @@ internal sealed class PayloadApi(ClusterAccess access)
         var path = $"/{noun}s";
         router.Map("GET", path, Permission.ReadStack, r =>
         {
-            var all = calls.All(access.State).Values;
+            var all = calls.All(access.StateFor(r)).Values;
             return r.ReplyListAsync(Filter(all, r.Filters("id", "label", "name", "names")).Select(calls.Shown));
         });
         router.Map("GET", path + "/{id}", Permission.ReadStack, r => r.ReplyAsync(calls.Shown(Find(r))));
@@ -91,7 +91,7 @@ internal sealed class PayloadApi(ClusterAccess access)
 
         T Find(ApiRequest request)
         {
-            var (state, reference) = (access.State, request.Argument("id"));
+            var (state, reference) = (access.StateFor(request), request.Argument("id"));
             return state.FindPayload(reference) as T // also a retired version, which a spec may name
                 ?? ClusterLookup.Payload(calls.All(state), calls.Named(state, reference), reference, noun);
         }

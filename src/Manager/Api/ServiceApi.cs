@@ -64,7 +64,7 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
 
     private Task ListAsync(ApiRequest request)
     {
-        var state = access.State;
+        var state = access.StateFor(request);
         var found = Filter(state, request.Filters(KnownFilters)).Select(AsSent);
         var statuses = request.Flag("status") ? new ServiceStatuses(state) : null;
         return request.ReplyListAsync(statuses is null ? found : found.Select(s => s with { ServiceStatus = statuses.For(s) }));
@@ -72,7 +72,7 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
 
     private Task InspectAsync(ApiRequest request)
     {
-        var service = AsSent(ClusterLookup.Service(access.State, request.Argument("id")));
+        var service = AsSent(ClusterLookup.Service(access.StateFor(request), request.Argument("id")));
         return request.ReplyAsync(request.Flag("insertDefaults") ? service with { Spec = ServiceDefaults.Fill(service.Spec) } : service);
     }
 
@@ -96,7 +96,7 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
 
     private async Task UpdateAsync(ApiRequest request)
     {
-        var service = ClusterLookup.Service(access.State, request.Argument("id"));
+        var service = ClusterLookup.Service(access.StateFor(request), request.Argument("id"));
         var version = request.Number("version");
         var rollback = request.Query("rollback") switch
         {
@@ -143,14 +143,14 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
 
     private async Task ControlAsync(ApiRequest request, UpdateAction action)
     {
-        var service = ClusterLookup.Service(access.State, request.Argument("id"));
+        var service = ClusterLookup.Service(access.StateFor(request), request.Argument("id"));
         await access.ProposeAsync(new ControlUpdate(service.Id, action) { At = access.Now }, request);
         await request.ReplyAsync(204);
     }
 
     private async Task RemoveAsync(ApiRequest request)
     {
-        var service = ClusterLookup.Service(access.State, request.Argument("id"));
+        var service = ClusterLookup.Service(access.StateFor(request), request.Argument("id"));
         await access.ProposeAsync(new RemoveService(service.Id) { At = access.Now }, request);
         await request.ReplyAsync(200);
     }

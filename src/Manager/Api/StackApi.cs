@@ -20,11 +20,19 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
 
     internal void Map(ClusterRoutes router)
     {
-        router.Map("GET", "/orch/stacks", Permission.ReadStack, r => r.ReplyAsync(List(access.State)));
-        router.Map("GET", "/orch/stacks/{name}", Permission.ReadStack, r => r.ReplyAsync(Inspect(access.State, r.Argument("name"))));
+        router.Map("GET", "/orch/stacks", Permission.ReadStack, r => r.ReplyAsync(List(r)));
+        router.Map("GET", "/orch/stacks/{name}", Permission.ReadStack, r => r.ReplyAsync(Inspect(access.State, Name(r))));
         router.Map("PUT", "/orch/stacks/{name}", Permission.Deploy, DeployAsync);
         router.Map("POST", "/orch/stacks/{name}/preview", Permission.Deploy, PreviewAsync);
         router.Map("DELETE", "/orch/stacks/{name}", Permission.Deploy, RemoveAsync);
+    }
+
+    /// <summary>The stack in the path.</summary>
+    /// <exception cref="ApiException">403: the caller is a deployer of other stacks.</exception>
+    internal static string Name(ApiRequest request)
+    {
+        request.Deployer?.DemandStack(request.Argument("name"));
+        return request.Argument("name");
     }
 
     internal static IReadOnlyList<StackSummary> List(ClusterState state)
@@ -87,6 +95,9 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
     private static IEnumerable<T> PayloadsOf<T>(IEnumerable<T> all, string name) where T : StoredPayload =>
         all.Where(p => Stack(p.Content.Labels) == name);
 
+    private IReadOnlyList<StackSummary> List(ApiRequest request) =>
+        [.. List(access.State).Where(stack => request.Deployer?.Spec.HasStack(stack.Name) != false)];
+
     private async Task DeployAsync(ApiRequest request)
     {
         var warnings = new List<string>();
@@ -120,7 +131,7 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
     /// <summary>The command that the request asks for.</summary>
     private async Task<DeployStack> ReadAsync(ApiRequest request, List<string> warnings)
     {
-        var name = request.Argument("name");
+        var name = Name(request);
         _ = access.Manager;
         request.BodyLimit = MaxStackBytes;
         var spec = await request.StrictBodyAsync<StackSpec>();
@@ -140,6 +151,7 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
             ConfigIds = [.. spec.Configs.Select(_ => ClusterAccess.NewId())],
             ClusterVolumeIds = [.. spec.ClusterVolumes.Select(_ => ClusterAccess.NewId())],
             Registries = Credentials(request, spec),
+            UserId = request.User?.User.Id, // dry runs check the user's rights too
         };
         deploy = FixedAddressAdmission.RemoveUnusable(access.State, deploy, warnings);
         return await new TagResolver(access.State, pin, warnings) { Skipped = request.Queries("unresolved") }
@@ -171,7 +183,7 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
 
     private async Task RemoveAsync(ApiRequest request)
     {
-        var name = request.Argument("name");
+        var name = Name(request);
         var state = access.State;
         Service[] services = [.. ServicesOf(state, name)];
         Network[] networks = [.. NetworksOf(state, name)];

@@ -49,7 +49,7 @@ internal sealed class TaskApi(ClusterAccess access, LoggedTasks logged)
     private Task ListAsync(ApiRequest request)
     {
         var manager = access.Manager;
-        var state = manager.Cluster.Current;
+        var state = ClusterAccess.Restrict(manager.Cluster.Current, request);
         var attempts = new NextAttempts(state);
         var filter = new TaskFilter(state, request.Filters(TaskFilter.Known), manager.Self);
         return request.ReplyListAsync(filter.Tasks().Select(t => Shown(state, attempts.Annotate(t))));
@@ -57,8 +57,11 @@ internal sealed class TaskApi(ClusterAccess access, LoggedTasks logged)
 
     private Task InspectAsync(ApiRequest request)
     {
-        var (state, id) = (access.State, request.Argument("id"));
-        var task = !state.Tasks.ContainsKey(new(id)) && logged.Find(id) is { } deleted ? deleted : ClusterLookup.Task(state, id);
+        var (state, id) = (access.StateFor(request), request.Argument("id"));
+        var task = !state.Tasks.ContainsKey(new(id)) && logged.Find(id) is { } deleted
+            && request.Deployer?.OwnsService(deleted.ServiceId.Value) != false
+                ? deleted
+                : ClusterLookup.Task(state, id);
         return request.ReplyAsync(Shown(state, new NextAttempts(state).Annotate(task)));
     }
 }

@@ -69,7 +69,8 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
         {
             if (next.IsCompleted)
                 next = changes.NextAsync(stop); // begins before the state is read, so no change falls between the two
-            var state = new WatchedState(manager.Cluster.Current, filters, manager.Self, manager.Managers.View);
+            var visible = ClusterAccess.Restrict(manager.Cluster.Current, request);
+            var state = new WatchedState(visible, filters, manager.Self, manager.Managers.View);
             var update = known is null ? WatchPlan.First(state) : WatchPlan.Between(known, state);
             lines ??= await request.LinesAsync();
             if (update is not null)

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 
@@ -13,6 +14,7 @@ internal sealed class ClusterFeed(DispatchState dispatch, NodeId node)
     private string? roots;
     private BTreeMap<NodeId, Revocation> revocations = BTreeMap<NodeId, Revocation>.Empty;
     private RegistrySetup? registry;
+    private BTreeMap<string, StoredUser>? users;
     private BTreeMap<NodeId, RegistryNode> registryNodes = BTreeMap<NodeId, RegistryNode>.Empty;
 
     /// <summary>Adds the changes since the last call to the message. Returns null if nothing has changed.</summary>
@@ -30,22 +32,27 @@ internal sealed class ClusterFeed(DispatchState dispatch, NodeId node)
             TrustedRoots = dispatch.TrustedRoots == roots ? null : dispatch.TrustedRoots,
             RemovedNodes = [.. state.Revocations.ChangesSince(revocations)
                 .Where(change => change is { After.Removed: true, Before: not { Removed: true } }).Select(change => change.Key)],
-            RegistryChanges = CompareRegistry(state.Registry),
+            RegistryChanges = CompareRegistry(state),
         };
         (managers, role, roots, revocations) = (dispatch.Managers, present, dispatch.TrustedRoots, state.Revocations);
         return next is { Managers: null, Role: null, TrustedRoots: null, RemovedNodes.Count: 0, RegistryChanges: null } ? null : next;
     }
 
-    private RegistryChanges? CompareRegistry(RegistrySetup? setup)
+    private RegistryChanges? CompareRegistry(ClusterState state)
     {
-        if (setup is null || (ReferenceEquals(setup, registry) && registryNodes == dispatch.Registry.Current))
+        if (state.Registry is not { } setup
+            || (ReferenceEquals(setup, registry) && users == state.Users && registryNodes == dispatch.Registry.Current))
             return null;
         var changes = dispatch.Registry.Current.ChangesSince(registryNodes).ToList();
-        (registry, registryNodes) = (setup, dispatch.Registry.Current);
+        (registry, users, registryNodes) = (setup, state.Users, dispatch.Registry.Current);
         return new()
         {
             Removed = [.. changes.Where(change => change.After is null).Select(change => change.Key)],
-            Added = new() { Spec = setup.Spec, Tokens = setup.Tokens, Nodes = [.. changes.Select(c => c.After).OfType<RegistryNode>()] },
+            Added = new()
+            {
+                Spec = setup.Spec, Tokens = [.. setup.Tokens, .. UserRegistryTokens.List(state)],
+                Nodes = [.. changes.Select(c => c.After).OfType<RegistryNode>()],
+            },
         };
     }
 }

@@ -167,6 +167,7 @@ internal sealed class DispatchState
         foreach (var node in before.Registry is null && state.Registry is not null ? state.Nodes.Values : [])
             Registry.Set(node.Id, node);
         if (!ReferenceEquals(managers, Managers) || roots != TrustedRoots || !ReferenceEquals(state.Registry, before.Registry)
+            || (state.Registry is not null && state.Users != before.Users)
             || state.Revocations.ChangesSince(before.Revocations).Any(change => change.After is { Removed: true }))
             nodes.MarkAll(FeedParts.Cluster);
         if (state.Swarm?.DataPathPort != before.Swarm?.DataPathPort)

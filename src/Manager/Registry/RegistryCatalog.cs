@@ -36,10 +36,10 @@ internal sealed class RegistryCatalog(ICluster cluster, TimeProvider time) : IRe
     public async Task<NameReply> NamesAsync(NameQuery query, CancellationToken stop) => NamesPlan.Page(await NewestAsync(stop), query);
 
     public Task<ManifestChange> PutAsync(ManifestPut put, CancellationToken stop) =>
-        ChangeAsync(new PutManifest(put.Repository, put.Manifest) { At = time.GetUtcNow(), Tags = put.Tags }, stop);
+        ChangeAsync(new PutManifest(put.Repository, put.Manifest) { At = time.GetUtcNow(), Tags = put.Tags, By = put.By }, stop);
 
     public Task<ManifestChange> RemoveAsync(ManifestRemove remove, CancellationToken stop) =>
-        ChangeAsync(new RemoveManifest(remove.Repository, remove.Reference) { At = time.GetUtcNow() }, stop);
+        ChangeAsync(new RemoveManifest(remove.Repository, remove.Reference) { At = time.GetUtcNow(), By = remove.By }, stop);
 
     public async Task<ContentReply> ContentAsync(ContentQuery query, CancellationToken stop)
     {

@@ -154,6 +154,8 @@ internal sealed class Cluster : ICluster, IStateMachine
         var number = Interlocked.Increment(ref proposals);
         var tag = new ProposalTag(process, number);
         command = command with { Rules = RulesInForce(seen) };
+        if (command.UserId is not null && !ApplyRules.Includes(command.Rules, ClusterCapabilities.Users))
+            return new(seen.Index, new(RefusalKind.Conflict, [new("", "a manager runs an older release, which knows no users")]));
         var entry = json is { } bytes ? EntryCodec.Write(tag, bytes.Span, command.Rules) : EntryCodec.Write(tag, command);
         var canDivide = ApplyRules.Includes(command.Rules, ClusterCapabilities.CommandParts);
         if (!canDivide && command is AddPart or ApplyParts)

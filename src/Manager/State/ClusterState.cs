@@ -3,6 +3,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Sites;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Volumes;
@@ -155,6 +156,15 @@ public sealed record ClusterState
     /// <summary>The repositories of the cluster's registry, by name.</summary>
     public ImmutableSortedDictionary<string, Repository> Repositories { get; init; } = Repository.None;
 
+    /// <summary>By id.</summary>
+    internal BTreeMap<string, StoredUser> Users { get; init; } = BTreeMap<string, StoredUser>.Empty;
+
+    /// <summary>Holds at most one: <see cref="UserAuthority"/>.</summary>
+    internal BTreeMap<string, UserAuthority> UserAuthorities { get; init; } = BTreeMap<string, UserAuthority>.Empty;
+
+    /// <summary>Null while the cluster has no user.</summary>
+    internal UserAuthority? UserAuthority => UserAuthorities.Count == 0 ? null : UserAuthorities.Values.First();
+
     /// <summary>The parts of the large command that is being written, by their numbers.</summary>
     internal BTreeMap<int, CommandPart> CommandParts { get; init; } = BTreeMap<int, CommandPart>.Empty;
 
@@ -166,6 +176,8 @@ public sealed record ClusterState
 
     /// <summary>Passes over all nodes.</summary>
     public IEnumerable<Node> NodesWithProxy => Rules.ProxyNodes.List(this);
+
+    internal StoredUser? UserNamed(string name) => Users.Values.FirstOrDefault(stored => stored.User.Spec.Name == name);
 
     internal Network? NetworkNamed(string name) => NetworkNames.Find(name) is { } id ? Networks[new(id)] : null;
 

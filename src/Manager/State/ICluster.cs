@@ -45,6 +45,8 @@ public enum RefusalKind
     Conflict,
     /// <summary>HTTP 500 with Docker's words "update out of sequence": the version named is not the current one.</summary>
     OutOfSequence,
+    /// <summary>HTTP 403: the user may not make the change.</summary>
+    Denied,
 }
 
 /// <summary>A refusal that an operator can read: every problem at once.</summary>

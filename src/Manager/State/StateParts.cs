@@ -6,7 +6,7 @@ internal enum StateParts
 {
     None = 0,
 
-    /// <summary>The swarm, its security, its nodes, revoked certificates, and the settings and tokens of its registry.</summary>
+    /// <summary>The swarm, its security, its nodes and users, revoked certificates, and the settings and tokens of its registry.</summary>
     Members = 1,
 
     /// <summary>Services, tasks, networks, owned volumes, manually attached containers and registry credentials.</summary>

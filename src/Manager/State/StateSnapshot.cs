@@ -6,6 +6,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Sites;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -36,6 +37,8 @@ internal sealed record SnapshotRecord
     public SiteCertificate? SiteCertificate { get; init; }
     public AcmeAccount? AcmeAccount { get; init; }
     public PrivateCa? PrivateCa { get; init; }
+    public StoredUser? User { get; init; }
+    public UserAuthority? UserAuthority { get; init; }
     public StoredTask? Task { get; init; }
     public StoredRequest? Request { get; init; }
 

@@ -9,6 +9,7 @@ using Orchestrator.Shared.Http.Json;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Shared.Http;
 
@@ -32,6 +33,12 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
     public ApiVersion Version { get; } = version;
 
     public CancellationToken Stop => Http.RequestAborted;
+
+    /// <summary>The user who calls; null for a client that is an admin by its way in.</summary>
+    public ApiUser? User => Http.Features.Get<ApiUser>();
+
+    /// <summary>The caller, if it is a deployer. A handler that admits deployers keeps this one to its stacks.</summary>
+    public ApiUser? Deployer => User is { Spec.Role: UserRole.Deployer } user ? user : null;
 
     /// <summary>A placeholder of the route's template.</summary>
     public string Argument(string name) => arguments[name];
@@ -128,7 +135,7 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
     /// <summary>Responds with a JSON body, in the form that clients of the call's version expect.</summary>
     public async Task ReplyAsync<T>(T value, int status = StatusCodes.Status200OK)
     {
-        var body = ResponseJson.Write(value, Version);
+        var body = ResponseJson.Write(value, Version, User?.IsRedacted ?? false);
         Http.Response.StatusCode = status;
         Http.Response.ContentType = "application/json";
         Http.Response.ContentLength = body.Length;

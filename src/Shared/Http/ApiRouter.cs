@@ -27,6 +27,9 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
     public void Map(string method, string template, Permission permission, ApiHandler handler) =>
         routes.Add(new ApiRoute(method, template.Split('/', StringSplitOptions.RemoveEmptyEntries), permission, handler));
 
+    /// <exception cref="ArgumentException">There is no such route.</exception>
+    public Permission PermissionOf(string method, string template) => routes[IndexOf(method, template)].Permission;
+
     /// <summary>Wraps the handler of a route that has been mapped.</summary>
     /// <exception cref="ArgumentException">There is no such route.</exception>
     public void Around(string method, string template, Func<ApiHandler, ApiHandler> wrap)
@@ -116,7 +119,9 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
                 continue;
             }
 
-            await route.Handler(new ApiRequest(http, route.Arguments(path), version));
+            var request = new ApiRequest(http, route.Arguments(path), version);
+            request.User?.Admit(route);
+            await route.Handler(request);
             return;
         }
 

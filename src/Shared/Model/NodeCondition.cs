@@ -91,6 +91,9 @@ public static class ConditionTypes
     /// <summary>The node's proxy does not run, cannot open a port, or does not serve a part of its table.</summary>
     public const string ProxyFailing = "ProxyFailing";
 
+    /// <summary>The manager cannot open the port at which it serves users.</summary>
+    public const string UserPortClosed = "UserPortClosed";
+
     /// <summary>Work of the daemon fails again and again.</summary>
     public const string RepeatedFailure = "RepeatedFailure";
 
@@ -103,6 +106,6 @@ public static class ConditionTypes
         TunnelDown, NetworkBroken, SocketLost, PortConflict, DiskPressure, ClockSkew, AppArmorFailed, FirewallBlocks, AddressNotLocal,
         AddressConflict, ManagerUnreachable, ManagerDegraded, CertificateStale, BackupFailing, RegistryDown, SettingsNotApplied,
         RecordsUnreadable, RecoveryIncomplete, PluginDown, CsiPluginDown, VolumeStillMounted, ExportFailing, VolumeStuck, ProxyFailing,
-        RepeatedFailure,
+        UserPortClosed, RepeatedFailure,
     ];
 }

@@ -12,6 +12,8 @@ public static class WireNames
 
     public static string ToWireName(this RevisionCause cause) => SnakeCase(cause.ToString());
 
+    public static string ToWireName(this Users.UserRole role) => SnakeCase(role.ToString());
+
     public static string ToWireName(this HealthStatus status) => SnakeCase(status.ToString());
 
     public static string ToWireName(this LocalNodeState state) => SnakeCase(state.ToString());

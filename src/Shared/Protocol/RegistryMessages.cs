@@ -54,6 +54,9 @@ public sealed record ManifestPut
     public required string Repository { get; init; }
     public required RegistryManifest Manifest { get; init; }
     public IReadOnlyList<string> Tags { get; init => field = value ?? []; } = [];
+
+    /// <summary>The user who has logged in, for the audit trail; null for a node or a token.</summary>
+    public string? By { get; init; }
 }
 
 /// <summary>A node's request to the managers to delete a tag or manifest from the cluster's registry.</summary>
@@ -63,6 +66,9 @@ public sealed record ManifestRemove
 
     /// <summary>A tag or a digest.</summary>
     public required string Reference { get; init; }
+
+    /// <inheritdoc cref="ManifestPut.By"/>
+    public string? By { get; init; }
 }
 
 /// <summary>The response to a change of a manifest or tag.</summary>

@@ -48,6 +48,8 @@ internal sealed class ContainerApi(EngineDependencies parts)
             Filters = filters.Values,
             Descendants = filters["ancestor"].SelectMany(parts.Images.DescendantsOf).ToHashSet(StringComparer.Ordinal),
         });
+        if (request.Deployer is { } deployer)
+            found = [.. found.Where(container => deployer.OwnsService(container.Labels.GetValueOrDefault(TaskLabels.ServiceId, "")))];
         await request.ReplyAsync(request.Flag("size") ? await parts.Containers.Content.WithSizesAsync(found, request.Stop) : found);
     }
 

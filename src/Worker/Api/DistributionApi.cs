@@ -11,10 +11,10 @@ internal sealed class DistributionApi(EngineDependencies parts)
 {
     internal void Map(ApiRouter router)
     {
-        router.Map("POST", "/auth", Permission.Admin, LogInAsync);
+        router.Map("POST", "/auth", Permission.Build, LogInAsync);
         router.Map("GET", "/images/search", Permission.Admin, SearchAsync);
-        router.Map("POST", "/images/{name*}/push", Permission.Admin, PushAsync);
-        router.Map("GET", "/distribution/{name*}/json", Permission.Admin, DistributionAsync);
+        router.Map("POST", "/images/{name*}/push", Permission.Build, PushAsync);
+        router.Map("GET", "/distribution/{name*}/json", Permission.Build, DistributionAsync);
         router.Map("GET", "/orch/manifests/{name*}", Permission.Admin,
             async r => await r.ReplyAsync(
                 await parts.Images.Registries.DescribeManifestAsync(r.Argument("name"), r.RegistryCredentials(), r.Stop)));
@@ -80,6 +80,7 @@ internal sealed class DistributionApi(EngineDependencies parts)
 
     private Task PushAsync(ApiRequest request)
     {
+        ApiUser.Demand(request.Deployer?.RefuseImageName(request.Argument("name")));
         var platform = PlatformQuery.One(request, "platform");
         var credentials = request.RegistryCredentials();
         var tag = request.Query("tag") is { Length: > 0 } given ? given : null;
@@ -96,6 +97,7 @@ internal sealed class DistributionApi(EngineDependencies parts)
 
     private async Task DistributionAsync(ApiRequest request)
     {
+        ApiUser.Demand(request.Deployer?.RefuseImageUse(request.Argument("name")));
         var response = await parts.Images.Registries.DescribeAsync(request.Argument("name"), request.RegistryCredentials(), request.Stop);
         var reply = new DistributionReply
         {

@@ -1,6 +1,7 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Worker.Containers;
 
 namespace Orchestrator.Worker.Api;
 
@@ -8,6 +9,14 @@ namespace Orchestrator.Worker.Api;
 internal sealed class EventApi(EngineDependencies parts)
 {
     internal void Map(ApiRouter router) => router.Map("GET", "/events", Permission.ReadStack, WatchAsync);
+
+    /// <summary>A deployer gets the events of its services and their containers.</summary>
+    private static bool IsOwn(ApiUser deployer, EventMessage message) => message.Type switch
+    {
+        "service" => deployer.OwnsService(message.Actor.Id),
+        "container" => deployer.OwnsService(message.Actor.Attributes.GetValueOrDefault(TaskLabels.ServiceId, "")),
+        _ => false,
+    };
 
     private async Task WatchAsync(ApiRequest request)
     {
@@ -17,12 +26,13 @@ internal sealed class EventApi(EngineDependencies parts)
         if (since > until)
             throw new ApiException(400, $"since ({since:O}) cannot be after until ({until:O})");
         var filter = new EventFilter(request.Filters(EventFilter.Known));
+        bool Matches(EventMessage message) => filter.Matches(message) && (request.Deployer is not { } deployer || IsOwn(deployer, message));
         if (until <= now)
         {
             var past = await request.LinesAsync();
             foreach (var message in parts.Events.Past(since ?? DateTimeOffset.UnixEpoch))
             {
-                if (message.TimeNano <= ApiTimes.UnixNanoseconds(until.Value) && filter.Matches(message))
+                if (message.TimeNano <= ApiTimes.UnixNanoseconds(until.Value) && Matches(message))
                     await past.WriteAsync(message, request.Stop);
             }
 
@@ -38,7 +48,7 @@ internal sealed class EventApi(EngineDependencies parts)
             await foreach (EventMessage message in events)
             {
                 // Dropped events may have matched any filter.
-                if (filter.Matches(message) || message.Action == EventMessage.DroppedAction)
+                if (Matches(message) || message.Action == EventMessage.DroppedAction)
                     await lines.WriteAsync(message, request.Stop);
             }
         }

@@ -9,10 +9,13 @@ internal sealed class ImageApi(EngineDependencies parts)
 {
     internal void Map(ApiRouter router)
     {
-        router.Map("GET", "/images/json", Permission.ReadCluster, ListAsync);
+        router.Map("GET", "/images/json", Permission.ReadStack, ListAsync);
         router.Map("POST", "/images/prune", Permission.Admin, PruneAsync);
-        router.Map("GET", "/images/{name*}/json", Permission.ReadCluster, async r =>
+        router.Map("GET", "/images/{name*}/json", Permission.ReadStack, async r =>
         {
+            // Not 403: "docker inspect" tries images before services, and goes on only after 404.
+            if (r.Deployer?.RefuseImageUse(r.Argument("name")) is { } refusal)
+                throw new ApiException(404, $"No such image: {refusal}");
             var image = await parts.Images.InspectAsync(r.Argument("name"), r.Stop, PlatformQuery.One(r, "platform"));
             await r.ReplyAsync(ImageResponses.Inspect(image, r.Version) with { Manifests = Manifests(r, image) });
         });
@@ -22,7 +25,7 @@ internal sealed class ImageApi(EngineDependencies parts)
                 [.. (await parts.Images.HistoryAsync(r.Argument("name"), r.Stop, PlatformQuery.One(r, "platform")))
                     .Select(ImageResponses.History)]);
         });
-        router.Map("POST", "/images/{name*}/tag", Permission.Admin, TagAsync);
+        router.Map("POST", "/images/{name*}/tag", Permission.Build, TagAsync);
         router.Map("DELETE", "/images/{name*}", Permission.Admin, RemoveAsync);
     }
 
@@ -32,11 +35,22 @@ internal sealed class ImageApi(EngineDependencies parts)
         var images = await parts.Images.ListAsync(request.Stop, PlatformQuery.One(request, "platform"));
         var named = new Dictionary<string, ImageRecord>(StringComparer.Ordinal);
         foreach (var reference in filters["before"].Concat(filters["since"]))
+        {
+            ApiUser.Demand(request.Deployer?.RefuseImageUse(reference));
             named[reference] = await parts.Images.InspectAsync(reference, request.Stop);
+        }
+
         await request.ReplyAsync<IReadOnlyList<ImageSummary>>(
             [.. ImageFilter.Apply(images, filters, reference => named[reference], parts.Time.GetUtcNow())
-                .Select(i => ImageResponses.Summary(i, request.Version) with { Manifests = Manifests(request, i) })]);
+                .Select(i => ImageResponses.Summary(i, request.Version) with { Manifests = Manifests(request, i) })
+                .Select(image => request.Deployer is { } deployer ? WithOwnNames(deployer, image) : image).OfType<ImageSummary>()]);
     }
+
+    /// <summary>Null if the image has no name of the deployer's.</summary>
+    private static ImageSummary? WithOwnNames(ApiUser deployer, ImageSummary image) =>
+        image.RepoTags.Where(name => deployer.RefuseImageName(name) is null).ToList() is [_, ..] own
+            ? image with { RepoTags = own, RepoDigests = [.. image.RepoDigests.Where(name => deployer.RefuseImageName(name) is null)] }
+            : null;
 
     private IReadOnlyList<ImageManifestSummary>? Manifests(ApiRequest request, ImageRecord image) =>
         request.Flag("manifests") ? parts.Images.ManifestsOf(image.Id) : null;
@@ -47,6 +61,7 @@ internal sealed class ImageApi(EngineDependencies parts)
             ? given
             : throw new ApiException(400, "query parameter 'repo' is required");
         var target = request.Query("tag") is { Length: > 0 } tag ? $"{repository}:{tag}" : repository;
+        ApiUser.Demand(request.Deployer?.RefuseImageUse(request.Argument("name")), request.Deployer?.RefuseImageName(target));
         await parts.Images.TagAsync(request.Argument("name"), target, request.Stop);
         await request.ReplyAsync(201);
     }

@@ -13,10 +13,10 @@ internal sealed class VolumeApi(EngineDependencies parts)
     internal void Map(ApiRouter router)
     {
         router.MapFault(Translate);
-        router.Map("GET", "/volumes", Permission.ReadCluster, ListAsync);
+        router.Map("GET", "/volumes", Permission.ReadStack, ListAsync);
         router.Map("POST", "/volumes/create", Permission.Admin, CreateAsync);
         router.Map("POST", "/volumes/prune", Permission.Admin, PruneAsync);
-        router.Map("GET", "/volumes/{name}", Permission.ReadCluster, InspectAsync);
+        router.Map("GET", "/volumes/{name}", Permission.ReadStack, InspectAsync);
         router.Map("DELETE", "/volumes/{name}", Permission.Admin, RemoveAsync);
         router.Map("PUT", "/volumes/{name}", Permission.Admin, UpdateAsync);
     }
@@ -42,6 +42,8 @@ internal sealed class VolumeApi(EngineDependencies parts)
         },
         volume.Message, volume.Problems, volume);
 
+    private static bool IsVisible(ApiRequest request, Volume volume) => request.Deployer?.Spec.Owns(volume.Labels) != false;
+
     private async Task ListAsync(ApiRequest request)
     {
         var filters = request.Filters("dangling", "driver", "label", "name");
@@ -51,8 +53,8 @@ internal sealed class VolumeApi(EngineDependencies parts)
         };
         var (volumes, warnings) = await parts.Volumes.ListAllAsync(request.Stop);
         var ofCluster = parts.ClusterVolumes() is { } cluster ? await cluster.ListAsync(filters, request.Stop) : [];
-        await request.ReplyAsync(
-            new VolumeListReply { Volumes = [.. volumes.Where(wanted.Fits).Select(Show), .. ofCluster], Warnings = warnings });
+        var visible = volumes.Where(wanted.Fits).Select(Show).Concat(ofCluster).Where(volume => IsVisible(request, volume));
+        await request.ReplyAsync(new VolumeListReply { Volumes = [.. visible], Warnings = warnings });
     }
 
     private async Task CreateAsync(ApiRequest request)
@@ -81,7 +83,7 @@ internal sealed class VolumeApi(EngineDependencies parts)
         var volume = await parts.Volumes.FindAsync(name, request.Stop) is { } own ? Show(own)
             : parts.ClusterVolumes() is { } cluster ? await cluster.FindAsync(name, request.Stop)
             : null;
-        await request.ReplyAsync(volume ?? throw VolumeException.NotFound(name));
+        await request.ReplyAsync(volume is not null && IsVisible(request, volume) ? volume : throw VolumeException.NotFound(name));
     }
 
     private async Task RemoveAsync(ApiRequest request)

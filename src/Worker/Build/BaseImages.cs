@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Build.Context;
 using Orchestrator.Worker.Build.Progress;
@@ -15,6 +16,8 @@ internal sealed class BaseImages(ImageStorage content, Registries registries, He
         string reference, OciPlatform? platform, BuildRequest request, IBuildClient client, IProgress<ProgressMessage> progress,
         CancellationToken stop)
     {
+        if (request.RefuseImage?.Invoke(reference) is { } refusal)
+            throw ImageException.Invalid(refusal);
         if (heldImages.Find(reference) is { } held)
             return Demand(held, platform, reference);
         var state = content.Catalog.State;

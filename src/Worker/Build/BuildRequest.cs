@@ -110,8 +110,20 @@ internal sealed record BuildRequest
     /// <summary>The version control data of the client's folder, as the client reports it: <c>source</c>, <c>revision</c>.</summary>
     public ImmutableSortedDictionary<string, string> SourceControl { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
+    /// <summary>Keeps the results and cache mounts of a deployer's builds from those of others; empty: the shared cache.</summary>
+    public string CacheScope { get; init; } = "";
+
+    /// <summary>Returns why the build may not use an image, or null; null: it may use all.</summary>
+    public Func<string, string?>? RefuseImage { get; init; }
+
+    /// <summary>The reason why the build may not use URLs and Git repositories; null: it may.</summary>
+    public string? RemoteRefusal { get; init; }
+
     /// <summary>The names that the result gets.</summary>
     internal IEnumerable<string> Names => Tags.Concat(Outputs?.SelectMany(o => o.Names) ?? []).Distinct(StringComparer.Ordinal);
+
+    /// <summary>A key of the cache within <see cref="CacheScope"/>.</summary>
+    internal string Scoped(string key) => CacheScope.Length == 0 ? key : Caches.BuildCache.Key(key, CacheScope);
 
     internal bool SkipsCache(Stage stage) => NoCache || NoCacheStages.Any(stage.Is);
 }

@@ -178,7 +178,7 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
     /// <summary>Takes the step's result from the cache or creates it, and updates the state.</summary>
     private async Task FinishAsync(Instruction step, PreparedStep prepared, CancellationToken stop)
     {
-        var keys = StepKeys.Create(state.Key, step.Keyword, prepared, session.Latest);
+        var keys = StepKeys.Create(session.Request.Scoped(state.Key), step.Keyword, prepared, session.Latest);
         var resultKey = keys.Result;
         var cached = session.Request.SkipsCache(stage) ? null : Usable(resultKey) ?? await ImportedAsync(resultKey, stop);
         if (cached is not null)

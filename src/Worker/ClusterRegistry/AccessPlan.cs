@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Worker.ClusterRegistry;
 
@@ -16,15 +17,27 @@ internal readonly record struct RegistryCaller(RegistryToken? Token)
     /// <summary>A client without a token, which may only pull images of mirrored registries.</summary>
     internal static RegistryCaller Guest { get; } = ForRepository("/");
 
+    /// <summary>A user has one token for each of its repositories. These are all of them; null for other callers.</summary>
+    internal IReadOnlyList<RegistryToken>? OfUser { get; init; }
+
+    /// <summary>The user's name in the audit trail; null for other callers.</summary>
+    internal string? User => OfUser is null ? null : Token!.Id;
+
     internal bool IsGuest => this == Guest;
+
+    internal static RegistryCaller ForToken(RegistryToken token, IReadOnlyList<RegistryToken> all) => new(token)
+    {
+        OfUser = token.Id.StartsWith(ClusterUser.CallerPrefix, StringComparison.Ordinal) ? [.. all.Where(t => t.Id == token.Id)] : null,
+    };
 
     /// <summary>A caller that may pull one repository and nothing else.</summary>
     internal static RegistryCaller ForRepository(string repository) => new(new RegistryToken { Id = "guest", Repositories = repository });
 
     internal bool May(RegistryAccess access, string repository) =>
-        Token is not { } token || (token.Access >= access && (token.Repositories.Length == 0 || token.Repositories == repository
-            || (token.Repositories.EndsWith("/*", StringComparison.Ordinal)
-                && repository.StartsWith(token.Repositories[..^1], StringComparison.Ordinal))));
+        Token is null || (OfUser ?? [Token]).Any(token => token.Access >= access
+            && (token.Repositories.Length == 0 || token.Repositories == repository
+                || (token.Repositories.EndsWith("/*", StringComparison.Ordinal)
+                    && repository.StartsWith(token.Repositories[..^1], StringComparison.Ordinal))));
 
     /// <summary>Whether it may read every repository, and so all content.</summary>
     internal bool CanReadAll => Token is null or { Repositories: "" };

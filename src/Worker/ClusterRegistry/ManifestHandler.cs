@@ -57,7 +57,8 @@ internal sealed class ManifestHandler(ReplicaStore content, PendingBlobs fresh, 
             await Task.Run(() => content.Blobs.Put(new MemoryStream(bytes), digest, scope), stop);
             if ((await copies.SpreadAsync([own, .. manifest.Blobs], stop)).Shortage is { } shortage)
                 throw RegistryFault.Unavailable(shortage);
-            var change = await parts.Catalog.PutAsync(new() { Repository = repository, Manifest = manifest, Tags = tags }, stop);
+            var change = await parts.Catalog.PutAsync(
+                new() { Repository = repository, Manifest = manifest, Tags = tags, By = caller.User }, stop);
             if (change.Refusal is { } refusal)
                 throw RegistryFault.Invalid("MANIFEST_INVALID", refusal);
         }
@@ -83,7 +84,8 @@ internal sealed class ManifestHandler(ReplicaStore content, PendingBlobs fresh, 
                 fresh.Add(repository, blob.Digest);
         }
 
-        var change = await parts.Catalog.RemoveAsync(new() { Repository = repository, Reference = reference }, http.RequestAborted);
+        var change = await parts.Catalog.RemoveAsync(
+            new() { Repository = repository, Reference = reference, By = caller.User }, http.RequestAborted);
         if (change.NotFound)
             throw RegistryFault.NotFound("MANIFEST_UNKNOWN", change.Refusal!);
         if (change.Refusal is { } refusal)

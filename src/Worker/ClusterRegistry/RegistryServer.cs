@@ -80,7 +80,7 @@ public sealed class RegistryServer : IDisposable
         var takesGuests = table.Spec.Mirrors.Count > 0;
         var proof = http.Request.Headers.Authorization.ToString();
         RegistryCaller? caller = isNode ? RegistryCaller.Node
-            : AccessPlan.Find(proof, table.Tokens) is { } token ? new(token)
+            : AccessPlan.Find(proof, table.Tokens) is { } token ? RegistryCaller.ForToken(token, table.Tokens)
             : takesGuests && (path == TokenPath ? proof.Length == 0 : AccessPlan.Secret(proof) == AccessPlan.GuestToken)
                 ? RegistryCaller.Guest
             : null;
@@ -88,7 +88,7 @@ public sealed class RegistryServer : IDisposable
         {
             http.Response.Headers.WWWAuthenticate = Challenge(http.Request.Host, path, takesGuests);
             throw new RegistryFault(StatusCodes.Status401Unauthorized, "UNAUTHORIZED",
-                "log in with a token from \"orch registry token create\" as the password");
+                "log in with a token from \"orch registry token create\" as the password, or with that of a deployer or an admin");
         }
 
         if (path == TokenPath)

@@ -6,6 +6,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Tests.Unit.Shared.Http;
 using Orchestrator.Worker.Images;
@@ -49,6 +50,11 @@ internal static class ResponseList
         ["GET /orch/volumes/{name}/snapshots"] = typeof(Orchestrator.Shared.Model.Volumes.BackupSnapshotList),
         ["GET /orch/storage"] = typeof(IReadOnlyList<NodeStorage>),
         ["POST /orch/swarm/restore"] = typeof(SwarmRestoreReply),
+        ["GET /orch/users"] = typeof(IReadOnlyList<ClusterUser>),
+        ["POST /orch/users/create"] = typeof(UserCredentials),
+        ["GET /orch/users/{name}"] = typeof(ClusterUser),
+        ["POST /orch/users/{name}/rotate"] = typeof(UserCredentials),
+        ["GET /orch/whoami"] = typeof(UserSpec),
         ["GET /orch/volumes"] = typeof(IReadOnlyList<VolumeOverview>),
         ["GET /orch/volumes/{name}"] = typeof(VolumeOverview),
         ["POST /orch/volumes/{name}/move"] = typeof(VolumeOverview),

@@ -1,5 +1,6 @@
 using System.Reflection;
 using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Daemon.Backups;
 using Orchestrator.Daemon.Metrics;
 using Orchestrator.Daemon.NodeProxy;
 using Orchestrator.Daemon.Registry;
@@ -14,12 +15,15 @@ namespace Orchestrator.Tests.Unit.Compatibility;
 internal static class RouteList
 {
     /// <summary>Lines such as <c>GET /containers/{name}/json</c>. No client sees a placeholder's name, so all have the same.</summary>
-    internal static IEnumerable<string> Routes()
+    internal static IEnumerable<string> Routes() => All().Select(Describe);
+
+    internal static string Describe(ApiRoute route) => $"{route.Method} /{string.Join('/', route.Template.Select(Segment))}";
+
+    internal static IEnumerable<ApiRoute> All()
     {
         var field = typeof(ApiRouter).GetFields(BindingFlags.NonPublic | BindingFlags.Instance)
             .Single(candidate => candidate.FieldType.IsAssignableTo(typeof(IEnumerable<ApiRoute>)));
-        return ((IEnumerable<ApiRoute>)field.GetValue(CreateRouter())!)
-            .Select(route => $"{route.Method} /{string.Join('/', route.Template.Select(Segment))}");
+        return (IEnumerable<ApiRoute>)field.GetValue(CreateRouter())!;
     }
 
     private static string Segment(string segment) => segment switch
@@ -42,6 +46,7 @@ internal static class RouteList
         ClusterApi.Map(router, null!, new(null!, null!), time, NullLoggerFactory.Instance);
         new ClusterVolumeApi(null!, time).Map(router);
         new StorageApi(null!, null!, time).Map(router);
+        new SnapshotApi(null!, null!, time).Map(router);
         new ProxyApi(null!, time).Map(router);
         new RouteTrafficApi(null!, null!, time).Map(router);
         new RegistryNodesApi(null!, time).Map(router);

@@ -38,6 +38,7 @@ internal static class CompletionNames
                     [.. (await ListAsync("/orch/registry/images"))
                         .Select(i => i.GetProperty("Repository").GetString()
                             + (noun.Contains(':') && i.TryGetProperty("Tag", out var tag) ? $":{tag.GetString()}" : ""))],
+                "USER" => await NamesAsync("/orch/users", "Spec", "Name"),
                 "TOKEN" => await NamesAsync("/orch/registry/tokens", "ID"),
                 "NAME" => [.. await FetchAsync(call, "CONTAINER", stop), .. await FetchAsync(call, "SERVICE", stop),
                     .. await FetchAsync(call, "NETWORK", stop)],

@@ -35,13 +35,7 @@ internal static class ContextTransfer
                 return 0;
             }
 
-            // It may contain a private key.
-            await using (var written = new FileStream(
-                Path.GetFullPath(target, shell.Folder),
-                new FileStreamOptions
-                {
-                    Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-                }))
+            await using (var written = CreatePrivate(Path.GetFullPath(target, shell.Folder)))
                 await written.WriteAsync(archive, stop);
             await shell.Error.WriteLineAsync($"Written file \"{target}\"");
             return 0;
@@ -75,22 +69,33 @@ internal static class ContextTransfer
         });
     }
 
-    private static byte[] Write(ContextStore store, EngineContext context, string name)
+    /// <summary>Creates the file for an archive, which may contain a private key.</summary>
+    internal static FileStream CreatePrivate(string path) => new(
+        path,
+        new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+        });
+
+    /// <param name="files">Each with its path in the archive.</param>
+    internal static byte[] Write(EngineContext context, IEnumerable<(string Path, byte[] Content)> files)
     {
         using var archive = new MemoryStream();
         using (var tar = new TarWriter(archive, TarEntryFormat.Ustar, leaveOpen: true))
         {
             Add(tar, Meta, System.Text.Encoding.UTF8.GetBytes(context.Json.ToJsonString()), (UnixFileMode)0b110_100_100);
-            foreach (var (endpoint, files) in store.TlsFiles(name))
-            {
-                foreach (var file in files)
-                    Add(tar, $"tls/{endpoint}/{file}", InputFile.Read(Path.Combine(store.TlsFolder(name), endpoint, file)),
-                        UnixFileMode.UserRead | UnixFileMode.UserWrite);
-            }
+            foreach (var (path, content) in files)
+                Add(tar, path, content, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         }
 
         return archive.ToArray();
     }
+
+    private static byte[] Write(ContextStore store, EngineContext context, string name) => Write(
+        context,
+        from endpoint in store.TlsFiles(name)
+        from file in endpoint.Value
+        select ($"tls/{endpoint.Key}/{file}", InputFile.Read(Path.Combine(store.TlsFolder(name), endpoint.Key, file))));
 
     private static void Add(TarWriter tar, string name, byte[] content, UnixFileMode mode)
     {

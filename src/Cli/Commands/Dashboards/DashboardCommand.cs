@@ -8,6 +8,7 @@ using Orchestrator.Dashboard;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Security;
 using Orchestrator.Shared.Streams;
 
@@ -23,20 +24,26 @@ internal static class DashboardCommand
 
     internal static Command Create(Shell shell)
     {
-        var listen = Flags.Text("--listen", "Address for browsers. One that other hosts can reach also needs --tlscert, --tlskey and --password-file (default 127.0.0.1 and a free port)", "IP:PORT");
+        var listen = Flags.Text("--listen", "Address for browsers. One that other hosts can reach also needs --tlscert, --tlskey, and --users or --password-file (default 127.0.0.1 and a free port)", "IP:PORT");
         var readOnly = Flags.Switch("--read-only", "Refuse everything that changes the cluster, terminals, and the files of containers");
         var certificate = Flags.Text(TlsFiles.CertificateFlag, "Certificate for https, in PEM, followed by those of its issuers", "file");
         var key = Flags.Text(TlsFiles.KeyFlag, "Private key of the certificate, in PEM", "file");
         var password = Flags.Text(
             "--password-file", $"File with the password that opens the dashboard, {MinPasswordLength} characters or more", "file");
         var selfSigned = Flags.Switch("--self-signed", "Make a certificate for https at the start, for a route with \"protocol: https\"");
+        var users = Flags.Switch("--users", "Ask for a user's token. It opens the dashboard with that user's rights");
         return new Command("dashboard", "Show the cluster in a browser")
-            .WithAction(shell, [listen, readOnly, certificate, key, selfSigned, password], async (call, stop) =>
+            .WithAction(shell, [listen, readOnly, certificate, key, selfSigned, password, users], async (call, stop) =>
         {
             if (call.Get(selfSigned) && (call.Has(certificate) || call.Has(key)))
                 throw new CommandException($"{selfSigned.Name} conflicts with {certificate.Name} and {key.Name}");
             var options = Read(
-                call, new() { ReadOnly = call.Get(readOnly), Certificate = call.Get(selfSigned) ? SignOwnCertificate(call.Now) : null },
+                call,
+                new()
+                {
+                    ReadOnly = call.Get(readOnly), AsksForToken = call.Get(users),
+                    Certificate = call.Get(selfSigned) ? SignOwnCertificate(call.Now) : null,
+                },
                 call.Get(listen), (call.Get(certificate), call.Get(key)), call.Get(password));
             await call.Client.SendAsync(HttpMethod.Get, "/_ping", stop); // reports a wrong address here, not in the browser
             using var log = new ConsoleLog(shell.Error, shell.Time);
@@ -48,7 +55,7 @@ internal static class DashboardCommand
                 new DashboardStackRoutes(call).Map(routes);
                 new DashboardFailureRoutes(call).Map(routes);
             }, shell.Time, logs, stop);
-            if (options.Password is null)
+            if (!options.HasLogin)
                 await PrintLoginUrlsAsync(shell, server).WaitAsync(stop); // a read of stdin that is still pending ends with this process
             else
                 await PrintAsync(shell, $"The dashboard is at {server.Address}");
@@ -78,7 +85,23 @@ internal static class DashboardCommand
     private static DaemonClient CreateDaemonClient(EngineClient client) => new(
         client.Address.Url,
         (method, path, body, stop) => client.OpenAsync(method, path, body, stop),
-        async (path, body, stop) => (await client.HijackAsync(path, body, stop)).Stream);
+        async (path, body, stop) => (await client.HijackAsync(path, body, stop)).Stream)
+    {
+        ActAs = token => client.ActingToken = token,
+        IdentifyAsync = stop => IdentifyAsync(client, stop),
+    };
+
+    private static async Task<UserSpec?> IdentifyAsync(EngineClient client, CancellationToken stop)
+    {
+        try
+        {
+            return await client.GetAsync<UserSpec>("/orch/whoami", stop);
+        }
+        catch (EngineException refused) when (refused.Status is 401 or 404)
+        {
+            return null; // 404: an older daemon, which would ignore the token and serve the call as an admin's
+        }
+    }
 
     private static ApiException? Translate(Exception failure) => failure switch
     {
@@ -117,8 +140,8 @@ internal static class DashboardCommand
                 new("--password-file",
                     $"{password} holds a password of {options.Password.Length} characters: use {MinPasswordLength} or more"));
         var hasTls = files.Certificate is not null || options.Certificate is not null;
-        if (!IPAddress.IsLoopback(options.Listen.Address) && (!hasTls || password is null))
-            problems.Add(new("--listen", $"other hosts can reach {options.Listen}, so {TlsFiles.CertificateFlag}, {TlsFiles.KeyFlag} and --password-file are required: without them, everybody there could read and change the cluster"));
+        if (!IPAddress.IsLoopback(options.Listen.Address) && (!hasTls || !options.HasLogin))
+            problems.Add(new("--listen", $"other hosts can reach {options.Listen}, so {TlsFiles.CertificateFlag}, {TlsFiles.KeyFlag} and --password-file are required (or --users for the last): without them, everybody there could read and change the cluster"));
         return problems.Count == 0 ? options : throw new CommandException(string.Join('\n', problems));
 
         string At(string file) => Path.GetFullPath(file, call.Shell.Folder);

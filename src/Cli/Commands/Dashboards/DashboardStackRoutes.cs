@@ -46,6 +46,8 @@ internal sealed class DashboardStackRoutes(Invocation call)
         try
         {
             var stack = StackDeploy.Name(request.Argument("name"));
+            if (request.Query("auth") == "1" && call.Client.ActingToken is not null)
+                throw new ApiException(403, "the registry logins on the dashboard's host are not this user's: deploy with \"orch stack deploy\"");
             using var text = new MemoryStream();
             await request.Http.Request.Body.CopyToAsync(text, request.Stop);
             var file = Read(text.ToArray());

@@ -33,9 +33,12 @@ internal static class InspectCommand
         new("plugin", "/plugins/{0}/json", TypedJson.From<InstalledPlugin>, null),
     ];
 
+    /// <summary>Docker has no such kind, so <c>orch inspect</c> does not search it.</summary>
+    private static readonly Kind User = new("user", "/orch/users/{0}", TypedJson.From<Shared.Model.Users.ClusterUser>, null);
+
     internal static Command For(Shell shell, string kind, string plural)
     {
-        var what = Kinds.First(k => k.Name == kind);
+        var what = Kinds.Append(User).First(k => k.Name == kind);
         var format = Flags.Text("--format", Flags.FormatWords, "string", "-f");
         // As in docker, only objects of the cluster have --pretty.
         var pretty = Flags.Switch("--pretty", "Print the information in a human friendly format");
@@ -113,9 +116,9 @@ internal static class InspectCommand
                     await call.Client.GetJsonAsync(
                         string.Format(System.Globalization.CultureInfo.InvariantCulture, kind.Path, EngineClient.Name(name)), stop));
             }
-            catch (EngineException e) when (e.Status is 404 || (kinds.Length > 1 && e.Status is 400 or 503))
+            catch (EngineException e) when (e.Status is 404 || (kinds.Length > 1 && e.Status is 400 or 403 or 503))
             {
-                // 503: the host is in no cluster, so it has no such object.
+                // 403: the user sees no object of this kind. 503: the host is in no cluster, so it has no such object.
                 last = e;
             }
         }

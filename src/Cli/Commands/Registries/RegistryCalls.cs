@@ -9,9 +9,9 @@ internal static class RegistryCalls
 {
     internal static RegistryLogins Logins(this Invocation call) => new(call.Config);
 
-    /// <summary>The user's saved credentials for the image's registry.</summary>
+    /// <summary>The user's saved credentials for the image's registry. A user of the dashboard does not get them.</summary>
     internal static Task<RegistryAuth> CredentialsAsync(this Invocation call, string image, CancellationToken stop) =>
-        call.Logins().FindAsync(Name(image).Domain, stop);
+        call.Client.ActingToken is null ? call.Logins().FindAsync(Name(image).Domain, stop) : Task.FromResult(RegistryAuth.Anonymous);
 
     internal static ImageReference Name(string image) =>
         ImageReference.TryParse(image, out var name, out var problem) ? name! : throw new CommandException(problem!);

@@ -49,5 +49,5 @@ internal static class JoinTokenCommand
 
     private static string Token(Swarm swarm, string role) =>
         (role == "worker" ? swarm.JoinTokens?.Worker : swarm.JoinTokens?.Manager) ?? throw new CommandException(
-            "this swarm has no join tokens");
+            "this swarm has no join tokens, or this user is not an admin");
 }

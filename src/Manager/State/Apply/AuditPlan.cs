@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.State.Apply;
 
@@ -34,6 +35,7 @@ internal static class AuditPlan
         StoredPayload p => (p.Noun, Action(change), p.Id, p.Content.Name),
         RegistryChange a => (a.Type, Action(change), a.Id, a.Name),
         VolumeAction v => ("volume", v.Action, v.Name, v.Name),
+        ClusterUser u => ("user", Action(change), u.Id, u.Spec.Name),
         Swarm s => ("swarm", Action(change), s.Id, s.Spec.Name),
         _ => null,
     };

@@ -63,6 +63,7 @@ internal static class CommandApplier
         var draft = new Draft(state, index, command);
         var stack = step(draft, command);
         RouteSteps.RefuseConflicts(draft, state, command);
+        UserSteps.RefuseDenied(draft, state, command);
         var refused = draft.Refused is not null;
         if (!refused)
             HistorySteps.Record(draft, state, command);
@@ -137,6 +138,7 @@ internal static class CommandApplier
             case UpdateConfigLabels update: PayloadSteps.Update(
                 draft, PayloadSteps.Configs(draft), update.Id, update.Version, update.Spec); break;
             case RemoveConfig remove: PayloadSteps.Remove(draft, PayloadSteps.Configs(draft), remove.Id); break;
+            case UserCommand change: UserSteps.Apply(draft, change); break;
             case SetRegistry set: RegistrySteps.Set(draft, set); break;
             case CreateRegistryToken create: RegistrySteps.Create(draft, create); break;
             case RemoveRegistryToken remove: RegistrySteps.Remove(draft, remove); break;

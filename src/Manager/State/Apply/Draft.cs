@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.State.Apply;
 
@@ -68,7 +69,7 @@ internal sealed class Draft(ClusterState start, ulong index, Command command)
         }
     }
 
-    /// <summary>The kind of the first problem, which decides the status of the response.</summary>
+    /// <summary>The kind of the first problem, or of a missing right. It decides the status of the response.</summary>
     internal RefusalKind? Refused { get; private set; }
 
     internal IReadOnlyList<Problem> Problems => problems;
@@ -76,7 +77,7 @@ internal sealed class Draft(ClusterState start, ulong index, Command command)
     /// <param name="member">The member of the object at <paramref name="where"/> that causes the problem.</param>
     internal void Refuse(RefusalKind kind, string message, string where = "", string? member = null)
     {
-        Refused ??= kind;
+        Refused = kind == RefusalKind.Denied ? kind : Refused ?? kind;
         problems.Add(new(where, message) { Member = Has(ClusterCapabilities.ProblemMembers) ? member : null });
     }
 
@@ -161,6 +162,9 @@ internal sealed class Draft(ClusterState start, ulong index, Command command)
     /// <summary>Records for the audit trail what a client did to the registry. Watchers get only this record.</summary>
     internal void RecordChange(RegistryChange act, ChangeKind kind) =>
         changes.Add(act, kind == ChangeKind.Created ? null : act, kind == ChangeKind.Removed ? null : act);
+
+    /// <summary>Watchers get the user without its credentials.</summary>
+    internal void RecordChange(ClusterUser? before, ClusterUser? after) => changes.Add(typeof(ClusterUser), before, after);
 
     internal void RecordChange(VolumeAction act) => changes.Add(act, act, act);
 

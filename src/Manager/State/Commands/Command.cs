@@ -27,6 +27,10 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(DeployStack), "stack-deploy")]
 [JsonDerivedType(typeof(RestoreStack), "stack-restore")]
 [JsonDerivedType(typeof(RestoreService), "service-restore")]
+[JsonDerivedType(typeof(CreateUser), "user-create")]
+[JsonDerivedType(typeof(UpdateUser), "user-update")]
+[JsonDerivedType(typeof(RotateUser), "user-rotate")]
+[JsonDerivedType(typeof(RemoveUser), "user-remove")]
 [JsonDerivedType(typeof(SetRegistry), "registry-set")]
 [JsonDerivedType(typeof(CreateRegistryToken), "registry-token-create")]
 [JsonDerivedType(typeof(RemoveRegistryToken), "registry-token-remove")]
@@ -91,6 +95,9 @@ public abstract record Command
     /// <c>CN=alice</c>. Null: the cluster's own work. Release 0.1.0 does not read it.
     /// </summary>
     public string? By { get; init; }
+
+    /// <summary>The user whose request it is. Apply refuses what that user may not do. Null: the command needs no check.</summary>
+    public string? UserId { get; init; }
 
     /// <summary>
     /// The rules by which every manager applies it (<see cref="Apply.ApplyRules"/>). The leader sets them, for the entry as a whole.

@@ -36,6 +36,7 @@ internal static class Preflight
             ControlUpdate => ClusterCapabilities.ResumableUpdates.Check(state.NodeIndex.Outdated.Values),
             VolumeCommand => ClusterCapabilities.OwnedVolumes.Check(state.NodeIndex.Outdated.Values),
             SetPrivateCa => ClusterCapabilities.SiteCertificates.Check(state.NodeIndex.Outdated.Values),
+            UserCommand => ClusterCapabilities.Users.Check(state.NodeIndex.Outdated.Values),
             CreateSecret create => PayloadValidation.Check(create.Spec),
             RemoveSecret remove =>
                 [.. VolumeSettingChecks.CheckRemoval(state, remove.Id), .. SwarmBackupChecks.CheckRemoval(state, remove.Id)],
@@ -55,12 +56,14 @@ internal static class Preflight
             SetRegistry or RemoveRegistryToken or PutManifest or RemoveManifest => Registry(state, []),
             _ => [],
         };
+        if (command is { UserId: not null } and not UserCommand)
+            problems = [.. ClusterCapabilities.Users.Check(state.NodeIndex.Outdated.Values), .. problems];
         if (problems.Count == 0)
             problems = [.. RouteCertificateChecks.Check(state, command)];
         if (problems.Count == 0)
             return TaskAdmission.Check(state, command) is { } excess ? new(RefusalKind.Invalid, [excess]) : null;
-        var also = CommandApplier.DryRun(state, command).Outcome.Refusal?.Problems ?? [];
-        return new(RefusalKind.Invalid, [.. problems, .. also]);
+        var also = CommandApplier.DryRun(state, command).Outcome.Refusal;
+        return new(also?.Kind == RefusalKind.Denied ? RefusalKind.Denied : RefusalKind.Invalid, [.. problems, .. also?.Problems ?? []]);
     }
 
     private static IReadOnlyList<Problem> VolumeData(ClusterState state, SwarmSpec spec) =>

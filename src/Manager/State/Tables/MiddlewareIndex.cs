@@ -17,6 +17,9 @@ internal sealed record MiddlewareIndex
 
     internal IEnumerable<TraefikSection> Find(string name) => Under(Definitions, name);
 
+    internal IEnumerable<ServiceId> Defining(string name) =>
+        Definitions.From(new(name, default)).TakeWhile(entry => entry.Key.Name == name).Select(entry => entry.Key.Service);
+
     /// <summary>The services as they were when their specs last changed.</summary>
     internal IEnumerable<Service> UsersOf(string name) => Under(Users, name);
 

@@ -45,6 +45,9 @@ internal sealed record RouteIndex
     /// <summary>The services whose routes name this secret.</summary>
     internal IEnumerable<RoutedService> UsingSecret(string name) => Under(BySecret, name);
 
+    /// <summary>The services that define one of Traefik's middlewares.</summary>
+    internal IEnumerable<ServiceId> Defining(string middleware) => Middlewares.Defining(middleware);
+
     /// <summary>The routes in a service's spec, with the middlewares of other services. A service that is being removed has none.</summary>
     internal EffectiveRoutes Read(Service? service) => service is { PendingDelete: false }
         ? RouteLabels.Effective(service.Spec, Config, Config.TraefikLabels ? Middlewares.Find : null)

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Sites;
+using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -124,10 +125,23 @@ internal static class StoredKinds
         ToRecord = p => new() { CommandPart = p }, FromRecord = record => record.CommandPart,
     };
 
+    internal static readonly StoredKind<string, StoredUser> Users = new()
+    {
+        Key = u => u.User.Id, Get = state => state.Users, Set = (state, table) => state with { Users = table },
+        ToRecord = u => new() { User = u }, FromRecord = record => record.User, Part = StateParts.Members,
+    };
+
+    internal static readonly StoredKind<string, UserAuthority> UserAuthorities = new()
+    {
+        Key = a => a.Id, Get = state => state.UserAuthorities, Set = (state, table) => state with { UserAuthorities = table },
+        ToRecord = a => new() { UserAuthority = a }, FromRecord = record => record.UserAuthority, Part = StateParts.Members,
+    };
+
     /// <summary>In the order of a snapshot.</summary>
     internal static readonly ImmutableArray<StoredKind> All =
     [
         Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins, CommandParts,
         RetiredPayloads, ServiceHistories, StackHistories, Volumes, ClusterVolumes, SiteCertificates, AcmeAccounts, PrivateCas,
+        Users, UserAuthorities,
     ];
 }

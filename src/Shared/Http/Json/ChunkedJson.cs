@@ -27,7 +27,7 @@ public sealed class ChunkedJson : IDisposable
     /// <param name="member">The array's name in its object; null if it has none.</param>
     public async Task WriteArrayAsync<T>(string? member, IEnumerable<T> items)
     {
-        var type = ResponseJson.For<T>(version);
+        var type = ResponseJson.For<T>(http, version);
         if (member is not null)
             Writer.WritePropertyName(member);
         Writer.WriteStartArray();

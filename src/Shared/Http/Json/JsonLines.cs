@@ -23,7 +23,7 @@ public sealed class JsonLines
         return new(http, version);
     }
 
-    public Task WriteAsync<T>(T value, CancellationToken stop) => WriteAsync(value, ResponseJson.For<T>(version), stop);
+    public Task WriteAsync<T>(T value, CancellationToken stop) => WriteAsync(value, ResponseJson.For<T>(http, version), stop);
 
     /// <summary>
     /// Sends a line in many writes, so that it is never in memory as a whole. Only for clients that look for the line's end.

@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Microsoft.AspNetCore.Http;
 using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Shared.Http.Json;
@@ -14,23 +15,29 @@ namespace Orchestrator.Shared.Http.Json;
 public static class ResponseJson
 {
     /// <summary>By the version at which the rules change next, because each set of contracts takes memory.</summary>
-    private static readonly ConcurrentDictionary<ApiVersion, JsonSerializerOptions> Known = new();
+    private static readonly ConcurrentDictionary<(ApiVersion Next, bool IsRedacted), JsonSerializerOptions> Known = new();
 
-    public static byte[] Write<T>(T value, ApiVersion version) => JsonSerializer.SerializeToUtf8Bytes(value, For<T>(version));
+    internal static byte[] Write<T>(T value, ApiVersion version, bool isRedacted = false) =>
+        JsonSerializer.SerializeToUtf8Bytes(value, (JsonTypeInfo<T>)Contract(typeof(T), version, isRedacted));
 
-    /// <summary>The contract of a response for clients of a version.</summary>
-    public static JsonTypeInfo<T> For<T>(ApiVersion version) => (JsonTypeInfo<T>)Contract(typeof(T), version);
+    /// <summary>The contract of a response for the caller's version and role.</summary>
+    internal static JsonTypeInfo<T> For<T>(HttpContext http, ApiVersion version) =>
+        (JsonTypeInfo<T>)Contract(typeof(T), version, http.Features.Get<ApiUser>()?.IsRedacted ?? false);
 
-    internal static JsonTypeInfo Contract(Type type, ApiVersion version)
+    internal static JsonTypeInfo Contract(Type type, ApiVersion version, bool isRedacted = false)
     {
         var next = MemberRules.Changes.FirstOrDefault(change => version.CompareTo(change) < 0);
-        return Known.GetOrAdd(next, static (_, version) => ModelJson.With(type => Shape(type, version)), version).GetTypeInfo(type);
+        return Known.GetOrAdd(
+                (next, isRedacted), static (key, version) => ModelJson.With(type => Shape(type, version, key.IsRedacted)), version)
+            .GetTypeInfo(type);
     }
 
-    private static void Shape(JsonTypeInfo type, ApiVersion version)
+    private static void Shape(JsonTypeInfo type, ApiVersion version, bool isRedacted)
     {
         if (type.Kind != JsonTypeInfoKind.Object)
             return;
+        if (isRedacted)
+            RedactedMembers.Apply(type);
         var rules = MemberRules.For(type.Type, version);
         foreach (var property in type.Properties)
         {

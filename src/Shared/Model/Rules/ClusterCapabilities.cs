@@ -304,6 +304,16 @@ public static class ClusterCapabilities
     /// <summary>An older node runs no proxy. The proxies of other nodes reach its tasks.</summary>
     public static ClusterCapability Proxies { get; } = Add(new("running a proxy", Release11, OneNode));
 
+    /// <summary>An older manager would apply a deployer's command without checking it.</summary>
+    public static ClusterCapability Users { get; } = Add(new("a user", Release11, Managers)
+    {
+        StoredMembers =
+        [
+            "(kind=user-create)", "(kind=user-update)", "(kind=user-rotate)", "(kind=user-remove)", "snapshot.User",
+            "snapshot.UserAuthority", "UserId",
+        ],
+    });
+
     private static ClusterCapability Add(ClusterCapability capability)
     {
         Entries.Add(capability);

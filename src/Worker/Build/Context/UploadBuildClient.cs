@@ -104,7 +104,10 @@ internal sealed class UploadBuildClient(BuildRequest request, ContextCache.Lease
             : throw new FormatException($"--ssh {name}: {socket} is not a socket on the daemon's host");
     }
 
-    public Task AllowAsync(string source, CancellationToken stop) => Task.CompletedTask;
+    public Task AllowAsync(string source, CancellationToken stop) =>
+        request.RemoteRefusal is { } refusal && !source.StartsWith("docker-image://", StringComparison.Ordinal)
+            ? throw ImageException.Invalid(refusal)
+            : Task.CompletedTask;
 
     public Task<RegistryAuth> CredentialsAsync(string registry, CancellationToken stop) =>
         Task.FromResult(request.Credentials.GetValueOrDefault(registry) ?? RegistryAuth.Anonymous);

@@ -9,12 +9,6 @@ namespace Orchestrator.Worker.Containers.Plan;
 /// </summary>
 internal static class CapabilityPlan
 {
-    internal static ImmutableArray<string> Default { get; } =
-    [
-        "CAP_CHOWN", "CAP_DAC_OVERRIDE", "CAP_FSETID", "CAP_FOWNER", "CAP_MKNOD", "CAP_NET_RAW", "CAP_SETGID", "CAP_SETUID",
-        "CAP_SETFCAP", "CAP_SETPCAP", "CAP_NET_BIND_SERVICE", "CAP_SYS_CHROOT", "CAP_KILL", "CAP_AUDIT_WRITE",
-    ];
-
     /// <summary>The set that is kept. Names come with or without <c>CAP_</c>, in any case; <c>ALL</c> is every one.</summary>
     internal static ImmutableArray<string> Build(IReadOnlyList<string> add, IReadOnlyList<string> drop, List<Problem> problems)
     {
@@ -25,7 +19,7 @@ internal static class CapabilityPlan
         if (dropped.Contains(CapabilityNames.Everything))
             return [.. added];
         // What is both added and dropped is kept, as Docker does: first it drops, then it adds.
-        var kept = Default.Where(c => !dropped.Contains(c)).ToList();
+        var kept = CapabilityNames.Default.Where(c => !dropped.Contains(c)).ToList();
         return [.. kept, .. added.Where(c => !kept.Contains(c))];
     }
 

@@ -1,0 +1,119 @@
+using System.CommandLine;
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Inspection;
+using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Users;
+
+namespace Orchestrator.Cli.Commands.Users;
+
+/// <summary><c>orch user …</c></summary>
+internal static class UserCommands
+{
+    internal const string Route = "/orch/users";
+
+    internal static Command Create(Shell shell) => Flags.Group(
+        "user", "Manage the users of the cluster and their roles", UserCredentialCommands.Create(shell),
+        InspectCommand.For(shell, "user", "users"), List(shell), Remove(shell), UserCredentialCommands.Rotate(shell), Update(shell),
+        WhoAmI(shell));
+
+    internal static Option<string?> RoleFlag() =>
+        Flags.Text("--role", "viewer (reads, without secrets and variables), deployer (of its stacks) or admin", "role");
+
+    /// <summary>Null if the flag is not given.</summary>
+    internal static UserRole? ReadRole(Invocation call, Option<string?> flag) =>
+        FlagValues.OneOf(call, flag, "viewer", "deployer", "admin") switch
+        {
+            "viewer" => UserRole.Viewer,
+            "deployer" => UserRole.Deployer,
+            "admin" => UserRole.Admin,
+            _ => null,
+        };
+
+    private static Command List(Shell shell)
+    {
+        var (format, quiet) = (Flags.Format(), Flags.Quiet("Only show names"));
+        return new Command("ls", "List users").Also("list").WithAction(shell, [format, quiet], async (call, stop) =>
+        {
+            var users = await call.Client.GetAsync<IReadOnlyList<ClusterUser>>(Route, stop);
+            await call.WriteAsync(Listing(call.Now), users, call.FormatOf(null, format, quiet, "{{.Name}}"));
+            return 0;
+        });
+    }
+
+    private static Command Remove(Shell shell)
+    {
+        var names = Flags.Several("USER");
+        return new Command("rm", "Remove users, and end their open connections").Also("remove", "revoke")
+            .WithAction(shell, [names], (call, stop) => call.EachAsync(call.Get(names), async name =>
+        {
+            await call.Client.SendAsync(HttpMethod.Delete, $"{Route}/{EngineClient.Name(name)}", stop);
+            await shell.Out.WriteLineAsync(name);
+        }));
+    }
+
+    private static Command Update(Shell shell)
+    {
+        var (role, name) = (RoleFlag(), Flags.One("USER"));
+        var addStacks = Flags.List("--stack-add", "Add a stack", "stack");
+        var removeStacks = Flags.List("--stack-rm", "Remove a stack", "stack");
+        var addGrants = Flags.List("--grant-add", UserCredentialCommands.GrantWords, "grant");
+        var removeGrants = Flags.List("--grant-rm", "Remove a grant. Services that have used it keep running", "grant");
+        return new Command("update", "Change a user's role, stacks or grants, and end its open connections")
+            .WithAction(shell, [role, addStacks, removeStacks, addGrants, removeGrants, name], async (call, stop) =>
+        {
+            var wanted = ReadRole(call, role);
+            var path = $"{Route}/{EngineClient.Name(call.Get(name))}";
+            var user = await call.Client.GetAsync<ClusterUser>(path, stop);
+            var (old, isDeployer) = (user.Spec, (wanted ?? user.Spec.Role) == UserRole.Deployer);
+            string[] revoked = [.. (call.Get(removeGrants) ?? []).Select(UserGrants.Normalize)];
+            var spec = old with
+            {
+                Role = wanted ?? old.Role,
+                Stacks = Edit("stack", isDeployer ? old.Stacks : [], call.Get(removeStacks) ?? [], call.Get(addStacks)),
+                Grants = Edit("grant", isDeployer ? old.Grants : [], revoked, call.Get(addGrants)),
+            };
+            await call.Client.SendAsync(
+                HttpMethod.Post, FormattableString.Invariant($"{path}/update?version={user.Version.Index}"), spec, stop);
+            await shell.Out.WriteLineAsync(old.Name);
+            return 0;
+        });
+    }
+
+    /// <summary>A mistyped removal is an error: the admin would believe that the right is gone.</summary>
+    private static List<string> Edit(string noun, IReadOnlyList<string> old, string[] removed, string[]? added) =>
+        removed.Except(old, StringComparer.Ordinal).ToList() is [_, ..] missing
+            ? throw new CommandException($"the user has no {noun} {string.Join(" and no ", missing)}")
+            : [.. old.Except(removed, StringComparer.Ordinal), .. added ?? []];
+
+    private static Command WhoAmI(Shell shell)
+    {
+        var format = Flags.Format();
+        return new Command("whoami", "Show the name and the rights with which this client is served")
+            .WithAction(shell, [format], async (call, stop) =>
+        {
+            var self = await call.Client.GetAsync<UserSpec>("/orch/whoami", stop);
+            var listing = new Listing<UserSpec>(
+                [
+                    new("Name", "NAME", user => user.Name),
+                    new("Role", "ROLE", user => user.Role.ToWireName()),
+                    new("Stacks", "STACKS", user => string.Join(", ", user.Stacks)),
+                    new("Grants", "GRANTS", user => string.Join(", ", user.Grants)),
+                ],
+                ["Name", "Role", "Stacks", "Grants"]);
+            await call.WriteAsync(listing, [self], call.FormatOf(null, format));
+            return 0;
+        });
+    }
+
+    private static Listing<ClusterUser> Listing(DateTimeOffset now) => new(
+        [
+            new("ID", "ID", user => user.Id),
+            new("Name", "NAME", user => user.Spec.Name),
+            new("Role", "ROLE", user => user.Spec.Role.ToWireName()),
+            new("Stacks", "STACKS", user => string.Join(", ", user.Spec.Stacks)),
+            new("Grants", "GRANTS", user => string.Join(", ", user.Spec.Grants)),
+            new("CreatedAt", "CREATED", user => Humanized.Ago(user.CreatedAt, now)),
+        ],
+        ["Name", "Role", "Stacks", "Grants", "CreatedAt"]);
+}

@@ -1,0 +1,87 @@
+using System.CommandLine;
+using System.Text;
+using System.Text.Json.Nodes;
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Client.Contexts;
+using Orchestrator.Cli.Commands.Contexts;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Users;
+
+namespace Orchestrator.Cli.Commands.Users;
+
+/// <summary><c>orch user create</c> and <c>rotate</c>: they print a token, and can write a file for <c>docker context import</c>.</summary>
+internal static class UserCredentialCommands
+{
+    internal const string GrantWords = "Allow a deployer more than its own objects, as in network:proxy, bind-ro:/etc/localtime or port:25";
+
+    internal static Command Create(Shell shell)
+    {
+        var (role, hosts, output, name) = (UserCommands.RoleFlag(), Hosts(), Output(), Flags.One("NAME"));
+        var stacks = Flags.List("--stack", "A stack of a deployer. It need not exist yet", "stack");
+        var grants = Flags.List("--grant", GrantWords, "grant");
+        return new Command("create", "Create a user and print its token. It is shown only once")
+            .WithAction(shell, [role, stacks, grants, hosts, output, name], (call, stop) =>
+        {
+            var spec = new UserSpec
+            {
+                Name = call.Get(name),
+                Role = UserCommands.ReadRole(call, role) ?? throw new CommandException("--role is required: viewer, deployer or admin"),
+                Stacks = call.Get(stacks) ?? [],
+                Grants = call.Get(grants) ?? [],
+            };
+            var request = new UserRequest { Spec = spec, Hosts = call.Get(hosts) ?? [] };
+            return IssueAsync(call, spec.Name, $"{UserCommands.Route}/create", request, call.Get(output), stop);
+        });
+    }
+
+    internal static Command Rotate(Shell shell)
+    {
+        var (hosts, output, name) = (Hosts(), Output(), Flags.One("USER"));
+        return new Command("rotate", "Replace a user's token and file. The former ones are no longer valid")
+            .WithAction(shell, [hosts, output, name], (call, stop) => IssueAsync(
+                call, call.Get(name), $"{UserCommands.Route}/{EngineClient.Name(call.Get(name))}/rotate",
+                new() { Hosts = call.Get(hosts) ?? [] }, call.Get(output), stop));
+    }
+
+    private static Option<string[]> Hosts() =>
+        Flags.List("--address", "A name or an IP address at which the user reaches a manager (default: the managers' own)", "host");
+
+    private static Option<string?> Output() =>
+        Flags.Text("--output", "Also write a file for \"docker context import\" and \"orch context import\"", "file", "-o");
+
+    private static async Task<int> IssueAsync(
+        Invocation call, string name, string path, UserRequest request, string? output, CancellationToken stop)
+    {
+        // Created first: a wrong path must not leave a user whose key is lost.
+        await using var file = output is null ? null : ContextTransfer.CreatePrivate(Path.GetFullPath(output, call.Shell.Folder));
+        UserCredentials credentials;
+        try
+        {
+            credentials = await call.Client.SendAsync<UserRequest, UserCredentials>(HttpMethod.Post, path, request, stop);
+        }
+        catch when (file is not null)
+        {
+            File.Delete(file.Name);
+            throw;
+        }
+
+        var address = UserToken.Parse(credentials.Token)?.Addresses[0]
+            ?? throw new CommandException("the daemon has sent a token that this client cannot read");
+        await call.Shell.Out.WriteLineAsync(credentials.Token);
+        if (file is not null)
+            await file.WriteAsync(Archive(name, address, credentials), stop);
+        if (call.Shell.IsTerminal)
+        {
+            await call.Shell.Error.WriteLineAsync(
+                $"\nThis token is shown only once. With {EngineAddress.TokenVariable}=TOKEN, orch connects to {address} as {name}."
+                + (output is null ? "" : $"\nFor docker: docker context import cluster {ShellQuoting.Quote(output)}"));
+        }
+
+        return 0;
+    }
+
+    private static byte[] Archive(string name, string address, UserCredentials credentials) => ContextTransfer.Write(
+        new EngineContext(new JsonObject()) { Name = name, Description = $"user {name}", Host = $"tcp://{address}" },
+        new[] { ("ca.pem", credentials.Authority), ("cert.pem", credentials.Certificate), ("key.pem", credentials.Key) }
+            .Select(file => ($"tls/{ContextStore.Endpoint}/{file.Item1}", Encoding.ASCII.GetBytes(file.Item2 + "\n"))));
+}

@@ -1,0 +1,79 @@
+using Microsoft.AspNetCore.Http;
+using Orchestrator.Daemon.NodeProxy;
+using Orchestrator.Manager.Api;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Users;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Daemon.Users;
+
+/// <summary>
+/// Keeps deployers to the containers of their own tasks. It wraps the routes after <see cref="NodeProxyApi"/>, so it decides before a call
+/// is passed on: the other node knows no users, and trusts the manager.
+/// </summary>
+internal sealed class ContainerGuard(ISwarmNode node)
+{
+    /// <summary>The execs that deployers have created. Another one in the same container may be an admin's, and privileged.</summary>
+    private readonly ExecNodeCache execs = new();
+
+    internal void Wrap(ApiRouter router)
+    {
+        foreach (var route in NodeProxyRoutes.Containers)
+        {
+            var enters = router.PermissionOf(route.Method, route.Template) != Permission.ReadStack;
+            router.Around(route.Method, route.Template, inner => request => ContainerAsync(request, inner, route, enters));
+        }
+
+        foreach (var route in NodeProxyRoutes.Execs)
+        {
+            router.Around(route.Method, route.Template, inner => request =>
+                request.Deployer is { } deployer && execs.Find(Key(deployer, request.Argument("id"))) is null
+                    ? throw new ApiException(404, $"No such exec instance: {request.Argument("id")}")
+                    : inner(request));
+        }
+    }
+
+    /// <summary>With the version, so that an exec does not outlast the rights with which it was created.</summary>
+    private static string Key(ApiUser deployer, string exec) => FormattableString.Invariant(
+        $"{deployer.User.Id}/{deployer.User.Version.Index}/{exec}");
+
+    private Task ContainerAsync(ApiRequest request, ApiHandler inner, NodeProxyRoute route, bool enters)
+    {
+        if (request.User is { IsRedacted: true } && request.Flag("details"))
+            throw new ApiException(403, "a viewer gets no details of a log, because they may hold the values of variables");
+        if (request.Deployer is not { } deployer)
+            return inner(request);
+        var manager = node.Manager ?? throw new ApiException(503, node.NoManagerReason);
+        var naming = route.ShowsTasks ? TaskNaming.NotByTaskId : TaskNaming.Any;
+        var task = UserAccess.FindContainer(manager.Cluster.Current, deployer.Spec, request.Argument("id"), naming, enters);
+        var own = request.With("id", task);
+        return route.MakesExec ? CreateExecAsync(own, inner, deployer, manager.Self) : inner(own);
+    }
+
+    /// <summary>The body is written again from what was checked, so the node that runs the exec cannot read it differently.</summary>
+    private async Task CreateExecAsync(ApiRequest request, ApiHandler inner, ApiUser deployer, NodeId self)
+    {
+        var (http, wanted) = (request.Http, await request.BodyAsync<ExecCreateRequest>());
+        if (wanted.Privileged)
+            ApiUser.Demand(UserGrants.Refuse(deployer.Spec, "a privileged exec", UserGrants.Privileged));
+        using var body = new MemoryStream(ModelJson.Write(wanted));
+        using var response = new MemoryStream();
+        var client = http.Response.Body;
+        (http.Request.Body, http.Request.ContentLength, http.Response.Body) = (body, body.Length, response);
+        try
+        {
+            await inner(request);
+        }
+        finally
+        {
+            http.Response.Body = client;
+        }
+
+        if (http.Response.StatusCode == StatusCodes.Status201Created)
+            execs.Add(Key(deployer, ModelJson.Read<IdReply>(response.ToArray()).Id), self);
+        await client.WriteAsync(response.ToArray(), request.Stop);
+    }
+}

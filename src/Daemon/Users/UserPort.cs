@@ -1,0 +1,135 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Orchestrator.Daemon.Members;
+using Orchestrator.Daemon.Members.Identity;
+using Orchestrator.Manager;
+using Orchestrator.Manager.Api;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Http.Hijacking;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Users;
+using Orchestrator.Shared.Rpc;
+using Orchestrator.Shared.Security;
+
+namespace Orchestrator.Daemon.Users;
+
+/// <summary>The port at which a manager serves the Engine API to users. It is open while the cluster has a user.</summary>
+internal sealed class UserPort(ManagerHost manager, NodeIdentity own, SwarmParts parts)
+{
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(1);
+
+    private volatile SslStreamCertificateContext? certificate;
+    private string? issuedFor;
+    private HttpHost? host;
+
+    private IPEndPoint Endpoint => field ??= ClusterEndpoints.Parse(own.ListenAddr) is IPEndPoint cluster
+        ? new(cluster.Address, UserToken.PortFor(cluster.Port))
+        : throw new DaemonException($"this node's stored listen address '{own.ListenAddr}' is not a valid address");
+
+    internal async Task RunAsync(CancellationToken stop)
+    {
+        try
+        {
+            while (true)
+            {
+                var state = manager.Cluster.Current;
+                if (UserIssuer.FindPin(state) is not { } pin)
+                {
+                    await CloseAsync();
+                }
+                else
+                {
+                    var hosts = UserIssuer.ListHosts(state, [own.Address, Environment.MachineName, "localhost", "127.0.0.1", "::1"]);
+                    if (string.Join(' ', hosts.Prepend(pin)) is var wanted && wanted != issuedFor)
+                    {
+                        var issued = UserIssuer.IssueServer(state, hosts, parts.Time.GetUtcNow());
+                        (certificate, issuedFor) = (SslStreamCertificateContext.Create(issued, null, offline: true), wanted);
+                    }
+
+                    if (host is null && !await TryOpenAsync(stop))
+                    {
+                        await Task.Delay(RetryInterval, parts.Time, stop);
+                        continue;
+                    }
+                }
+
+                await manager.MembersChangedAsync(state, stop);
+            }
+        }
+        finally
+        {
+            await CloseAsync();
+        }
+    }
+
+    private async Task<bool> TryOpenAsync(CancellationToken stop)
+    {
+        try
+        {
+            host = await HttpHost.StartAsync(
+                server =>
+                {
+                    DaemonListeners.SetApiLimits(server);
+                    server.Listen(Endpoint, Configure);
+                },
+                parts.ServeUser, parts.Logs, stop);
+        }
+        catch (Exception failure) when (failure is IOException or SocketException)
+        {
+            Report($"the port for users, {Endpoint}, can't be opened: {failure.GetBaseException().Message}; stop the program that uses it");
+            return false;
+        }
+
+        Report(null);
+        parts.Log.UserPortOpen(Endpoint.ToString());
+        return true;
+    }
+
+    private void Configure(ListenOptions endpoint)
+    {
+        endpoint.Protocols = HttpProtocols.Http1;
+        endpoint.Use(next => connection =>
+        {
+            if (connection.Features.Get<IConnectionSocketFeature>()?.Socket is { } socket)
+                TcpKeepAlive.ForClients.Apply(socket);
+            return next(connection);
+        });
+        endpoint.UseTls(() => new(Handshake(), () => null), parts.Time, parts.Log);
+        endpoint.UseHijack();
+    }
+
+    /// <summary>TLS proves that the client has the key of its certificate. Each call then looks that certificate up in the state.</summary>
+    private SslServerAuthenticationOptions Handshake() => new()
+    {
+        EnabledSslProtocols = SslProtocols.Tls13,
+        AllowTlsResume = false,
+        AllowRenegotiation = false,
+        ApplicationProtocols = [MutualTls.Http11],
+        ServerCertificateContext = certificate,
+        ClientCertificateRequired = true, // asks for a certificate, but also accepts a client without one
+        CertificateChainPolicy = CertificateTrust.Policy([], DateTimeOffset.UnixEpoch),
+        RemoteCertificateValidationCallback = static (_, presented, chain, _) => presented is null || chain is not null,
+    };
+
+    private async Task CloseAsync()
+    {
+        if (issuedFor is not null)
+            Report(null);
+        issuedFor = null;
+        if (host is not { } open)
+            return;
+        host = null;
+        using var timeout = new CancellationTokenSource(ShutdownTimeout, parts.Time);
+        await open.StopAsync(timeout.Token);
+        await open.DisposeAsync();
+    }
+
+    private void Report(string? problem) =>
+        parts.Worker.Conditions.Set(ConditionTypes.UserPortClosed, FormattableString.Invariant($"{Endpoint.Port}/tcp"), problem);
+}

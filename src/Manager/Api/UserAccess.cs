@@ -1,0 +1,50 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Users;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model.Users;
+
+namespace Orchestrator.Manager.Api;
+
+/// <summary>Finds users and their rights in the cluster's state, for the parts of the daemon that have no access to it.</summary>
+public static class UserAccess
+{
+    public static string Hash(X509Certificate2 certificate) => Convert.ToHexStringLower(SHA256.HashData(certificate.RawDataMemory.Span));
+
+    /// <summary>The user whose token or certificate has this hash; null if none has.</summary>
+    /// <remarks>The time of the comparison says something about a hash, which does not help to find the credential.</remarks>
+    public static ClusterUser? FindUser(ClusterState state, string hash, bool isToken) =>
+        state.Users.Values.FirstOrDefault(stored => (isToken ? stored.Login.TokenHash : stored.Login.CertificateHash) == hash)?.User;
+
+    /// <param name="current">Returns the newest state: a stream or a build asks long after its call began.</param>
+    public static ApiUser Describe(ClusterUser user, Func<ClusterState> current)
+    {
+        DeployerScope? cached = null;
+        return new(user)
+        {
+            OwnsService = id => Scope().OwnsService(new(id)),
+            RefuseImageUse = image => ImagePolicy.RefuseUse(Scope(), image),
+            RefuseImageName = image => ImagePolicy.RefuseName(Scope(), image),
+        };
+
+        DeployerScope Scope() => current() is var state && cached is { } known && ReferenceEquals(known.State, state)
+            ? known
+            : cached = new(state, user.Spec);
+    }
+
+    /// <summary>The full name of the deployer's task that a reference to a container means. That name never means another task.</summary>
+    /// <param name="enters">The deployer wants the container's programs or files, and so gets all that the container can reach.</param>
+    /// <exception cref="ApiException">404: it is none of the deployer's. 403: the container has more rights than the deployer.</exception>
+    public static string FindContainer(ClusterState state, UserSpec user, string reference, TaskNaming naming, bool enters)
+    {
+        if (TaskContainers.TryFind(DeployerView.Build(state, user), reference, naming) is not { } task)
+            throw new ApiException(404, $"No such container: {reference}");
+        var service = state.Services[task.ServiceId];
+        var running = service with { Spec = service.Spec with { TaskTemplate = task.Spec } };
+        return enters && new ServicePolicy(new(state, user), state, running).CheckAccess().ToList() is [_, ..] problems
+            ? throw new ApiException(
+                403, $"the container of {TaskText.Name(task)} has more rights than user {user.Name}: {string.Join("; ", problems)}")
+            : TaskText.Name(task);
+    }
+}

@@ -1,0 +1,20 @@
+using Orchestrator.Manager.State.Users;
+using Orchestrator.Shared.Model.Users;
+
+namespace Orchestrator.Manager.State.Commands;
+
+/// <summary>A change of the cluster's users.</summary>
+internal abstract record UserCommand : Command;
+
+/// <summary>Adds a user.</summary>
+/// <param name="Authority">The issuer of its credentials. The first user's becomes the cluster's.</param>
+internal sealed record CreateUser(string Id, UserSpec Spec, UserLogin Login, UserAuthority Authority) : UserCommand;
+
+/// <summary>Replaces a user's role, stacks and grants, if the user is still at the given version.</summary>
+internal sealed record UpdateUser(string Id, ulong Version, UserSpec Spec) : UserCommand;
+
+/// <summary>Replaces a user's credentials.</summary>
+internal sealed record RotateUser(string Id, UserLogin Login) : UserCommand;
+
+/// <summary>Removes a user, and with the last one the users' CA.</summary>
+internal sealed record RemoveUser(string Id) : UserCommand;

@@ -1,0 +1,60 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Users;
+
+namespace Orchestrator.Manager.State.Users;
+
+/// <summary>The objects and names that belong to a deployer in one state.</summary>
+internal sealed class DeployerScope(ClusterState state, UserSpec user)
+{
+    internal ClusterState State => state;
+
+    internal UserSpec User => user;
+
+    /// <summary>Passes over all services, so it is made only for a change that names a volume or an image.</summary>
+    internal UsedNames Used => field ??= new(state, user);
+
+    internal bool OwnsService(ServiceId id) => state.Services.GetValueOrDefault(id) is { } service && user.Owns(service.Spec.Labels);
+
+    /// <summary>
+    /// The stack that a name such as <c>shop_web</c> belongs to; null if none. Of the stacks <c>shop</c> and <c>shop_eu</c>, the longer one
+    /// has <c>shop_eu_web</c>.
+    /// </summary>
+    internal string? StackOf(string name)
+    {
+        for (var end = name.LastIndexOf('_'); end > 0; end = name.LastIndexOf('_', end - 1))
+        {
+            if (IsStack(name[..end]))
+                return name[..end];
+        }
+
+        return null;
+    }
+
+    internal bool OwnsName(string name) => StackOf(name) is { } stack && user.HasStack(stack);
+
+    /// <summary>Whether a stack of this name has services or a history, or is reserved for a deployer.</summary>
+    internal bool IsStack(string name) => user.HasStack(name) || state.StackHistories.ContainsKey(name)
+        || state.ServiceIndex.InStack(name).Any() || state.Users.Values.Any(other => other.User.Spec.HasStack(name));
+
+    internal Problem Foreign(string subject) => new("", $"{subject} is not part of a stack of user {user.Name}");
+
+    /// <summary>An object needs the label of one of the user's stacks. A new one also needs a name of that stack.</summary>
+    /// <param name="former">The labels that the object had; null for a new one.</param>
+    internal IEnumerable<Problem> CheckIdentity(
+        string noun, string name, IReadOnlyDictionary<string, string> labels, IReadOnlyDictionary<string, string>? former)
+    {
+        var (stack, named) = (labels.GetValueOrDefault(StackSpec.NamespaceLabel), StackOf(name));
+        if (stack is null || !user.HasStack(stack))
+        {
+            var wanted = named is not null && user.HasStack(named) ? named : user.Stacks[0];
+            yield return new("Labels", $"{noun} {name} must be part of a stack of user {user.Name}: "
+                + $"deploy it with the stack, or give it the label {StackSpec.NamespaceLabel}={wanted}");
+        }
+        else if (former?.GetValueOrDefault(StackSpec.NamespaceLabel) != stack && named != stack)
+        {
+            yield return new("Name", named is null
+                ? $"the name of {noun} {name} must begin with {stack}_"
+                : $"the name of {noun} {name} belongs to stack {named}");
+        }
+    }
+}

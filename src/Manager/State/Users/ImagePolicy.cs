@@ -1,0 +1,75 @@
+using System.Globalization;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Users;
+
+namespace Orchestrator.Manager.State.Users;
+
+/// <summary>
+/// Decides which images a deployer may use and name. A stack has the names <c>STACK_…</c> on the hosts, and the repositories <c>STACK</c>
+/// and <c>STACK/…</c> in the cluster's registry. Nodes pull from both without a login, so the name is all that protects an image.
+/// </summary>
+internal static class ImagePolicy
+{
+    /// <summary>The reason why the deployer may not run or read the image; null if it may.</summary>
+    internal static string? RefuseUse(DeployerScope scope, string reference)
+    {
+        // A host takes such a text for the beginning of an id.
+        if (reference.All(char.IsAsciiHexDigit) || !ImageReference.TryParse(reference, out var image, out _)
+            || image!.FamiliarRepository == "sha256")
+            return $"'{reference}' must be the name of an image, with its tag: an id could be that of another stack's image";
+        if (IsGranted(scope, image))
+            return null;
+
+        // A host finds content by its digest, under whatever name.
+        var isForeign = IsForeign(scope, image) || (image.Digest is not null
+            && scope.Used.WithSameDigest(image).Any(other => !IsGranted(scope, other) && IsForeign(scope, other)));
+        return isForeign
+            ? UserGrants.Refuse(scope.User, $"the image {image.FamiliarRepository} is not one of the user's stacks, and", Grant(image))
+            : null;
+    }
+
+    /// <summary>The reason why the deployer may not build, tag or push an image under this name; null if it may.</summary>
+    internal static string? RefuseName(DeployerScope scope, string reference) =>
+        !ImageReference.TryParse(reference, out var image, out var problem) ? problem
+        : IsOwn(scope, image!) && !scope.Used.IsForeignImage(image!) ? null
+        : UserGrants.Refuse(
+            scope.User, $"the name {image!.FamiliarRepository} is not one of the user's, such as {scope.User.Stacks[0]}_app, and",
+            $"{UserGrants.Build}:{image.FamiliarRepository}");
+
+    /// <summary>Whether nodes may take the domain for the cluster's registry. They know more of their own names than the state.</summary>
+    internal static bool MayBeClusterRegistry(RegistrySpec? registry, string domain)
+    {
+        if (registry is null)
+            return false;
+        var colon = domain.LastIndexOf(':');
+        var port = colon >= 0 && int.TryParse(domain.AsSpan(colon + 1), CultureInfo.InvariantCulture, out var number) ? number : (int?)null;
+        return ((port ?? 443) == registry.Port && domain != RegistryNames.Hub)
+            || string.Equals(port is null ? domain : domain[..colon], registry.Route, StringComparison.OrdinalIgnoreCase);
+    }
+
+    private static string Grant(ImageReference image) => $"{UserGrants.Image}:{image.FamiliarRepository}";
+
+    private static bool IsGranted(DeployerScope scope, ImageReference image) =>
+        UserGrants.Allow(scope.User, Grant(image)) || UserGrants.Allow(scope.User, $"{UserGrants.Build}:{image.FamiliarRepository}");
+
+    private static bool IsPlainName(ImageReference image) => !image.FamiliarRepository.Contains('/', StringComparison.Ordinal);
+
+    private static bool IsOwn(DeployerScope scope, ImageReference image) => IsPlainName(image)
+        ? scope.OwnsName(image.FamiliarRepository)
+        : MayBeClusterRegistry(scope.State.Registry?.Spec, image.Domain) && scope.User.HasStack(image.Path.Split('/')[0]);
+
+    private static bool IsForeign(DeployerScope scope, ImageReference image)
+    {
+        if (IsPlainName(image))
+        {
+            return scope.StackOf(image.FamiliarRepository) is { } stack
+                && (!scope.User.HasStack(stack) || scope.Used.IsForeignImage(image));
+        }
+
+        var registry = scope.State.Registry?.Spec;
+        return MayBeClusterRegistry(registry, image.Domain)
+            ? !IsOwn(scope, image) && !registry!.Mirrors.Any(mirror => mirror.Folder == image.Path.Split('/')[0])
+            : scope.Used.HasForeignLogin(image);
+    }
+}

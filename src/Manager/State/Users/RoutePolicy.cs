@@ -1,0 +1,54 @@
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Routes.Traefik;
+using Orchestrator.Shared.Model.Users;
+
+namespace Orchestrator.Manager.State.Users;
+
+/// <summary>
+/// Decides which routes a deployer may have. A host name belongs to the stacks that use it first, with all of its paths: a longer path
+/// would take their requests and cookies.
+/// </summary>
+internal static class RoutePolicy
+{
+    private const string Where = "Orch.Routes";
+
+    internal static IEnumerable<Problem> Check(DeployerScope scope, ClusterState after, Service service)
+    {
+        var found = after.RouteIndex.Read(service);
+        List<string?> refusals = [];
+        foreach (var route in found.Routes.Concat(found.Withheld))
+        {
+            var isHeld = scope.State.RouteIndex.Claiming(route).Any(holder => scope.OwnsService(holder.Id));
+            if (!isHeld && Describe(scope, route) is { } subject)
+                refusals.Add(UserGrants.Refuse(scope.User, subject, $"{UserGrants.Route}:{route.Host}"));
+            refusals.AddRange(RoutedService.SecretsOf(route).Select(name => ServicePolicy.RefuseUse(scope, after.SecretNamed(name))));
+        }
+
+        // A middleware may hold password hashes, or a header with a token that the proxy would send to the deployer's task.
+        refusals.AddRange(found.SharedMiddlewares.Where(name => scope.State.RouteIndex.Defining(name).Any(id => !scope.OwnsService(id)))
+            .Select(name => UserGrants.Refuse(scope.User, $"the middleware {name} of another stack", UserGrants.Traefik)));
+        if (!after.RouteIndex.Config.TraefikLabels && TraefikLabels.AreUsedBy(service.Spec))
+            refusals.Add(UserGrants.Refuse(scope.User, "a label for Traefik, which can claim any host,", UserGrants.Traefik));
+        return refusals.OfType<string>().Distinct(StringComparer.Ordinal).Select(refusal => new Problem(Where, refusal));
+    }
+
+    /// <summary>A service that defines a middleware changes the routes of all services that use one of that name.</summary>
+    internal static IEnumerable<Problem> CheckOthers(DeployerScope scope, ClusterState after) =>
+        from change in after.RouteIndex.ByService.ChangesSince(scope.State.RouteIndex.ByService)
+        where scope.State.Services.ContainsKey(change.Key) && !scope.OwnsService(change.Key)
+        select new Problem(Where, $"user {scope.User.Name} may not change the routes of service {(change.Before ?? change.After)!.Name}");
+
+    /// <summary>The subject of the refusal; null if the host is free.</summary>
+    private static string? Describe(DeployerScope scope, HttpRoute route)
+    {
+        if (route.Host.Contains('*', StringComparison.Ordinal) || AddressText.TryRead(route.Host, out _))
+            return $"the route {route.Host}, which is not for one host name,";
+        string[] hosts = route.Host.Split('.', 2) is [_, var parent] ? [route.Host, $"*.{parent}"] : [route.Host];
+        return hosts.SelectMany(host => scope.State.RouteIndex.ByHost.GetValueOrDefault(host)?.Keys ?? []).All(scope.OwnsService)
+            ? null
+            : $"the host {route.Host} is used outside of the user's stacks, and";
+    }
+}

@@ -1,0 +1,119 @@
+using System.Globalization;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Users;
+
+namespace Orchestrator.Manager.State.Users;
+
+/// <summary>
+/// Checks a stored spec against a deployer's rights. The whole spec has to pass, not only its changes: a new image in a service to which an
+/// admin gave the host's files would get those files too.
+/// </summary>
+/// <param name="after">The state with the service, and with the objects that were created with it.</param>
+internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Service service)
+{
+    private const string Container = "TaskTemplate.ContainerSpec";
+    private const string Networks = "TaskTemplate.Networks";
+
+    /// <summary>Lower ports are those of the host's own servers, such as ssh. A published port takes their connections.</summary>
+    private const int FirstFreePort = 1024;
+
+    /// <summary>The usual ports of the Engine API, of the cluster and its users, and of the tunnels.</summary>
+    private static readonly int[] OwnPorts = [2375, 2376, 2377, 2378, 4789];
+
+    private ContainerSpec Spec => service.Spec.TaskTemplate.ContainerSpec ?? new();
+
+    internal IEnumerable<Problem> Check() =>
+    [
+        .. CheckAccess(),
+        .. At($"{Container}.Image", [ImagePolicy.RefuseUse(scope, Spec.Image)]),
+        .. At($"{Container}.Labels", Spec.Labels.Select(RefuseLabel)),
+        .. At(Networks, service.Spec.TaskTemplate.Networks.SelectMany(RefuseNames)),
+        .. At("EndpointSpec.Ports", (service.Spec.EndpointSpec?.Ports ?? []).Select(RefusePort)),
+        .. At("Orch.DependsOn", (service.Spec.Orch?.DependsOn ?? []).Select(RefuseDependency)),
+        .. RoutePolicy.Check(scope, after, service),
+    ];
+
+    /// <summary>The problems of everything that a program in the container can use.</summary>
+    internal IEnumerable<Problem> CheckAccess() =>
+    [
+        .. SpecMemberPolicy.Check(scope.User, service.Spec),
+        .. HostAccessPolicy.Check(scope.User, service.Spec.TaskTemplate),
+        .. At($"{Container}.Mounts", Spec.Mounts.SelectMany(mount => MountPolicy.Refuse(scope, after, service.Spec, mount))),
+        .. At($"{Container}.Secrets", Spec.Secrets.Select(used => RefuseUse(scope, after.FindPayload(used.SecretId)))),
+        .. At($"{Container}.Configs", Spec.Configs.Select(used => RefuseUse(scope, after.FindPayload(used.ConfigId)))),
+        .. At(Networks, service.Spec.TaskTemplate.Networks.Select(RefuseNetwork)),
+    ];
+
+    /// <param name="payload">Null: it does not exist, which Apply refuses by itself.</param>
+    internal static string? RefuseUse(DeployerScope scope, StoredPayload? payload) =>
+        payload is null || scope.User.Owns(payload.Content.Labels)
+            ? null
+            : UserGrants.Refuse(
+                scope.User, $"{payload.Noun} {payload.Content.Name} is not part of the user's stacks, and",
+                $"{(payload is Secret ? UserGrants.Secret : UserGrants.Config)}:{payload.Content.Name}");
+
+    internal static IEnumerable<Problem> At(string where, IEnumerable<string?> refusals) =>
+        refusals.OfType<string>().Select(refusal => new Problem(where, refusal));
+
+    /// <summary>Monitoring tools and <c>ps</c> take these labels for the truth.</summary>
+    private string? RefuseLabel(KeyValuePair<string, string> label) =>
+        label.Key.StartsWith("com.docker.swarm.", StringComparison.Ordinal)
+        || (label.Key == StackSpec.NamespaceLabel && !scope.User.HasStack(label.Value))
+            ? $"the label {label.Key} would make the container look like one of another stack"
+            : null;
+
+    private Network? Find(NetworkAttachmentConfig attachment) =>
+        after.Networks.GetValueOrDefault(new(attachment.Target)) ?? PredefinedNetworks.Find(attachment.Target);
+
+    private string? RefuseNetwork(NetworkAttachmentConfig attachment) =>
+        Find(attachment) is { } network && (scope.User.Owns(network.Labels) || attachment.Target == "none")
+            ? null
+            : UserGrants.Refuse(
+                scope.User, $"network {Find(attachment)?.Name ?? attachment.Target} is not part of the user's stacks, and",
+                $"{UserGrants.Network}:{Find(attachment)?.Name ?? attachment.Target}");
+
+    /// <summary>An alias on a shared network would get the connections that other stacks make to that name on any network.</summary>
+    private IEnumerable<string?> RefuseNames(NetworkAttachmentConfig attachment)
+    {
+        if (Find(attachment) is not { } network || scope.User.Owns(network.Labels) || RefuseNetwork(attachment) is not null)
+            yield break;
+        if (attachment.DriverOpts.Count > 0)
+            yield return $"only an admin can set addresses or options on the shared network {network.Name}";
+        var taken = (
+            from other in scope.State.Services.Values
+            where !scope.User.Owns(other.Spec.Labels) && other.Spec.TaskTemplate.Networks.Any(n => n.Target == attachment.Target)
+            let stack = other.Spec.Labels.GetValueOrDefault(StackSpec.NamespaceLabel, "")
+            from peer in scope.State.ServiceIndex.InStack(stack).Append(other)
+            from name in peer.Spec.TaskTemplate.Networks.SelectMany(n => n.Aliases).Append(peer.Spec.Name)
+            select name).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var own = service.Spec.Labels.GetValueOrDefault(StackSpec.NamespaceLabel);
+        foreach (var alias in attachment.Aliases)
+        {
+            var isOwn = scope.OwnsName(alias) || ($"{own}_{alias}" == service.Spec.Name && scope.StackOf(alias) is null);
+            if (!isOwn || taken.Contains(alias) || alias.Contains('.', StringComparison.Ordinal))
+            {
+                yield return UserGrants.Refuse(
+                    scope.User, $"the alias {alias} on the shared network {network.Name}, which another stack may use,",
+                    $"{UserGrants.Alias}:{alias}");
+            }
+        }
+    }
+
+    private string? RefusePort(PortConfig port)
+    {
+        var number = port.PublishedPort;
+        var isTaken = number < FirstFreePort || OwnPorts.Contains(number) || number == after.Swarm?.DataPathPort
+            || after.NodeIndex.Managers.Values.Any(manager => ManagerAddresses.PortsOf(manager).Contains(number))
+            || after.ServiceIndex.References.Publishing(number).Any(id => !scope.User.Owns(after.Services[id].Spec.Labels));
+        var text = number.ToString(CultureInfo.InvariantCulture);
+        return number != 0 && isTaken
+            ? UserGrants.Refuse(scope.User, $"port {text}, which the hosts or other stacks may use,", $"{UserGrants.Port}:{text}")
+            : null;
+    }
+
+    private string? RefuseDependency(ServiceDependency needed) =>
+        (after.ServiceIndex.Named(needed.Service) is { } other ? scope.User.Owns(other.Spec.Labels) : scope.OwnsName(needed.Service))
+            ? null
+            : scope.Foreign($"service {needed.Service}").Message;
+}

@@ -1,0 +1,90 @@
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Users;
+
+namespace Orchestrator.Manager.State.Users;
+
+/// <summary>
+/// Decides whether a user may make a change. It judges the objects that the command has changed, not the request: references are resolved
+/// by then, and a rollback or a secret's new version is checked like a deploy. A command or an object that is not named here is refused.
+/// </summary>
+/// <remarks>Apply depends on the results of this directory, so a change here needs a <see cref="ClusterCapability"/>.</remarks>
+internal static class UserPolicy
+{
+    internal static List<Problem> Check(
+        UserSpec user, Command command, ClusterState before, ClusterState after, IEnumerable<ObjectChange> changes)
+    {
+        // The first client that asks for the private CA's certificate creates that CA, whatever its role.
+        if (user.Role == UserRole.Admin || command is SetPrivateCa)
+            return [];
+        if (user.Role != UserRole.Deployer || !IsForDeployers(command))
+            return [new("", $"user {user.Name} is a {user.Role.ToWireName()}, and may not make this change")];
+        var stack = command switch { DeployStack deploy => deploy.Name, RestoreStack restore => restore.Name, _ => null };
+        if (stack is not null && !user.HasStack(stack))
+            return [new("", $"user {user.Name} may not use stack {stack}")];
+        var scope = new DeployerScope(before, user);
+        return
+        [
+            .. changes.SelectMany(change => CheckChange(scope, after, change)
+                .Select(problem => stack is null ? problem : problem with { Where = $"{Locate(change)}.{problem.Where}".Trim('.') })),
+            .. RoutePolicy.CheckOthers(scope, after),
+        ];
+    }
+
+    private static bool IsForDeployers(Command command) => command is CreateService or UpdateService or ControlUpdate or RemoveService
+        or RestoreService or DeployStack or RestoreStack or CreateNetwork or RemoveNetwork or CreateSecret or UpdateSecret or RemoveSecret
+        or CreateConfig or UpdateConfigLabels or RemoveConfig or ReplacePayload;
+
+    private static string Locate(ObjectChange change) => (change.After ?? change.Before) switch
+    {
+        Service service => $"services.{service.Spec.Name}",
+        Network network => $"networks.{network.Name}",
+        StoredPayload payload => $"{payload.Noun}s.{payload.Content.Name}",
+        _ => "",
+    };
+
+    private static IEnumerable<Problem> CheckChange(DeployerScope scope, ClusterState after, ObjectChange change) => change switch
+    {
+        { Before: Service old } when !scope.User.Owns(old.Spec.Labels) => [scope.Foreign($"service {old.Spec.Name}")],
+        { Before: Network old } when !scope.User.Owns(old.Labels) => [scope.Foreign($"network {old.Name}")],
+        { Before: StoredPayload old } when !scope.User.Owns(old.Content.Labels) => [scope.Foreign($"{old.Noun} {old.Content.Name}")],
+        { Before: Network or StoredPayload, After: null } or { After: Service { PendingDelete: true } } => [],
+        { Before: Service old, After: Service service } when ReferenceEquals(old.Spec, service.Spec) => [],
+        { After: Service service } =>
+        [
+            .. scope.CheckIdentity("service", service.Spec.Name, service.Spec.Labels, (change.Before as Service)?.Spec.Labels),
+            .. new ServicePolicy(scope, after, service).Check(),
+        ],
+        { After: Network network } => [.. scope.CheckIdentity("network", network.Name, network.Labels, null), .. Check(scope, network)],
+        { After: StoredPayload payload } => Check(scope, payload),
+        { After: ServiceTask task } when scope.OwnsService(task.ServiceId) => [],
+        { After: StoredClusterVolume volume } => [new("", $"cluster volume {volume.Name} needs an admin, who creates it and grants it")],
+        _ => [new("", $"user {scope.User.Name} may change only services, networks, secrets and configs of its stacks")],
+    };
+
+    private static IEnumerable<Problem> Check(DeployerScope scope, Network network)
+    {
+        if (network.Driver != "overlay" || network.Ingress)
+            yield return new("Driver", "only an admin can create a network that is not a plain overlay network");
+        foreach (var option in network.Options.Keys.Where(key => key is not (NetworkEncryption.Option or NetworkMtu.Option)))
+            yield return new("Options", $"only an admin can set the option '{option}'");
+        if (network.Ipam is not { Config.Count: 0, Driver: "" or "default", Options: null or { Count: 0 } }
+            && UserGrants.Refuse(scope.User, "a choice of addresses", UserGrants.Subnets) is { } refusal)
+            yield return new("IPAM", refusal);
+    }
+
+    /// <summary>A new version has another id, so the former one is found by its name.</summary>
+    private static IEnumerable<Problem> Check(DeployerScope scope, StoredPayload payload)
+    {
+        var spec = payload.Content;
+        StoredPayload? former = payload is Secret ? scope.State.SecretNamed(spec.Name) : scope.State.ConfigNamed(spec.Name);
+        foreach (var problem in scope.CheckIdentity(payload.Noun, spec.Name, spec.Labels, former?.Content.Labels))
+            yield return problem;
+        if (spec is SecretSpec { Driver.Name.Length: > 0 })
+            yield return new("Driver", "only an admin can give a secret a driver");
+        if (spec.Labels.ContainsKey(BuildWatch.Marker))
+            yield return new("Labels", "only an admin can watch a branch: the managers build and deploy it with their own rights");
+    }
+}

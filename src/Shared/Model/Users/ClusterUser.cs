@@ -1,0 +1,74 @@
+using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
+
+namespace Orchestrator.Shared.Model.Users;
+
+/// <summary>An identity with which a person or a job uses the cluster. Not in the Engine API.</summary>
+public sealed record ClusterUser
+{
+    /// <summary>Begins a user's name in the audit trail and in histories, which also name users of a host and certificates.</summary>
+    public const string CallerPrefix = "user:";
+
+    [JsonPropertyName("ID")] public required string Id { get; init; }
+    public ObjectVersion Version { get => field ?? new(0); init; } = new(0);
+    public DateTimeOffset CreatedAt { get; init; }
+    public DateTimeOffset UpdatedAt { get; init; }
+    public required UserSpec Spec { get; init; }
+
+    [JsonIgnore] public string CallerName => CallerPrefix + Spec.Name;
+}
+
+/// <summary>A user's name and rights.</summary>
+public sealed record UserSpec
+{
+    public string Name { get => field ?? ""; init; } = "";
+    public UserRole Role { get; init; }
+
+    /// <summary>The stacks of a deployer. They need not exist yet.</summary>
+    public IReadOnlyList<string> Stacks { get; init => field = value ?? []; } = [];
+
+    /// <summary>The exceptions that an admin has made for a deployer: see <see cref="UserGrants"/>.</summary>
+    public IReadOnlyList<string> Grants { get; init => field = value ?? []; } = [];
+
+    /// <summary>Whether the labels put their object into one of the user's stacks.</summary>
+    public bool Owns(IReadOnlyDictionary<string, string> labels) =>
+        labels.GetValueOrDefault(StackSpec.NamespaceLabel) is { } stack && HasStack(stack);
+
+    public bool HasStack(string name) => Stacks.Contains(name, StringComparer.Ordinal);
+}
+
+/// <summary>The roles of users. A spec without one has the weakest.</summary>
+[JsonConverter(typeof(StrictEnumConverter<UserRole>))]
+public enum UserRole
+{
+    [JsonStringEnumMemberName("viewer")] Viewer,
+    [JsonStringEnumMemberName("deployer")] Deployer,
+    [JsonStringEnumMemberName("admin")] Admin,
+}
+
+/// <summary>Body of <c>POST /orch/users/create</c> and, without a spec, of <c>POST /orch/users/{name}/rotate</c>.</summary>
+public sealed record UserRequest
+{
+    public UserSpec? Spec { get; init; }
+
+    /// <summary>Names or addresses at which the user reaches the managers; empty: the managers' own addresses.</summary>
+    public IReadOnlyList<string> Hosts { get; init => field = value ?? []; } = [];
+}
+
+/// <summary>The credentials of a user. The cluster keeps only their hashes, so they are shown once.</summary>
+public sealed record UserCredentials
+{
+    /// <summary>The text of a <see cref="UserToken"/>.</summary>
+    public required string Token { get; init; }
+
+    /// <summary>The CA of the managers' certificates at the users' port, as PEM.</summary>
+    public required string Authority { get; init; }
+
+    /// <summary>For clients that cannot send a token, as PEM.</summary>
+    public required string Certificate { get; init; }
+
+    public required string Key { get; init; }
+
+    /// <summary>Without the secrets.</summary>
+    public override string ToString() => "credentials of a user";
+}

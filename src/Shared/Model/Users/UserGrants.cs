@@ -1,0 +1,97 @@
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Shared.Model.Users;
+
+/// <summary>The grants of deployers, each <c>KIND</c> or <c>KIND:VALUE</c>. docs/users.md says what each allows.</summary>
+/// <remarks>Apply depends on the results, so a change here needs a <see cref="ClusterCapability"/>.</remarks>
+public static class UserGrants
+{
+    public const string Alias = "alias";
+    public const string Backups = "backups";
+    public const string Bind = "bind";
+    public const string ReadOnlyBind = "bind-ro";
+    public const string Build = "build";
+    public const string Capability = "capability";
+    public const string Config = "config";
+    public const string Device = "device";
+    public const string HostNamespaces = "host-namespaces";
+    public const string HostResources = "host-resources";
+    public const string Image = "image";
+    public const string LogDriver = "log-driver";
+    public const string Network = "network";
+    public const string Port = "port";
+    public const string Privileged = "privileged";
+    public const string RemoteSources = "remote-sources";
+    public const string Route = "route";
+    public const string Secret = "secret";
+    public const string SecurityOptions = "security-options";
+    public const string Subnets = "subnets";
+    public const string Sysctl = "sysctl";
+    public const string Traefik = "traefik";
+    public const string Volume = "volume";
+    public const string VolumeDrivers = "volume-drivers";
+
+    /// <summary>Each kind as it is written, with a placeholder for its value.</summary>
+    public static IReadOnlyList<string> Forms { get; } =
+    [
+        $"{Alias}:NAME", Backups, $"{Bind}:PATH", $"{ReadOnlyBind}:PATH", $"{Build}:REPOSITORY", $"{Capability}:NAME", $"{Config}:NAME",
+        $"{Device}:PATH", HostNamespaces, HostResources, $"{Image}:REPOSITORY", $"{LogDriver}:NAME", $"{Network}:NAME", $"{Port}:NUMBER",
+        Privileged, RemoteSources, $"{Route}:HOST", $"{Secret}:NAME", SecurityOptions, Subnets, $"{Sysctl}:NAME", Traefik,
+        $"{Volume}:NAME", VolumeDrivers,
+    ];
+
+    /// <param name="needed">A grant without a wildcard.</param>
+    public static bool Allow(UserSpec user, string needed) => user.Grants.Any(grant => grant == needed
+        || (grant.EndsWith('*') && needed.StartsWith(grant[..^1], StringComparison.Ordinal))
+        || (grant.StartsWith($"{Route}:*.", StringComparison.Ordinal) && needed.StartsWith($"{Route}:", StringComparison.Ordinal)
+            && needed.EndsWith(grant[$"{Route}:*".Length..], StringComparison.Ordinal)));
+
+    /// <summary>The refusal of something that only a grant allows; null if the user has the grant.</summary>
+    /// <param name="subject">The beginning of the sentence, such as <c>a privileged container</c>.</param>
+    public static string? Refuse(UserSpec user, string subject, string needed) => Allow(user, needed)
+        ? null
+        : $"{subject} needs a grant: an admin can run \"orch user update {user.Name} --grant-add {ShellQuoting.Quote(needed)}\"";
+
+    /// <summary>The spelling that is stored and compared.</summary>
+    public static string Normalize(string grant) => grant.Split(':', 2) switch
+    {
+        [Capability, not ("" or "*") and var name] => $"{Capability}:{CapabilityNames.FullName(name)}",
+        [Route, var host] => $"{Route}:{HostNames.Normalize(host) ?? host}",
+        [(Image or Build) and var kind, var name] when Repository(name) is { } repository => $"{kind}:{repository}",
+        _ => grant,
+    };
+
+    /// <summary>The problem of a normalized grant; null if it is valid.</summary>
+    public static string? Check(string grant)
+    {
+        var parts = grant.Split(':', 2);
+        if (Forms.FirstOrDefault(known => known.Split(':')[0] == parts[0]) is not { } form)
+            return $"'{grant}' is not a grant: use {string.Join(", ", Forms)}";
+        var isValid = (form.Split(':'), parts) switch
+        {
+            ([_], [_]) => true,
+            ([_, "PATH"], [_, var path]) => path.StartsWith('/') && !path.Contains('*', StringComparison.Ordinal)
+                && !path.Contains("{{", StringComparison.Ordinal),
+            ([_, _], [_, "*"]) => true,
+            ([_, "NUMBER"], [_, var number]) => number is [>= '1' and <= '9', ..] and { Length: <= 5 } && number.All(char.IsAsciiDigit),
+            ([Capability, _], [_, var name]) => CapabilityNames.IsKnown(name),
+            ([Route, _], [_, var host]) => HostNames.Normalize(host) is not null,
+            ([_, "REPOSITORY"], [_, var name]) => Repository(name.EndsWith('*') ? name[..^1] + "x" : name) is not null,
+            ([_, _], [_, [_, ..] name]) => !name[..^1].Contains('*', StringComparison.Ordinal),
+            _ => false,
+        };
+        return isValid && !grant.Any(char.IsControl) ? null : $"'{grant}' is not valid: write {form}{Hint(form)}";
+    }
+
+    private static string Hint(string form) => form.Split(':') switch
+    {
+        [_, "PATH"] => ", with one absolute path: a link in a folder could lead out of it, so there is no wildcard",
+        [_, "REPOSITORY"] => ", without a tag",
+        _ => "",
+    };
+
+    /// <summary>Null if the text is not the name of a repository, or has a tag or a digest.</summary>
+    private static string? Repository(string name) =>
+        ImageReference.TryParse($"{name}:tag", out var image, out _) ? image!.FamiliarRepository : null;
+}
