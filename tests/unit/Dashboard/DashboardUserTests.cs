@@ -34,7 +34,8 @@ public sealed class DashboardUserTests
         using var user = await LogInAsync(server, Token, HttpStatusCode.NoContent);
         isRemoved = true;
 
-        Assert.Contains("Log in", await GetAsync(user, ""), StringComparison.Ordinal);
+        using var page = await user.GetAsync("", CancellationToken.None);
+        Assert.Equal(HttpStatusCode.Unauthorized, page.StatusCode);
         (await LogInAsync(server, Token, HttpStatusCode.Forbidden)).Dispose();
     }
 

@@ -88,14 +88,17 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
             from name in peer.Spec.TaskTemplate.Networks.SelectMany(n => n.Aliases).Append(peer.Spec.Name)
             select name).ToHashSet(StringComparer.OrdinalIgnoreCase);
         var own = service.Spec.Labels.GetValueOrDefault(StackSpec.NamespaceLabel);
-        foreach (var alias in attachment.Aliases)
+        // The cluster's DNS also resolves the host names of tasks.
+        string[] names = Spec.Hostname is { Length: > 0 } hostname ? [.. attachment.Aliases, hostname] : [.. attachment.Aliases];
+        foreach (var written in names)
         {
+            var alias = UsedNames.Expand(written, service.Spec.Name);
             var isOwn = scope.OwnsName(alias) || ($"{own}_{alias}" == service.Spec.Name && scope.StackOf(alias) is null);
-            if (!isOwn || taken.Contains(alias) || alias.Contains('.', StringComparison.Ordinal))
+            if (!isOwn || taken.Contains(alias) || alias.AsSpan().ContainsAny('.', '{'))
             {
                 yield return UserGrants.Refuse(
-                    scope.User, $"the alias {alias} on the shared network {network.Name}, which another stack may use,",
-                    $"{UserGrants.Alias}:{alias}");
+                    scope.User, $"the name {written} on the shared network {network.Name}, which another stack may use,",
+                    $"{UserGrants.Alias}:{written}");
             }
         }
     }
@@ -107,6 +110,10 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
             || after.NodeIndex.Managers.Values.Any(manager => ManagerAddresses.PortsOf(manager).Contains(number))
             || after.ServiceIndex.References.Publishing(number).Any(id => !scope.User.Owns(after.Services[id].Spec.Labels));
         var text = number.ToString(CultureInfo.InvariantCulture);
+
+        // A rule for any other address would take the connections that a host or its containers make to it.
+        if (port.HostIp is not (null or "" or "0.0.0.0" or "127.0.0.1") && after.Nodes.Values.All(node => node.Status.Addr != port.HostIp))
+            return UserGrants.Refuse(scope.User, $"a port on {port.HostIp}, which is no node's address,", $"{UserGrants.Port}:{text}");
         return number != 0 && isTaken
             ? UserGrants.Refuse(scope.User, $"port {text}, which the hosts or other stacks may use,", $"{UserGrants.Port}:{text}")
             : null;

@@ -24,7 +24,7 @@ internal static class SpecMemberPolicy
         [typeof(ReplicatedJobMode)] = "MaxConcurrent TotalCompletions",
         [typeof(UpdateConfig)] = "Parallelism Delay FailureAction Monitor MaxFailureRatio Order",
         [typeof(EndpointSpec)] = "Mode Ports",
-        [typeof(PortConfig)] = "Name Protocol TargetPort PublishedPort? PublishMode HostIp",
+        [typeof(PortConfig)] = "Name Protocol TargetPort PublishedPort? PublishMode HostIp?",
         [typeof(NetworkAttachmentConfig)] = "Target? Aliases? DriverOpts?",
         [typeof(ServiceExtension)] = "DependsOn Canary StableAddresses Routes",
         [typeof(ServiceDependency)] = "Service? Condition Restart Optional",
@@ -36,9 +36,9 @@ internal static class SpecMemberPolicy
         [typeof(RateLimitConfig)] = "Requests Period Burst",
         [typeof(TaskSpec)] = "ContainerSpec ImageDigest Resources RestartPolicy Placement Networks LogDriver ForceUpdate Runtime?",
         [typeof(ContainerSpec)] =
-            "Image? Labels? Command Args Hostname Env Dir User Groups Privileges TTY OpenStdin ReadOnly Mounts StopSignal StopGracePeriod "
-            + "Healthcheck Hosts DNSConfig Secrets Configs OomScoreAdj? Isolation Init Sysctls? CapabilityAdd? CapabilityDrop Ulimits "
-            + "Hooks Orch",
+            "Image? Labels? Command Args Hostname? Env Dir User Groups Privileges TTY OpenStdin ReadOnly Mounts StopSignal "
+            + "StopGracePeriod Healthcheck Hosts DNSConfig Secrets Configs OomScoreAdj? Isolation Init Sysctls? CapabilityAdd? "
+            + "CapabilityDrop Ulimits Hooks Orch",
         [typeof(Privileges)] = "CredentialSpec SELinuxContext Seccomp AppArmor NoNewPrivileges UserNamespace?",
         [typeof(CredentialSpec)] = "Config! File! Registry!",
         [typeof(SeLinuxContext)] = $"Disable={Security} User={Security} Role={Security} Type={Security} Level={Security}",

@@ -43,7 +43,7 @@ internal sealed class UsedNames
         Login,
     }
 
-    /// <summary>Fills in the plain placeholders of a volume's name. Any other template stays as it is.</summary>
+    /// <summary>Fills in the plain placeholders of a volume's or a host's name. Any other template stays as it is.</summary>
     internal static string Expand(string source, string service) => !source.Contains("{{", StringComparison.Ordinal)
         ? source
         : VaryingFields.Aggregate(

@@ -310,7 +310,7 @@ public static class ClusterCapabilities
         StoredMembers =
         [
             "(kind=user-create)", "(kind=user-update)", "(kind=user-rotate)", "(kind=user-remove)", "snapshot.User",
-            "snapshot.UserAuthority", "UserId",
+            "snapshot.UserAuthority", "UserId", "Refusal.Kind=4",
         ],
     });
 

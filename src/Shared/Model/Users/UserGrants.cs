@@ -74,7 +74,7 @@ public static class UserGrants
             ([_, "PATH"], [_, var path]) => path.StartsWith('/') && !path.Contains('*', StringComparison.Ordinal)
                 && !path.Contains("{{", StringComparison.Ordinal),
             ([_, _], [_, "*"]) => true,
-            ([_, "NUMBER"], [_, var number]) => number is [>= '1' and <= '9', ..] and { Length: <= 5 } && number.All(char.IsAsciiDigit),
+            ([_, "NUMBER"], [_, var number]) => number is "0" or [>= '1' and <= '9', ..] && number.All(char.IsAsciiDigit),
             ([Capability, _], [_, var name]) => CapabilityNames.IsKnown(name),
             ([Route, _], [_, var host]) => HostNames.Normalize(host) is not null,
             ([_, "REPOSITORY"], [_, var name]) => Repository(name.EndsWith('*') ? name[..^1] + "x" : name) is not null,

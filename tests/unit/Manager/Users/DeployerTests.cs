@@ -139,6 +139,14 @@ public sealed class DeployerTests
     public Task A_deployer_cannot_take_another_stacks_name_on_a_shared_network() =>
         RefusedAsync(Service(task: "'Networks':[{'Target':'bank_net','Aliases':['DB']}]"), "alias:DB", "network:bank_net");
 
+    [Fact]
+    public Task A_deployer_cannot_take_that_name_as_its_host_name() =>
+        RefusedAsync(Service("'Hostname':'bank_db'", "'Networks':[{'Target':'bank_net'}]"), "alias:bank_db", "network:bank_net");
+
+    [Fact]
+    public Task A_deployer_cannot_publish_a_port_on_a_foreign_address() => RefusedAsync(
+        Service(service: "'EndpointSpec':{'Ports':[{'TargetPort':80,'PublishedPort':8443,'HostIp':'192.0.2.9'}]}"), "no node's address");
+
     [Theory]
     [InlineData("'Driver':'macvlan'", "a network of a host")]
     [InlineData("'Driver':'overlay','Options':{'com.docker.network.driver.overlay.vxlanid_list':'4097'}", "only an admin")]

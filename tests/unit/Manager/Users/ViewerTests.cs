@@ -31,7 +31,7 @@ public sealed class ViewerTests
         await scene.AdminAsync("PUT", "/orch/stacks/shop", Stack(Service(
             "'Env':['A=hunter2'],'Hooks':{'PostStart':[{'Command':['id'],'Env':['B=hunter2']}]},"
             + "'Labels':{'traefik.http.middlewares.a.basicauth.users':'ann:hunter2'},"
-            + "'Mounts':[{'Type':'volume','Source':'x','Target':'/x','VolumeOptions':{'DriverConfig':{'Options':{'o':'password=hunter2'}}}}]",
+            + "'Mounts':[{'Type':'volume','Source':'data','Target':'/x','VolumeOptions':{'DriverConfig':{'Options':{'o':'password=hunter2'}}}}]",
             service: "'Orch':{'Routes':[{'Host':'shop.example','Port':80,'RequestHeaders':{'X-Key':'hunter2'}}]}")));
         scene.Run();
 
@@ -64,7 +64,16 @@ public sealed class ViewerTests
     public void Every_member_of_a_viewers_responses_that_is_named_like_a_secret_is_hidden_or_known()
     {
         string[] words = ["Env", "Password", "Token", "Secret", "Key", "Data", "Credential", "Auth"];
-        string[] known = [];
+        string[] known =
+        [
+            // names of secrets
+            "VolumeBackupPolicy.Password", "VolumeBackupPolicy.Env", "ClusterVolumeSecret.Key", "ClusterVolumeSecret.Secret",
+            "SecretReference.SecretID", "SecretReference.SecretName", "HttpRoute.Key", "BasicAuthConfig.Secret",
+
+            // public, or never stored
+            "TlsInfo.CertIssuerPublicKey", "NodeDescription.TunnelKey", "ContainerNetworkSettings.SandboxKey", "ImageInspect.Author",
+            "Node.DataPathAddr", "SwarmCaOptions.SigningCAKey",
+        ];
         var allowed = RouteList.All().Where(route => ApiUser.Has(Orchestrator.Shared.Model.Users.UserRole.Viewer, route.Permission))
             .Select(route => RouteList.Describe(route).Replace("{name*}", "{name}", StringComparison.Ordinal));
         var (contracts, seen) = (ResponseList.Contracts(), new HashSet<Type>());
