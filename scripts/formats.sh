@@ -4,7 +4,7 @@
 # The checkout's layout is kept, so that the pages' links and the examples' relative paths work.
 copy_manual() { # DIRECTORY
     mkdir -p "$1/scripts"
-    cp -RP "$root"/{README.md,ARCHITECTURE.md,CONTRIBUTING.md,LICENSE,NOTICE,docs,examples} "$1/"
+    cp -RP "$root"/{*.md,LICENSE,NOTICE,docs,examples} "$1/"
     cp "$root/scripts/kernel.sh" "$1/scripts/" # for examples/appliance
     chmod -R u=rwX,go=rX "$1"
 }

@@ -24,6 +24,10 @@ part_git() {
     claim "a relative path and a branch" installs "9.3.1$build.*" orch feature/x
     claim "a short hash within a branch" installs "9.3.0$build${feature:0:8}" ./orch/.git "${feature:0:7}"
     claim "the full hash of a release" installs 9.1.0 /srv/orch "$release"
+    in_repository git switch --quiet --detach
+    commit_version 9.4.0
+    claim "a short hash on no branch" installs "9.4.0$build.*" orch "$(in_repository git rev-parse --short HEAD)"
+    in_repository git switch --quiet main
     claim "an unknown reference is refused, with the tags" \
         refuses "no branch, tag or commit 'v9.9'; its latest tags are v9.1.0" /tmp/install-from-git /srv/orch v9.9
     claim "an unknown hash is refused" refuses "no branch, tag or commit 'abcdef12'" /tmp/install-from-git /srv/orch abcdef12
