@@ -19,6 +19,7 @@ internal static partial class ErrorText
         error = ExitCode().Replace(error, match => Exit(match.Groups["code"].Value));
         error = MissingImage().Replace(error, "no manager has the image ${image}, and ${reason}");
         error = RegistryUrl().Replace(error, "");
+        error = RepeatedRegistryFailure().Replace(error, "${failure}");
         error = MissingBindSource().Replace(error, "the node has no ${path}, the source of a bind mount");
         error = NoNode().Replace(error, "no suitable node: ${reasons}");
         error = FailedUpdate().Replace(error, "${outcome}");
@@ -55,6 +56,10 @@ internal static partial class ErrorText
     [GeneratedRegex(@"(?<=\bregistry \S+) at https?://\S+(?= cannot be reached)", Options)]
     private static partial Regex RegistryUrl();
 
+    /// <summary>A registry that may lack TLS is tried with both schemes.</summary>
+    [GeneratedRegex(@"(?<failure>registry \S+ cannot be reached: [^;]+); \k<failure>", Options)]
+    private static partial Regex RepeatedRegistryFailure();
+
     [GeneratedRegex("""invalid mount config for type "bind": bind source path does not exist: (?<path>[^;(]*[^;( ])""", Options)]
     private static partial Regex MissingBindSource();
 
@@ -68,6 +73,7 @@ internal static partial class ErrorText
     private static partial Regex DaemonPrefix();
 
     [GeneratedRegex(
-        "unhealthy container: (?=(the|its) health check )|the (?<subject>update|rollback) is paused: (?=\\k<subject> paused)", Options)]
+        "(?<=^|: )task: |unhealthy container: (?=(the|its) health check )"
+        + @"|the (?<subject>update|rollback) is paused: (?=\k<subject> paused)", Options)]
     private static partial Regex RedundantPrefix();
 }

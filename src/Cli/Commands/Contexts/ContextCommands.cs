@@ -148,7 +148,8 @@ internal static class ContextCommands
     private static async Task WarnAsync(Invocation call, SelectedContext choice, string purpose)
     {
         if (EngineAddress.HostVariables.Contains(choice.ChosenBy))
-            await call.Shell.Error.WriteLineAsync($"Warning: {choice.ChosenBy} environment variable overrides the active context. {purpose} either set the global --context flag, or unset {choice.ChosenBy} environment variable.");
+            await call.Shell.WriteErrorAsync($"Warning: {choice.ChosenBy} environment variable overrides the active context. "
+                + $"{purpose} either set the global --context flag, or unset {choice.ChosenBy} environment variable.");
     }
 
     private sealed record Row(string Name, string Description, string Endpoint, string Error);

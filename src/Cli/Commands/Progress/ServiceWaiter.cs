@@ -65,6 +65,11 @@ internal sealed class ServiceWaiter(Invocation call)
         }
     }
 
+    /// <summary>The verdict names the conflicts of the services' own ports, so a terminal does not get them twice.</summary>
+    private NodeHealth ForDisplay(NodeHealth node) => call.Shell.ErrorIsTerminal && !IsScaling
+        ? node with { Conditions = [.. node.Conditions.Where(c => c.Type != ConditionTypes.PortConflict)] }
+        : node;
+
     /// <summary>Returns whether all services work.</summary>
     private async Task<bool> RunAsync(IReadOnlyList<string> ids, CancellationToken stop)
     {
@@ -95,7 +100,8 @@ internal sealed class ServiceWaiter(Invocation call)
                 seen = await EvaluateAsync();
             }
 
-            if (NodeHealth.Warnings(NodeHealth.FromNodes(watch.Nodes)).Where(warned.Add).ToList() is { Count: > 0 } warnings)
+            if (NodeHealth.Warnings(NodeHealth.FromNodes(watch.Nodes).Select(ForDisplay)).Where(warned.Add).ToList()
+                is { Count: > 0 } warnings)
             {
                 await call.WarnAsync(warnings);
                 lines.StartBelow();

@@ -41,11 +41,15 @@ internal static class ServiceQueries
         var proxy = StopDelayPlan.Explain(tasks, services.Values, nodes).Any()
             ? (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Proxy
             : null;
-        return (rows, rows.GroupBy(r => r.Task.ServiceId, r => r.Task).Where(own => services.ContainsKey(own.Key))
+        var warnings = rows.GroupBy(r => r.Task.ServiceId, r => r.Task).Where(own => services.ContainsKey(own.Key))
             .SelectMany(own => PortWarningPlan.Find(services[own.Key], own, troubled)
                 .Concat(QuorumWaitPlan.Explain(services[own.Key], own, nodes)))
             .Concat(StopDelayPlan.Explain(tasks, services.Values, nodes, proxy))
             .Concat(volumes.Where(v => VolumeText.Progress(v) is not null).Select(v => $"Volume {v.Volume.Name}: {VolumeText.Progress(v)}"))
-            .Concat(VolumeText.Warnings(volumes)));
+            .Concat(VolumeText.Warnings(volumes));
+
+        // On a terminal the table has each error in full.
+        var shown = (call.TableScreen() is null ? [] : rows).Select(r => TaskRow.Fault(r.Task.Status)).OfType<string>().ToHashSet();
+        return (rows, warnings.Where(warning => !shown.Any(error => warning.EndsWith(error, StringComparison.Ordinal))));
     }
 }

@@ -124,7 +124,7 @@ internal static class DiskUsage
             new("LocalVolumes", "LOCAL VOLUMES", c => c.Mounts.Count(m => m.Driver == "local").ToString(CultureInfo.InvariantCulture)),
             new("Size", "SIZE", c => Humanized.Size(c.SizeRw ?? 0)),
             new("RunningFor", "CREATED", c => Humanized.Ago(DateTimeOffset.FromUnixTimeSeconds(c.Created), now)),
-            new("Status", "STATUS", c => c.Status),
+            new("Status", "STATUS", c => c.Status) { Brief = Humanized.Abbreviate },
             new("Names", "NAMES", c => string.Join(',', c.Names.Select(n => n.TrimStart('/')))),
         ],
         ["ID", "Image", "Command", "LocalVolumes", "Size", "RunningFor", "Status", "Names"])

@@ -26,6 +26,10 @@ public sealed class ErrorTextTests
         "web.1: invalid mount config for type \"bind\": bind source path does not exist: /srv/my site (2 times)",
         "web.1: the node has no /srv/my site, the source of a bind mount (2 times)")]
     [InlineData("Error response from daemon: service web not found", "Error: service web not found")]
+    [InlineData(
+        "registry r:5000 at https://r:5000/ cannot be reached: refused; registry r:5000 at http://r:5000/ cannot be reached: refused",
+        "registry r:5000 cannot be reached: refused")]
+    [InlineData("db.1: task: the exit code is unknown", "db.1: the exit code is unknown")]
     [InlineData("the disk is full", "the disk is full")]
     public void An_error_begins_with_its_cause_and_gives_it_once(string error, string shown) =>
         Assert.Equal(shown, ErrorText.Simplify(error));
