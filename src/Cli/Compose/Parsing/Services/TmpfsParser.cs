@@ -28,7 +28,7 @@ internal static class TmpfsParser
         return mounts;
     }
 
-    private static (Mount Mount, List<string> Errors) With(Mount mount, string words)
+    internal static (Mount Mount, List<string> Errors) With(Mount mount, string words)
     {
         var options = new TmpfsOptions();
         var others = new List<IReadOnlyList<string>>();
