@@ -16,7 +16,8 @@ internal sealed class ImportCommand(Invocation call, ImportFlags flags, ImportRe
     internal static Command Create(Shell shell)
     {
         var flags = new ImportFlags();
-        return new Command("import", "Move a running Docker Swarm or Compose project into this cluster").WithAction(shell, flags.All, async (call, stop) =>
+        return new Command("import", "Move a running Docker Swarm or Compose project into this cluster").WithAction(
+            shell, flags.All, async (call, stop) =>
         {
             flags.Check(call);
             using var file = new ImportRecordFile(call.Config.Folder);
@@ -24,7 +25,8 @@ internal sealed class ImportCommand(Invocation call, ImportFlags flags, ImportRe
             if (call.Get(flags.From) is { } from)
                 return await command.ImportAsync(from, open, stop);
             if (open is null)
-                throw new CommandException($"no import is open ({file.Location} does not exist). Begin one: orch swarm import --from DOCKER_HOST");
+                throw new CommandException(
+                    $"no import is open ({file.Location} does not exist). Begin one: orch swarm import --from DOCKER_HOST");
             if (call.Get(flags.Back) || call.Get(flags.Finish))
                 return await command.EndAsync(open, stop);
             await shell.Out.WriteLineAsync($"{Status(open)}");
@@ -74,7 +76,8 @@ internal sealed class ImportCommand(Invocation call, ImportFlags flags, ImportRe
         foreach (var line in ImportText.Describe(source, steps))
             await call.Shell.Out.WriteLineAsync($"{line}");
         if (steps.Problems.Count > 0)
-            throw new CommandException($"The import cannot begin:\n{string.Join('\n', steps.Problems.Select(p => $"  - {ControlCharacters.Escape(p)}"))}");
+            throw new CommandException(
+                $"The import cannot begin:\n{string.Join('\n', steps.Problems.Select(p => $"  - {ControlCharacters.Escape(p)}"))}");
         if (isDryRun)
             return 0;
         await ConfirmAsync("Import?", stop);
@@ -96,14 +99,16 @@ internal sealed class ImportCommand(Invocation call, ImportFlags flags, ImportRe
         {
             // Docker's services are started before this cluster is needed, unless it has their data.
             if (ImportReturn.HasData(record.Phase) && !discards)
-                throw new CommandException($"{ImportSession.Describe(e)}\nTo go back without this cluster's data: orch swarm import --back --discard-writes");
+                throw new CommandException(
+                    $"{ImportSession.Describe(e)}\nTo go back without this cluster's data: orch swarm import --back --discard-writes");
         }
 
         if (ImportReturn.HasData(record.Phase))
         {
             var data = discards ? "Docker goes on with the data that it had, WITHOUT the writes since the import."
                 : "The volumes' data replaces that in Docker, and is then deleted here.";
-            await ConfirmAsync($"The services go back to {record.From}, as they were at the import, and are removed here. {data}\nGo back?", stop);
+            await ConfirmAsync(
+                $"The services go back to {record.From}, as they were at the import, and are removed here. {data}\nGo back?", stop);
         }
 
         if (discards)
@@ -118,7 +123,8 @@ internal sealed class ImportCommand(Invocation call, ImportFlags flags, ImportRe
         if (record.Phase != ImportPhase.Running)
             throw new CommandException(Status(record));
         await ClusterAsync(record, stop);
-        await ConfirmAsync($"These are removed from {record.From}: {ImportText.Join(record.Workloads.Select(w => w.Name))}.\nClose the way back?", stop);
+        await ConfirmAsync(
+            $"These are removed from {record.From}: {ImportText.Join(record.Workloads.Select(w => w.Name))}.\nClose the way back?", stop);
         try
         {
             foreach (var warning in await session.Source.RemoveAsync(record.Workloads, stop))
@@ -126,7 +132,8 @@ internal sealed class ImportCommand(Invocation call, ImportFlags flags, ImportRe
         }
         catch (Exception e) when (e is EngineUnreachableException or EngineException { Status: 503 })
         {
-            throw new CommandException($"Docker at {record.From} cannot be read: {DockerHosts.Cause(e)}\nIf it is gone for good, delete {file.Location}");
+            throw new CommandException(
+                $"Docker at {record.From} cannot be read: {DockerHosts.Cause(e)}\nIf it is gone for good, delete {file.Location}");
         }
 
         await session.RemoveHelpersAsync();
@@ -140,13 +147,15 @@ internal sealed class ImportCommand(Invocation call, ImportFlags flags, ImportRe
     {
         var url = call.Client.Address.Url;
         if ((await call.Client.GetAsync<VersionReply>("/version", stop)).Platform.Name != new VersionPlatform().Name)
-            throw new CommandException($"the daemon at {url} (set by {call.Client.Address.ChosenBy}) is not orch: name a manager of orch with -H");
+            throw new CommandException(
+                $"the daemon at {url} (set by {call.Client.Address.ChosenBy}) is not orch: name a manager of orch with -H");
         var id = (await call.Client.GetAsync<Swarm>("/swarm", stop)).Id;
         return open is null || open.Cluster == id ? id
             : throw new CommandException($"the open import from {open.From} is into the cluster {open.Cluster}, and {url} belongs to {id}");
     }
 
-    private static async Task CheckSourceAsync(DockerHosts docker, string cluster, string? project, IEnumerable<string> named, CancellationToken stop)
+    private static async Task CheckSourceAsync(
+        DockerHosts docker, string cluster, string? project, IEnumerable<string> named, CancellationToken stop)
     {
         DockerInfo info;
         try
@@ -164,15 +173,19 @@ internal sealed class ImportCommand(Invocation call, ImportFlags flags, ImportRe
                 throw new CommandException($"--from: {docker.From} is a manager of this cluster itself: name Docker's daemon");
             var hosts = (await docker.Main.GetAsync<IReadOnlyList<Node>>("/nodes", stop)).Select(SwarmSnapshotPlan.HostOf).ToList();
             if (named.FirstOrDefault(name => !hosts.Exists(host => host.Id == name || host.Name == name)) is { } unknown)
-                throw new CommandException($"--node {unknown}: the Swarm has only these nodes: {ImportText.Join(hosts.Select(host => host.Name))}");
+                throw new CommandException(
+                    $"--node {unknown}: the Swarm has only these nodes: {ImportText.Join(hosts.Select(host => host.Name))}");
             return;
         }
 
         var projects = await ComposeSource.ListAsync(docker.Main, stop);
         if (project is not null && projects.Contains(project))
             return;
-        throw new CommandException((project is null ? $"--from: {docker.From} is not a manager of a Swarm" : $"--project: {docker.From} has no project {project}")
-            + (projects.Count > 0 ? $". For one of its Compose projects, give --project: {ImportText.Join(projects)}" : ", and has no containers of Compose"));
+        throw new CommandException(
+            (project is null ? $"--from: {docker.From} is not a manager of a Swarm" : $"--project: {docker.From} has no project {project}")
+            + (projects.Count > 0
+                ? $". For one of its Compose projects, give --project: {ImportText.Join(projects)}"
+                : ", and has no containers of Compose"));
     }
 
     private async Task ConfirmAsync(string question, CancellationToken stop)

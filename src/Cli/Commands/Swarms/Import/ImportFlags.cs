@@ -13,7 +13,7 @@ internal sealed class ImportFlags
     internal Option<string?> Project { get; } = Flags.Text("--project", "Import this Compose project", "name");
 
     internal Option<string[]> Addresses { get; } =
-        Flags.List("--node", "The Docker daemon of a node of the Swarm (default: the node's address, in the way of --from)", "HOST=DOCKER_HOST");
+        Flags.List("--node", "The Docker daemon of a Swarm's node (default: its address, with the scheme of --from)", "HOST=DOCKER_HOST");
 
     internal Option<string[]> Map { get; } =
         Flags.List("--map", "The node that takes a Docker host's place (default: that with its hostname or address)", "HOST=NODE");
@@ -24,9 +24,11 @@ internal sealed class ImportFlags
 
     internal Option<bool> Yes { get; } = Flags.Switch("--yes", "Do not ask for confirmation", "-y");
 
-    internal Option<bool> Back { get; } = Flags.Switch("--back", "Copy the volumes back, start the services in Docker, and remove them here");
+    internal Option<bool> Back { get; } =
+        Flags.Switch("--back", "Copy the volumes back, start the services in Docker, and remove them here");
 
-    internal Option<bool> Discard { get; } = Flags.Switch("--discard-writes", "With --back: go on with the data that Docker had at the import");
+    internal Option<bool> Discard { get; } =
+        Flags.Switch("--discard-writes", "With --back: go on with the data that Docker had at the import");
 
     internal Option<bool> Finish { get; } = Flags.Switch("--finish", "Remove the stopped services from Docker, which closes the way back");
 
@@ -51,7 +53,8 @@ internal sealed class ImportFlags
             var pairs = (call.Get(flag) ?? []).Select(text => (Text: text, Parts: text.Split('=', 2))).ToList();
             problems.AddRange(pairs.Where(pair => pair.Parts is not [{ Length: > 0 }, { Length: > 0 }])
                 .Select(pair => $"invalid value '{pair.Text}' for {flag.Name}: write {flag.HelpName}"));
-            problems.AddRange(pairs.CountBy(pair => pair.Parts[0]).Where(host => host.Value > 1).Select(host => $"{flag.Name} names {host.Key} twice"));
+            problems.AddRange(
+                pairs.CountBy(pair => pair.Parts[0]).Where(host => host.Value > 1).Select(host => $"{flag.Name} names {host.Key} twice"));
         }
 
         if (problems.Count > 0)
@@ -59,5 +62,6 @@ internal sealed class ImportFlags
     }
 
     internal static Dictionary<string, string> Pairs(Invocation call, Option<string[]> flag) =>
-        (call.Get(flag) ?? []).Select(text => text.Split('=', 2)).ToDictionary(parts => parts[0], parts => parts[1], StringComparer.Ordinal);
+        (call.Get(flag) ?? []).Select(text => text.Split('=', 2))
+            .ToDictionary(parts => parts[0], parts => parts[1], StringComparer.Ordinal);
 }

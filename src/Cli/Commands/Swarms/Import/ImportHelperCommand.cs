@@ -15,7 +15,8 @@ internal static class ImportHelperCommand
             .WithAction(shell, [operation, folder], async (call, stop) =>
         {
             // Some operations delete the folder's files.
-            if (!shell.Environment.ContainsKey(Transfer.HelperImage.Variable) || !Enum.TryParse<HelperOperation>(call.Get(operation), out var known))
+            if (!shell.Environment.ContainsKey(Transfer.HelperImage.Variable)
+                || !Enum.TryParse<HelperOperation>(call.Get(operation), out var known))
                 throw new CommandException($"only \"orch swarm import\" runs {Name}, in a container of its own");
             await using var input = shell.OpenInput();
             await ImportHelper.RunAsync(known, call.Get(folder), "/tmp/copies", (input, shell.RawOut), shell.Time, stop);

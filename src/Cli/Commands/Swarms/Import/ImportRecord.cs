@@ -14,7 +14,9 @@ internal enum ImportPhase
     /// <summary>Docker runs everything. This cluster may have networks, secrets, configs, labels and parts of copies.</summary>
     Preparing,
 
-    /// <summary>Docker has the data, and its services may be stopped. This cluster may have complete copies, which no task has used.</summary>
+    /// <summary>
+    /// Docker has the data, and its services may be stopped. This cluster may have complete copies, which no task has used.
+    /// </summary>
     Stopping,
 
     /// <summary>This cluster has the data. Some of its services may not exist yet.</summary>
@@ -23,7 +25,9 @@ internal enum ImportPhase
     /// <summary>All services exist in this cluster.</summary>
     Running,
 
-    /// <summary>This cluster has the data, and its services may be stopped. Docker may have complete copies, which no task has used.</summary>
+    /// <summary>
+    /// This cluster has the data, and its services may be stopped. Docker may have complete copies, which no task has used.
+    /// </summary>
     Returning,
 
     /// <summary>Docker has the data again, and this cluster has none of the services.</summary>

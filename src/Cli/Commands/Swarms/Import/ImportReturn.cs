@@ -62,7 +62,8 @@ internal sealed class ImportReturn(ImportSession session)
         await copier.CopyAheadAsync(stop);
         session.Save(Record with { Phase = ImportPhase.Returning });
         await StopServicesAsync(stop);
-        if (await CurrentNodesAsync(stop) is var now && now.Zip(volumes).FirstOrDefault(v => v.First.Node != v.Second.Node).First is { } moved)
+        if (await CurrentNodesAsync(stop) is var now
+            && now.Zip(volumes).FirstOrDefault(v => v.First.Node != v.Second.Node).First is { } moved)
             throw new CommandException($"volume {moved.Name} has moved to another node during the copy");
         await copier.CopyFinalAsync(stop);
         await RemoveServicesAsync(stop);
@@ -87,23 +88,29 @@ internal sealed class ImportReturn(ImportSession session)
         catch (Exception e) when (e is EngineUnreachableException or EngineException { Status: >= 500 })
         {
             await ResumeDockerAsync(stop);
-            throw new CommandException($"{ImportSession.Describe(e)}\nDocker runs the services again. This cluster may run them too, and hold their ports.");
+            throw new CommandException(
+                $"{ImportSession.Describe(e)}\nDocker runs the services again. This cluster may run them too, and hold their ports.");
         }
     }
 
-    /// <summary>The volumes on their present nodes. A missing one must not go back: its empty replacement would overwrite Docker's.</summary>
+    /// <summary>
+    /// The volumes on their present nodes. A missing one must not go back: its empty replacement would overwrite Docker's.
+    /// </summary>
     private async Task<List<VolumeTransfer>> LocateVolumesAsync(CancellationToken stop)
     {
         var (volumes, present) = (await CurrentNodesAsync(stop), await cluster.VolumesAsync(stop));
         var problems = volumes.Where(volume => !present.Exists(p => p.Node == volume.Node && p.Volume.Name == volume.Name))
-            .Select(volume => $"volume {volume.Name} cannot be copied back: node {volume.Node} does not respond, or no longer has it").ToList();
+            .Select(volume => $"volume {volume.Name} cannot be copied back: node {volume.Node} does not respond, or no longer has it")
+            .ToList();
         var others = (await cluster.ServicesAsync(stop))
-            .Where(service => !service.Spec.Labels.ContainsKey(HelperImage.Label) && !Record.Services.Any(s => s.Name == service.Spec.Name));
+            .Where(service => !service.Spec.Labels.ContainsKey(HelperImage.Label)
+                && !Record.Services.Any(s => s.Name == service.Spec.Name));
         problems.AddRange(others.SelectMany(
             service => VolumeMounts.All(service.Spec.TaskTemplate).Where(mount => volumes.Exists(volume => volume.Name == mount.Source)),
             (service, mount) => $"service {service.Spec.Name} was not imported, but mounts the volume {mount.Source}: remove it first"));
         return problems.Count == 0 ? volumes : throw new CommandException(
-            $"{string.Join('\n', problems)}\nTo go back to the data that Docker had at the import: orch swarm import --back --discard-writes");
+            $"{string.Join('\n', problems)}\nTo go back to the data that Docker had at the import: "
+                + "orch swarm import --back --discard-writes");
     }
 
     private async Task<List<VolumeTransfer>> CurrentNodesAsync(CancellationToken stop)
@@ -146,13 +153,15 @@ internal sealed class ImportReturn(ImportSession session)
 
         if (Record.DiscardsWrites && Record.Volumes.Count > 0)
         {
-            session.Warn($"these volumes stay on their nodes, with the writes that Docker lacks: {ImportText.Join(Record.Volumes.Select(v => v.Name).Distinct())}");
+            var names = Record.Volumes.Select(volume => volume.Name).Distinct();
+            session.Warn($"these volumes stay on their nodes, with the writes that Docker lacks: {ImportText.Join(names)}");
         }
         else if (operations.Count > 0)
         {
             var present = await cluster.VolumesAsync(stop);
             var copier = new VolumeCopier(
-                session, [.. Record.Volumes.Where(v => present.Exists(p => p.Node == v.Node && p.Volume.Name == v.Name))], CopyDirection.ToDocker);
+                session, [.. Record.Volumes.Where(v => present.Exists(p => p.Node == v.Node && p.Volume.Name == v.Name))],
+                CopyDirection.ToDocker);
             await copier.OpenInOrchAsync(stop);
             foreach (var operation in operations)
                 await copier.RunInOrchAsync(operation, stop);

@@ -18,7 +18,8 @@ internal sealed class ImportRun(ImportSession session)
 
     /// <summary>Changes nothing.</summary>
     /// <param name="given">Nodes by host.</param>
-    internal async Task<(SourceSnapshot Source, ImportSteps Steps)> PlanAsync(IReadOnlyDictionary<string, string> given, CancellationToken stop)
+    internal async Task<(SourceSnapshot Source, ImportSteps Steps)> PlanAsync(
+        IReadOnlyDictionary<string, string> given, CancellationToken stop)
     {
         var source = await session.Source.ReadAsync(stop);
         var target = await cluster.ReadAsync(stop);
@@ -29,12 +30,16 @@ internal sealed class ImportRun(ImportSession session)
     /// <summary>A failure or Ctrl-C before the first service is created here leaves Docker running them all.</summary>
     internal async Task<int> RunAsync(SourceSnapshot source, ImportSteps steps, CancellationToken stop)
     {
-        var reader = steps.Secrets.Any(secret => secret.Data is null) ? SwarmSnapshotPlan.FindSecretHost(source, HelperImage.Machine) : null;
+        var reader = steps.Secrets.Any(secret => secret.Data is null)
+            ? SwarmSnapshotPlan.FindSecretHost(source, HelperImage.Machine)
+            : null;
         session.Save(session.Record with
         {
             Addresses = session.Docker.Addresses.ToDictionary(StringComparer.Ordinal),
-            HelperHosts = [.. steps.Volumes.Select(volume => volume.Host).Append(reader?.Id).OfType<string>().Distinct()],
-            Workloads = source.Workloads, Volumes = steps.Volumes, Labels = steps.Labels, Objects = TargetCluster.PathsOf(steps), Services = [],
+            HelperHosts = [.. steps.Volumes.Select(volume => volume.Host).Concat(steps.AnonymousVolumes.Select(volume => volume.Host))
+                .Append(reader?.Id).OfType<string>().Distinct()],
+            Workloads = source.Workloads, Volumes = steps.Volumes, Labels = steps.Labels, Objects = TargetCluster.PathsOf(steps),
+            Services = [],
         });
         try
         {
@@ -42,18 +47,21 @@ internal sealed class ImportRun(ImportSession session)
         }
         catch (Exception e)
         {
-            session.Warn(e is OperationCanceledException ? "the import was interrupted, and is undone" : "the import has failed, and is undone");
+            session.Warn(
+                e is OperationCanceledException ? "the import was interrupted, and is undone" : "the import has failed, and is undone");
             try
             {
                 await new ImportReturn(session).UndoAsync(CancellationToken.None);
             }
             catch (Exception second) when (ImportSession.IsFailure(second))
             {
-                throw new CommandException($"{ImportSession.Describe(e)}\nUndoing the import has failed too: {ImportSession.Describe(second)}\n"
+                throw new CommandException(
+                    $"{ImportSession.Describe(e)}\nUndoing the import has failed too: {ImportSession.Describe(second)}\n"
                     + "Try that again: orch swarm import --back");
             }
 
-            session.Report("Docker runs the services. Repeat the command to go on with the copies, or delete them: orch swarm import --back");
+            session.Report(
+                "Docker runs the services. Repeat the command to go on with the copies, or delete them: orch swarm import --back");
             throw;
         }
 
@@ -69,11 +77,13 @@ internal sealed class ImportRun(ImportSession session)
             await cluster.CreateServicesAsync(CancellationToken.None);
             session.Save(session.Record with { Phase = ImportPhase.Running });
             var awaited = (await cluster.ImportedAsync(stop))
-                .Where(service => session.Record.Services.Any(s => s.WasRunning && s.Name == service.Spec.Name)).Select(service => service.Id.Value);
+                .Where(service => session.Record.Services.Any(s => s.WasRunning && s.Name == service.Spec.Name))
+                .Select(service => service.Id.Value);
             var code = await new ServiceWaiter(session.Call) { IsScaling = true }.WaitAsync([.. awaited], "orch service ls", stop);
             session.Report(code != 0 ? "The services and their data are in this cluster, but not all of them run."
-                : stoppedAt is { } since ? $"All services run in this cluster, {session.Time.GetElapsedTime(since).TotalSeconds:0.0} s after their stop began."
-                : "All services run in this cluster.");
+                : stoppedAt is { } since
+                    ? $"All services run in this cluster, {session.Time.GetElapsedTime(since).TotalSeconds:0.0} s after their stop began."
+                    : "All services run in this cluster.");
             session.Report(NextSteps);
             return code;
         }
@@ -103,6 +113,7 @@ internal sealed class ImportRun(ImportSession session)
         await images.DownloadAsync(steps, specs, stop);
         var volumes = new VolumeCopier(session, steps.Volumes, CopyDirection.ToOrch);
         await Task.WhenAll(volumes.OpenInDockerAsync(stop), volumes.OpenInOrchAsync(stop));
+        await volumes.ProtectAsync(steps.AnonymousVolumes, stop);
         await volumes.CopyAheadAsync(stop);
         if (ImportPlan.FindChange(source, await session.Source.ReadAsync(stop)) is { } changed)
             throw new CommandException($"{changed} has changed in Docker since the plan was made");
@@ -110,7 +121,8 @@ internal sealed class ImportRun(ImportSession session)
         session.Save(session.Record with
         {
             Phase = ImportPhase.Stopping,
-            Services = [.. steps.Services.Zip(specs, (was, spec) => new ImportedService(spec.Name, Encoding.UTF8.GetString(ModelJson.Write(spec)), was.IsRunning))],
+            Services = [.. steps.Services.Zip(
+                specs, (was, spec) => new ImportedService(spec.Name, Encoding.UTF8.GetString(ModelJson.Write(spec)), was.IsRunning))],
         });
         session.Report("Stopping the services in Docker");
         stoppedAt = session.Time.GetTimestamp();

@@ -68,7 +68,9 @@ internal sealed class ImportSession(Invocation call, ImportRecordFile file, Impo
         }
     }
 
-    /// <summary>Removes the temporary services, containers and images, also those of a run that was killed. A failure is a warning.</summary>
+    /// <summary>
+    /// Removes the temporary services, containers and images, also those of a run that was killed. A failure is a warning.
+    /// </summary>
     internal async Task RemoveHelpersAsync()
     {
         var stop = CancellationToken.None;

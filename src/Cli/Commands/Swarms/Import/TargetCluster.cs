@@ -16,7 +16,8 @@ internal sealed class TargetCluster(ImportSession session)
 
     internal static IReadOnlyList<string> PathsOf(ImportSteps steps) =>
     [
-        .. steps.Secrets.Select(s => $"/secrets/{EngineClient.Name(s.Name)}"), .. steps.Configs.Select(c => $"/configs/{EngineClient.Name(c.Name)}"),
+        .. steps.Secrets.Select(s => $"/secrets/{EngineClient.Name(s.Name)}"),
+        .. steps.Configs.Select(c => $"/configs/{EngineClient.Name(c.Name)}"),
         .. steps.Networks.Select(n => $"/networks/{EngineClient.Name(n.Name)}"),
     ];
 
@@ -115,7 +116,8 @@ internal sealed class TargetCluster(ImportSession session)
                     break;
                 try
                 {
-                    await orch.SendAsync(HttpMethod.Post, $"/nodes/{own.Key}/update?version={node.Version.Index}", node.Spec with { Labels = labels }, stop);
+                    await orch.SendAsync(
+                        HttpMethod.Post, $"/nodes/{own.Key}/update?version={node.Version.Index}", node.Spec with { Labels = labels }, stop);
                     break;
                 }
                 catch (EngineException e) when (e.IsOutOfSequence)

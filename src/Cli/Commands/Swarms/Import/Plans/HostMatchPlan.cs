@@ -10,8 +10,9 @@ internal static class HostMatchPlan
 
     internal static bool TakesTasks(Node node) => node is { Status.State: NodeState.Ready, Spec.Availability: NodeAvailability.Active };
 
-    /// <summary>Whether Docker and orch run side by side on one machine.</summary>
-    internal static bool IsSameMachine(SourceHost host, Node node) => host.Name == NameOf(node) || host.Address == node.Status.Addr;
+    /// <summary>Whether Docker and orch run side by side. A hostname alone does not show that: a successor often gets it.</summary>
+    internal static bool IsSameMachine(SourceHost host, Node node) => host.Address == node.Status.Addr
+        || (host.Name == NameOf(node) && node.Description!.UsedRanges.Any(r => r.By.Contains(" on docker", StringComparison.Ordinal)));
 
     /// <param name="given">Nodes by host, each a name or an id.</param>
     internal static Dictionary<string, Node> Match(
@@ -21,7 +22,8 @@ internal static class HostMatchPlan
         foreach (var (host, node) in given)
         {
             if (!source.Hosts.Any(h => h.Id == host || h.Name == host))
-                findings.Problems.Add($"--map {host}={node}: Docker has only these hosts: {string.Join(", ", source.Hosts.Select(h => h.Name))}");
+                findings.Problems.Add(
+                    $"--map {host}={node}: Docker has only these hosts: {string.Join(", ", source.Hosts.Select(h => h.Name))}");
             if (!nodes.Exists(n => n.Id.Value == node || NameOf(n) == node))
                 findings.Problems.Add($"--map {host}={node}: only these nodes are up: {string.Join(", ", nodes.Select(NameOf))}");
         }
@@ -31,16 +33,18 @@ internal static class HostMatchPlan
         {
             var match = (given.GetValueOrDefault(host.Id) ?? given.GetValueOrDefault(host.Name)) is { } name
                 ? nodes.Find(n => n.Id.Value == name || NameOf(n) == name)
-                : nodes.Find(n => n.Status.Addr == host.Address && NameOf(n) == host.Name) ?? nodes.Find(n => IsSameMachine(host, n))
+                : nodes.Find(n => IsSameMachine(host, n)) ?? nodes.Find(n => NameOf(n) == host.Name)
                     ?? (nodes.Count == 1 && source.Hosts.Count == 1 ? nodes[0] : null);
             if (match is not null)
                 matches[host.Id] = match;
             Describe(host, match, findings);
         }
 
-        if (source.DataPathPort == target.DataPathPort && source.Hosts.Count > 1 && source.Hosts.Any(h => nodes.Exists(n => IsSameMachine(h, n))))
+        var isShared = source.Hosts.Any(host => nodes.Exists(node => IsSameMachine(host, node)));
+        if (source.DataPathPort == target.DataPathPort && source.Hosts.Count > 1 && isShared)
         {
-            findings.Problems.Add($"the Swarm and this cluster share hosts, and both have UDP port {source.DataPathPort} for their tunnels: "
+            findings.Problems.Add(
+                $"the Swarm and this cluster share hosts, and both have UDP port {source.DataPathPort} for their tunnels: "
                 + $"make this cluster with \"orch swarm init --data-path-port {source.DataPathPort + 2}\"");
         }
 
@@ -60,7 +64,8 @@ internal static class HostMatchPlan
                 if (present is null)
                     labels.Add(new(node.Id.Value, key, value));
                 else if (present != value)
-                    findings.Differences.Add($"node {NameOf(node)} keeps its label {key}={present}; in the Swarm, {host.Name} has {key}={value}");
+                    findings.Differences.Add(
+                        $"node {NameOf(node)} keeps its label {key}={present}; in the Swarm, {host.Name} has {key}={value}");
             }
         }
 
@@ -82,7 +87,8 @@ internal static class HostMatchPlan
         if (match is null)
             findings.Differences.Add($"no node takes the place and the labels of host {host.Name}; to name one: --map {host.Name}=NODE");
         else if (!IsSameMachine(host, match))
-            findings.Differences.Add($"clients of host {host.Name} have to connect to node {NameOf(match)} ({match.Status.Addr}): change DNS or the load balancer");
+            findings.Differences.Add($"clients of host {host.Name} have to connect to node {NameOf(match)} ({match.Status.Addr}): "
+                + "change DNS or the load balancer");
         if (match is not null && host.Availability != NodeAvailability.Active && TakesTasks(match))
             findings.Differences.Add($"node {NameOf(match)} takes tasks, although host {host.Name} takes none in the Swarm");
     }

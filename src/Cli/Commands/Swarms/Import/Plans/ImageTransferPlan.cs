@@ -29,7 +29,8 @@ internal static class ImageTransferPlan
             var users = source.Services.Where(service => service.Image == image.Name).ToList();
             var running = users.SelectMany(service => service.Tasks).Where(task => task.IsRunning).ToList();
             if (running.Select(task => source.ContainerOf(task)?.ImageId).OfType<string>().Distinct().Count() > 1 && !image.IsInRegistry)
-                findings.Differences.Add($"the hosts run different images as {image.Name}; all tasks get that of host {source.Host(image.Host!).Name}");
+                findings.Differences.Add(
+                    $"the hosts run different images as {image.Name}; all tasks get that of host {source.Host(image.Host!).Name}");
             if (image.IsInRegistry)
                 continue;
             if (image.Host is null)
@@ -38,11 +39,13 @@ internal static class ImageTransferPlan
                 if (unread is not null)
                     findings.Problems.Add($"image {image.Name} has to be copied from host {unread.Name}, but {unread.Problem}");
                 else
-                    findings.Differences.Add($"no host and no registry has the image {image.Name} of service {users[0].Name}, which cannot start");
+                    findings.Differences.Add(
+                        $"no host and no registry has the image {image.Name} of service {users[0].Name}, which cannot start");
             }
             else if (image.Pinned is not null)
             {
-                findings.Differences.Add($"the registry does not serve {Parse(image.Name)?.FamiliarRepository} to this cluster, so the image is copied. "
+                findings.Differences.Add(
+                    $"the registry does not serve {Parse(image.Name)?.FamiliarRepository} to this cluster, so the image is copied. "
                     + "Deploys use the copy until \"orch pull\" replaces it; for a private registry, log in and give --with-registry-auth");
             }
         }
@@ -57,7 +60,8 @@ internal static class ImageTransferPlan
             .Where(image => image.Id == source.ContainerOf(task)?.ImageId).Select(image => (task.Host, Image: image)));
         var named = source.Hosts.SelectMany(host => host.Images.Where(IsNamed).Select(image => (Host: host.Id, Image: image)));
         var (holder, found) = run.Concat(named).FirstOrDefault();
-        var digest = name?.Digest ?? found?.RepoDigests.Select(Parse).FirstOrDefault(known => known?.Repository == name?.Repository)?.Digest;
+        var digest = name?.Digest
+            ?? found?.RepoDigests.Select(Parse).FirstOrDefault(known => known?.Repository == name?.Repository)?.Digest;
         return new(text, holder, found?.Id, digest is null ? null : name!.Digest is null ? $"{name.Familiar}@{digest}" : text);
 
         bool IsNamed(ImageSummary image) => image.Id == text || (name is not null && (name.Digest is null

@@ -18,6 +18,11 @@ internal sealed record TargetSnapshot
     public IReadOnlyList<(string Node, string Name)> Volumes { get; init; } = [];
 }
 
+/// <summary>Both sides of an import.</summary>
+/// <param name="Matches">The node that takes each host's place, by the host's id.</param>
+/// <param name="Machine">The architecture of the helper's program.</param>
+internal sealed record ImportSides(SourceSnapshot Source, TargetSnapshot Target, IReadOnlyDictionary<string, Node> Matches, string Machine);
+
 /// <summary>All that an import does. It is carried out only if there are no problems.</summary>
 internal sealed record ImportSteps
 {
@@ -34,6 +39,7 @@ internal sealed record ImportSteps
     public IReadOnlyList<SourceService> Services { get; init; } = [];
     public IReadOnlyList<ImageTransfer> Images { get; init; } = [];
     public IReadOnlyList<VolumeTransfer> Volumes { get; init; } = [];
+    public IReadOnlyList<AnonymousVolume> AnonymousVolumes { get; init; } = [];
     public IReadOnlyList<string> Differences { get; init; } = [];
     public IReadOnlyList<string> Problems { get; init; } = [];
 }
@@ -58,6 +64,9 @@ internal sealed record VolumeTransfer(string Host, string SourceName, string Nod
     public IReadOnlyDictionary<string, string> Labels { get; init => field = value ?? FrozenDictionary<string, string>.Empty; } =
         FrozenDictionary<string, string>.Empty;
 }
+
+/// <summary>A volume that is not copied, but saved from the deletion with its task.</summary>
+internal sealed record AnonymousVolume(string Host, string Name);
 
 /// <summary>Collects the sentences of a plan.</summary>
 internal sealed class ImportFindings

@@ -5,12 +5,14 @@ using Orchestrator.Shared.Model.Rules;
 namespace Orchestrator.Cli.Commands.Swarms.Import.Plans;
 
 /// <summary>Adapts the parts of a service's spec that name Docker's hosts, or depend on them.</summary>
-/// <param name="matches">The node for each host.</param>
-/// <param name="nodes">All nodes, with the labels that they get.</param>
+/// <param name="sides">Its nodes have the labels that they get.</param>
 internal sealed class ServiceImportPlan(
-    SourceSnapshot source, IReadOnlyDictionary<string, Node> matches, IReadOnlyList<Node> nodes, IReadOnlyList<SourceVolumeUse> uses,
-    IReadOnlyList<VolumeTransfer> volumes, ImportFindings findings)
+    ImportSides sides, IReadOnlyList<SourceVolumeUse> uses, IReadOnlyList<VolumeTransfer> volumes, ImportFindings findings)
 {
+    private readonly SourceSnapshot source = sides.Source;
+    private readonly IReadOnlyDictionary<string, Node> matches = sides.Matches;
+    private readonly IReadOnlyList<Node> nodes = sides.Target.Nodes;
+
     internal SourceService Adapt(SourceService service)
     {
         var template = service.Spec.TaskTemplate;
@@ -19,10 +21,6 @@ internal sealed class ServiceImportPlan(
         var placement = template.Placement ?? new();
         placement = placement with { Constraints = [.. placement.Constraints.Select(constraint => Rename(service, constraint))] };
         placement = placement with { Constraints = [.. placement.Constraints, .. Restrict(service, placement)] };
-        var anonymous = service.Tasks.Select(source.ContainerOf).SelectMany(c => c?.Mounts ?? [])
-            .Where(point => point.Type == "volume" && !service.Mounts.Any(m => m.Target.TrimEnd('/') == point.Destination && VolumeTransferPlan.IsNamed(m)));
-        foreach (var path in anonymous.Select(point => point.Destination).Distinct())
-            Differs(service, $"LOSES the files of its anonymous volume at {path}, as with every new task in Swarm: copy them first if you need them");
         var mounts = container.Mounts.Select(mount => mount.Type == "bind" ? AdaptBind(service, mount) : AdaptVolume(service, mount));
         return service with
         {
@@ -39,7 +37,8 @@ internal sealed class ServiceImportPlan(
     private string Rename(SourceService service, string text)
     {
         if (PlacementConstraint.Parse(text, out _) is not { Key: "node.id" or "node.hostname" } constraint
-            || source.Hosts.FirstOrDefault(h => constraint.Value.Equals(constraint.Key == "node.id" ? h.Id : h.Name, StringComparison.OrdinalIgnoreCase))
+            || source.Hosts.FirstOrDefault(
+                h => constraint.Value.Equals(constraint.Key == "node.id" ? h.Id : h.Name, StringComparison.OrdinalIgnoreCase))
                 is not { } host
             || !matches.TryGetValue(host.Id, out var node) || NodeAttributes.GetValue(node, constraint.Key) is not { } value
             || value.Equals(constraint.Value, StringComparison.OrdinalIgnoreCase))
@@ -50,7 +49,8 @@ internal sealed class ServiceImportPlan(
     }
 
     /// <summary>
-    /// The cluster starts the task of an owned volume on that volume's node. Only constraints hold other tasks on the nodes with their data.
+    /// The cluster starts the task of an owned volume on that volume's node. Only constraints hold other tasks on the nodes with their
+    /// data.
     /// </summary>
     private List<string> Restrict(SourceService service, Placement placement)
     {
@@ -64,10 +64,12 @@ internal sealed class ServiceImportPlan(
         }
 
         var own = volumes.Where(volume => uses.Any(use => use.Service.Name == service.Name && use.Name == volume.Name)).ToList();
-        var ofTasks = service.Tasks.Where(task => task.IsRunning && matches.ContainsKey(task.Host)).Select(task => matches[task.Host].Id.Value).ToList();
+        var ofTasks = service.Tasks.Where(task => task.IsRunning && matches.ContainsKey(task.Host))
+            .Select(task => matches[task.Host].Id.Value).ToList();
         foreach (var volume in own.Where(volume => ofTasks.Contains(volume.Node) && !allowed.Exists(node => node.Id.Value == volume.Node)))
         {
-            findings.Problems.Add($"service {service.Name}: node {NameOf(volume.Node)} gets its volume {volume.Name}, but does not satisfy its "
+            findings.Problems.Add(
+                $"service {service.Name}: node {NameOf(volume.Node)} gets its volume {volume.Name}, but does not satisfy its "
                 + $"constraints ({constraints}). Give that node the role or the engine label, or name another with --map");
         }
 
@@ -89,27 +91,34 @@ internal sealed class ServiceImportPlan(
     private Mount AdaptBind(SourceService service, Mount mount)
     {
         var hosts = service.Tasks.Select(task => source.Host(task.Host)).DistinctBy(host => host.Id).ToList();
-        var elsewhere = hosts.Where(host => !matches.TryGetValue(host.Id, out var node) || !HostMatchPlan.IsSameMachine(host, node)).ToList();
+        var elsewhere = hosts.Where(host => !matches.TryGetValue(host.Id, out var node) || !HostMatchPlan.IsSameMachine(host, node))
+            .ToList();
         if (mount.Source is "/var/run/docker.sock" or "/run/docker.sock")
         {
             if (elsewhere.Count == hosts.Count)
                 return mount;
-            Differs(service, $"mounts {Client.EngineAddress.DefaultPath} in place of {mount.Source}, which is Docker's until you uninstall it");
+            Differs(
+                service, $"mounts {Client.EngineAddress.DefaultPath} in place of {mount.Source}, which is Docker's until you uninstall it");
             return mount with { Source = Client.EngineAddress.DefaultPath };
         }
 
         if (elsewhere.Count > 0)
-            Differs(service, $"mounts {mount.Source} of host {ImportText.Join(elsewhere.Select(host => host.Name))}, which is NOT copied: provide it on the nodes");
+            Differs(service, $"mounts {mount.Source} of host {ImportText.Join(elsewhere.Select(host => host.Name))}, which is NOT copied: "
+                + "provide it on the nodes");
         return mount;
     }
 
-    /// <summary>A volume that was created by hand has options that no spec names. Without them a node would create an empty local one.</summary>
+    /// <summary>
+    /// A volume that was created by hand has options that no spec names. Without them a node would create an empty local one.
+    /// </summary>
     private Mount AdaptVolume(SourceService service, Mount mount)
     {
-        if (uses.FirstOrDefault(use => use.Service.Name == service.Name && use.Mount.Target == mount.Target && !use.IsStored) is not { Volume: var volume })
+        if (uses.FirstOrDefault(use => use.Service.Name == service.Name && use.Mount.Target == mount.Target && !use.IsStored)
+            is not { Volume: var volume })
             return mount;
         Differs(service, volume.Driver == "local"
-            ? $"mounts {volume.Options.GetValueOrDefault("device")} as its volume {volume.Name}, which is not copied: the nodes have to reach it"
+            ? $"mounts {volume.Options.GetValueOrDefault("device")} as its volume {volume.Name}, which is not copied: "
+                + "the nodes have to reach it"
             : $"has its volume {volume.Name} in the plugin {volume.Driver}, which is not copied: the nodes need that plugin");
         return mount.VolumeOptions?.DriverConfig is { Name.Length: > 0 } or { Options.Count: > 0 } ? mount : mount with
         {

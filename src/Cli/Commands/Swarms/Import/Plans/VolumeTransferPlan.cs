@@ -36,7 +36,8 @@ internal static class VolumeTransferPlan
                     var name = source.ContainerOf(task)?.Mounts.FirstOrDefault(m => m.Destination == mount.Target.TrimEnd('/'))?.Name
                         ?? NameFor(service, mount, task.Slot);
                     if (host.Problem is not null)
-                        findings.Problems.Add($"service {service.Name} has its volume {mount.Source} on host {host.Name}, but {host.Problem}");
+                        findings.Problems.Add(
+                            $"service {service.Name} has its volume {mount.Source} on host {host.Name}, but {host.Problem}");
                     else if (host.Volumes.FirstOrDefault(volume => volume.Name == name) is { } volume)
                         uses.Add(new(service, mount, host, volume, NameFor(service, mount, task.Slot) ?? volume.Name));
                 }
@@ -58,24 +59,24 @@ internal static class VolumeTransferPlan
         return uses;
     }
 
-    internal static List<VolumeTransfer> Plan(
-        SourceSnapshot source, TargetSnapshot target, IReadOnlyList<SourceVolumeUse> uses, IReadOnlyDictionary<string, Node> nodes, string machine,
-        ImportFindings findings)
+    internal static List<VolumeTransfer> Plan(ImportSides sides, IReadOnlyList<SourceVolumeUse> uses, ImportFindings findings)
     {
-        var transfers = new List<VolumeTransfer>();
+        var (source, transfers) = (sides.Source, new List<VolumeTransfer>());
         foreach (var named in uses.Where(use => use.IsStored).GroupBy(use => use.Name).OrderBy(named => named.Key, StringComparer.Ordinal))
         {
-            var copies = named.DistinctBy(use => use.Host.Id).ToList();
+            var copies = named.DistinctBy(use => use.Host.Id).OrderBy(use => use.Host.Name, StringComparer.Ordinal).ToList();
             var isOwned = copies.Count == 1
-                && source.Services.SelectMany(s => s.Mounts.Where(m => named.Any(use => use.Mount.Source == m.Source)), (s, m) => (s.Spec.Mode, m))
+                && source.Services.SelectMany(
+                    s => s.Mounts.Where(m => named.Any(use => use.Mount.Source == m.Source)), (s, m) => (s.Spec.Mode, m))
                     .All(user => VolumeMounts.FindBlocker(user.m, user.Mode) is null);
             foreach (var use in copies)
             {
-                var node = nodes.GetValueOrDefault(use.Host.Id);
-                if (FindProblem(source, target, use, node, machine, isOwned) is { } problem)
+                var node = sides.Matches.GetValueOrDefault(use.Host.Id);
+                if (FindProblem(sides, use, node, isOwned) is { } problem)
                     findings.Problems.Add($"volume {use.Volume.Name} on host {use.Host.Name} {problem}");
                 else if (transfers.Exists(other => other.Name == use.Name && other.Node == node!.Id.Value))
-                    findings.Problems.Add($"several hosts have a volume {use.Name}, and node {HostMatchPlan.NameOf(node!)} can take only one: change --map");
+                    findings.Problems.Add(
+                        $"several hosts have a volume {use.Name}, and node {HostMatchPlan.NameOf(node!)} can take only one: change --map");
                 else
                     transfers.Add(new(use.Host.Id, use.Volume.Name, node!.Id.Value, use.Name, isOwned) { Labels = LabelsOf(use) });
             }
@@ -83,13 +84,39 @@ internal static class VolumeTransferPlan
 
         foreach (var host in source.Hosts)
         {
-            var others = host.Volumes.Where(v => !uses.Any(use => use.Host.Id == host.Id && use.Volume.Name == v.Name) && v.Name.Length != 64
-                && (source.Project is null || v.Labels.GetValueOrDefault(ComposeLabels.Project) == source.Project)).Select(v => v.Name).ToList();
+            var others = host.Volumes
+                .Where(v => !uses.Any(use => use.Host.Id == host.Id && use.Volume.Name == v.Name) && v.Name.Length != 64
+                    && (source.Project is null || v.Labels.GetValueOrDefault(ComposeLabels.Project) == source.Project))
+                .Select(v => v.Name).ToList();
             if (others.Count > 0)
-                findings.Differences.Add($"no imported task uses these volumes of host {host.Name}, so they stay behind: {ImportText.Join(others)}");
+                findings.Differences.Add(
+                    $"no imported task uses these volumes of host {host.Name}, so they stay behind: {ImportText.Join(others)}");
         }
 
         return transfers;
+    }
+
+    /// <summary>The anonymous volumes of a Swarm's running tasks. No later task gets them, and Docker deletes them with the stop.</summary>
+    internal static List<AnonymousVolume> FindAnonymous(SourceSnapshot source, ImportFindings findings)
+    {
+        var volumes = new List<AnonymousVolume>();
+        foreach (var service in source.Services)
+        {
+            var named = service.Mounts.Where(IsNamed).Select(mount => mount.Target.TrimEnd('/')).ToList();
+            foreach (var task in service.Tasks.Where(task => task.IsRunning))
+            {
+                var points = source.ContainerOf(task)?.Mounts ?? [];
+                foreach (var point in points.Where(point => point.Type == "volume" && !named.Contains(point.Destination)))
+                {
+                    volumes.Add(new(task.Host, point.Name!));
+                    findings.Differences.Add(
+                        $"service {service.Name} starts EMPTY at {point.Destination}, as each of its tasks in Swarm does. "
+                        + $"The present files stay on host {source.Host(task.Host).Name}, in the volume {point.Name}");
+                }
+            }
+        }
+
+        return volumes;
     }
 
     /// <summary>A name with the task's id in it names a new volume for every task.</summary>
@@ -111,8 +138,9 @@ internal static class VolumeTransferPlan
             ? $"it runs in slot {beyond.Slot}, and here its slots would end at {replicas}: scale it to {beyond.Slot} replicas first"
         : null;
 
-    private static string? FindProblem(SourceSnapshot source, TargetSnapshot target, SourceVolumeUse use, Node? node, string machine, bool isOwned)
+    private static string? FindProblem(ImportSides sides, SourceVolumeUse use, Node? node, bool isOwned)
     {
+        var (source, target, _, machine) = sides;
         if (node is null)
             return $"needs a node: join that host to this cluster, or name another node with --map {use.Host.Name}=NODE";
         var name = HostMatchPlan.NameOf(node);

@@ -27,7 +27,8 @@ internal static class ComposeLabels
 
     /// <summary>Whether the container belongs to a service of the project, and not to a <c>docker compose run</c>.</summary>
     internal static bool IsMember(IReadOnlyDictionary<string, string> labels, string project) =>
-        labels.GetValueOrDefault(Project) == project && labels.ContainsKey(Service) && labels.GetValueOrDefault(Prefix + "oneoff") != "True";
+        labels.GetValueOrDefault(Project) == project && labels.ContainsKey(Service)
+            && labels.GetValueOrDefault(Prefix + "oneoff") != "True";
 
     /// <summary>The user's labels and that of the stack. An object of another project, or of none, is external and gets no label.</summary>
     internal static IReadOnlyDictionary<string, string> ForStack(IReadOnlyDictionary<string, string> labels, string project) =>

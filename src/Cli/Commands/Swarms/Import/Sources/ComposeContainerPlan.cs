@@ -2,12 +2,13 @@ using Orchestrator.Cli.Compose.Parsing.Services;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Swarms.Import.Sources;
 
-/// <summary>Makes a task's container of a Compose container, without the settings that come from its image or from Docker's defaults.</summary>
+/// <summary>
+/// Makes a task's container of a Compose container, without the settings that come from its image or from Docker's defaults.
+/// </summary>
 internal static class ComposeContainerPlan
 {
     private const long DefaultShmSize = 64 << 20;
@@ -28,7 +29,7 @@ internal static class ComposeContainerPlan
         {
             Image = config.Image,
             Labels = ComposeLabels.ForStack(
-                config.Labels.Where(l => l.Key == ComposeLabels.Project || !image.Labels.Contains(l)).ToDictionary(StringComparer.Ordinal), project),
+                config.Labels.Where(l => l.Key == ComposeLabels.Project || !image.Labels.Contains(l)).ToDictionary(), project),
             Command = keepsEntrypoint ? [] : entrypoint.Count > 0 ? entrypoint : command,
             Args = (keepsEntrypoint ? command.SequenceEqual(image.Cmd ?? []) : entrypoint.Count == 0) ? [] : command,
             Env = [.. config.Env.Except(image.Env).OrderBy(entry => entry.Split('=')[0], StringComparer.Ordinal)],
@@ -37,8 +38,7 @@ internal static class ComposeContainerPlan
             User = Own(config.User, image.User),
             StopSignal = Own(config.StopSignal, image.StopSignal),
             StopGracePeriod = config.StopTimeout is >= 0 and var seconds ? TimeSpan.FromSeconds(seconds) : null,
-            Healthcheck = ModelJson.Digest(new ContainerSpec { Healthcheck = config.Healthcheck })
-                == ModelJson.Digest(new ContainerSpec { Healthcheck = image.Healthcheck }) ? null : config.Healthcheck,
+            Healthcheck = config.Healthcheck is { } check ? Own(check, image.Healthcheck ?? new()) : null,
             Tty = config.Tty,
             OpenStdin = config.OpenStdin,
             Groups = settings.GroupAdd,
@@ -53,7 +53,7 @@ internal static class ComposeContainerPlan
             DnsConfig = new() { Nameservers = settings.Dns, Search = settings.DnsSearch, Options = settings.DnsOptions },
             Privileges = Privileges(settings, differs),
             Mounts = [.. Mounts(container, project, host, replicas, differs)],
-            Secrets = [.. container.Secrets.Keys.Select(path => new SecretReference
+            Secrets = [.. container.Secrets.Keys.Order(StringComparer.Ordinal).Select(path => new SecretReference
             {
                 SecretName = SecretName(project, path), File = new() { Name = FileName(path), Mode = 0x124 },
             })],
@@ -66,7 +66,9 @@ internal static class ComposeContainerPlan
         Limits = new()
         {
             MemoryBytes = settings.Memory,
-            NanoCpus = settings.CpuQuota > 0 ? settings.CpuQuota * 1_000_000_000 / (settings.CpuPeriod > 0 ? settings.CpuPeriod : 100_000) : settings.NanoCpus,
+            NanoCpus = settings.CpuQuota > 0
+                ? settings.CpuQuota * 1_000_000_000 / (settings.CpuPeriod > 0 ? settings.CpuPeriod : 100_000)
+                : settings.NanoCpus,
             Pids = Math.Max(settings.PidsLimit ?? 0, 0),
         },
         Reservations = new() { MemoryBytes = settings.MemoryReservation },
@@ -75,6 +77,17 @@ internal static class ComposeContainerPlan
     private static string FileName(string path) => path[(path.LastIndexOf('/') + 1)..];
 
     private static string? Own(string? value, string? images) => string.IsNullOrEmpty(value) || value == images ? null : value;
+
+    /// <summary>Docker fills in each member of the check from the image's.</summary>
+    private static HealthConfig Own(HealthConfig check, HealthConfig images) => new()
+    {
+        Test = check.Test.SequenceEqual(images.Test) ? [] : check.Test,
+        Interval = check.Interval == images.Interval ? default : check.Interval,
+        Timeout = check.Timeout == images.Timeout ? default : check.Timeout,
+        Retries = check.Retries == images.Retries ? 0 : check.Retries,
+        StartPeriod = check.StartPeriod == images.StartPeriod ? default : check.StartPeriod,
+        StartInterval = check.StartInterval == images.StartInterval ? default : check.StartInterval,
+    };
 
     private static IEnumerable<string> Unsupported(ComposeContainer container)
     {
@@ -112,7 +125,8 @@ internal static class ComposeContainerPlan
     {
         var privileges = new Privileges { UserNamespace = Own(settings.UsernsMode, null) };
         // Docker adds the label's option to these containers itself, and stores a seccomp profile's text in place of its path.
-        foreach (var option in settings.SecurityOpt.Where(o => o != "label=disable" || !(settings.Privileged || settings.PidMode == "host")))
+        var isUnlabelled = settings.Privileged || settings.PidMode == "host";
+        foreach (var option in settings.SecurityOpt.Where(option => option != "label=disable" || !isUnlabelled))
         {
             var parsed = SecurityOptions.Add(privileges, option, profile => profile);
             if (parsed.Error is null)
@@ -124,7 +138,8 @@ internal static class ComposeContainerPlan
         return privileges;
     }
 
-    private static IEnumerable<Mount> Mounts(ComposeContainer container, string project, SourceHost host, int replicas, Action<string> differs)
+    private static IEnumerable<Mount> Mounts(
+        ComposeContainer container, string project, SourceHost host, int replicas, Action<string> differs)
     {
         var settings = container.Inspect.HostConfig;
         foreach (var point in container.Inspect.Mounts.OrderBy(m => m.Destination, StringComparer.Ordinal))
@@ -141,14 +156,16 @@ internal static class ComposeContainerPlan
                 // Compose keeps an anonymous volume when it replaces a container, and a service does not.
                 var path = string.Concat(point.Destination.Select(c => char.IsAsciiLetterOrDigit(c) ? c : '-')).Trim('-');
                 var name = $"{project}_{container.Service}-{path}{(replicas > 1 ? "-{{.Task.Slot}}" : "")}";
-                differs($"gets the volume {name} for its anonymous one at {point.Destination}: write it into your file, or a deploy starts without it");
+                differs($"gets the volume {name} for its anonymous one at {point.Destination}: write it into your file, "
+                    + "or a deploy starts without it");
                 yield return mount with { Source = name };
             }
             else if (point.Type == "volume")
             {
                 var labels = host.Volumes.FirstOrDefault(v => v.Name == point.Name)?.Labels ?? new VolumeOptions().Labels;
                 var options = requested?.VolumeOptions ?? new() { NoCopy = point.Mode.Contains("nocopy", StringComparison.Ordinal) };
-                yield return mount with { Source = point.Name, VolumeOptions = options with { Labels = ComposeLabels.ForStack(labels, project) } };
+                options = options with { Labels = ComposeLabels.ForStack(labels, project) };
+                yield return mount with { Source = point.Name, VolumeOptions = options };
             }
         }
 

@@ -23,7 +23,8 @@ internal static class ComposeSnapshotPlan
             var members = running.Count > 0 ? running : [.. group];
             var name = $"{project}_{group.Key}";
             if (members[0].Inspect.HostConfig.NetworkMode?.StartsWith("container:", StringComparison.Ordinal) == true)
-                problems.Add($"service {name} shares the network of another container, which a task cannot: change network_mode in its file");
+                problems.Add(
+                    $"service {name} shares the network of another container, which a task cannot: change network_mode in its file");
             var spec = Service(project, members, host, created, text => differences.Add($"service {name} {text}"));
             var tasks = members.Select((c, index) => new SourceTask(index + 1, host.Id, c.Inspect.Id, c.Inspect.State.Running));
             services.Add(new(spec with { Mode = new() { Replicated = new() { Replicas = (ulong)running.Count } } }, [.. tasks])
@@ -57,7 +58,8 @@ internal static class ComposeSnapshotPlan
     private static string[] PredefinedNames => ["host", "none", "bridge"];
 
     private static bool IsFinished(IEnumerable<ComposeContainer> containers) => containers.All(c =>
-        c.Inspect is { State: { Status: ContainerRunState.Exited, ExitCode: 0 }, HostConfig.RestartPolicy: null or { Name: "" or "no" or "on-failure" } });
+        c.Inspect.State is { Status: ContainerRunState.Exited, ExitCode: 0 }
+        && c.Inspect.HostConfig.RestartPolicy is null or { Name: "" or "no" or "on-failure" });
 
     private static string PolicyJson(ContainerRestartPolicy policy) => new System.Text.Json.Nodes.JsonObject
     {
@@ -95,7 +97,8 @@ internal static class ComposeSnapshotPlan
     private static List<NetworkAttachmentConfig> Attachments(ComposeContainer container, string project, Action<string> differs)
     {
         var inspect = container.Inspect;
-        var isNamed = !container.Name.Replace('_', '-').StartsWith($"{project}-{container.Service}-".Replace('_', '-'), StringComparison.Ordinal);
+        var isNamed = !container.Name.Replace('_', '-')
+            .StartsWith($"{project}-{container.Service}-".Replace('_', '-'), StringComparison.Ordinal);
         if (isNamed)
             differs($"keeps its container_name {container.Name} as an alias: write it into your file under networks.NAME.aliases");
         var attachments = new List<NetworkAttachmentConfig>();
@@ -145,7 +148,8 @@ internal static class ComposeSnapshotPlan
     }
 
     /// <summary>From entries such as <c>db:service_healthy:false</c>, which Compose writes since its version 2.</summary>
-    private static List<ServiceDependency> Dependencies(IReadOnlyDictionary<string, string> labels, string project, HashSet<string> created) =>
+    private static List<ServiceDependency> Dependencies(
+        IReadOnlyDictionary<string, string> labels, string project, HashSet<string> created) =>
     [
         .. (labels.GetValueOrDefault(ComposeLabels.DependsOn) ?? "").Split(',').Select(entry => entry.Split(':'))
             .Where(parts => created.Contains(parts[0])).OrderBy(parts => parts[0], StringComparer.Ordinal)

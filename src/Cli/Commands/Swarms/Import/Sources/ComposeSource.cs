@@ -9,7 +9,9 @@ using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Swarms.Import.Sources;
 
-/// <summary>A Compose project on one Docker host. It is read from its containers, because its files may have changed or be elsewhere.</summary>
+/// <summary>
+/// A Compose project on one Docker host. It is read from its containers, because its files may have changed or be elsewhere.
+/// </summary>
 internal sealed class ComposeSource(DockerHosts hosts, string project) : IImportSource
 {
     /// <summary>A secret is smaller than this.</summary>
@@ -27,7 +29,8 @@ internal sealed class ComposeSource(DockerHosts hosts, string project) : IImport
     public async Task<SourceSnapshot> ReadAsync(CancellationToken stop)
     {
         var info = await DockerInfo.ReadAsync(docker, stop);
-        var host = await hosts.ReadAsync(new() { Id = info.Name, Name = info.Name, Machine = info.Machine, Address = info.Address }, info.Name, stop);
+        var host = await hosts.ReadAsync(
+            new() { Id = info.Name, Name = info.Name, Machine = info.Machine, Address = info.Address }, info.Name, stop);
         if (host.Problem is not null)
             throw new CommandException(host.Problem);
         var containers = new List<ComposeContainer>();
@@ -49,7 +52,8 @@ internal sealed class ComposeSource(DockerHosts hosts, string project) : IImport
 
     public Task<IReadOnlyDictionary<string, byte[]>> ReadSecretsAsync(
         SourceSnapshot snapshot, IReadOnlyList<string> names, HelperImage helper, CancellationToken stop) =>
-        Task.FromResult<IReadOnlyDictionary<string, byte[]>>(snapshot.Secrets.ToDictionary(s => s.Name, s => s.Data!, StringComparer.Ordinal));
+        Task.FromResult<IReadOnlyDictionary<string, byte[]>>(
+            snapshot.Secrets.ToDictionary(s => s.Name, s => s.Data!, StringComparer.Ordinal));
 
     /// <summary>The restart policy goes first: with <c>always</c>, a stopped container starts with Docker's next start.</summary>
     public Task StopAsync(IReadOnlyList<SourceWorkload> workloads, CancellationToken stop) =>
@@ -66,12 +70,15 @@ internal sealed class ComposeSource(DockerHosts hosts, string project) : IImport
         var warnings = new List<string>();
         foreach (var workload in workloads.Where(w => w.Original is not null))
         {
-            if (await docker.FindAsync<ContainerInspect>($"/containers/{workload.Id}/json", stop) is null)
+            if (await docker.FindAsync<ContainerInspect>($"/containers/{workload.Id}/json", stop) is not { } container)
             {
                 warnings.Add($"container {workload.Name} was removed from Docker: run docker compose up");
                 continue;
             }
 
+            // An interrupted import may have begun its stop. Docker would ignore the start, and the container would then end.
+            if (container is { State.Running: true, HostConfig.RestartPolicy.Name: "no" })
+                await StopAsync([workload], stop);
             await SetRestartPolicyAsync(workload, workload.Original!, stop);
             await docker.SendAsync(HttpMethod.Post, $"/containers/{workload.Id}/start", stop);
         }
@@ -94,13 +101,15 @@ internal sealed class ComposeSource(DockerHosts hosts, string project) : IImport
     }
 
     private Task<byte[]> SetRestartPolicyAsync(SourceWorkload workload, string policy, CancellationToken stop) => docker.SendRawAsync(
-        HttpMethod.Post, $"/containers/{workload.Id}/update", Encoding.UTF8.GetBytes($"{{\"RestartPolicy\":{policy}}}"), reply => reply, stop);
+        HttpMethod.Post, $"/containers/{workload.Id}/update", Encoding.UTF8.GetBytes($"{{\"RestartPolicy\":{policy}}}"),
+        reply => reply, stop);
 
     /// <summary>Compose gives a container its secrets as read-only binds below /run/secrets.</summary>
     private async Task<IReadOnlyDictionary<string, byte[]>> ReadSecretFilesAsync(ContainerInspect container, CancellationToken stop)
     {
         var files = new Dictionary<string, byte[]>(StringComparer.Ordinal);
-        foreach (var mount in container.Mounts.Where(m => m is { Type: "bind", Rw: false } && Path.GetDirectoryName(m.Destination) == "/run/secrets"))
+        foreach (var mount in container.Mounts.Where(
+            m => m is { Type: "bind", Rw: false } && Path.GetDirectoryName(m.Destination) == "/run/secrets"))
         {
             var path = EngineClient.Query($"/containers/{container.Id}/archive", ("path", mount.Destination));
             using var response = await docker.OpenAsync(HttpMethod.Get, path, null, stop);

@@ -51,13 +51,14 @@ internal sealed class DockerHosts : IDisposable
     {
         var address = addresses[host.Id] = host.Id == mainId ? From
             : addresses.GetValueOrDefault(host.Id) ?? addresses.GetValueOrDefault(host.Name) ?? Derive(Main.Address, host.Address);
+        var advice = $"give its address: --node {host.Name}=DOCKER_HOST";
         if (!host.IsReady)
             return host with { Problem = "it is down" };
         try
         {
             var client = this[host.Id];
             if (host.Id != mainId && (await DockerInfo.ReadAsync(client, stop)).NodeId != host.Id)
-                return host with { Problem = $"the daemon at {address} is another one; give its address: --node {host.Name}=DOCKER_HOST" };
+                return host with { Problem = $"the daemon at {address} is another one; {advice}" };
             return host with
             {
                 Containers = await client.GetAsync<IReadOnlyList<ContainerSummary>>("/containers/json?all=1", stop),
@@ -67,7 +68,7 @@ internal sealed class DockerHosts : IDisposable
         }
         catch (Exception e) when (e is EngineUnreachableException or EngineException)
         {
-            return host with { Problem = $"Docker at {address} cannot be read ({Cause(e)}); give its address: --node {host.Name}=DOCKER_HOST" };
+            return host with { Problem = $"Docker at {address} cannot be read ({Cause(e)}); {advice}" };
         }
     }
 

@@ -33,8 +33,15 @@ internal static class SuspensionPlan
     /// </summary>
     internal static string Place(string json, IReadOnlyList<string> hosts, IEnumerable<string> allNodes)
     {
-        var spec = Marked(json);
+        var spec = Marked(Restrict(json, hosts, allNodes));
         Child(Child(spec, "Mode"), "Replicated")["Replicas"] = hosts.Count;
+        return spec.ToJsonString();
+    }
+
+    /// <summary>Allows no other nodes than these hosts.</summary>
+    internal static string Restrict(string json, IReadOnlyList<string> hosts, IEnumerable<string> allNodes)
+    {
+        var spec = JsonNode.Parse(json)!;
         Constrain(spec, allNodes.Except(hosts, StringComparer.Ordinal).Select(node => $"node.id!={node}"));
         return spec.ToJsonString();
     }

@@ -18,7 +18,8 @@ internal static class SwarmSnapshotPlan
     {
         Id = node.Id.Value,
         Name = node.Description?.Hostname ?? node.Id.Value,
-        Address = node is { Status.Addr: null or "0.0.0.0", ManagerStatus.Addr: var manager } && manager.LastIndexOf(':') is > 0 and var port
+        Address = node is { Status.Addr: null or "0.0.0.0", ManagerStatus.Addr: var manager }
+            && manager.LastIndexOf(':') is > 0 and var port
             ? manager[..port].Trim('[', ']')
             : node.Status.Addr ?? "",
         Machine = node.Description?.Platform.Architecture ?? "",
@@ -39,7 +40,8 @@ internal static class SwarmSnapshotPlan
             .Where(s => !s.Service.Spec.Labels.ContainsKey(HelperImage.Label))
             .OrderBy(s => s.Service.Spec.Name, StringComparer.Ordinal).ToList();
         var known = all.Select(s => StackOf(s.Service.Spec.Labels)).OfType<string>().Distinct().ToList();
-        problems.AddRange(stacks.Except(known).Select(stack => $"--stack {stack}: the Swarm has only these stacks: {string.Join(", ", known)}"));
+        problems.AddRange(
+            stacks.Except(known).Select(stack => $"--stack {stack}: the Swarm has only these stacks: {string.Join(", ", known)}"));
         var networkNames = swarm.Networks.ToDictionary(n => n.Id.Value, n => n.Name, StringComparer.Ordinal);
         var tasks = swarm.Tasks.Where(t => swarm.Hosts.Any(h => h.Id == t.NodeId.Value)).ToLookup(t => t.ServiceId);
         var (services, workloads) = (new List<SourceService>(), new List<SourceWorkload>());
@@ -65,7 +67,8 @@ internal static class SwarmSnapshotPlan
         var containers = services.Select(s => s.Spec.TaskTemplate.ContainerSpec).OfType<ContainerSpec>().ToList();
         foreach (var (other, _) in all.Where(s => !IsSelected(s.Service.Spec.Labels)))
         {
-            differences.AddRange(other.Spec.TaskTemplate.Networks.Select(n => networkNames[n.Target]).Where(n => n != "host" && joined.Contains(n))
+            differences.AddRange(
+                other.Spec.TaskTemplate.Networks.Select(n => networkNames[n.Target]).Where(n => n != "host" && joined.Contains(n))
                 .Select(n => $"service {other.Spec.Name} stays in the Swarm, and no longer shares the network {n} with the imported ones"));
         }
 
@@ -94,6 +97,7 @@ internal static class SwarmSnapshotPlan
     private static string? FindProblem(Service service, SourceService converted, IEnumerable<ServiceTask> tasks) =>
         SuspensionPlan.IsMarked(service.Spec) ? "was stopped by another import: end that one with --back or --finish, where it was started"
         : service.Spec.TaskTemplate.ContainerSpec is null ? "runs a plugin, not a container: leave it out with --stack, or remove it"
+        : converted.Mounts.Any(m => m.Type == "cluster") ? "mounts a cluster volume, which cannot be imported: leave it out with --stack"
         : service.UpdateStatus is { IsInProgress: true } ? "is being updated: wait until that has ended"
         : converted.IsFinished && tasks.Any(t => !t.Status.State.IsTerminal()) ? "is a job that still runs: wait until it has ended"
         : null;
@@ -120,7 +124,9 @@ internal static class SwarmSnapshotPlan
                 ContainerSpec = template.ContainerSpec is not { } container ? null : container with
                 {
                     // The stock client sorts whole entries, and orch their names. The order is part of a task.
-                    Env = StackOf(spec.Labels) is null ? container.Env : [.. container.Env.OrderBy(e => e.Split('=')[0], StringComparer.Ordinal)],
+                    Env = StackOf(spec.Labels) is null
+                        ? container.Env
+                        : [.. container.Env.OrderBy(e => e.Split('=')[0], StringComparer.Ordinal)],
                     Secrets = [.. container.Secrets.Select(s => s with { SecretId = "" })],
                     Configs = [.. container.Configs.Select(c => c with { ConfigId = "" })],
                 },
@@ -128,10 +134,8 @@ internal static class SwarmSnapshotPlan
         };
         var hasCompleted = template.RestartPolicy is { Condition: not RestartCondition.Any } && current.Count > 0
             && current.TrueForAll(t => t.Status.State == TaskState.Complete) && tasks.TrueForAll(t => t.Status.State.IsTerminal());
-        return new(converted, [.. current.Select(t => new SourceTask(t.Slot, t.NodeId.Value, t.Status.ContainerStatus!.ContainerId, IsRunning(t)))])
-        {
-            IsFinished = spec.Mode.IsJob || hasCompleted,
-        };
+        var slots = current.Select(t => new SourceTask(t.Slot, t.NodeId.Value, t.Status.ContainerStatus!.ContainerId, IsRunning(t)));
+        return new(converted, [.. slots]) { IsFinished = spec.Mode.IsJob || hasCompleted };
     }
 
     private static bool IsRunning(ServiceTask task) =>
@@ -149,12 +153,14 @@ internal static class SwarmSnapshotPlan
         {
             if (ports[i] is not { PublishedPort: 0, PublishMode: "ingress" } port)
                 continue;
-            var chosen = service.Endpoint.Ports.FirstOrDefault(p => (p.TargetPort, p.Protocol, p.PublishMode) == (port.TargetPort, port.Protocol, "ingress")
+            var chosen = service.Endpoint.Ports.FirstOrDefault(
+                p => (p.TargetPort, p.Protocol, p.PublishMode) == (port.TargetPort, port.Protocol, "ingress")
                 && !ports.Exists(other => (other.PublishedPort, other.Protocol) == (p.PublishedPort, p.Protocol)));
             if (chosen is null)
                 continue;
             ports[i] = port with { PublishedPort = chosen.PublishedPort };
-            differences.Add($"service {service.Spec.Name} keeps the port {chosen.PublishedPort}, which the Swarm chose: write it into your file");
+            differences.Add(
+                $"service {service.Spec.Name} keeps the port {chosen.PublishedPort}, which the Swarm chose: write it into your file");
         }
 
         return ports;

@@ -30,7 +30,7 @@ internal sealed class SwarmSource(DockerHosts hosts, IReadOnlyList<string> stack
             {
                 DataPathPort = (await manager.GetAsync<Swarm>("/swarm", stop)).DataPathPort,
                 Services = services,
-                Tasks = await manager.GetAsync<IReadOnlyList<ServiceTask>>("/tasks", stop),
+                Tasks = await new ServiceControl(manager, time).ReadTasksAsync("/tasks", stop),
                 Networks = networks,
                 Secrets = await manager.GetAsync<IReadOnlyList<Secret>>("/secrets", stop),
                 Configs = await manager.GetAsync<IReadOnlyList<Config>>("/configs", stop),
@@ -100,6 +100,8 @@ internal sealed class SwarmSource(DockerHosts hosts, IReadOnlyList<string> stack
         if (!SuspensionPlan.IsMarked(service.Spec))
             return null;
         var control = new ServiceControl(manager, time);
+        // After an interrupted stop, an old task may still write the volume that the new one would get.
+        await control.StopAsync([workload.Id], stop);
         string? warning = null;
         for (var slots = 1; slots <= workload.Hosts.Count; slots++)
         {
@@ -109,6 +111,7 @@ internal sealed class SwarmSource(DockerHosts hosts, IReadOnlyList<string> stack
             var tasks = await control.AwaitTasksAsync(workload.Id, slots, isLast ? TaskState.Running : TaskState.Assigned, stop);
             if (tasks is null && isLast)
             {
+                await control.UpdateAsync(workload.Id, _ => SuspensionPlan.Restrict(workload.Original!, hostsSoFar, nodes), stop);
                 return $"service {workload.Name} does not run in the Swarm yet, and keeps constraints for the nodes with its data: "
                     + $"docker service ps --no-trunc {workload.Name}";
             }

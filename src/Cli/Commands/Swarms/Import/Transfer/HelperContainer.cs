@@ -38,8 +38,8 @@ internal sealed class HelperContainer(EngineClient client, string id, TimeProvid
             await using (ours)
             {
                 var errors = await Task.WhenAll(ForwardAsync(ours, theirs, sent, stop), ForwardAsync(theirs, ours, _ => { }, stop));
-                string?[] failures = [await other.FindFailureAsync(theirExec, errors[1], stop), await FindFailureAsync(ourExec, errors[0], stop)];
-                if (failures.OfType<string>().FirstOrDefault() is { } failure)
+                var failure = await other.FindFailureAsync(theirExec, errors[1], stop) ?? await FindFailureAsync(ourExec, errors[0], stop);
+                if (failure is not null)
                     throw new CommandException(failure);
             }
         }
@@ -76,7 +76,8 @@ internal sealed class HelperContainer(EngineClient client, string id, TimeProvid
         using var error = new MemoryStream();
         try
         {
-            await LogDemultiplexer.CopyAsync(from.Stream, (kind, bytes) => kind == 2 ? error.WriteAsync(bytes, stop).AsTask() : output(bytes), stop);
+            await LogDemultiplexer.CopyAsync(
+                from.Stream, (kind, bytes) => kind == 2 ? error.WriteAsync(bytes, stop).AsTask() : output(bytes), stop);
         }
         catch (IOException e) when (from.IsEnd(e))
         {
@@ -86,9 +87,13 @@ internal sealed class HelperContainer(EngineClient client, string id, TimeProvid
         return Encoding.UTF8.GetString(error.ToArray()).Trim();
     }
 
-    private async Task<(string Exec, UpgradedConnection Connection)> StartAsync(HelperOperation operation, string folder, CancellationToken stop)
+    private async Task<(string Exec, UpgradedConnection Connection)> StartAsync(
+        HelperOperation operation, string folder, CancellationToken stop)
     {
-        var request = new ExecCreateRequest { AttachStdin = true, AttachStdout = true, AttachStderr = true, Cmd = HelperImage.Command(operation, folder) };
+        var request = new ExecCreateRequest
+        {
+            AttachStdin = true, AttachStdout = true, AttachStderr = true, Cmd = HelperImage.Command(operation, folder),
+        };
         var exec = await client.SendAsync<ExecCreateRequest, IdReply>(HttpMethod.Post, $"/containers/{id}/exec", request, stop);
         return (exec.Id, await client.HijackAsync($"/exec/{exec.Id}/start", ModelJson.Write(new ExecStartRequest()), stop));
     }

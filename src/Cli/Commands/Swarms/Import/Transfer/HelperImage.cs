@@ -40,24 +40,28 @@ internal sealed class HelperImage(string import)
     private static string? Runtime =>
         RuntimeFeature.IsDynamicCodeSupported ? Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../..")) : null;
 
-    /// <summary>A build that is not native has its files mounted, so it imports only between hosts that share this machine's files.</summary>
+    /// <summary>
+    /// A build that is not native has its files mounted, so it imports only between hosts that share this machine's files.
+    /// </summary>
     private static string[] Mounted => Runtime is null ? [] : [Runtime, AppContext.BaseDirectory];
 
     internal static IReadOnlyList<string> Command(HelperOperation operation, string folder) =>
         [.. Runtime is null ? [Program] : LabProgram.Self(), "swarm", ImportHelperCommand.Name, operation.ToString(), folder];
 
     /// <summary>CAP_SYS_ADMIN reads and writes the attributes <c>trusted.*</c>.</summary>
-    internal static ContainerSpec Container(string image, IEnumerable<Mount> volumes) => new()
+    internal static ContainerSpec Container(string image, IReadOnlyList<Mount> volumes) => new()
     {
         Image = image,
         Command = Command(HelperOperation.Wait, "/"),
         Env = [$"{Variable}=1", $"LD_LIBRARY_PATH={Libraries}", .. Runtime is null ? (string[])[] : [$"DOTNET_ROOT={Runtime}"]],
         Mounts = [.. volumes, .. Mounted.Select(folder => new Mount { Type = "bind", Source = folder, Target = folder, ReadOnly = true })],
-        CapabilityAdd = volumes.Any() ? ["CAP_SYS_ADMIN"] : [],
+        CapabilityAdd = volumes.Count > 0 ? ["CAP_SYS_ADMIN"] : [],
         StopGracePeriod = TimeSpan.FromSeconds(1),
     };
 
-    /// <summary>A service whose tasks run once. Its name is new each time, because a removed service keeps its name until its tasks end.</summary>
+    /// <summary>
+    /// A service whose tasks run once. Its name is new each time, because a removed service keeps its name until its tasks end.
+    /// </summary>
     internal ServiceSpec Service(string purpose, ContainerSpec container, ServiceMode mode, IReadOnlyList<string> constraints) => new()
     {
         Name = $"{Repository}-{purpose}-{RandomNumberGenerator.GetHexString(6, lowercase: true)}",
@@ -78,7 +82,8 @@ internal sealed class HelperImage(string import)
             return present.Id;
         using var body = new ByteArrayContent(archive.Value);
         body.Headers.ContentType = new("application/x-tar");
-        using (var response = await client.OpenAsync(HttpMethod.Post, $"/images/create?fromSrc=-&repo={Repository}&tag={import}", body, stop))
+        var path = $"/images/create?fromSrc=-&repo={Repository}&tag={import}";
+        using (var response = await client.OpenAsync(HttpMethod.Post, path, body, stop))
             await ProgressStream.WriteAsync(response, TerminalWriter.Discard, stop);
         return (await client.GetAsync<ImageInspect>($"/images/{Name}/json", stop)).Id;
     }

@@ -43,8 +43,11 @@ internal sealed class ImageCopier(ImportSession session, ImportLogins logins)
         var pinned = new Dictionary<string, ServiceImage>(StringComparer.Ordinal);
         foreach (var image in steps.Images.Where(image => image is { IsInRegistry: false, Host: not null }))
             pinned[image.Name] = await CopyAsync(image, stop);
-        return [.. steps.Services.Select(service => service.Spec.WithImage(pinned.GetValueOrDefault(service.Image)
-            ?? new(steps.Images.First(image => image.Name == service.Image).Pinned ?? service.Image, service.Spec.TaskTemplate.Placement?.Platforms ?? [])))];
+        return [.. steps.Services.Select(service => service.Spec.WithImage(pinned.GetValueOrDefault(service.Image) ?? Pulled(service)))];
+
+        ServiceImage Pulled(Sources.SourceService service) => new(
+            steps.Images.First(image => image.Name == service.Image).Pinned ?? service.Image,
+            service.Spec.TaskTemplate.Placement?.Platforms ?? []);
     }
 
     /// <summary>Has every node that may run a service download its image. A manager's API can ask a node for that only by a task.</summary>
@@ -55,12 +58,15 @@ internal sealed class ImageCopier(ImportSession session, ImportLogins logins)
         var running = steps.Services.Zip(specs).Where(pair => pair.First.IsRunning);
         await Concurrent.EachAsync(running.GroupBy(pair => pair.Second.TaskTemplate.ContainerSpec!.Image), async users =>
         {
-            var wanted = nodes.Where(node => users.Any(user => PlacementConstraint.AllHold(user.Second.TaskTemplate.Placement, node))).ToList();
-            var errors = await DownloadAsync(users.Key, wanted.Count, [.. nodes.Except(wanted).Select(node => $"node.id!={node.Id}")], stop);
+            var wanted = nodes.Where(node => users.Any(user => PlacementConstraint.AllHold(user.Second.TaskTemplate.Placement, node)))
+                .ToList();
+            var errors = await DownloadAsync(
+                users.Key, wanted.Count, [.. nodes.Except(wanted).Select(node => $"node.id!={node.Id}")], stop);
             var needed = users.SelectMany(user => user.First.Tasks).Select(task => steps.Nodes.GetValueOrDefault(task.Host)?.Id).ToList();
             foreach (var (node, error) in errors)
             {
-                var text = $"node {nodes.Where(n => n.Id == node).Select(HostMatchPlan.NameOf).FirstOrDefault() ?? node.Value} cannot get {users.Key}: {error}";
+                var name = nodes.Where(n => n.Id == node).Select(HostMatchPlan.NameOf).FirstOrDefault() ?? node.Value;
+                var text = $"node {name} cannot get {users.Key}: {error}";
                 if (needed.Contains(node) || errors.Count == wanted.Count)
                     throw new CommandException(text);
                 session.Warn(text);
@@ -71,7 +77,8 @@ internal sealed class ImageCopier(ImportSession session, ImportLogins logins)
     }
 
     /// <summary>Returns the error of each node that did not get the image.</summary>
-    private async Task<List<(NodeId Node, string Error)>> DownloadAsync(string image, int count, List<string> constraints, CancellationToken stop)
+    private async Task<List<(NodeId Node, string Error)>> DownloadAsync(
+        string image, int count, List<string> constraints, CancellationToken stop)
     {
         var spec = session.Helper.Service(
             "image", new() { Image = image, Command = [NoProgram], Init = false, User = "0" }, new() { GlobalJob = new() }, constraints);
@@ -80,7 +87,8 @@ internal sealed class ImageCopier(ImportSession session, ImportLogins logins)
         for (var began = session.Time.GetTimestamp(); ; await Task.Delay(PollInterval, session.Time, stop))
         {
             var ended = (await session.Services.TasksAsync([id], stop))
-                .Where(task => task.Status.State.IsTerminal() || task.Status.NextAttempt is not null).DistinctBy(task => task.NodeId).ToList();
+                .Where(task => task.Status.State.IsTerminal() || task.Status.NextAttempt is not null).DistinctBy(task => task.NodeId)
+                .ToList();
             if (ended.Count >= count)
             {
                 await session.Orch.DeleteIfExistsAsync($"/services/{id}", stop);
@@ -89,7 +97,8 @@ internal sealed class ImageCopier(ImportSession session, ImportLogins logins)
             }
 
             if (session.Time.GetElapsedTime(began) > DownloadTimeout)
-                throw new CommandException($"only {ended.Count} of {count} nodes have downloaded {image} within an hour: check orch node ls");
+                throw new CommandException(
+                    $"only {ended.Count} of {count} nodes have downloaded {image} within an hour: check orch node ls");
         }
     }
 
@@ -104,7 +113,8 @@ internal sealed class ImageCopier(ImportSession session, ImportLogins logins)
         await ProgressStream.WriteAsync(response, new(output), stop);
 
         // With Docker's containerd store, an image has another id there than here.
-        var id = output.ToString().Split('\n').FirstOrDefault(line => line.StartsWith(Loaded, StringComparison.Ordinal))?[Loaded.Length..] ?? image.Id;
+        var id = output.ToString().Split('\n').FirstOrDefault(line => line.StartsWith(Loaded, StringComparison.Ordinal))?[Loaded.Length..]
+            ?? image.Id;
         await session.Orch.SendAsync(HttpMethod.Post, EngineClient.Query($"/images/{id}/tag", ("repo", repository), ("tag", tag)), stop);
         return await session.Call.QueryRegistryAsync($"{repository}:{tag}", stop);
     }

@@ -1,7 +1,10 @@
 using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Swarms.Import.Sources;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Swarms.Import.Transfer;
 
@@ -15,6 +18,7 @@ internal sealed class ServiceControl(EngineClient manager, TimeProvider time)
     /// <summary>The time that a task has to end, after its grace period.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(2);
 
+    /// <summary>The write itself is not cancelled, because it could then take effect after the undo.</summary>
     /// <param name="edit">Makes the new spec's JSON of the present one's.</param>
     internal async Task UpdateAsync(string id, Func<string, string> edit, CancellationToken stop)
     {
@@ -25,7 +29,8 @@ internal sealed class ServiceControl(EngineClient manager, TimeProvider time)
             var version = service.GetProperty("Version").GetProperty("Index").GetUInt64();
             try
             {
-                await manager.SendRawAsync(HttpMethod.Post, $"/services/{id}/update?version={version}", spec, reply => reply, stop);
+                await manager.SendRawAsync(
+                    HttpMethod.Post, $"/services/{id}/update?version={version}", spec, reply => reply, CancellationToken.None);
                 return;
             }
             catch (EngineException e) when (e.IsOutOfSequence)
@@ -57,7 +62,8 @@ internal sealed class ServiceControl(EngineClient manager, TimeProvider time)
         for (var began = time.GetTimestamp(); time.GetElapsedTime(began) < StartTimeout; await Task.Delay(PollInterval, time, stop))
         {
             var tasks = (await TasksAsync([id], stop))
-                .Where(task => task.DesiredState <= TaskState.Running && task.Status.State >= state && !task.Status.State.IsTerminal()).ToList();
+                .Where(task => task.DesiredState <= TaskState.Running && task.Status.State >= state && !task.Status.State.IsTerminal())
+                .ToList();
             if (tasks.Count >= count)
                 return tasks;
         }
@@ -75,7 +81,8 @@ internal sealed class ServiceControl(EngineClient manager, TimeProvider time)
             if (status is { State: TaskState.Running, ContainerStatus: { } container })
                 return container.ContainerId;
             if (status?.State.IsTerminal() == true || time.GetElapsedTime(began) > StartTimeout)
-                throw new CommandException($"the temporary service {spec.Name} does not start: {status?.Err ?? status?.Message ?? "it has no task"}");
+                throw new CommandException(
+                    $"the temporary service {spec.Name} does not start: {status?.Err ?? status?.Message ?? "it has no task"}");
         }
     }
 
@@ -83,14 +90,25 @@ internal sealed class ServiceControl(EngineClient manager, TimeProvider time)
     {
         var tasks = new List<ServiceTask>();
         foreach (var ids in services.Chunk(MaxIdsPerFilter))
-            tasks.AddRange(await manager.GetAsync<IReadOnlyList<ServiceTask>>(OptionalObjects.Filtered("/tasks", "service", ids), stop));
+            tasks.AddRange(await ReadTasksAsync(OptionalObjects.Filtered("/tasks", "service", ids), stop));
         return tasks;
     }
+
+    /// <summary>Without their networks, which Docker shows in another form than the model has.</summary>
+    internal Task<IReadOnlyList<ServiceTask>> ReadTasksAsync(string path, CancellationToken stop) =>
+        manager.SendRawAsync(HttpMethod.Get, path, null, json =>
+        {
+            var tasks = JsonNode.Parse(json)!.AsArray();
+            foreach (var task in tasks)
+                task!.AsObject().Remove(nameof(ServiceTask.NetworksAttachments));
+            return tasks.Deserialize(ModelJson.TypeInfo<IReadOnlyList<ServiceTask>>())!;
+        }, stop);
 
     /// <summary>Removes the temporary services of one import.</summary>
     internal async Task RemoveHelpersAsync(HelperImage helper, CancellationToken stop)
     {
-        foreach (var service in await manager.GetAsync<IReadOnlyList<Service>>(OptionalObjects.Filtered("/services", "label", helper.Filter), stop))
+        var path = OptionalObjects.Filtered("/services", "label", helper.Filter);
+        foreach (var service in await manager.GetAsync<IReadOnlyList<Service>>(path, stop))
             await manager.DeleteIfExistsAsync($"/services/{service.Id}", stop);
     }
 }

@@ -32,19 +32,17 @@ internal sealed class VolumeCopier(ImportSession session, IReadOnlyList<VolumeTr
     internal Task OpenInDockerAsync(CancellationToken stop) => Concurrent.EachAsync(volumes.GroupBy(volume => volume.Host), async host =>
     {
         var docker = session.Docker[host.Key];
-        var spec = HelperImage.Container(
-            await session.Helper.LoadAsync(docker, stop),
-            host.Select(volume => Mount(volume) with { Source = volume.SourceName, ReadOnly = direction == CopyDirection.ToOrch }));
-        var request = new ContainerCreateRequest
-        {
-            Image = spec.Image, Entrypoint = spec.Command, Env = spec.Env, Labels = session.Helper.Labels,
-            HostConfig = new() { Mounts = spec.Mounts, CapAdd = spec.CapabilityAdd, NetworkMode = "none" },
-        };
-        var id = (await docker.SendAsync<ContainerCreateRequest, ContainerCreateReply>(HttpMethod.Post, "/containers/create", request, stop)).Id;
+        var mounts = host.Select(v => Mount(v) with { Source = v.SourceName, ReadOnly = direction == CopyDirection.ToOrch });
+        var id = await CreateContainerAsync(docker, mounts, stop);
         await docker.SendAsync(HttpMethod.Post, $"/containers/{id}/start", stop);
         foreach (var volume in host)
             inDocker[volume] = new(docker, id, session.Time);
     });
+
+    /// <summary>Docker deletes no volume that another container names, even if that one never starts.</summary>
+    internal Task ProtectAsync(IEnumerable<AnonymousVolume> anonymous, CancellationToken stop) => Concurrent.EachAsync(
+        anonymous.GroupBy(volume => volume.Host, volume => Mount(new(volume.Host, volume.Name, "", volume.Name, IsOwned: false))),
+        host => CreateContainerAsync(session.Docker[host.Key], host, stop));
 
     /// <summary>
     /// Starts tasks on the nodes, which a manager's API reaches anywhere. A service of one replica makes the cluster record its volumes'
@@ -57,8 +55,9 @@ internal sealed class VolumeCopier(ImportSession session, IReadOnlyList<VolumeTr
         await Concurrent.EachAsync(volumes.GroupBy(v => (v.Node, Claims: v.IsOwned && direction == CopyDirection.ToOrch)), async group =>
         {
             var spec = session.Helper.Service(
-                "volumes", HelperImage.Container(session.Helper.Name, group.Select(Mount)),
-                group.Key.Claims ? new() { Replicated = new() { Replicas = 1 } } : new() { Global = new() }, [$"node.id=={group.Key.Node}"]);
+                "volumes", HelperImage.Container(session.Helper.Name, [.. group.Select(Mount)]),
+                group.Key.Claims ? new() { Replicated = new() { Replicas = 1 } } : new() { Global = new() },
+                [$"node.id=={group.Key.Node}"]);
             var id = await session.Services.StartHelperAsync(spec, stop);
             foreach (var volume in group)
                 inOrch[volume] = new(session.Orch, id, session.Time);
@@ -88,14 +87,18 @@ internal sealed class VolumeCopier(ImportSession session, IReadOnlyList<VolumeTr
         await CopyAsync(HelperOperation.SendFinal, "the last changes", stop);
     }
 
-    /// <summary>The hosts are asked, because a Swarm's manager knows neither other containers nor those of a node that it has lost.</summary>
-    internal Task RequireNoDockerWriterAsync(CancellationToken stop) => Concurrent.EachAsync(volumes.GroupBy(volume => volume.Host), async host =>
+    /// <summary>
+    /// The hosts are asked, because a Swarm's manager knows neither other containers nor those of a node that it has lost.
+    /// </summary>
+    internal Task RequireNoDockerWriterAsync(CancellationToken stop) =>
+        Concurrent.EachAsync(volumes.GroupBy(volume => volume.Host), async host =>
     {
         foreach (var container in await session.Docker[host.Key].GetAsync<IReadOnlyList<ContainerSummary>>("/containers/json", stop))
         {
             if (!container.Labels.ContainsKey(HelperImage.Label)
                 && container.Mounts.FirstOrDefault(m => m.Rw && host.Any(volume => volume.SourceName == m.Name)) is { } mount)
-                throw new CommandException($"Docker's container {container.Names[0].TrimStart('/')} writes the volume {mount.Name}: stop it");
+                throw new CommandException(
+                    $"Docker's container {container.Names[0].TrimStart('/')} writes the volume {mount.Name}: stop it");
         }
     });
 
@@ -111,6 +114,18 @@ internal sealed class VolumeCopier(ImportSession session, IReadOnlyList<VolumeTr
     {
         Type = "volume", Source = volume.Name, Target = Folder(volume), VolumeOptions = new() { NoCopy = true, Labels = volume.Labels },
     };
+
+    private async Task<string> CreateContainerAsync(EngineClient docker, IEnumerable<Mount> mounts, CancellationToken stop)
+    {
+        var spec = HelperImage.Container(await session.Helper.LoadAsync(docker, stop), [.. mounts]);
+        var request = new ContainerCreateRequest
+        {
+            Image = spec.Image, Entrypoint = spec.Command, Env = spec.Env, Labels = session.Helper.Labels,
+            HostConfig = new() { Mounts = spec.Mounts, CapAdd = spec.CapabilityAdd, NetworkMode = "none" },
+        };
+        return (await docker.SendAsync<ContainerCreateRequest, ContainerCreateReply>(
+            HttpMethod.Post, "/containers/create", request, stop)).Id;
+    }
 
     private async Task CopyAsync(HelperOperation send, string subject, CancellationToken stop)
     {
