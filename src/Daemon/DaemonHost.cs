@@ -12,6 +12,7 @@ using Orchestrator.Daemon.Registry;
 using Orchestrator.Daemon.Roots;
 using Orchestrator.Daemon.Routes;
 using Orchestrator.Daemon.Settings;
+using Orchestrator.Daemon.Usage;
 using Orchestrator.Daemon.Users;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Raft.Storage;
@@ -229,6 +230,14 @@ public sealed class DaemonHost
         StartLoop("backups", backups.RunAsync);
     }
 
+    private UsageSampler StartSampling(WorkerHost worker, NodeMembership membership)
+    {
+        var counters = new UsageCounterReader(worker.TaskCgroups, options.DataRoot);
+        var sampler = new UsageSampler(() => membership.Member is not null, counters.Read, time);
+        StartLoop("usage", token => sampler.RunAsync(log, token));
+        return sampler;
+    }
+
     private void StartExport(DaemonReport report, NodeConditions conditions)
     {
         if (settings.Otlp is not { } wanted)
@@ -302,6 +311,7 @@ public sealed class DaemonHost
         });
         new SnapshotApi(membership, new(options.DataRoot, time), time).Map(router);
         new ProxyApi(proxy, time).Map(router);
+        new UsageApi(membership, StartSampling(worker, membership), time).Map(router);
         var users = new UserAuthenticator(membership, router.DispatchAsync, time, log);
         var node = new SwarmNode(
             new()

@@ -72,6 +72,29 @@ public static unsafe partial class KernelFile
         }
     }
 
+    /// <summary>The file's first bytes, as many as the buffer holds; empty when it does not exist (any more).</summary>
+    public static ReadOnlySpan<byte> ReadStart(string path, Span<byte> buffer)
+    {
+        var fd = open(path, ReadOnly | CloseOnExec, 0);
+        if (fd < 0)
+            return Marshal.GetLastPInvokeError() is Errno.ENOENT or Errno.ENODEV ? [] : throw LinuxException.Last($"open {path}");
+        try
+        {
+            var length = 0;
+            while (length < buffer.Length && Read(fd, buffer[length..], path) is > 0 and var count)
+                length += count;
+            return buffer[..length];
+        }
+        catch (LinuxException gone) when (gone.Errno is Errno.ENODEV or Errno.ESRCH)
+        {
+            return []; // the cgroup or process ended after its file was opened
+        }
+        finally
+        {
+            _ = close(fd);
+        }
+    }
+
     /// <summary>Creates one directory, or keeps an existing one. True when it was created.</summary>
     public static bool MakeDirectory(string path, uint mode = 0x1ed)
     {

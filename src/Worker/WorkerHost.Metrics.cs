@@ -1,11 +1,15 @@
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Containers.Usage;
 using Orchestrator.Worker.Metrics;
 
 namespace Orchestrator.Worker;
 
 public sealed partial class WorkerHost
 {
+    /// <summary>The cgroups of the tasks that run.</summary>
+    public IEnumerable<TaskCgroup> TaskCgroups() => Containers.Usage.TaskCgroups();
+
     /// <summary>Writes the metrics of this host's engine.</summary>
     public async Task WriteMetricsAsync(MetricList to, CancellationToken stop)
     {

@@ -43,6 +43,23 @@ public sealed class CgroupReader(CgroupLayout layout, string path)
         };
     }
 
+    /// <summary>
+    /// The CPU time so far and the memory without the inactive file cache; null if the group does not exist. It allocates only the paths,
+    /// so it suits a loop over all groups.
+    /// </summary>
+    public (long CpuNanoseconds, long MemoryBytes)? Totals()
+    {
+        var cpu = layout.LegacyMount("cpuacct") is { } accounting
+            ? Value(accounting, "cpuacct.usage", [])
+            : Value(layout.Unified, "cpu.stat", "usage_usec"u8) * 1000;
+        if (cpu is not { } nanoseconds)
+            return null;
+        var memory = layout.LegacyMount("memory") is { } mount
+            ? Value(mount, "memory.usage_in_bytes", []) - Value(mount, "memory.stat", "total_inactive_file"u8)
+            : Value(layout.Unified, "memory.current", []) - Value(layout.Unified, "memory.stat", "inactive_file"u8);
+        return (nanoseconds, Math.Max(0, memory ?? 0));
+    }
+
     public PidsCounters? Processes() =>
         CgroupStatParser.Number(Legacy("pids", "pids.current")) is { } legacy
             ? new(legacy, CgroupStatParser.Number(Legacy("pids", "pids.max")))
@@ -75,6 +92,9 @@ public sealed class CgroupReader(CgroupLayout layout, string path)
             total * 1000, stat.GetValueOrDefault("user_usec") * 1000, stat.GetValueOrDefault("system_usec") * 1000,
             stat.GetValueOrDefault("nr_periods"), stat.GetValueOrDefault("nr_throttled"), stat.GetValueOrDefault("throttled_usec") * 1000);
     }
+
+    private long? Value(string? mount, string file, ReadOnlySpan<byte> name) =>
+        mount is null ? null : CgroupStatParser.Value(KernelFile.ReadStart($"{mount}{path}/{file}", stackalloc byte[4096]), name);
 
     private string? Legacy(string controller, string file) =>
         layout.LegacyMount(controller) is { } mount ? KernelFile.ReadOrNull($"{mount}{path}/{file}") : null;

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Collections.Immutable;
 using System.Globalization;
 
@@ -17,6 +18,18 @@ public static class CgroupStatParser
                 pairs[words[0]] = value;
         }
         return pairs.ToImmutable();
+    }
+
+    /// <summary>The number after a name in such lines, found without allocating. With an empty name, the number that is the text.</summary>
+    public static long? Value(ReadOnlySpan<byte> text, ReadOnlySpan<byte> name)
+    {
+        foreach (var range in text.Split((byte)'\n'))
+        {
+            var line = text[range];
+            if (line.StartsWith(name) && (name.IsEmpty || line[name.Length..].StartsWith((byte)' ')))
+                return Utf8Parser.TryParse(line[name.Length..].TrimStart((byte)' '), out long value, out _) ? value : null;
+        }
+        return null;
     }
 
     /// <summary>A number; null for <c>max</c> and for absent text.</summary>

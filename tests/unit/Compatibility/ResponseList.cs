@@ -50,6 +50,8 @@ internal static class ResponseList
         ["GET /orch/volumes/{name}/snapshots"] = typeof(Orchestrator.Shared.Model.Volumes.BackupSnapshotList),
         ["GET /orch/storage"] = typeof(IReadOnlyList<NodeStorage>),
         ["POST /orch/swarm/restore"] = typeof(SwarmRestoreReply),
+        ["GET /orch/usage"] = typeof(UsageReport),
+        ["GET /orch/usage/node"] = typeof(UsageReport),
         ["GET /orch/users"] = typeof(IReadOnlyList<ClusterUser>),
         ["POST /orch/users/create"] = typeof(UserCredentials),
         ["GET /orch/users/{name}"] = typeof(ClusterUser),

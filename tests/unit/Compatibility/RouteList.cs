@@ -5,6 +5,7 @@ using Orchestrator.Daemon.Metrics;
 using Orchestrator.Daemon.NodeProxy;
 using Orchestrator.Daemon.Registry;
 using Orchestrator.Daemon.Routes;
+using Orchestrator.Daemon.Usage;
 using Orchestrator.Manager.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Worker.Api;
@@ -49,6 +50,7 @@ internal static class RouteList
         new SnapshotApi(null!, null!, time).Map(router);
         new ProxyApi(null!, time).Map(router);
         new RouteTrafficApi(null!, null!, time).Map(router);
+        new UsageApi(null!, null!, time).Map(router);
         new RegistryNodesApi(null!, time).Map(router);
         new MonitoringRoutes(null!, null!).Map(router);
         return router;

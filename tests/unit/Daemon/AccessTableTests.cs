@@ -68,6 +68,7 @@ public sealed class AccessTableTests
                 "GET /orch/containers/{id}/files",
                 "GET /orch/proxy/logs",
                 "GET /orch/proxy/traffic",
+                "GET /orch/usage/node",
                 "GET /system/df",
                 "HEAD /containers/{id}/archive",
                 "POST /containers/{id}/attach taken over",

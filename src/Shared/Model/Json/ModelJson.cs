@@ -210,6 +210,7 @@ internal sealed partial class ShortJsonContext : JsonSerializerContext;
 [JsonSerializable(typeof(BuildPruneReply))]
 [JsonSerializable(typeof(DiskUsageReply))]
 [JsonSerializable(typeof(IReadOnlyList<NodeStorage>))]
+[JsonSerializable(typeof(UsageReport))]
 [JsonSerializable(typeof(Secret))]
 [JsonSerializable(typeof(SecretSpec))]
 [JsonSerializable(typeof(IReadOnlyList<Secret>))]

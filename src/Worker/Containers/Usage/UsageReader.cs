@@ -1,5 +1,6 @@
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Containers.Processes;
 
 namespace Orchestrator.Worker.Containers.Usage;
@@ -40,6 +41,18 @@ internal sealed class UsageReader(ContainerServices services, ContainerIndex ind
         catch (RuntimeException) when (!index.Find(reference).Snapshot.IsRunning)
         {
             return TimeSpan.Zero;
+        }
+    }
+
+    internal IEnumerable<TaskCgroup> TaskCgroups()
+    {
+        foreach (var (container, _, _) in index.All().Select(supervisor => supervisor.Snapshot).Where(snapshot => snapshot.IsRunning))
+        {
+            var labels = container.Config.Labels;
+            if (!labels.TryGetValue(TaskLabels.TaskId, out var task) || !labels.TryGetValue(TaskLabels.ServiceId, out var service))
+                continue;
+            var path = CgroupParentPlan.PathFor(services.Facts.CgroupParent, container.HostConfig.CgroupParent, container.Id);
+            yield return new(new(task), new(service), path);
         }
     }
 

@@ -1,0 +1,108 @@
+using System.Globalization;
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Orchestrator.Daemon.Members;
+using Orchestrator.Daemon.NodeProxy;
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
+
+namespace Orchestrator.Daemon.Usage;
+
+/// <summary>
+/// <c>GET /orch/usage?step=SECONDS</c>: the usage of the last hour. The manager asks every node for its samples. With <c>task=ID</c> it
+/// asks only that task's node, and the series of its service counts only that task. A deployer gets only its own services.
+/// </summary>
+internal sealed class UsageApi(NodeMembership membership, UsageSampler sampler, TimeProvider time)
+{
+    /// <summary>Managers call it on the other nodes.</summary>
+    private const string NodeRoute = "/orch/usage/node";
+
+    private static readonly TimeSpan DefaultStep = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    internal void Map(ApiRouter router)
+    {
+        router.Map("GET", NodeRoute, Permission.ReadCluster, request => request.ReplyAsync(ReportHere(ReadQuery(request))));
+        router.Map("GET", "/orch/usage", Permission.ReadStack, GatherAsync);
+    }
+
+    internal static TimeSpan ParseStep(ulong? seconds)
+    {
+        var (min, max) = ((ulong)UsageSampler.Interval.TotalSeconds, (ulong)UsageSampler.Window.TotalSeconds);
+        return seconds is not { } given ? DefaultStep
+            : given >= min && given <= max && given % min == 0 ? TimeSpan.FromSeconds((long)given)
+            : throw new ApiException(StatusCodes.Status400BadRequest, string.Create(
+                CultureInfo.InvariantCulture, $"query parameter 'step': expected a multiple of {min} seconds up to {max}, not {given}"));
+    }
+
+    /// <summary>One node's bad response does not hide the usage of the others, and a node reports on no other node.</summary>
+    internal static UsageReport Read(NodeId node, NodeResponse response)
+    {
+        try
+        {
+            if (response.Status == StatusCodes.Status404NotFound)
+                return Missing(node, "its version is older than 0.11.0 and takes no samples");
+            if (response.Status != StatusCodes.Status200OK)
+                return Missing(node, ModelJson.Read<ErrorReply>(response.Body).Message);
+            var report = ModelJson.Read<UsageReport>(response.Body);
+            return report.Nodes is [{ } own] && own.NodeId == node ? report : Missing(node, "its response is about another node");
+        }
+        catch (JsonException unreadable)
+        {
+            return Missing(node, $"its response is not readable: {unreadable.Message}");
+        }
+    }
+
+    private async Task GatherAsync(ApiRequest request)
+    {
+        var query = ReadQuery(request);
+        if (membership.Manager is not { } manager || membership.ProxyClient is not { } client)
+            throw Unavailable();
+        var state = manager.Cluster.Current;
+        var task = query.Task is { } id ? state.Tasks.Find(id) : null;
+        if (query.Task is not null && (task is null || !IsVisible(task.ServiceId)))
+            throw new ApiException(StatusCodes.Status404NotFound, $"task {query.Task} not found");
+        var reports = await Task.WhenAll(state.Nodes.Values.Where(node => task is null || node.Id == task.NodeId).Select(node =>
+            node.Id == manager.Self ? Task.FromResult(ReportHere(query))
+            : node.Status.State == NodeState.Down ? Task.FromResult(Missing(node.Id, "the node is down"))
+            : AskAsync(client, state, node.Id, query, request.Stop)));
+        var report = UsageReportPlan.ForCluster(reports, query.Step, IsVisible);
+        await request.ReplyAsync(request.Deployer is null ? report : UsageReportPlan.WithoutHosts(report));
+
+        bool IsVisible(ServiceId service) => state.Services.ContainsKey(service) && request.Deployer?.OwnsService(service.Value) != false;
+    }
+
+    private static Query ReadQuery(ApiRequest request) =>
+        new(ParseStep(request.OptionalNumber("step")), request.Query("task") is { Length: > 0 } task ? new TaskId(task) : null);
+
+    private static UsageReport Missing(NodeId node, string problem) => new() { Nodes = [new() { NodeId = node, Problem = problem }] };
+
+    private ApiException Unavailable() => new(StatusCodes.Status503ServiceUnavailable, membership.UnavailableReason);
+
+    private UsageReport ReportHere(Query query) => membership.Member is { } member
+        ? UsageReportPlan.ForNode(member.Identity.Current.NodeId, sampler.Samples, sampler.Now, query.Step, query.Task)
+        : throw Unavailable();
+
+    private async Task<UsageReport> AskAsync(NodeProxyClient client, ClusterState state, NodeId node, Query query, CancellationToken stop)
+    {
+        using var late = new CancellationTokenSource(Timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        try
+        {
+            var path = string.Create(CultureInfo.InvariantCulture, $"{NodeRoute}?step={query.Step.TotalSeconds:0}&task={query.Task}");
+            return Read(node, await client.Engine.AskAsync(state, node, HttpMethod.Get, path, body: null, either.Token));
+        }
+        catch (NodeUnreachableException unreachable)
+        {
+            return Missing(node, unreachable.Message);
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            return Missing(node, "the node did not respond in time");
+        }
+    }
+
+    private sealed record Query(TimeSpan Step, TaskId? Task);
+}

@@ -1,0 +1,62 @@
+using System.Buffers.Text;
+using Orchestrator.Linux;
+using Orchestrator.Runtime.Cgroups;
+using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Containers.Usage;
+
+namespace Orchestrator.Daemon.Usage;
+
+/// <summary>
+/// Reads the counters of the host and of its tasks. It reads the cgroups itself and parses on the stack: the shim stays asleep, and the
+/// daemon allocates too little to leave its idle state.
+/// </summary>
+internal sealed class UsageCounterReader(Func<IEnumerable<TaskCgroup>> runningTasks, string dataRoot)
+{
+    /// <summary>The lines that are needed come first in <c>/proc/stat</c> and <c>/proc/meminfo</c>.</summary>
+    private const int HeadBytes = 512;
+
+    private CgroupLayout? layout;
+
+    internal UsageCounters Read(TimeSpan at)
+    {
+        var tasks = new Dictionary<TaskId, TaskCounters>();
+        foreach (var task in runningTasks())
+        {
+            // A task that has just ended has no cgroup.
+            if (new CgroupReader(layout ??= CgroupLayout.Discover(), task.Path).Totals() is var (cpu, memory))
+                tasks[task.Task] = new(task.Service, cpu, memory);
+        }
+
+        Span<byte> head = stackalloc byte[HeadBytes];
+        var ticks = ParseCpuTicks(KernelFile.ReadStart("/proc/stat", head));
+        var used = ParseMemory(KernelFile.ReadStart("/proc/meminfo", head));
+        var disk = FileSystemUsage.Read(dataRoot);
+        return new(at, Environment.ProcessorCount, ticks, used, new(disk.Bytes - disk.AvailableBytes, disk.Bytes), tasks);
+    }
+
+    /// <summary>
+    /// The first line of proc_stat(5): user, nice, system, idle, iowait, irq, softirq and steal. The times of guests follow, which user and
+    /// nice include.
+    /// </summary>
+    internal static UsedAmount ParseCpuTicks(ReadOnlySpan<byte> text)
+    {
+        const int fields = 8, idle = 3, ioWait = 4;
+        var rest = text.StartsWith("cpu "u8) ? text["cpu "u8.Length..] : [];
+        long busy = 0, total = 0;
+        for (var field = 0; field < fields && Utf8Parser.TryParse(rest = rest.TrimStart((byte)' '), out long ticks, out var read); field++)
+        {
+            rest = rest[read..];
+            total += ticks;
+            busy += field is idle or ioWait ? 0 : ticks;
+        }
+
+        return new(busy, total);
+    }
+
+    /// <summary>proc_meminfo(5), which counts in kibibytes.</summary>
+    internal static UsedAmount ParseMemory(ReadOnlySpan<byte> text)
+    {
+        var total = CgroupStatParser.Value(text, "MemTotal:"u8) ?? 0;
+        return new((total - (CgroupStatParser.Value(text, "MemAvailable:"u8) ?? total)) << 10, total << 10);
+    }
+}
