@@ -4,32 +4,38 @@
 //   1. Write pages/NAME.js. It exports `title` and `open(view)`. `open` calls view.show(draw) once: `draw` returns what the page shows now,
 //      made with h() from lib/view.js, and is called again after every change of the cluster and after view.refresh().
 //   2. Add it to `pages` below, with its address. A part like :id is in view.params. Its module is loaded when somebody opens it.
-//   3. If people look for it in the list on the left, add it to `places` in parts/frame.js.
-//   4. Calls of the Engine API go through lib/api.js: get() and the like, and follow() for an answer that goes on. The server passes on those
-//      in src/Dashboard/AllowedCalls.cs only.
+//   3. If people look for it in the menu, add it to `menu` in parts/frame.js.
+//   4. Call the Engine API through lib/api.js. The server passes on only the calls in src/Dashboard/AllowedCalls.cs.
 //
-// Live objects are in lib/live.js: nodes, services and tasks. Others (containers, networks…) are asked for by followed() of lib/events.js,
-// which asks again after every change. What all pages share is in parts/: table, tile, dialog, message, command.
-import { drawFrame } from './parts/frame.js';
+// Nodes, services and tasks are in lib/live.js, and routes, volumes and problems in lib/status.js. A page asks for anything else with
+// poll() of lib/poll.js or followed() of lib/events.js. parts/ draws what pages share, and actions/ has the dialogs that make changes.
 import { changed, follow, onChange } from './lib/live.js';
 import { go } from './lib/navigation.js';
-import { followTroubles } from './lib/problems.js';
 import { loadSession } from './lib/session.js';
+import { followTroubles } from './lib/troubles.js';
 import { h } from './lib/view.js';
+import { drawFrame, drawTitle } from './parts/frame.js';
+
+/** A tab in the background gets no frames to draw in, but its title has to show new problems. */
+const hiddenTitleInterval = 5_000;
 
 const pages = {
-    '/': () => import('./pages/cluster.js'),
+    '/': () => import('./pages/overview.js'),
+    '/changes': () => import('./pages/changes.js'),
     '/services': () => import('./pages/services.js'),
     '/services/:id': () => import('./pages/service.js'),
     '/tasks/:id': () => import('./pages/task.js'),
+    '/nodes': () => import('./pages/nodes.js'),
     '/nodes/:id': () => import('./pages/node.js'),
     '/stacks': () => import('./pages/stacks.js'),
     '/stacks/:id': () => import('./pages/stack.js'),
-    '/deploy': () => import('./pages/stack.js'),
+    '/deploy': () => import('./pages/deploy.js'),
     '/routes': () => import('./pages/routes.js'),
+    '/routes/:id': () => import('./pages/route.js'),
     '/networks': () => import('./pages/networks.js'),
     '/images': () => import('./pages/images.js'),
     '/volumes': () => import('./pages/volumes.js'),
+    '/volumes/:id': () => import('./pages/volume.js'),
     '/secrets': () => import('./pages/payloads.js'),
     '/configs': () => import('./pages/payloads.js'),
     '/containers': () => import('./pages/containers.js'),
@@ -79,7 +85,8 @@ function find(path) {
     for (const [address, load] of Object.entries(pages)) {
         const wanted = address.split('/');
         if (wanted.length === given.length && wanted.every((part, i) => part.startsWith(':') || part === given[i]))
-            return [load, Object.fromEntries(wanted.flatMap((part, i) => part.startsWith(':') ? [[part.slice(1), decodeURIComponent(given[i])]] : []))];
+            return [load, Object.fromEntries(wanted.flatMap((part, i) => part.startsWith(':')
+                ? [[part.slice(1), decodeURIComponent(given[i])]] : []))];
     }
     return [() => import('./pages/missing.js'), {}];
 }
@@ -87,7 +94,8 @@ function find(path) {
 addEventListener('popstate', enter);
 addEventListener('click', event => {
     const link = event.target.closest?.('a[href^="/"]');
-    if (!link || event.defaultPrevented || event.button !== 0 || event.metaKey || event.ctrlKey || event.shiftKey || link.target || link.hasAttribute('download'))
+    if (!link || event.defaultPrevented || event.button !== 0 || event.metaKey || event.ctrlKey || event.shiftKey || link.target
+        || link.hasAttribute('download'))
         return;
     event.preventDefault();
     go(link.getAttribute('href'));
@@ -96,7 +104,7 @@ addEventListener('click', event => {
 if (new URLSearchParams(location.search).has('key'))
     history.replaceState(null, '', location.pathname); // it has been used, and belongs into no bookmark
 onChange(() => drawFrame(current));
-loadSession();
+setInterval(() => document.hidden && drawTitle(current), hiddenTitleInterval);
 follow();
 followTroubles();
-enter();
+loadSession().finally(enter); // pages ask only for what the role may read

@@ -38,6 +38,13 @@ public sealed class BrowserTests
         await TakeAsync(journey, "look_journey.js");
     }
 
+    [Fact]
+    public async Task Slots_problems_logs_and_passwords_follow_their_rules()
+    {
+        await using var journey = await Journey.BeginAsync();
+        await TakeAsync(journey, "logic_journey.js");
+    }
+
     /// <summary>For <c>ORCH_PAGE_MINUTES</c>, which is a few seconds unless it is set.</summary>
     [Fact]
     public async Task Pages_that_stay_open_keep_their_size()

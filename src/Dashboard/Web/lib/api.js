@@ -2,10 +2,11 @@
 
 /** An answer that is an error. Its message is a sentence for people. */
 export class Refusal extends Error {
-    constructor(status, message, problems = []) {
+    constructor(status, message, body) {
         super(message);
         this.status = status;
-        this.problems = problems;
+        this.body = body;
+        this.problems = body?.Problems ?? [];
         // The daemon is too old for the route. Released versions say so only in these words: a missing object is a 404 too.
         this.isUnknownRoute = /page not found/.test(message);
     }
@@ -40,7 +41,7 @@ export async function open(method, path, { body, signal, query, headers } = {}) 
     } catch {
         told = { message: text || `The answer was ${answer.status} ${answer.statusText}` };
     }
-    throw new Refusal(answer.status, told.message, told.Problems ?? []);
+    throw new Refusal(answer.status, told.message, told);
 }
 
 /** Calls below /own/ are answered by the dashboard's server, all others by the daemon. */

@@ -1,14 +1,23 @@
 // What a deploy changes, in the words of a stack file.
+import { duration, memory } from './words.js';
 
 /** Fields of the API and the key of a stack file that sets them. More specific fields come first. */
 const words = [
-    ['TaskTemplate.ContainerSpec.Image', 'image'], ['TaskTemplate.ContainerSpec.Args', 'command'], ['TaskTemplate.ContainerSpec.Command', 'entrypoint'],
-    ['TaskTemplate.ContainerSpec.Env', 'environment'], ['TaskTemplate.ContainerSpec.Mounts', 'volumes'], ['TaskTemplate.ContainerSpec.Configs', 'configs'],
-    ['TaskTemplate.ContainerSpec.Secrets', 'secrets'], ['TaskTemplate.ContainerSpec.Healthcheck', 'healthcheck'], ['TaskTemplate.ContainerSpec.Hosts', 'extra_hosts'],
-    ['TaskTemplate.ContainerSpec.Labels', 'labels'], ['TaskTemplate.ContainerSpec.Dir', 'working_dir'], ['TaskTemplate.ContainerSpec.User', 'user'],
+    ['TaskTemplate.ContainerSpec.Image', 'image'], ['TaskTemplate.ContainerSpec.Args', 'command'],
+    ['TaskTemplate.ContainerSpec.Command', 'entrypoint'],
+    ['TaskTemplate.ContainerSpec.Env', 'environment'], ['TaskTemplate.ContainerSpec.Mounts', 'volumes'],
+    ['TaskTemplate.ContainerSpec.Configs', 'configs'],
+    ['TaskTemplate.ContainerSpec.Secrets', 'secrets'], ['TaskTemplate.ContainerSpec.Healthcheck', 'healthcheck'],
+    ['TaskTemplate.ContainerSpec.Hosts', 'extra_hosts'],
+    ['TaskTemplate.ContainerSpec.Labels', 'labels'], ['TaskTemplate.ContainerSpec.Dir', 'working_dir'],
+    ['TaskTemplate.ContainerSpec.User', 'user'],
     ['TaskTemplate.ContainerSpec', ''],
+    ['TaskTemplate.Resources.Limits.MemoryBytes', 'memory limit'], ['TaskTemplate.Resources.Limits.NanoCPUs', 'CPU limit'],
+    ['TaskTemplate.Resources.Reservations.MemoryBytes', 'memory reservation'],
+    ['TaskTemplate.Resources.Reservations.NanoCPUs', 'CPU reservation'], ['TaskTemplate.ImageDigest', 'image digest'],
     ['TaskTemplate.Resources.Limits', 'resources.limits'], ['TaskTemplate.Resources.Reservations', 'resources.reservations'],
-    ['TaskTemplate.Networks', 'networks'], ['TaskTemplate.Placement.Platforms', null], ['TaskTemplate.Placement', 'placement'], ['TaskTemplate.RestartPolicy', 'restart_policy'],
+    ['TaskTemplate.Networks', 'networks'], ['TaskTemplate.Placement.Platforms', null], ['TaskTemplate.Placement', 'placement'],
+    ['TaskTemplate.RestartPolicy', 'restart_policy'],
     ['TaskTemplate.LogDriver', 'logging'], ['TaskTemplate.ForceUpdate', null], ['TaskTemplate', ''],
     ['Mode.Replicated.Replicas', 'replicas'], ['Mode', 'mode'], ['EndpointSpec.Ports', 'ports'], ['EndpointSpec.Mode', 'endpoint_mode'],
     ['UpdateConfig', 'update_config'], ['RollbackConfig', 'rollback_config'], ['Orch.DependsOn', 'depends_on'], ['Orch.Routes', 'routes'],
@@ -59,15 +68,24 @@ function* leaves(value, path) {
         for (const name in value)
             yield* leaves(value[name], path ? `${path}.${name}` : name);
     } else {
-        yield [path, /\.Image$/.test(path) ? imageText(value) : String(value)];
+        yield [path, valueText(path, value)];
     }
 }
 
-const nameOf = one => one.Target ?? one.SecretName ?? one.ConfigName ?? one.Service ?? (one.TargetPort && `${one.TargetPort}/${one.Protocol ?? 'tcp'}`);
+const nameOf = one =>
+    one.Target ?? one.SecretName ?? one.ConfigName ?? one.Service ?? (one.TargetPort && `${one.TargetPort}/${one.Protocol ?? 'tcp'}`);
 
-const pair = (path, line) => line.includes('=') && /\.Env$/.test(path) ? [`${path}.${line.slice(0, line.indexOf('='))}`, line.slice(line.indexOf('=') + 1)] : [`${path}.${line}`, line];
+const pair = (path, line) => line.includes('=') && /\.Env$/.test(path)
+    ? [`${path}.${line.slice(0, line.indexOf('='))}`, line.slice(line.indexOf('=') + 1)] : [`${path}.${line}`, line];
 
 /** The digest alone tells a newer image of the same name, so some of it stays. */
-const imageText = image => image.replace(/@sha256:([0-9a-f]{8})[0-9a-f]*/, ' ($1)');
+export const shortDigest = image => image.replace(/@?sha256:([0-9a-f]{8})[0-9a-f]*/, ' ($1)').trim();
 
-const text = one => one.TargetPort ? `${one.PublishedPort ?? 'any port'}:${one.TargetPort}${one.PublishMode === 'host' ? ' on the node of each task' : ''}` : Object.entries(one).filter(([, value]) => value && typeof value !== 'object').map(([name, value]) => `${name}: ${value}`).join(', ');
+const valueText = (path, value) => typeof value === 'string' ? shortDigest(value)
+    : path.endsWith('MemoryBytes') ? memory(value)
+    : path.endsWith('NanoCPUs') ? String(value / 1e9)
+    : /(Delay|Monitor|Window|Interval|Timeout|Period)$/.test(path) ? duration(value) : String(value);
+
+const text = one => one.TargetPort
+    ? `${one.PublishedPort ?? 'any port'}:${one.TargetPort}${one.PublishMode === 'host' ? ' on the node of each task' : ''}`
+    : Object.entries(one).filter(([, value]) => value && typeof value !== 'object').map(([name, value]) => `${name}: ${value}`).join(', ');

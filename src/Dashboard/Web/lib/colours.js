@@ -1,5 +1,6 @@
 // Escape codes in logs. Colours are shown in the page's own colours, and every other code is dropped: text cannot move a cursor here, set a
 // title or make a link.
+// eslint-disable-next-line no-control-regex
 const codes = /\x1b(?:\[([0-9;]*)m|\[[0-?]*[ -/]*[@-~]|[\]PX^_][^\x07\x1b]*(?:\x07|\x1b\\)?|[ -/]*[0-~])|[\x00-\x08\x0b-\x1f\x7f]/g;
 
 /** Splits a line into pieces of one style: [{ text, style }]. The style is a list of class names, or ''. */
@@ -7,7 +8,8 @@ export function coloured(line) {
     const pieces = [];
     let style = { colour: '', isBold: false };
     let at = 0;
-    const take = end => end > at && pieces.push({ text: line.slice(at, end), style: `${style.colour} ${style.isBold ? 'bold' : ''}`.trim() });
+    const take = end => end > at
+        && pieces.push({ text: line.slice(at, end), style: `${style.colour} ${style.isBold ? 'bold' : ''}`.trim() });
     for (const code of line.matchAll(codes)) {
         take(code.index);
         at = code.index + code[0].length;

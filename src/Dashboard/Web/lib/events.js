@@ -39,6 +39,8 @@ export async function followed(view, types, load) {
         } catch (failure) {
             if (view.signal.aborted)
                 return;
+            if (failure.status === 403)
+                return; // the role gets no events, so the page keeps what it has loaded
             view.problem = failure.message ?? '';
             view.refresh();
         }

@@ -19,6 +19,9 @@ export const live = {
     services: new Map(),
     tasks: new Map(),
 
+    /** Grows with every change of a node. */
+    nodeChanges: 0,
+
     /** 'connecting', 'live', or 'away'. */
     state: 'connecting',
     /** Whether the cluster has been seen at all. */
@@ -147,6 +150,7 @@ export async function follow() {
 }
 
 function apply(news) {
+    live.nodeChanges += news.Nodes?.length ?? 0;
     for (const node of news.Nodes ?? [])
         live.nodes.set(node.ID, node);
     for (const service of news.Services ?? [])

@@ -10,7 +10,8 @@ export const namesOn = (service, network) => [...new Set([
 
 /** The services on a network, in the order of their names. */
 export const servicesOn = network => [...live.services.values()]
-    .filter(service => networksOf(service).some(id => id === network.Id || id === network.Name)).sort((a, b) => a.Spec.Name < b.Spec.Name ? -1 : 1);
+    .filter(service => networksOf(service).some(id => id === network.Id || id === network.Name))
+        .sort((a, b) => a.Spec.Name < b.Spec.Name ? -1 : 1);
 
 /** The networks over which one service reaches another. */
 export function between(from, to, networks) {
@@ -20,5 +21,6 @@ export function between(from, to, networks) {
 
 /** Every published port: { port, service }. */
 export const published = () => [...live.services.values()]
-    .flatMap(service => (service.Endpoint?.Ports ?? service.Spec.EndpointSpec?.Ports ?? []).filter(port => port.PublishedPort).map(port => ({ port, service })))
+    .flatMap(service => (service.Endpoint?.Ports ?? service.Spec.EndpointSpec?.Ports ?? []).filter(port => port.PublishedPort)
+        .map(port => ({ port, service })))
     .sort((a, b) => a.port.PublishedPort - b.port.PublishedPort);

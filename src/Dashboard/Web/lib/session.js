@@ -1,11 +1,34 @@
-// What the command "orch dashboard" told the page about itself.
+// The settings of "orch dashboard", and what the user may do. The pages only hide what the daemon would refuse.
 import { open } from './api.js';
 import { changed } from './live.js';
+import { stackOf } from './stacks.js';
 
-export const session = { daemon: '', release: '', readOnly: false };
+/** Nothing is offered before the role is known. */
+export const session = { daemon: '', release: '', readOnly: false, hasLogin: false, user: '', role: null, stacks: [] };
 
 export async function loadSession() {
-    const told = await (await open('GET', '/own/session')).json();
-    Object.assign(session, { daemon: told.Daemon, release: told.Release, readOnly: told.ReadOnly });
+    const own = await (await open('GET', '/own/session')).json();
+    Object.assign(session, {
+        daemon: own.Daemon, release: own.Release, readOnly: own.ReadOnly, hasLogin: own.HasLogin, user: own.User, role: own.Role ?? 'admin',
+        stacks: own.Stacks ?? [],
+    });
     changed();
 }
+
+export async function logOut() {
+    await open('POST', '/logout');
+    location.assign('/');
+}
+
+/** What spans all stacks: the audit trail, the nodes' disks and usage, and the requests of routes. */
+export const mayReadCluster = () => session.role === 'admin' || session.role === 'viewer';
+
+/** Nodes, hosts' containers, images and all that belongs to no stack. */
+export const mayAdminister = () => !session.readOnly && session.role === 'admin';
+
+/** The objects of a stack. */
+export const mayDeploy = stack => mayAdminister() || (!session.readOnly && session.role === 'deployer' && session.stacks.includes(stack));
+
+export const mayDeployAny = () => !session.readOnly && (session.role === 'admin' || session.role === 'deployer');
+
+export const mayChange = service => mayDeploy(stackOf(service?.Spec.Labels));

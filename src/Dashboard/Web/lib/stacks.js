@@ -21,7 +21,3 @@ export function stacks() {
 
 /** The name of a service within its stack, as the file has it. */
 export const shortName = (name, stack) => name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name;
-
-/** How many tasks of these services run, and how many should. */
-export const runningOf = services => services.reduce(([running, wanted], { ServiceStatus: status }) =>
-    [running + (status?.RunningTasks ?? 0), wanted + Math.max(status?.RunningTasks ?? 0, (status?.DesiredTasks ?? 0) - (status?.CompletedTasks ?? 0))], [0, 0]);

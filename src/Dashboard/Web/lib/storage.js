@@ -3,7 +3,8 @@ import { get } from './api.js';
 
 /** The node that the dashboard speaks to, with everything that is known of it. */
 export async function readStorage(signal) {
-    const [usage, info, volumes] = await Promise.all([get('/system/df', { signal }), get('/info', { signal }), get('/volumes', { signal })]);
+    const [usage, info, volumes] = await Promise.all(
+        [get('/system/df', { signal }), get('/info', { signal }), get('/volumes', { signal })]);
     const sizes = new Map((usage.Volumes ?? []).map(volume => [volume.Name, volume.UsageData?.Size]));
     return {
         id: info.Swarm?.NodeID, node: info.Name, images: usage.Images ?? [], containers: usage.Containers ?? [],
@@ -12,17 +13,21 @@ export async function readStorage(signal) {
 }
 
 /** The other nodes of the cluster: [{ id, node, images, volumes, problem }]. Each is asked, so this is not for every change. */
-export const readOtherNodes = async (here, signal) => (await get('/orch/storage', { signal })).filter(node => node.NodeID !== here).map(node => ({
+export const readOtherNodes = async (here, signal) =>
+    (await get('/orch/storage', { signal })).filter(node => node.NodeID !== here).map(node => ({
     id: node.NodeID, node: node.Hostname, problem: node.Problem, images: node.Usage?.Images ?? [],
     volumes: (node.Usage?.Volumes ?? []).map(volume => ({ ...volume, size: volume.UsageData?.Size ?? -1 })),
 })).sort((a, b) => a.node.localeCompare(b.node, 'en', { numeric: true }));
 
 /** A container by the name that people know: that of its task without the task's id. */
-export const containerName = container => (container.Names?.[0] ?? container.Id.slice(0, 12)).replace(/^\//, '').replace(/\.[a-z0-9]{25}$/, '');
+export const containerName = container =>
+    (container.Names?.[0] ?? container.Id.slice(0, 12)).replace(/^\//, '').replace(/\.[a-z0-9]{25}$/, '');
 
 /** Where a container's page is. */
-export const containerPage = container => container.Labels?.['com.docker.swarm.task.id'] ? `/tasks/${container.Labels['com.docker.swarm.task.id']}`
+export const containerPage = container => container.Labels?.['com.docker.swarm.task.id']
+    ? `/tasks/${container.Labels['com.docker.swarm.task.id']}`
     : `/containers/${encodeURIComponent(containerName(container))}`;
 
 export const usersOfImage = (image, containers) => containers.filter(container => container.ImageID === image.Id);
-export const usersOfVolume = (volume, containers) => containers.filter(container => (container.Mounts ?? []).some(mount => mount.Type === 'volume' && mount.Name === volume.Name));
+export const usersOfVolume = (volume, containers) =>
+    containers.filter(container => (container.Mounts ?? []).some(mount => mount.Type === 'volume' && mount.Name === volume.Name));

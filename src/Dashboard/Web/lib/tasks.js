@@ -1,68 +1,45 @@
-// What the tasks of a cluster do, in the words of the pages.
+// The slots and names of the live cluster's tasks.
 import { live } from './live.js';
-import { troubleOf, troublesNow } from './problems.js';
-
-const endStates = new Set(['complete', 'shutdown', 'failed', 'rejected', 'remove', 'orphaned']);
-const failures = new Set(['failed', 'rejected']);
-const waitingStates = new Set(['new', 'pending']);
-
-export const hasEnded = task => endStates.has(task.Status.State);
-export const hasFailed = task => failures.has(task.Status.State);
-
-/** The number of a task in its service, from 1; 0 for a task of a global service. The API numbers those of jobs from 0. */
-const numberOf = task => (task.Slot ?? 0) + (live.services.get(task.ServiceID)?.Spec.Mode?.ReplicatedJob ? 1 : 0);
-
-/**
- * The slots of a service, each with its newest task. Tasks that were replaced are history.
- *
- *   look    'runs', 'starts', 'waits', 'fails' or 'ended', which is also the class of its tile
- *   reason  why it does not run as it should, in the manager's or the node's words
- */
-export function slotsOf(tasks) {
-    const troubles = troublesNow();
-    let found = known.get(tasks);
-    if (found?.troubles !== troubles)
-        known.set(tasks, found = { troubles, slots: findSlots(tasks) });
-    return found.slots;
-}
+import { findSlots, slotNumber } from './slots.js';
+import { troubleOf, troublesNow } from './troubles.js';
+import { compareNames, short } from './words.js';
 
 const known = new WeakMap(); // by the list of tasks, which is a new one after each change
 
-function findSlots(tasks) {
-    const newest = new Map();
-    for (const task of tasks) {
-        const place = numberOf(task) || task.NodeID;
-        const other = newest.get(place);
-        if (!other || task.CreatedAt > other.CreatedAt)
-            newest.set(place, task);
-    }
-    return [...newest.values()]
-        .filter(task => !hasEnded(task) || hasFailed(task) || task.Status.State === 'complete') // others were stopped because somebody wanted it
-        .map(task => ({ task, number: numberOf(task), look: look(task), reason: troubleOf(task.ID)?.Reason ?? task.Status.Err ?? '' }))
-        .sort((a, b) => a.number - b.number);
+const isNodeDown = id => live.nodes.get(id)?.Status.State === 'down';
+
+/** The slots of a service, as findSlots() describes them. */
+export function slotsOf(service) {
+    const tasks = live.tasksOf(service.ID);
+    const inputs = [service, troublesNow(), live.nodeChanges];
+    if (!known.get(tasks)?.inputs.every((one, i) => one === inputs[i]))
+        known.set(tasks, { inputs, slots: findSlots(tasks, { service, troubleOf, isNodeDown }) });
+    return known.get(tasks).slots;
 }
 
-function look(task) {
-    const { State: state } = task.Status;
-    if (waitingStates.has(state))
-        return 'waits';
-    if (hasFailed(task) || troubleOf(task.ID))
-        return 'fails';
-    return { running: 'runs', complete: 'ended' }[state] ?? 'starts';
-}
+export const sortedServices = () => [...live.services.values()].sort((a, b) => compareNames(a.Spec.Name, b.Spec.Name));
 
-export const isRunning = task => task.Status.State === 'running';
+export const sortedNodes = () => [...live.nodes.values()].sort((a, b) => compareNames(nodeName(a.ID), nodeName(b.ID)));
 
-/** What a slot does, for people who see no colours. */
-export const lookWords = { runs: 'runs', starts: 'starts', waits: 'waits for a node', fails: 'fails', ended: 'has finished' };
+/** The slots of all services by the id of their node. Those without a node are under ''. */
+export const slotsByNode = () => Map.groupBy(sortedServices().flatMap(slotsOf), slot => slot.task.NodeID ?? '');
 
-/** The name of a task as people write it: web.3, or agent on node-2. */
+export const findService = name => live.services.get(name) ?? [...live.services.values()].find(service => service.Spec.Name === name);
+
+/** The looks of slots in words, for people who see no colours. */
+export const lookWords = { runs: 'running', starts: 'starting', waits: 'waiting', fails: 'failing', stops: 'stopping', ended: 'completed' };
+
+/** web.3, or agent on node-2. */
 export function taskName(task) {
-    const service = live.services.get(task.ServiceID)?.Spec.Name ?? task.ServiceName ?? 'a removed service';
-    return numberOf(task) ? `${service}.${numberOf(task)}` : `${service} on ${nodeName(task.NodeID)}`;
+    const service = live.services.get(task.ServiceID);
+    const name = service?.Spec.Name ?? task.ServiceName ?? 'a removed service';
+    return slotNumber(task, service) ? `${name}.${slotNumber(task, service)}` : `${name} on ${nodeName(task.NodeID)}`;
 }
 
-export const nodeName = id => {
+/** The managers' messages name tasks by their ids. */
+export const withTaskNames = text => text.replace(/\b[a-z0-9]{25}\b/g, id => live.tasks.has(id) ? taskName(live.tasks.get(id)) : short(id));
+
+export function nodeName(id) {
     const node = live.nodes.get(id);
-    return node?.Description?.Hostname || node?.Spec.Name || (id ? id.slice(0, 12) : 'no node');
-};
+    return node?.Description?.Hostname || node?.Spec.Name || (id ? short(id) : 'no node');
+}

@@ -1,5 +1,6 @@
 // Draws pages. A page says how it should look now, with h(), and draw() changes the document where it differs. What stays the same keeps
-// its focus, its selection and its place. Strings always become text: nothing here reads HTML.
+// its focus, its selection and its place. Strings always become text: nothing here reads HTML. Passwords in them are hidden.
+import { mask } from './masking.js';
 
 /**
  * Describes an element: h('a.quiet', { href: '/nodes' }, 'Nodes'). Children are strings, numbers, elements, or lists of them; null and
@@ -28,19 +29,22 @@ export function h(name, attributes, ...children) {
     return { name: tag || 'div', key, same, own, met, late, attributes: rest, children: late ? null : flat(children), element: null };
 }
 
+/** A text with its passwords, for a user who has asked to see them. */
+export const unmasked = text => ({ name: '', text, element: null });
+
 /** Makes an element of the document look as described. */
 export function draw(place, ...wanted) {
     place.drawn = change(place, place.drawn ?? [], flat(wanted));
 }
 
-const drawings = new Set(['svg', 'g', 'path', 'rect', 'line', 'circle', 'polyline']);
+const drawings = new Set(['svg', 'path']);
 
 function flat(children, into = []) {
     for (const child of children) {
         if (Array.isArray(child))
             flat(child, into);
         else if (child !== null && child !== undefined && child !== false && child !== true && child !== '')
-            into.push(typeof child === 'object' ? child : { name: '', text: String(child), element: null });
+            into.push(typeof child === 'object' ? child : unmasked(mask(String(child))));
     }
     return into;
 }
@@ -143,6 +147,6 @@ function setOne(element, name, value, before) {
     } else if (value === null || value === undefined || value === false || (name === 'href' && !/^(\/|https?:|#)/.test(value))) {
         element.removeAttribute(name); // an address such as javascript:… is no link
     } else {
-        element.setAttribute(name, value === true ? '' : value);
+        element.setAttribute(name, value === true ? '' : name === 'title' || name === 'aria-label' ? mask(value) : value);
     }
 }

@@ -1,41 +1,51 @@
-// A container that somebody started, not a service.
+// A container that belongs to no service.
 import { get, post, remove } from '../lib/api.js';
 import { followed } from '../lib/events.js';
+import { outputLog } from '../lib/logsources.js';
 import { go } from '../lib/navigation.js';
-import { session } from '../lib/session.js';
+import { mayAdminister } from '../lib/session.js';
 import { quote } from '../lib/shell.js';
 import { h } from '../lib/view.js';
-import { time } from '../lib/words.js';
+import { capitalized } from '../lib/words.js';
 import { inside } from '../parts/container.js';
 import { act, ask } from '../parts/dialog.js';
+import { button, dotted, errorNote, head } from '../parts/layout.js';
+import { time } from '../parts/time.js';
 
 export const title = view => view.params.id;
+
+const parents = [['Containers', '/containers']];
 
 export function open(view) {
     const { id } = view.params;
     const path = `/containers/${encodeURIComponent(id)}`;
     let container = null;
     followed(view, ['container'], async () => container = await get(`${path}/json`, { signal: view.signal }));
-    const parts = inside(view, id);
+    const parts = inside(view, id, outputLog(`${path}/logs`, id));
     view.show(() => {
         if (!container)
-            return view.problem ? [h('h1', id), h('p.problem', { role: 'alert' }, view.problem)] : h('p.empty', 'Asking the node…');
+            return view.problem ? [head({ parents, title: id }), errorNote(view.problem)] : h('p.empty', 'Loading…');
         const { State: state } = container;
         const isRunning = state.Running && !state.Paused;
+        const control = (label, verb, outcome) =>
+            button(label, () => act(`${id} has ${outcome}`, `orch ${quote(verb)} ${quote(id)}`, () => post(`${path}/${verb}`)));
         return [
-            h('header.head',
-                h('div', h('h1', id), h('p', h('span.tag', { class: state.Running ? 'runs' : state.ExitCode ? 'fails' : '' }, state.Status), ' ',
-                    time(state.Running ? state.StartedAt : state.FinishedAt), ` · ${container.Config.Image}`)),
-                !session.readOnly && h('div.actions',
-                    state.Running
-                        ? [h('button', { onclick: () => act(`${id} has stopped`, `orch stop ${quote(id)}`, () => post(`${path}/stop`)) }, 'Stop'),
-                            h('button', { onclick: () => act(`${id} has started again`, `orch restart ${quote(id)}`, () => post(`${path}/restart`)) }, 'Restart')]
-                        : h('button', { onclick: () => act(`${id} has started`, `orch start ${quote(id)}`, () => post(`${path}/start`)) }, 'Start'),
-                    h('button', { onclick: () => removeContainer(id, path, state.Running) }, 'Remove'))),
+            head({
+                parents, title: id, state: {
+                    word: capitalized(state.Status), tone: state.Running ? 'runs' : state.ExitCode ? 'fails' : 'ended',
+                },
+                about: dotted(time(state.Running ? state.StartedAt : state.FinishedAt), container.Config.Image),
+                actions: !mayAdminister() ? [] : [
+                    state.Running ? [control('Stop', 'stop', 'stopped'), control('Restart', 'restart', 'restarted')]
+                        : control('Start', 'start', 'started'),
+                    button('Remove', () => removeContainer(id, path, state.Running), 'risky'),
+                ],
+            }),
             state.Error && h('p.problem', state.Error),
-            !state.Running && state.ExitCode > 0 && h('p.problem', `Its program ended with exit code ${state.ExitCode}${state.OOMKilled ? ': out of memory' : ''}.`),
-            view.problem && h('p.problem', { role: 'alert' }, view.problem),
-            parts({ isRunning }),
+            !state.Running && state.ExitCode > 0
+                && h('p.problem', `Its program ended with exit code ${state.ExitCode}${state.OOMKilled ? ': out of memory' : ''}.`),
+            errorNote(view.problem),
+            parts({ isRunning, mayEnter: mayAdminister() }),
         ];
     });
 }

@@ -1,8 +1,7 @@
-import { h } from '../lib/view.js';
+// The page for an address that no page has.
+import { head } from '../parts/layout.js';
 
-export const title = 'No such page';
+export const title = 'Page not found';
 
-export const open = view => view.show(() => [
-    h('h1', 'No such page'),
-    h('p', `The dashboard has no page ${view.path}. `, h('a', { href: '/' }, 'Show the cluster')),
-]);
+export const open = view =>
+    view.show(() => head({ parents: [['Overview', '/']], title, about: `The dashboard has no page ${view.path}.` }));

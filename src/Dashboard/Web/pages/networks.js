@@ -1,17 +1,19 @@
-// Networks: what comes in from outside, who reaches whom, and what is on each network.
+// Networks: published ports, the connectivity of services, and the users of each network.
 import { get, remove } from '../lib/api.js';
 import { followed } from '../lib/events.js';
 import { live } from '../lib/live.js';
 import { between, namesOn, networksOf, published, servicesOn } from '../lib/reach.js';
-import { session } from '../lib/session.js';
+import { mayAdminister } from '../lib/session.js';
 import { quote } from '../lib/shell.js';
-import { isRunning, slotsOf } from '../lib/tasks.js';
+import { isRunning } from '../lib/slots.js';
+import { slotsOf } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
-import { count } from '../lib/words.js';
+import { portAddress } from '../parts/addresses.js';
 import { command } from '../parts/command.js';
 import { ask } from '../parts/dialog.js';
+import { card, errorNote, head, serviceLink } from '../parts/layout.js';
 import { table } from '../parts/table.js';
-import { tiles } from '../parts/tile.js';
+import { replicas } from '../parts/tile.js';
 
 export const title = 'Networks';
 
@@ -23,34 +25,42 @@ export function open(view) {
     followed(view, ['network', 'container'], async () => [page.networks, page.containers] = await Promise.all([
         get('/networks', { signal: view.signal }), get('/containers/json', { signal: view.signal })]));
     view.show(() => [
-        h('header.head', h('div', h('h1', 'Networks'), h('p', 'Services and containers reach each other by name if they share a network.'))),
-        view.problem && h('p.problem', { role: 'alert' }, view.problem),
-        h('section', { 'aria-labelledby': 'outside' }, h('h2', { id: 'outside' }, 'From outside'), ports()),
-        page.networks && [
-            h('section', { 'aria-labelledby': 'reach' }, h('h2', { id: 'reach' }, 'Who reaches whom'), reach(view, page)),
-            h('section', { 'aria-labelledby': 'networks' }, h('h2', { id: 'networks' }, count(page.networks.length, 'network')), all(page)),
-        ],
+        head({ title, about: 'Services and containers reach each other by name if they share a network.' }),
+        errorNote(view.problem),
+        page.networks && all(page),
+        card('Published ports', null, ports()),
+        page.networks && card('Connectivity', null, reach(view, page)),
     ]);
 }
 
-const link = service => h('a', { href: `/services/${encodeURIComponent(service.Spec.Name)}` }, service.Spec.Name);
+const link = service => serviceLink(service.Spec.Name);
 
 const ports = () => table('published', published(), [
-    { name: 'Port', by: ({ port }) => port.PublishedPort, show: ({ port }) => `${port.PublishedPort}/${port.Protocol ?? 'tcp'}` },
-    { name: 'Open on', by: ({ port }) => port.PublishMode, show: ({ port }) => port.PublishMode === 'host' ? 'the nodes that run a task' : 'every node' },
-    { name: 'Leads to', by: ({ service }) => service.Spec.Name, show: ({ port, service }) => h('span', link(service), `, port ${port.TargetPort}`) },
-    { name: 'Answered by', class: 'wide', show: ({ service }) => tiles(slotsOf(live.tasksOf(service.ID)).filter(slot => isRunning(slot.task)), { small: true, label: `Tasks of ${service.Spec.Name} that run` }) },
-], { key: ({ port, service }) => `${service.ID} ${port.PublishedPort} ${port.Protocol}`, label: 'Published ports', empty: 'No service publishes a port.' });
+    { name: 'Address', by: ({ port }) => port.PublishedPort, show: ({ port, service }) => portAddress(service, port) },
+    {
+        name: 'Open on', by: ({ port }) => port.PublishMode,
+        show: ({ port }) => port.PublishMode === 'host' ? 'the nodes that run a task' : 'every node',
+    },
+    {
+        name: 'Service', by: ({ service }) => service.Spec.Name,
+        show: ({ port, service }) => h('span', link(service), `, port ${port.TargetPort}`),
+    },
+    { name: 'Replicas', show: ({ service }) => replicas([service]) },
+], {
+    key: ({ port, service }) => `${service.ID} ${port.PublishedPort} ${port.Protocol}`, label: 'Published ports',
+    empty: 'No service publishes a port.',
+});
 
 /** What one service reaches, and what it does not. */
 function reach(view, page) {
     const services = [...live.services.values()].sort((a, b) => a.Spec.Name < b.Spec.Name ? -1 : 1);
     if (services.length < 2)
-        return h('p.soft', 'There are fewer than two services.');
+        return h('p.empty', 'There are fewer than two services.');
     const from = live.services.get(page.from) ?? services.find(service => networksOf(service).length > 0) ?? services[0];
-    const others = services.filter(service => service !== from).map(service => ({ service, shared: between(from, service, page.networks) }));
+    const others = services.filter(service => service !== from)
+        .map(service => ({ service, shared: between(from, service, page.networks) }));
     const near = others.find(({ shared }) => shared.length > 0);
-    const task = slotsOf(live.tasksOf(from.ID)).find(slot => isRunning(slot.task))?.task;
+    const task = slotsOf(from).find(slot => isRunning(slot.task))?.task;
     return [
         h('label.choice', 'From ', h('select', { onchange: event => {
             page.from = event.target.value;
@@ -58,26 +68,45 @@ function reach(view, page) {
         } }, services.map(service => h('option', { key: service.ID, value: service.ID, selected: service === from }, service.Spec.Name)))),
         table('reach', others, [
             { name: 'To', by: ({ service }) => service.Spec.Name, show: ({ service }) => link(service) },
-            { name: 'Reached', by: ({ shared }) => shared.length > 0 ? 0 : 1, show: ({ shared }) => shared.length > 0 ? h('span.tag.runs', 'yes') : h('span.tag', 'no') },
-            { name: 'By the name', class: 'wide', show: ({ service, shared: [network] }) => network && h('span', namesOn(service, network.Id).map((name, i) => [i > 0 && ' or ', h('code', { key: name }, name)])) },
-            { name: 'Through', show: ({ service, shared }) => shared.length > 0 ? shared.map(network => network.Name).join(', ') : h('span.soft', networksOf(service).length > 0 ? 'they share no network' : 'it is on no network') },
+            {
+                name: 'Reachable', by: ({ shared }) => shared.length > 0 ? 0 : 1,
+                show: ({ shared }) => shared.length > 0 ? h('span.tag.runs', 'yes') : h('span.tag', 'no'),
+            },
+            {
+                name: 'DNS names', show: ({ service, shared: [network] }) =>
+                    network && h('span', namesOn(service, network.Id).map((name, i) => [i > 0 && ' or ', h('code', { key: name }, name)])),
+            },
+            {
+                name: 'Network', show: ({ service, shared }) => shared.length > 0 ? shared.map(network => network.Name).join(', ')
+                    : h('span.soft', networksOf(service).length > 0 ? 'they share no network' : 'it is on no network'),
+            },
         ], { key: ({ service }) => service.ID, label: `What ${from.Spec.Name} reaches`, empty: '' }),
-        h('p.soft.hint', near ? 'Any port works on which the program listens: nothing has to be published for that.' : 'To connect two services, put both on one network:'),
-        near ? task && command(`orch exec ${quote(task.ID.slice(0, 12))} nslookup ${quote(namesOn(near.service, near.shared[0].Id)[0])}`) : command(`orch service update --network-add NETWORK ${quote(from.Spec.Name)}`),
+        h('div.body', h('p.soft', near ? 'Any port works on which the program listens: nothing has to be published for that.'
+            : 'To connect two services, put both on one network:'),
+            near ? task && command(
+                `orch exec ${quote(task.ID.slice(0, 12))} nslookup ${quote(namesOn(near.service, near.shared[0].Id)[0])}`)
+                    : command(`orch service update --network-add NETWORK ${quote(from.Spec.Name)}`)),
     ];
 }
 
 function all(page) {
     const users = new Map(page.networks.map(network => [network, [servicesOn(network), containersOn(page.containers, network)]]));
     return table('networks', page.networks, [
-        { name: 'Name', by: network => network.Name, show: network => h('span', network.Name, network.Internal && [' ', h('span.tag', { title: 'It has no way out to other networks' }, 'internal')]) },
-        { name: 'On it', by: network => -users.get(network).flat().length, show: network => usersOf(network, ...users.get(network)) },
-        { name: 'Reaches', by: network => network.Scope, show: network => network.Scope === 'swarm' ? 'all nodes' : 'this node only' },
-        { name: 'Addresses', by: network => network.IPAM?.Config?.[0]?.Subnet, show: network => (network.IPAM?.Config ?? []).map(config => config.Subnet).join(', ') },
+        {
+            name: 'Name', by: network => network.Name, show: network => h('span', network.Name,
+                network.Internal && [' ', h('span.tag', { title: 'It has no way out to other networks' }, 'internal')]),
+        },
+        { name: 'Used by', by: network => -users.get(network).flat().length, show: network => usersOf(network, ...users.get(network)) },
+        { name: 'Scope', by: network => network.Scope, show: network => network.Scope === 'swarm' ? 'all nodes' : 'this node only' },
+        {
+            name: 'Subnet', by: network => network.IPAM?.Config?.[0]?.Subnet,
+            show: network => (network.IPAM?.Config ?? []).map(config => config.Subnet).join(', '),
+        },
         { name: 'Driver', by: network => network.Driver, show: network => network.Driver },
-        !session.readOnly && { name: 'Actions', isPlain: true, class: 'end', show: network => !predefined.has(network.Name) && !network.Ingress && users.get(network).flat().length === 0
-            && h('button', { 'aria-label': `Remove ${network.Name}`, onclick: () => removeNetwork(network) }, 'Remove') },
-    ].filter(Boolean), { key: network => network.Id, label: 'Networks', empty: 'There are no networks.' });
+        mayAdminister() && { name: 'Actions', isPlain: true, class: 'end',
+            show: network => !predefined.has(network.Name) && !network.Ingress && users.get(network).flat().length === 0
+            && h('button.risky', { 'aria-label': `Remove ${network.Name}`, onclick: () => removeNetwork(network) }, 'Remove') },
+    ], { key: network => network.Id, label: 'Networks', empty: 'There are no networks.' });
 }
 
 /** Containers of services are left out: their services are shown. */
@@ -85,8 +114,9 @@ const containersOn = (containers, network) => containers.filter(container => !co
     && Object.values(container.NetworkSettings?.Networks ?? {}).some(one => one.NetworkID === network.Id));
 
 const usersOf = (network, services, containers) => network.Ingress ? h('span.soft', 'carries the published ports')
-    : services.length + containers.length === 0 ? h('span.soft', 'nothing')
-    : h('ul.names', services.map(service => h('li', { key: service.ID }, link(service))), containers.map(container => h('li', { key: container.Id }, container.Names[0]?.slice(1))));
+    : services.length + containers.length === 0 ? h('span.soft', 'unused')
+    : h('ul.names', services.map(service => h('li', { key: service.ID }, link(service))),
+        containers.map(container => h('li', { key: container.Id }, container.Names[0]?.slice(1))));
 
 const removeNetwork = network => ask({
     title: `Remove the network ${network.Name}?`, text: 'Nothing uses it now.', name: network.Name, action: 'Remove',

@@ -1,19 +1,30 @@
 // Secrets and configs: files that the managers keep and give to the tasks that need them. The data of secrets is never shown.
+import { encodeData, replaceData } from '../actions/payload.js';
 import { get, post, remove } from '../lib/api.js';
 import { followed } from '../lib/events.js';
 import { live } from '../lib/live.js';
-import { session } from '../lib/session.js';
+import { routePath, servicePath, volumePath } from '../lib/paths.js';
+import { mayAdminister, mayDeploy, session } from '../lib/session.js';
 import { quote } from '../lib/shell.js';
 import { stackOf } from '../lib/stacks.js';
+import { status } from '../lib/status.js';
 import { h } from '../lib/view.js';
-import { count, size, time } from '../lib/words.js';
-import { ask } from '../parts/dialog.js';
+import { count, size } from '../lib/words.js';
+import { ask, field } from '../parts/dialog.js';
+import { button, errorNote, head, stackLink } from '../parts/layout.js';
 import { table } from '../parts/table.js';
+import { time } from '../parts/time.js';
 import { users } from '../parts/users.js';
 
 const kinds = {
-    '/secrets': { noun: 'secret', title: 'Secrets', member: 'Secrets', id: 'SecretID', about: 'A secret is a file that only the tasks which need it can read. Nobody can read it here, not even you.' },
-    '/configs': { noun: 'config', title: 'Configs', member: 'Configs', id: 'ConfigID', about: 'A config is a file that tasks find in their containers.' },
+    '/secrets': {
+        noun: 'secret', title: 'Secrets', member: 'Secrets', id: 'SecretID',
+        about: 'A secret is a file that only the tasks which need it can read. Its data is never shown here.',
+    },
+    '/configs': {
+        noun: 'config', title: 'Configs', member: 'Configs', id: 'ConfigID',
+        about: 'A config is a file that tasks find in their containers.',
+    },
 };
 
 export const title = view => kinds[view.path].title;
@@ -23,28 +34,60 @@ export function open(view) {
     const page = { all: null, shown: '' };
     followed(view, [kind.noun], async () => page.all = await get(view.path, { signal: view.signal }));
     view.show(() => [
-        h('header.head', h('div', h('h1', kind.title), h('p', page.all ? `${count(page.all.length, kind.noun)}. ${kind.about}` : kind.about)),
-            !session.readOnly && page.all && h('div.actions', h('button', { onclick: () => create(kind, view.path) }, `New ${kind.noun}`))),
-        view.problem && h('p.problem', { role: 'alert' }, view.problem),
-        page.all && table(kind.member, page.all, columns(kind, view, page), { key: one => one.ID, label: kind.title, empty: `There are no ${kind.noun}s.` }),
+        head({
+            title: kind.title, about: page.all ? `${count(page.all.length, kind.noun)}. ${kind.about}` : kind.about,
+            actions: [mayAdminister() && page.all && button(`New ${kind.noun}`, () => create(kind, view.path), 'main')],
+        }),
+        errorNote(view.problem),
+        page.all && table(kind.member, page.all, columns(kind, view, page),
+            { key: one => one.ID, label: kind.title, empty: `There are no ${kind.noun}s.` }),
     ]);
 }
 
-const servicesWith = (kind, one) => [...live.services.values()].filter(service => (service.Spec.TaskTemplate.ContainerSpec?.[kind.member] ?? []).some(use => use[kind.id] === one.ID));
+/** Services mount secrets and configs. Routes and backups name secrets too. */
+function usersOf(kind, { ID: id, Spec: { Name: name } }) {
+    const services = [...live.services.values()]
+        .filter(service => (service.Spec.TaskTemplate.ContainerSpec?.[kind.member] ?? []).some(use => use[kind.id] === id))
+        .map(service => ({ name: service.Spec.Name, href: servicePath(service.Spec.Name) }));
+    const opens = backup => backup?.Password === name || backup?.Env === name;
+    return kind.noun === 'config' ? services : [
+        ...services,
+        ...(status.routes.value ?? []).filter(({ Route: route }) => [route.Certificate, route.Key, route.BasicAuth?.Secret].includes(name))
+            .map(({ Route: route }) => ({ name: route.Host + (route.Path ?? ''), href: routePath(route.Host) })),
+        ...(status.volumes.value ?? []).filter(({ Volume: volume }) => opens(volume.Policy?.Backup))
+            .map(({ Volume: volume }) => ({ name: `backups of ${volume.Name}`, href: volumePath(volume.Name) })),
+        ...opens(status.info.value?.Swarm?.Cluster?.Spec?.Backup) ? [{ name: 'backups of the cluster', href: '/volumes' }] : [],
+    ];
+}
 
 const columns = (kind, view, page) => [
-    { name: 'Name', by: one => one.Spec.Name, show: one => h('div', one.Spec.Name, kind.noun === 'config' && page.shown === one.ID && h('pre.content', { tabindex: 0, role: 'region', 'aria-label': `Content of ${one.Spec.Name}` }, contentOf(one))) },
-    { name: 'Used by', by: one => -servicesWith(kind, one).length, show: one => users(servicesWith(kind, one).map(service => ({ name: service.Spec.Name, href: `/services/${encodeURIComponent(service.Spec.Name)}` }))) },
-    kind.noun === 'config' && { name: 'Size', class: 'end', by: bytesOf, show: one => size(bytesOf(one)) },
-    { name: 'Stack', by: one => stackOf(one.Spec.Labels), show: one => stackOf(one.Spec.Labels) && h('a', { href: `/stacks/${encodeURIComponent(stackOf(one.Spec.Labels))}` }, stackOf(one.Spec.Labels)) },
-    { name: 'Made', by: one => one.CreatedAt, show: one => time(one.CreatedAt) },
-    { name: 'Actions', isPlain: true, class: 'end', show: one => h('div.actions',
-        kind.noun === 'config' && h('button', { 'aria-expanded': String(page.shown === one.ID), onclick: () => {
-            page.shown = page.shown === one.ID ? '' : one.ID;
-            view.refresh();
-        } }, page.shown === one.ID ? 'Hide' : 'Show'),
-        !session.readOnly && servicesWith(kind, one).length === 0 && h('button', { 'aria-label': `Remove ${one.Spec.Name}`, onclick: () => removeOne(kind, one, view.path) }, 'Remove')) },
-].filter(Boolean);
+    {
+        name: 'Name', by: one => one.Spec.Name, show: one => h('div', one.Spec.Name, kind.noun === 'config' && page.shown === one.ID
+            && h('pre.content', { tabindex: 0, role: 'region', 'aria-label': `Content of ${one.Spec.Name}` }, contentOf(one))),
+    },
+    { name: 'Used by', by: one => -usersOf(kind, one).length, show: one => users(usersOf(kind, one)) },
+    kind.noun === 'config' && session.role !== 'viewer' && { name: 'Size', class: 'end', by: bytesOf, show: one => size(bytesOf(one)) },
+    { name: 'Stack', by: one => stackOf(one.Spec.Labels), show: one => stackLink(stackOf(one.Spec.Labels)) },
+    { name: 'Created', by: one => one.CreatedAt, show: one => time(one.CreatedAt) },
+    { name: 'Actions', isPlain: true, class: 'end', show: one => actions(kind, view, page, one) },
+];
+
+function actions(kind, view, page, one) {
+    const { Name: name, Labels: labels } = one.Spec;
+    const isShown = page.shown === one.ID;
+    const toggle = () => {
+        page.shown = isShown ? '' : one.ID;
+        view.refresh();
+    };
+    return h('div.actions',
+        kind.noun === 'config' && session.role !== 'viewer'
+            && h('button', { 'aria-expanded': String(isShown), onclick: toggle }, isShown ? 'Hide' : 'Show'),
+        mayDeploy(stackOf(labels)) && [
+            h('button', { 'aria-label': `Replace ${name}`, onclick: () => replaceData(kind.noun, name) }, 'Replace'),
+            usersOf(kind, one).length === 0
+                && h('button.risky', { 'aria-label': `Remove ${name}`, onclick: () => removeOne(kind, one, view.path) }, 'Remove'),
+        ]);
+}
 
 const bytesOf = one => Math.floor((one.Spec.Data ?? '').replace(/=+$/, '').length * 3 / 4);
 
@@ -58,22 +101,25 @@ function contentOf(one) {
     }
 }
 
-const inBase64 = text => btoa(Array.from(new TextEncoder().encode(text), byte => String.fromCharCode(byte)).join(''));
-
 const create = (kind, path) => ask({
-    title: `New ${kind.noun}`, text: 'It cannot be changed later, only replaced by another one.', action: 'Create',
+    title: `New ${kind.noun}`, text: `Services can use the ${kind.noun} by its name.`, action: 'Create',
     fields: () => [
-        h('label', 'Name', h('input', { name: 'title', required: true, autocomplete: 'off', spellcheck: 'false', pattern: '[A-Za-z0-9]([A-Za-z0-9_.\\-]*[A-Za-z0-9])?', title: 'Letters, digits, “.”, “_” and “-”, beginning and ending with a letter or digit' })),
+        field('Name', 'title', '', {
+            required: true, pattern: '[A-Za-z0-9]([A-Za-z0-9_.\\-]*[A-Za-z0-9])?',
+            title: 'Letters, digits, “.”, “_” and “-”, beginning and ending with a letter or digit',
+        }),
         h('label', 'Content', kind.noun === 'secret'
             ? h('input', { name: 'data', type: 'password', required: true, autocomplete: 'off' })
             : h('textarea', { name: 'data', rows: 8, spellcheck: 'false' })),
     ],
-    same: ({ title: name = '' }) => `orch ${quote(kind.noun)} create ${quote(name || 'NAME')} FILE`, done: ({ title: name }) => `The ${kind.noun} ${name} is created`,
-    run: ({ title: name, data }) => post(`${path}/create`, { Name: name, Data: inBase64(data.replaceAll('\r\n', '\n')) }),
+    same: ({ title: name = '' }) => `orch ${quote(kind.noun)} create ${quote(name || 'NAME')} FILE`,
+    done: ({ title: name }) => `The ${kind.noun} ${name} is created`,
+    run: ({ title: name, data }) => post(`${path}/create`, { Name: name, Data: encodeData(data) }),
 });
 
 const removeOne = (kind, one, path) => ask({
-    title: `Remove the ${kind.noun} ${one.Spec.Name}?`, text: kind.noun === 'secret' ? 'Its data is lost for good: nobody can read it before.' : 'No service uses it.',
-    name: one.Spec.Name, action: 'Remove', same: `orch ${quote(kind.noun)} rm ${quote(one.Spec.Name)}`, done: `The ${kind.noun} ${one.Spec.Name} is removed`,
+    title: `Remove the ${kind.noun} ${one.Spec.Name}?`, text: kind.noun === 'secret' ? 'Its data is lost for good.' : 'No service uses it.',
+    name: one.Spec.Name, action: 'Remove', same: `orch ${quote(kind.noun)} rm ${quote(one.Spec.Name)}`,
+    done: `The ${kind.noun} ${one.Spec.Name} is removed`,
     run: () => remove(`${path}/${one.ID}`),
 });

@@ -1,17 +1,24 @@
-// Routes: the host names that the cluster serves, and how their requests fare.
-import { h } from '../lib/view.js';
+// Routes: the host names that the cluster serves, and their requests.
+import { problems, status } from '../lib/status.js';
 import { command } from '../parts/command.js';
-import { followRoutes, routeTable } from '../parts/routes.js';
+import { errorNote, head } from '../parts/layout.js';
+import { problemList } from '../parts/problems.js';
+import { followTraffic, routeTable } from '../parts/routes.js';
+import { waiting } from '../parts/waiting.js';
 
 export const title = 'Routes';
 
 export function open(view) {
-    const routes = followRoutes(view);
-    view.show(() => [
-        h('header.head', h('div', h('h1', 'Routes'), h('p', 'Requests, errors and times count from the start of the proxies. An error is a status of 500 or more.'))),
-        routes.rows && [
-            routeTable(routes.rows, routes.problem, 'No service has a route. This gives one a name with HTTPS:'),
-            command(routes.rows.length > 0 ? 'orch route logs --follow' : 'orch service update --route-add shop.localhost SERVICE'),
-        ],
-    ]);
+    const traffic = followTraffic(view, () => status.routes.value?.length > 0);
+    view.show(() => {
+        const { value, error } = status.routes;
+        const rows = value ?? [];
+        return waiting() ?? [
+            head({ title, about: 'Requests count from the start of the proxies. An error is a status of 500 or more.' }),
+            errorNote(error),
+            problemList(problems().filter(problem => problem.href.startsWith('/routes'))),
+            value !== undefined && routeTable(rows, traffic, 'No service has a route. This gives one a name with HTTPS:'),
+            value?.length === 0 && command('orch service update --route-add shop.localhost SERVICE'),
+        ];
+    });
 }

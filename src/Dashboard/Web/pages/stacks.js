@@ -1,35 +1,38 @@
-// All stacks, with how they do.
-import { live } from '../lib/live.js';
-import { session } from '../lib/session.js';
-import { runningOf, stacks } from '../lib/stacks.js';
-import { slotsOf } from '../lib/tasks.js';
+// All stacks.
+import { mayDeployAny } from '../lib/session.js';
+import { stacks } from '../lib/stacks.js';
+import { rankOf, replicasOf, stackState } from '../lib/states.js';
+import { serviceStates } from '../lib/status.js';
 import { h } from '../lib/view.js';
 import { count } from '../lib/words.js';
+import { addresses } from '../parts/addresses.js';
+import { head, stackLink, tag } from '../parts/layout.js';
 import { table } from '../parts/table.js';
-import { tiles } from '../parts/tile.js';
+import { replicas } from '../parts/tile.js';
+import { time } from '../parts/time.js';
 import { waiting } from '../parts/waiting.js';
 
 export const title = 'Stacks';
 
+const updatedAt = ({ services }) => services.map(service => service.UpdatedAt).sort().at(-1);
+
 const columns = [
-    { name: 'Name', by: ([name]) => name, show: ([name]) => h('a', { href: `/stacks/${encodeURIComponent(name)}` }, name) },
-    { name: 'Running', class: 'end', by: ([, services]) => share(runningOf(services)), show: ([, services]) => runningOf(services).join(' of ') },
-    { name: 'Tasks', class: 'wide', show: ([name, services]) => tiles(services.flatMap(service => slotsOf(live.tasksOf(service.ID))), { small: true, label: `Tasks of ${name}` }) },
-    { name: 'Services', class: 'end', by: ([, services]) => services.length, show: ([, services]) => services.length },
+    { name: 'Stack', by: row => row.name, show: row => [stackLink(row.name), h('small', count(row.services.length, 'service'))] },
+    { name: 'State', by: row => rankOf(row.state), show: row => tag(row.state) },
+    { name: 'Tasks', by: row => -replicasOf(row.services)[0], show: row => replicas(row.services) },
+    { name: 'Addresses', show: row => addresses(row.services) },
+    { name: 'Updated', by: row => -Date.parse(updatedAt(row)), show: row => time(updatedAt(row)) },
 ];
 
-const share = ([running, wanted]) => wanted === 0 ? 1 : running / wanted;
-
-export const open = view => view.show(() => waiting() ?? drawn());
-
-function drawn() {
-    const all = [...stacks()];
-    return [
-        h('header.head',
-            h('div', h('h1', 'Stacks'), h('p', `${count(all.length, 'stack')}. A stack is a set of services that one file describes.`)),
-            !session.readOnly && h('div.actions', h('a.button', { href: '/deploy' }, 'Deploy a new stack'))),
-        table('stacks', all, columns, {
-            key: ([name]) => name, label: 'Stacks', empty: 'There are no stacks yet. Deploy one from a Compose file.',
+export const open = view => view.show(() => {
+    const stateOf = serviceStates();
+    const rows = [...stacks()].map(([name, services]) => ({ name, services, state: stackState(services.map(stateOf)) }));
+    return waiting() ?? [
+        head({
+            title, about: `${count(rows.length, 'stack')}. A stack is a set of services that one file describes.`,
+            actions: [mayDeployAny() && h('a.button.main', { href: '/deploy' }, 'Deploy a stack')],
         }),
+        table('stacks', rows, columns,
+            { key: row => row.name, label: 'Stacks', empty: 'There are no stacks yet. Deploy one from a Compose file.' }),
     ];
-}
+});

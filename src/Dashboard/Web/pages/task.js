@@ -1,48 +1,57 @@
 // A task of a service: its state, and what is inside its container.
 import { get, post } from '../lib/api.js';
 import { live } from '../lib/live.js';
-import { session } from '../lib/session.js';
+import { outputLog } from '../lib/logsources.js';
+import { servicePath, taskPath } from '../lib/paths.js';
+import { poll } from '../lib/poll.js';
+import { mayAdminister, mayChange } from '../lib/session.js';
 import { quote } from '../lib/shell.js';
-import { hasEnded, hasFailed, nodeName, taskName } from '../lib/tasks.js';
+import { hasEnded, hasFailed, isRunning } from '../lib/slots.js';
+import { slotsOf, taskName } from '../lib/tasks.js';
+import { followUsage } from '../lib/usage.js';
 import { h } from '../lib/view.js';
-import { image, short, time } from '../lib/words.js';
-import { ask } from '../parts/dialog.js';
+import { capitalized, image, short } from '../lib/words.js';
 import { inside } from '../parts/container.js';
+import { ask } from '../parts/dialog.js';
+import { button, dotted, head, nodeLink } from '../parts/layout.js';
+import { time } from '../parts/time.js';
+import { serviceCharts } from '../parts/usage.js';
 import { waiting } from '../parts/waiting.js';
 
-export const title = view => {
-    const task = live.tasks.get(view.params.id);
-    return task ? taskName(task) : 'Task';
-};
+export const title = view => live.tasks.has(view.params.id) ? taskName(live.tasks.get(view.params.id)) : 'Task';
 
-export async function open(view) {
-    const { id } = view.params;
-    let spec = {}; // the watch leaves it out
-    get(`/tasks/${id}`, { signal: view.signal }).then(whole => {
-        spec = whole.Spec;
-        view.refresh();
-    }, () => null); // the page then tells that the task is gone
-    const parts = inside(view, id, `/tasks/${id}/logs`);
+export function open(view) {
+    const { params: { id }, signal } = view;
+    const full = poll(() => get(`/tasks/${id}`, { signal }), { every: 600_000, signal }); // the watch leaves the spec out
+    const usage = followUsage(view, id);
+    const parts = inside(view, id, outputLog(`/tasks/${id}/logs`, short(id)));
     view.show(() => {
         const task = live.tasks.get(id);
         if (!task)
-            return waiting() ?? [h('h1', 'This task is gone'), h('p', 'Its service was removed, or newer tasks have taken its place in the history. ', h('a', { href: '/' }, 'Show the cluster'))];
-        const { Status: status } = task;
-        const isRunning = status.State === 'running';
-        const next = [...live.tasksOf(task.ServiceID)].filter(other => other.Slot === task.Slot && other.CreatedAt > task.CreatedAt && (task.Slot || other.NodeID === task.NodeID))
-            .sort((a, b) => a.CreatedAt < b.CreatedAt ? 1 : -1)[0];
+            return waiting() ?? head({
+                title: 'This task is gone', about: 'Its service was removed, or it has left the history of its service.',
+            });
+        const [{ Status: status }, service, spec] = [task, live.services.get(task.ServiceID), full.value?.Spec];
+        const current = service && slotsOf(service).map(slot => slot.task)
+            .filter(other => task.Slot ? other.Slot === task.Slot : other.NodeID === task.NodeID);
+        const next = !current?.includes(task) && current?.[0];
+        const history = usage.value?.services.has(task.ServiceID) ? serviceCharts(usage, task.ServiceID, spec?.Resources?.Limits, 1) : [];
         return [
-            h('header.head',
-                h('div', h('h1', taskName(task)),
-                    h('p',
-                        h('span.tag', { class: hasFailed(task) ? 'fails' : isRunning ? 'runs' : hasEnded(task) ? '' : 'starts' }, status.State), ' ',
-                        time(status.Timestamp), task.NodeID && [' on ', h('a', { href: `/nodes/${task.NodeID}` }, nodeName(task.NodeID))],
-                        ' · ', h('a', { href: `/services/${encodeURIComponent(task.ServiceName || task.ServiceID)}` }, 'its service'),
-                        ' · ', image(spec.ContainerSpec?.Image))),
-                isRunning && !session.readOnly && h('div.actions', h('button', { onclick: () => replace(task) }, 'Replace'))),
+            head({
+                parents: [['Services', '/services'], ...service ? [[service.Spec.Name, servicePath(service.Spec.Name)]] : []],
+                title: taskName(task),
+                state: {
+                    word: capitalized(status.State),
+                    tone: hasFailed(task) ? 'fails' : isRunning(task) ? 'runs' : hasEnded(task) ? 'ended' : 'starts',
+                },
+                about: dotted(time(status.Timestamp), task.NodeID && ['on ', nodeLink(task.NodeID)], image(spec?.ContainerSpec?.Image)),
+                actions: [isRunning(task) && mayAdminister() && button('Replace', () => replace(task))],
+            }),
             status.Err && h('p.problem', status.Err),
-            next && h('p.away', 'A newer task has taken its place: ', h('a', { href: `/tasks/${next.ID}` }, `${taskName(next)}, which is ${next.Status.State}`)),
-            status.ContainerStatus?.ContainerID ? parts({ isRunning }) : h('p.empty', 'It has no container yet.'),
+            next && h('p.away', 'Another task has its slot: ',
+                h('a', { href: taskPath(next.ID) }, `${taskName(next)}, which is ${next.Status.State}`)),
+            status.ContainerStatus?.ContainerID
+                ? parts({ isRunning: isRunning(task), mayEnter: mayChange(service), history }) : h('p.empty', 'It has no container yet.'),
         ];
     });
 }

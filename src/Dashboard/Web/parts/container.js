@@ -1,42 +1,30 @@
-// What the pages of a task and of a container share: usage, log, terminal and files.
-import { go } from '../lib/navigation.js';
-import { session } from '../lib/session.js';
+// The parts that the pages of a task and of a container share: usage, log, terminal and files.
 import { h } from '../lib/view.js';
 import { files } from './files.js';
+import { tabs } from './layout.js';
 import { log } from './log.js';
+import { followStats } from './stats.js';
 import { terminal } from './terminal.js';
-import { usage } from './usage.js';
 
 /**
- * Returns a function that draws the parts of a container: inside(view, id)({ isRunning }). The address tells which part is open, so that a
- * link leads to it.
+ * Returns a function that draws the parts: inside(view, id, source)({ isRunning, mayEnter, history }).
+ *   source    of its log
+ *   mayEnter  whether the user may open a terminal and files
+ *   history   charts of CPU and memory that reach further back than the live ones
  */
-export function inside(view, id, logPath = `/containers/${id}/logs`) {
-    let charts = null;
-    return ({ isRunning, hasContainer = true }) => {
+export function inside(view, id, source) {
+    let stats = null;
+    return ({ isRunning, mayEnter, history = [] }) => {
         if (isRunning)
-            charts ??= usage(id, view.signal, view.refresh);
-        const parts = [
-            ['log', 'Log', () => log(logPath, { isOver: () => !isRunning })],
-            isRunning && !session.readOnly && ['terminal', 'Terminal', () => terminal(id)],
-            hasContainer && !session.readOnly && ['files', 'Files', () => files(view, id)],
-        ].filter(Boolean);
-        const open = parts.find(([name]) => name === view.query.get('show')) ?? parts[0];
+            stats ??= followStats(view, id);
+        const charts = [...history.length === 0 && isRunning ? stats.resources() : history, ...isRunning ? stats.network() : []];
         return [
-            isRunning && charts(),
-            h('div.tabs', { role: 'tablist', 'aria-label': 'Parts', onkeydown: move }, parts.map(([name, text]) => h('a', {
-                key: name, href: `${view.path}?show=${name}`, role: 'tab', id: `tab-${name}`, 'aria-controls': 'part',
-                'aria-selected': String(name === open[0]), tabindex: name === open[0] ? 0 : -1,
-            }, text))),
-            h('section', { id: 'part', key: `part ${open[0]}`, role: 'tabpanel', 'aria-labelledby': `tab-${open[0]}` }, open[2]()),
+            charts.length > 0 && h('div.charts', { key: 'charts' }, charts),
+            tabs(view, [
+                ['log', 'Logs', () => log(source, { isOver: !isRunning })],
+                isRunning && mayEnter && ['terminal', 'Terminal', () => terminal(id)],
+                mayEnter && ['files', 'Files', () => files(view, id)],
+            ]),
         ];
     };
-}
-
-function move(event) {
-    const next = { ArrowRight: 'nextElementSibling', ArrowLeft: 'previousElementSibling' }[event.key];
-    if (next && event.target[next]) {
-        go(event.target[next].getAttribute('href'));
-        event.target[next].focus();
-    }
 }

@@ -1,53 +1,61 @@
 // Questions before something is changed.
+import { refreshPolls } from '../lib/poll.js';
 import { draw, h } from '../lib/view.js';
 import { command } from './command.js';
 import { done, refused } from './message.js';
 
+/** A labelled input for ask(). */
+export const field = (label, name, value, more = {}) =>
+    h('label', label, h('input', { name, defaultValue: value, autocomplete: 'off', spellcheck: 'false', ...more }));
+
 /**
- * Asks, and then acts. `ask({ title, text, action, same, run })` shows the command `same` that does the same, and calls run(values) when
- * the user agrees. A refusal stays in the dialog, which keeps what was typed.
+ * Asks, and then acts. ask({ title, text, action, same, run }) shows the command `same` that does the same, and calls run(values) when
+ * the user confirms. A refusal stays in the dialog, which keeps what was typed.
  *
- *   name     what destroys data names it here, and the user types the name
- *   fields   lines of h() to fill in; run gets the form's values by their names
+ *   name     an action that destroys data names it here, and the user types the name
+ *   fields   returns what stands below the text; `run`, `same` and `done` get the values of its inputs by their names
+ *   note     small print
  *   done     the message after it has worked
  */
-export function ask({ title, text, action, same, run, name, fields, done: told }) {
+export function ask({ title, text, note, action, same, run, name, fields, done: outcome, isWide }) {
     const dialog = document.createElement('dialog');
+    dialog.classList.toggle('wide', Boolean(isWide));
+    dialog.setAttribute('aria-labelledby', 'question');
     document.querySelector('.dialogs').append(dialog);
     let problem = null;
     let isBusy = false;
     const values = () => Object.fromEntries(new FormData(dialog.querySelector('form')));
-    const sameNow = () => typeof same === 'function' ? same(dialog.firstChild ? values() : {}) : same;
-    const show = () => draw(dialog, h('form', {
-        method: 'dialog', oninput: show, 'aria-labelledby': 'question',
-        onsubmit: async event => {
-            event.preventDefault();
-            isBusy = true;
-            problem = null;
+    const resolved = given => typeof given !== 'function' ? given : dialog.firstChild && given(values());
+    const submit = async event => {
+        event.preventDefault();
+        [isBusy, problem] = [true, null];
+        show();
+        try {
+            const [message, equivalent] = [resolved(outcome), resolved(same)];
+            await run(values());
+            dialog.close();
+            done(message, equivalent);
+            refreshPolls();
+        } catch (failure) {
+            [isBusy, problem] = [false, failure];
             show();
-            try {
-                const given = values();
-                const command = sameNow();
-                await run(given);
-                dialog.close();
-                done(typeof told === 'function' ? told(given) : told ?? `${action}: done`, command);
-            } catch (failure) {
-                problem = failure;
-                isBusy = false;
-                show();
-            }
-        },
-    },
+        }
+    };
+    const isConfirmed = () => !name || dialog.querySelector('[name=name]')?.value === name;
+    const show = () => draw(dialog, h('form', { method: 'dialog', oninput: show, onsubmit: submit },
         h('h2', { id: 'question' }, title),
         text && h('p', text),
         fields?.(),
-        name && h('label', h('span', 'Type ', h('b', name), ' to agree'), h('input', { name: 'name', autocomplete: 'off', spellcheck: 'false' })),
-        problem && h('div.problem', { role: 'alert' }, h('p', problem.message), problem.problems?.map(one => h('p', `${one.Where}: ${one.Message}`))),
-        sameNow() && h('div.same', h('p', 'The same on the command line'), command(sameNow())),
-        h('div.buttons',
+        name && field(h('span', 'Type ', h('b', name), ' to confirm'), 'name', ''),
+        note && h('p.note', note),
+        problem && h('div.problem', { key: 'problem', role: 'alert' },
+            h('p', problem.message), problem.problems?.map(one => h('p', `${one.Where}: ${one.Message}`))),
+        resolved(same) && h('div.same', { key: 'same' }, h('p.note', 'The same on the command line'), command(resolved(same))),
+        h('div.buttons', { key: 'buttons' },
             h('button', { type: 'button', onclick: () => dialog.close() }, 'Cancel'),
-            h('button', { class: name ? 'danger' : 'main', disabled: isBusy || (name && dialog.querySelector('[name=name]')?.value !== name) }, isBusy ? 'Working…' : action))));
+            h('button', { class: name ? 'danger' : 'main', disabled: isBusy || !isConfirmed() }, isBusy ? 'Working…' : action))));
     show();
+    show(); // the command needs the values of the fields
     dialog.addEventListener('close', () => {
         draw(dialog);
         dialog.remove();
@@ -55,11 +63,12 @@ export function ask({ title, text, action, same, run, name, fields, done: told }
     dialog.showModal();
 }
 
-/** Acts at once, for what can be undone: act('Rolled back', 'orch service rollback web', () => post(…)). */
-export async function act(told, same, run) {
+/** Acts at once, for what can be undone: act('host2 takes tasks again', 'orch node update …', () => post(…)). */
+export async function act(message, same, run) {
     try {
         await run();
-        done(told, same);
+        done(message, same);
+        refreshPolls();
     } catch (failure) {
         refused(failure);
     }

@@ -2,9 +2,10 @@
 import { get, open } from '../lib/api.js';
 import { quote } from '../lib/shell.js';
 import { h } from '../lib/view.js';
-import { size, time } from '../lib/words.js';
+import { size } from '../lib/words.js';
 import { done, refused } from './message.js';
 import { table } from './table.js';
+import { time } from './time.js';
 
 /** The node lists no more of one directory. */
 const mostListed = 5_000;
@@ -41,9 +42,15 @@ export function files(view, container) {
                 isDirectory(file) ? h('a', { href: address(file.linkTarget || full(file.name)) }, `${file.name}/`) : file.name,
                 file.linkTarget && h('span.soft', ` → ${file.linkTarget}`),
             ] },
-            { name: 'Size', class: 'end', by: file => isDirectory(file) ? -1 : file.size, show: file => isDirectory(file) ? '' : size(file.size) },
-            { name: 'Changed', class: 'less', by: file => file.mtime, show: file => time(file.mtime) },
-            { name: 'Download', isPlain: true, class: 'end', show: file => h('a', { href: download(file.name), download: '', 'aria-label': `Download ${file.name}` }, 'Download') },
+            {
+                name: 'Size', class: 'end', by: file => isDirectory(file) ? -1 : file.size,
+                show: file => isDirectory(file) ? '' : size(file.size),
+            },
+            { name: 'Modified', class: 'less', by: file => file.mtime, show: file => time(file.mtime) },
+            {
+                name: 'Download', isPlain: true, class: 'end',
+                show: file => h('a', { href: download(file.name), download: '', 'aria-label': `Download ${file.name}` }, 'Download'),
+            },
         ], { key: file => file.name, label: `Files in ${path}`, isCompact: true, empty: 'This directory is empty.' }),
         state.list?.length === mostListed && h('p.soft', `Only the first ${mostListed.toLocaleString('en')} are shown.`));
 }
@@ -62,7 +69,7 @@ async function load(view, container, path, state) {
         if (view.signal.aborted)
             return;
         state.problem = failure.isUnknownRoute
-            ? 'This container’s node cannot list files: it has a release before 0.6.0. "orch cp" works.' : failure.message;
+            ? 'This container’s node cannot list files: its version is too old. "orch cp" works.' : failure.message;
     }
     view.refresh();
 }

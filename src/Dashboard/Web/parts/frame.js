@@ -1,50 +1,74 @@
-// What surrounds every page: the list of places, the page's title, and a sentence while the manager is away.
+// The frame around every page: the menu, the title of the tab, and a sentence while the manager is away.
 import { live } from '../lib/live.js';
-import { session } from '../lib/session.js';
+import { logOut, session } from '../lib/session.js';
+import { problems, status, withoutNotices } from '../lib/status.js';
 import { draw, h } from '../lib/view.js';
+import { icon } from './icon.js';
 import { drawMessages } from './message.js';
 import { searchButton } from './search.js';
 
-/** `also` names the pages that one reaches from there. */
-const places = [
-    { address: '/', name: 'Cluster', also: ['/nodes'] },
-    { address: '/services', name: 'Services', number: () => live.services.size, also: ['/tasks'] },
-    { address: '/stacks', name: 'Stacks', also: ['/deploy'] },
-    { address: '/containers', name: 'Containers' },
-    { address: '/routes', name: 'Routes' },
-    { address: '/networks', name: 'Networks' },
-    { address: '/images', name: 'Images' },
-    { address: '/volumes', name: 'Volumes' },
-    { address: '/secrets', name: 'Secrets' },
-    { address: '/configs', name: 'Configs' },
+/** A page's address and icon are its name in lower case. */
+const menu = [
+    ['', ['Overview', 'Changes']],
+    ['Applications', ['Stacks', 'Services', 'Routes', 'Secrets', 'Configs']],
+    ['Infrastructure', ['Nodes', 'Volumes', 'Networks', 'Images', 'Containers']],
 ];
 
-export function drawFrame(page) {
+const isOffered = name => session.role !== 'deployer' || !['Changes', 'Images'].includes(name);
+
+/** The entry of the menu for a path whose first part is not in it. */
+const entries = { '': 'overview', tasks: 'services', deploy: 'stacks' };
+
+/** The tab shows the number of problems, also while it is in the background. */
+export function drawTitle(page, found = withoutNotices(problems())) {
     const title = typeof page.view?.title === 'function' ? page.view.title(page.view) : page.view?.title;
-    document.title = title ? `${title} · orch` : 'orch';
+    document.title = `${found.length > 0 ? `(${found.length}) ` : ''}${title ? `${title} · ` : ''}orch`;
+    const [link, file] = [document.querySelector('link[rel=icon]'), found.length > 0 || live.state === 'away' ? 'alert' : 'icon'];
+    if (link.getAttribute('href') !== `/web/${file}.svg`)
+        link.setAttribute('href', `/web/${file}.svg`);
+}
+
+export function drawFrame(page) {
+    const found = withoutNotices(problems());
+    drawTitle(page, found);
     draw(document.body,
         h('a.skip', { href: '#page' }, 'Skip to the page'),
-        h('nav', { 'aria-label': 'Places' },
-            h('a.brand', { href: '/', 'aria-label': 'orch: the cluster' }, h('img', { src: '/web/icon.svg', alt: '', width: 20, height: 20 }), 'orch'),
+        h('nav', { 'aria-label': 'Menu' },
+            h('a.brand', { href: '/' }, h('img', { src: '/web/icon.svg', alt: '', width: 28, height: 28 }),
+                h('span', h('b', 'orch'), h('small', clusterName()))),
             searchButton(),
-            h('ul', places.map(place => h('li', { key: place.address }, h('a', {
-                href: place.address, 'aria-current': isHere(place) ? 'page' : null,
-            }, place.name, place.number && live.isKnown && h('span.number', place.number()))))),
-            h('p.about', h('span', { title: session.daemon }, session.daemon), session.readOnly && h('span.tag', 'read only'))),
-        h('main', { id: 'page', tabindex: -1 },
-            connection(),
-            page.draw()),
+            h('div.menu', menu.map(([group, names]) =>
+                [group && h('p', group), h('ul', names.filter(isOffered).map(name => entry(name, found)))])),
+            h('p.session', { title: session.daemon },
+                h('span', session.user && `${session.user} · ${session.role}`), session.readOnly && h('span.tag', 'read only'),
+                session.hasLogin && h('button.quiet', { onclick: logOut }, 'Log out'),
+                h('span.version', session.release && `Version ${session.release}`))),
+        h('main', { id: 'page', tabindex: -1 }, connection(), page.draw()),
         h('div.messages', { 'aria-live': 'polite' }, drawMessages()),
         h('div.dialogs', { own: () => null }));
 }
 
-const isHere = ({ address, also = [] }) =>
-    location.pathname === address || [address, ...also].some(one => one !== '/' && location.pathname.startsWith(`${one}/`));
+/** A cluster's name is "default" unless it was given one, so the node that responds stands for it. */
+function clusterName() {
+    const { Name: host, Swarm: swarm } = status.info.value ?? {};
+    const name = swarm?.Cluster?.Spec?.Name;
+    return name && name !== 'default' ? name : host && (swarm?.Cluster ? `Cluster of ${host}` : host);
+}
+
+function entry(name, found) {
+    const id = name.toLowerCase();
+    const [, first] = location.pathname.split('/');
+    const own = found.filter(problem => id === 'overview' || problem.href.startsWith(`/${id}`));
+    return h('li', { key: id },
+        h('a', { href: id === 'overview' ? '/' : `/${id}`, 'aria-current': (entries[first] ?? first) === id ? 'page' : null },
+        icon(id), name,
+        own.length > 0 && h('span.badge', { class: own[0].severity }, own.length,
+            h('span.unseen', own.length === 1 ? ' problem' : ' problems'))));
+}
 
 function connection() {
     if (live.state !== 'away' || (!live.isKnown && live.status === 503))
         return null; // a node without a cluster has pages of its own, and the others say so
-    return h('p.away', { role: 'status' }, live.status === 401 || live.status === 0
-        ? live.problem
-        : [live.problem, live.isKnown ? ' This page shows the last known state, and goes on by itself.' : ' This page goes on by itself.']);
+    return h('p.away', { key: 'away', role: 'status' }, live.problem, ![0, 401, 403].includes(live.status)
+        && (live.isKnown ? ' This page shows the last known state, and reconnects by itself.' : ' This page reconnects by itself.'));
 }

@@ -1,132 +1,161 @@
-// The log of a service or a container, as it is written. It follows the end until the user scrolls up.
-import { follow } from '../lib/api.js';
+// A log in the order of time, with a filter, a range and a download. It follows the end until the user scrolls up.
 import { coloured } from '../lib/colours.js';
-import { logLines } from '../lib/frames.js';
-import { h } from '../lib/view.js';
+import { LogBuffer, sortableTime } from '../lib/logbuffer.js';
+import { mask } from '../lib/masking.js';
+import { draw, h, unmasked } from '../lib/view.js';
+import { refused } from './message.js';
 
-const mostLines = 3_000;
-const firstLines = 300;
-const pause = 2_000;
+const maxLines = 3_000;
+const maxDownloadLines = 100_000;
+const latestLines = 300;
+const retryDelay = 2_000;
+const drawDelay = 100;
 
-/**
- * log('/services/web/logs', { name: details => 'web.3', signal })
- * `name` tells which task wrote a line, for logs of several tasks: it gets the ids that the manager writes before the line.
- */
-export const log = (path, options) => h('div.log', { key: `log ${path}`, own: element => new Log(element, path, options).end });
+/** By the seconds that they reach back. */
+const ranges = [['', 'Latest lines'], [900, 'Last 15 minutes'], [3600, 'Last hour'], [86_400, 'Last 24 hours'], ['between', 'Between…']];
+
+/** log(source), with a source from lib/logsources.js. One that `isOver` gets no further lines. */
+export const log = (source, { isOver = false } = {}) =>
+    h('div.log', { key: `log ${source.name} ${isOver}`, own: element => new Log(element, source, isOver).end });
+
+const timeOf = milliseconds => sortableTime(new Date(milliseconds).toISOString());
+
+/** '2025-03-01 14:05:09' in the browser's time zone. */
+function localTime(at) {
+    const time = new Date(at);
+    return new Date(time - time.getTimezoneOffset() * 60_000).toISOString().slice(0, 19).replace('T', ' ');
+}
 
 class Log {
     #element;
-    #list;
-    #state;
-    #newest;
-    #leaving = new AbortController();
-    #waiting = [];
-    #isAsked = false;
-    #search = '';
-    #last = '';
-    #resumedAt = '';
+    #source;
+    #isOver;
+    #buffer;
+    #reading = new AbortController();
+    #choice = { range: '', from: '', to: '', search: '' };
+    #state = '';
+    #isAtEnd = true;
+    #timer = null;
+    #lastKey = 0;
 
-    constructor(element, path, options = {}) {
-        this.#element = element;
-        this.end = () => this.#leaving.abort();
-        const search = add(element, 'input', { type: 'search', placeholder: 'Show lines with…', 'aria-label': 'Show only lines with this text' });
-        search.addEventListener('input', () => {
-            this.#search = search.value.toLowerCase();
-            for (const line of this.#list.children)
-                line.hidden = !this.#matches(line);
-        });
-        this.#state = add(element, 'p', { class: 'soft', role: 'status' });
-        this.#list = add(element, 'div', { class: 'lines', tabindex: 0, role: 'log', 'aria-label': 'Log', 'aria-live': 'off' });
-        this.#newest = add(element, 'button', { class: 'newest', hidden: '' }, 'Newest lines ↓');
-        this.#newest.addEventListener('click', () => this.#list.scrollTop = this.#list.scrollHeight);
-        this.#list.addEventListener('scroll', () => this.#newest.hidden = this.#isAtEnd());
-        this.#follow(path, options);
+    constructor(element, source, isOver) {
+        [this.#element, this.#source, this.#isOver] = [element, source, isOver];
+        this.#read();
     }
 
-    /** Goes on after a break where the log was: the time of the last line tells. */
-    async #follow(path, { name, query = {}, isOver = () => false }) {
-        const { signal } = this.#leaving;
-        while (!signal.aborted) {
+    end = () => {
+        this.#reading.abort();
+        clearTimeout(this.#timer);
+    };
+
+    /** { since, until } of the chosen range. */
+    #range() {
+        const { range, from, to } = this.#choice;
+        return range === 'between'
+            ? { since: from ? timeOf(Date.parse(from)) : null, until: to ? timeOf(Date.parse(to)) : null }
+            : { since: range ? timeOf(Date.now() - range * 1000) : null, until: null };
+    }
+
+    async #read() {
+        this.#reading.abort();
+        const { signal } = this.#reading = new AbortController();
+        const buffer = this.#buffer = new LogBuffer(maxLines);
+        const { since, until } = this.#range();
+        const isFollowed = !until && !this.#isOver;
+        // The tail is cut before "until" is applied, so a range with an end is read from its beginning.
+        const tail = until ? 'all' : this.#choice.range ? maxLines + 1 : latestLines;
+        this.#isAtEnd = true;
+        this.#report('Reading the log…');
+        do {
             try {
-                this.#resumedAt = this.#last;
-                this.#state.textContent = this.#last ? '' : 'Reading the log…';
-                const answer = await follow(path, {
-                    signal, query: { stdout: 1, stderr: 1, follow: 1, timestamps: 1, details: name ? 1 : 0, ...(this.#last ? { since: this.#last } : { tail: firstLines }), ...query },
-                });
-                this.#state.textContent = this.#last ? '' : 'Nothing has been written yet.';
-                for await (const line of logLines(answer))
-                    this.#take(line, name);
-                if (isOver())
-                    return;
+                buffer.reconnect();
+                const query = { since: buffer.lines.at(-1)?.at ?? since, until, tail, follow: Number(isFollowed) };
+                const lines = await this.#source.read(query, signal);
+                this.#report('');
+                for await (const line of lines) {
+                    if (!(until && line.at > until))
+                        buffer.add({ ...line, text: mask(line.text), key: ++this.#lastKey });
+                    this.#timer ??= setTimeout(() => this.#draw(), drawDelay);
+                }
             } catch (failure) {
                 if (signal.aborted)
                     return;
-                this.#state.textContent = failure.message;
-                if (failure.status === 404 || isOver())
+                this.#report(failure.message);
+                if (failure.status >= 400 && failure.status < 500)
                     return;
             }
-            await new Promise(resolve => setTimeout(resolve, pause));
-        }
+            await new Promise(resolve => setTimeout(resolve, retryDelay));
+        } while (isFollowed && !signal.aborted);
     }
 
-    #take({ isError, text }, name) {
-        const space = text.indexOf(' ');
-        const at = text.slice(0, space);
-        let rest = text.slice(space + 1);
-        if (at === this.#resumedAt)
-            return; // the line at which the log goes on comes again
-        this.#last = at;
-        let who = '';
-        if (name) {
-            const end = rest.indexOf(' ');
-            who = name(Object.fromEntries(rest.slice(0, end).split(',').map(pair => pair.split('='))));
-            rest = rest.slice(end + 1);
-        }
-        this.#waiting.push({ isError, at, who, text: rest });
-        if (this.#waiting.length > 2 * mostLines)
-            this.#waiting.splice(0, mostLines); // nothing is drawn while the page is hidden
-        if (this.#isAsked)
+    /** Saves the chosen range, with far more lines than the page holds. */
+    async #download() {
+        const { since, until } = this.#range();
+        const buffer = new LogBuffer(maxDownloadLines);
+        try {
+            const query = { since, until, tail: until ? 'all' : maxDownloadLines };
+            for await (const line of await this.#source.read(query, this.#reading.signal))
+                if (!(until && line.at > until) && this.#matches(line))
+                    buffer.add(line);
+        } catch (failure) {
+            refused(failure);
             return;
-        this.#isAsked = true;
-        requestAnimationFrame(() => this.#show());
-    }
-
-    /** Adds what has arrived since the last picture. */
-    #show() {
-        this.#isAsked = false;
-        this.#state.textContent = '';
-        const stays = this.#isAtEnd();
-        const lines = document.createDocumentFragment();
-        for (const { isError, at, who, text } of this.#waiting.splice(0).slice(-mostLines)) {
-            const line = add(lines, 'div', { class: isError ? 'error' : '' });
-            const time = add(line, 'time', { datetime: at, title: at }, new Date(at).toLocaleTimeString('en-GB'));
-            time.dataset.at = at;
-            if (who)
-                add(line, 'span', { class: 'who' }, who);
-            for (const piece of coloured(text))
-                add(line, 'span', { class: piece.style }, piece.text);
-            line.hidden = !this.#matches(line);
         }
-        this.#list.append(lines);
-        while (this.#list.childElementCount > mostLines)
-            this.#list.firstElementChild.remove();
-        if (stays)
-            this.#list.scrollTop = this.#list.scrollHeight;
-        else
-            this.#newest.hidden = false;
+        buffer.trim();
+        const plain = text => mask(coloured(text).map(chunk => chunk.text).join(''));
+        const texts = buffer.lines.map(({ at, source, text }) => `${at} ${source ? `${source} ` : ''}${plain(text)}\n`);
+        const href = URL.createObjectURL(new Blob(texts, { type: 'text/plain' }));
+        Object.assign(document.createElement('a'), { href, download: `${this.#source.name}.log` }).click();
+        URL.revokeObjectURL(href);
     }
 
-    #matches = line => !this.#search || line.textContent.toLowerCase().includes(this.#search);
+    #matches = ({ source, text }) => !this.#choice.search || `${source} ${text}`.toLowerCase().includes(this.#choice.search.toLowerCase());
 
-    #isAtEnd = () => this.#list.scrollHeight - this.#list.scrollTop - this.#list.clientHeight < 30;
+    #report(state) {
+        this.#state = state;
+        this.#draw();
+    }
+
+    #choose = name => event => {
+        this.#choice[name] = event.target.value;
+        name === 'search' ? this.#draw() : this.#read();
+    };
+
+    #scrolled = ({ target: list }) => {
+        const wasAtEnd = this.#isAtEnd;
+        this.#isAtEnd = list.scrollHeight - list.scrollTop - list.clientHeight < 30;
+        if (wasAtEnd !== this.#isAtEnd)
+            this.#element.querySelector('.newest').hidden = this.#isAtEnd;
+    };
+
+    #draw() {
+        clearTimeout(this.#timer);
+        this.#timer = null;
+        this.#buffer.trim();
+        const shown = this.#buffer.lines.filter(this.#matches);
+        const state = this.#state || (shown.length === 0 ? 'No lines.'
+            : this.#buffer.isCut ? `These are the newest ${maxLines.toLocaleString('en')} lines. The download has more.` : '');
+        const timeField = (name, label) =>
+            h('input', { key: name, type: 'datetime-local', 'aria-label': label, onchange: this.#choose(name) });
+        const toEnd = () => this.#element.querySelector('.lines').scrollTo(0, 1e9);
+        draw(this.#element,
+            h('div.tools',
+                h('input', { type: 'search', placeholder: 'Filter lines', 'aria-label': 'Filter lines', oninput: this.#choose('search') }),
+                h('select', { 'aria-label': 'Range', onchange: this.#choose('range') },
+                    ranges.map(([value, name]) => h('option', { value: String(value) }, name))),
+                this.#choice.range === 'between' && [timeField('from', 'From'), timeField('to', 'To')],
+                h('button', { key: 'download', type: 'button', onclick: () => this.#download() }, 'Download')),
+            h('p.note', { role: 'status' }, state),
+            h('div.lines', { tabindex: 0, role: 'log', 'aria-label': 'Log', 'aria-live': 'off', onscroll: this.#scrolled }, shown.map(row)),
+            h('button.newest', { type: 'button', hidden: this.#isAtEnd, onclick: toEnd }, 'Newest lines ↓'));
+        if (this.#isAtEnd)
+            toEnd();
+    }
 }
 
-function add(to, name, attributes = {}, text = '') {
-    const element = document.createElement(name);
-    for (const [key, value] of Object.entries(attributes))
-        if (value !== '' || key === 'hidden')
-            element.setAttribute(key, value);
-    element.textContent = text;
-    to.append(element);
-    return element;
-}
+const row = line => h('div', { key: line.key, same: line, class: line.isError ? 'error' : null }, () => [
+    h('time', { datetime: line.at, title: line.at }, localTime(line.at)),
+    line.source && h('span.source', line.source),
+    // The line was masked before it was split: a colour may begin inside a URL.
+    h('span.text', coloured(line.text).map(chunk => h('span', { class: chunk.style || null }, unmasked(chunk.text)))),
+]);

@@ -13,9 +13,11 @@ export const done = (text, same) => add({ text, same });
 /** Tells that something was refused. It stays until the user closes it. */
 export const refused = failure => add({ text: failure.message, problems: failure.problems, isBad: true });
 
-export const drawMessages = () => messages.map(one => h('div.message', { key: one.id, class: one.isBad ? 'bad' : '', role: one.isBad ? 'alert' : null },
+export const drawMessages = () =>
+    messages.map(one => h('div.message', { key: one.id, class: one.isBad ? 'bad' : '', role: one.isBad ? 'alert' : null },
     h('p', one.text),
-    one.problems?.length > 0 && h('ul', one.problems.map(problem => h('li', problem.Where ? `${problem.Where}: ${problem.Message}` : problem.Message))),
+    one.problems?.length > 0
+        && h('ul', one.problems.map(problem => h('li', problem.Where ? `${problem.Where}: ${problem.Message}` : problem.Message))),
     one.same && command(one.same),
     h('button.close', { 'aria-label': 'Close this message', onclick: () => close(one) }, '×')));
 

@@ -1,105 +1,85 @@
-// The cluster's routes: their backends, certificates, requests and problems.
+// A table of routes with their certificates and requests.
 import { get } from '../lib/api.js';
 import { live } from '../lib/live.js';
+import { routePath } from '../lib/paths.js';
+import { poll } from '../lib/poll.js';
+import { mayReadCluster } from '../lib/session.js';
 import { h } from '../lib/view.js';
-import { count, time } from '../lib/words.js';
+import { count } from '../lib/words.js';
+import { externalLink } from './addresses.js';
+import { serviceLink } from './layout.js';
 import { table } from './table.js';
-
-const pause = 3_000;
+import { time } from './time.js';
 
 /** The upper limits of the buckets of `Latency` in milliseconds, as in RouteTraffic.cs. The last bucket is above all of them. */
 const limits = [1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 5000, 10000];
 
 const keyOf = (id, { Host: host, Path: path }) => `${id} ${host}${path ?? ''}`;
 
-/** Keeps `rows` up to date until the page is left, while `isWanted()`. The manager's watch does not have them. */
-export function followRoutes(view, isWanted = () => true) {
-    const found = { rows: null, problem: '' };
+/** Polls the counters of all proxies while `isWanted()`. Its value maps each route to its RouteTraffic, with `perSecond`. */
+export function followTraffic({ signal }, isWanted = () => true) {
     let before = null;
-    const ask = async () => {
-        try {
-            if (!document.hidden && isWanted()) {
-                const routes = await get('/orch/routes', { signal: view.signal });
-                found.rows ??= routes; // shown while the nodes are asked
-                view.refresh();
-                const counted = routes.length > 0 ? await get('/orch/routes/traffic', { signal: view.signal }) : [];
-                const now = { at: performance.now(), traffic: new Map(counted.map(one => [keyOf(one.ServiceID, one), one])) };
-                Object.assign(found, { rows: routes.map(route => withTraffic(route, now, before)), problem: '' });
-                before = now;
-            }
-        } catch (failure) {
-            // An older manager has no routes.
-            found.rows ??= [];
-            found.problem = failure.isUnknownRoute ? '' : `The state of the routes is not known: ${failure.message}`;
-        }
-        if (view.signal.aborted)
-            return;
-        view.refresh();
-        setTimeout(ask, live.isKnown || found.rows ? pause : pause / 10);
-    };
-    ask();
-    return found;
+    return poll(async () => {
+        const counted = await get('/orch/routes/traffic', { signal });
+        const at = performance.now();
+        const routes = new Map(counted.map(one => {
+            const key = keyOf(one.ServiceID, one);
+            // A proxy that starts again counts from zero, so there is no rate across that.
+            const added = before ? one.Requests - (before.routes.get(key)?.Requests ?? 0) : -1;
+            return [key, { ...one, perSecond: added >= 0 ? 1000 * added / (at - before.at) : undefined }];
+        }));
+        before = { at, routes };
+        return routes;
+    }, { every: 3_000, signal, isWanted: () => mayReadCluster() && isWanted() });
 }
 
-/** A proxy that starts again counts from zero, so there is no rate across that. */
-function withTraffic(route, now, before) {
-    const key = keyOf(route.ServiceID, route.Route);
-    const traffic = { Requests: 0, Errors: 0, ...now.traffic.get(key) };
-    const added = before ? traffic.Requests - (before.traffic.get(key)?.Requests ?? 0) : -1;
-    return { ...route, traffic, perSecond: added >= 0 ? 1000 * added / (now.at - before.at) : null };
+const number = value => value?.toLocaleString('en', { maximumFractionDigits: 1 }) ?? '–';
+
+/** `rows` are from GET /orch/routes, and `traffic` from followTraffic(). */
+export function routeTable(rows, traffic, empty = '') {
+    const counters = row => traffic.value ? traffic.value.get(keyOf(row.ServiceID, row.Route)) ?? { Requests: 0, Errors: 0 } : {};
+    const figure = (name, member) =>
+        ({ name, class: 'end', by: row => -(counters(row)[member] ?? 0), show: row => number(counters(row)[member]) });
+    return [
+        table('routes', rows, [
+            { name: 'Route', by: row => `${row.Route.Host}${row.Route.Path ?? ''}`, show: address },
+            { name: 'Service', by: row => row.ServiceName, show: target },
+            { name: 'Certificate', by: row => row.Certificate?.NotAfter, show: certificate },
+            ...!mayReadCluster() ? [] : [
+                figure('Requests', 'Requests'), figure('Per second', 'perSecond'), figure('Errors', 'Errors'),
+                { name: 'Median', class: 'end', show: row => quantile(counters(row).Latency, 0.5) },
+                { name: 'p99', class: 'end', show: row => quantile(counters(row).Latency, 0.99) },
+            ],
+        ], { key: row => `${keyOf(row.ServiceID, row.Route)} ${row.Route.Match}`, label: 'Routes', empty }),
+        traffic.error && h('p.note', `The requests are not known: ${traffic.error}`),
+    ];
 }
 
-/** False if the service has no routes, whatever the cluster's settings are. */
-export const mayHaveRoutes = ({ Spec: spec }) => spec.Orch?.Routes?.length > 0
-    || Object.keys({ ...spec.Labels, ...spec.TaskTemplate?.ContainerSpec?.Labels }).some(key => /^(orch\.routes|traefik\.)/i.test(key));
-
-const problemsOf = row => [
-    ...(row.Problems ?? []).map(text => `${text.startsWith("label '") ? row.ServiceName : row.URL}: ${text}`),
-    ...row.Certificate?.Problem ? [`${row.Route.Host}: ${row.Certificate.Problem}`] : [],
+const address = ({ URL: url, Route: { Host: host, Path: path, Match: match } }) => [
+    h('a', { href: routePath(host) }, host, path), match === 'exact' && h('span.soft', ' (exact)'),
+    !host.startsWith('*') && h('small', externalLink(url, url)),
 ];
 
-export const routeTable = (rows, problem, empty) => [
-    problem && h('p.problem', { role: 'alert' }, problem),
-    [...new Set(rows.flatMap(problemsOf))].map(text => h('p.problem', { key: text }, text)),
-    table('routes', rows, columns, { key: row => `${keyOf(row.ServiceID, row.Route)} ${row.Route.Match}`, label: 'Routes', empty }),
-];
-
-const number = value => value?.toLocaleString('en', { maximumFractionDigits: 1 });
-
-const columns = [
-    { name: 'Address', by: row => `${row.Route.Host}${row.Route.Path ?? ''}`, show: address },
-    { name: 'Leads to', by: row => row.ServiceName, show: target },
-    { name: 'Certificate', by: row => row.Certificate?.NotAfter, show: certificate },
-    { name: 'Requests', class: 'end', by: row => row.traffic?.Requests ?? 0, show: row => number(row.traffic?.Requests) },
-    { name: 'Per second', class: 'end', by: row => row.perSecond ?? 0, show: row => number(row.perSecond) },
-    { name: 'Errors', class: 'end', by: row => row.traffic?.Errors ?? 0, show: row => number(row.traffic?.Errors) },
-    { name: 'Median', class: 'end', show: row => quantile(row.traffic?.Latency, 0.5) },
-    { name: '99th percentile', class: 'end', show: row => quantile(row.traffic?.Latency, 0.99) },
-];
-
-function address(row) {
-    const link = row.Route.Host.startsWith('*') ? row.URL : h('a', { href: row.URL, target: '_blank', rel: 'noopener noreferrer' }, row.URL);
-    return row.Route.Match === 'exact' ? h('span', link, h('span.soft', ' (exact)')) : link;
+function target({ ServiceID: id, ServiceName: name, Route: route, Backends: backends = [] }) {
+    return [
+        live.services.has(id) ? serviceLink(name) : name,
+        h('small', { title: backends.slice(0, 20).join(', ') }, route.Redirect ? `redirects to ${route.Redirect}`
+            : backends.length === 0 ? h('span.tag.fails', 'no task') : count(backends.length, 'task')),
+    ];
 }
 
-function target(row) {
-    const owner = live.services.has(row.ServiceID) ? h('a', { href: `/services/${encodeURIComponent(row.ServiceName)}` }, row.ServiceName) : row.ServiceName;
-    const backends = row.Backends ?? [];
-    return h('span', owner, ' ', row.Route.Redirect ? h('span.soft', `redirects to ${row.Route.Redirect}`)
-        : backends.length === 0 ? h('span.tag.fails', 'no task')
-        : h('span.soft', { title: backends.slice(0, 20).join(', ') }, count(backends.length, 'task')));
-}
+export const issuerOf = source => ({ private: 'The cluster’s CA', secret: 'A secret' })[source] ?? 'ACME';
 
 function certificate({ Certificate: own }) {
     if (!own?.NotAfter)
         return own ? h('span.tag.fails', 'none') : h('span.soft', 'HTTP only');
-    const source = { private: "the cluster's CA", secret: 'a secret' }[own.Source] ?? 'ACME';
-    return h('span', Date.parse(own.NotAfter) > Date.now() ? 'ends' : h('span.tag.fails', 'expired'), ' ', time(own.NotAfter), h('span.soft', `, from ${source}`));
+    return [Date.parse(own.NotAfter) > Date.now() ? 'Expires' : h('span.tag.fails', 'expired'), ' ', time(own.NotAfter),
+        h('small', issuerOf(own.Source))];
 }
 
 function quantile(buckets = [], share) {
     const wanted = share * buckets.reduce((sum, one) => sum + one, 0);
     let seen = 0;
     const at = buckets.findIndex(one => (seen += one) >= wanted);
-    return wanted === 0 ? null : at < limits.length ? `< ${number(limits[at])} ms` : `> ${number(limits.at(-1))} ms`;
+    return wanted === 0 ? '–' : at < limits.length ? `< ${number(limits[at])} ms` : `> ${number(limits.at(-1))} ms`;
 }

@@ -2,6 +2,7 @@
 import { go } from '../lib/navigation.js';
 import { readOthers, search } from '../lib/search.js';
 import { draw, h } from '../lib/view.js';
+import { icon } from './icon.js';
 
 addEventListener('keydown', event => {
     const isTyping = event.target.closest?.('input, textarea, select, [contenteditable], .terminal');
@@ -11,8 +12,10 @@ addEventListener('keydown', event => {
     openSearch();
 });
 
-/** For the list of places, because not everybody knows the key. */
-export const searchButton = () => h('button.search-button', { type: 'button', onclick: openSearch, 'aria-keyshortcuts': '/' }, 'Search', h('kbd', { 'aria-hidden': 'true' }, '/'));
+/** For the menu, because not everybody knows the key. */
+export const searchButton = () =>
+    h('button.search-button', { type: 'button', onclick: openSearch, 'aria-keyshortcuts': '/', 'aria-label': 'Search' },
+    icon('search'), h('span', 'Search'), h('kbd', { 'aria-hidden': 'true' }, '/'));
 
 function openSearch() {
     const dialog = document.createElement('dialog');
@@ -29,7 +32,8 @@ function openSearch() {
         chosen = Math.max(0, Math.min(chosen, found.length - 1));
         draw(dialog,
             h('input', {
-                type: 'search', role: 'combobox', 'aria-label': 'Search the cluster', placeholder: 'Name or id of anything', autocomplete: 'off', spellcheck: 'false',
+                type: 'search', role: 'combobox', 'aria-label': 'Search the cluster', placeholder: 'Name or id of anything',
+                autocomplete: 'off', spellcheck: 'false',
                 'aria-expanded': 'true', 'aria-controls': 'found', 'aria-activedescendant': found.length > 0 ? `found-${chosen}` : null,
                 oninput: event => {
                     [text, chosen] = [event.target.value, 0];
@@ -50,7 +54,8 @@ function openSearch() {
                 },
             }),
             h('ul', { id: 'found', role: 'listbox', 'aria-label': 'Found' }, found.map((one, i) => h('li', {
-                key: `${one.kind} ${one.name} ${one.href}`, id: `found-${i}`, role: 'option', 'aria-selected': String(i === chosen), onclick: () => open(one),
+                key: `${one.kind} ${one.name} ${one.href}`, id: `found-${i}`, role: 'option', 'aria-selected': String(i === chosen),
+                onclick: () => open(one),
             }, one.name, h('span.soft', one.kind)))),
             found.length === 0 && h('p.soft', { role: 'status' }, `Nothing here is named like “${text}”.`));
     };

@@ -1,4 +1,5 @@
 // A shell in a container: xterm.js, and a WebSocket that carries keys and screen.
+/* global XtermBlazor */
 import { open, post } from '../lib/api.js';
 import { h } from '../lib/view.js';
 
@@ -16,7 +17,6 @@ export const terminal = container => h('div.terminal', {
 });
 
 class Session {
-    #element;
     #container;
     #state = document.createElement('p');
     #place = document.createElement('div');
@@ -28,7 +28,6 @@ class Session {
     #isOver = false;
 
     constructor(element, container) {
-        this.#element = element;
         this.#container = container;
         this.#state.setAttribute('role', 'status');
         this.#place.className = 'screen';
@@ -51,7 +50,8 @@ class Session {
         this.#say('Opening a shell…');
         try {
             await (loading ??= load());
-            this.#exec = (await post(`/containers/${this.#container}/exec`, { AttachStdin: true, AttachStdout: true, AttachStderr: true, Tty: true, Cmd: shell, Env: ['TERM=xterm-256color'] })).Id;
+            this.#exec = (await post(`/containers/${this.#container}/exec`,
+                { AttachStdin: true, AttachStdout: true, AttachStderr: true, Tty: true, Cmd: shell, Env: ['TERM=xterm-256color'] })).Id;
         } catch (failure) {
             loading = failure.status === undefined ? undefined : loading;
             this.#say(failure.message, 'Try again');
@@ -63,7 +63,8 @@ class Session {
 
     #connect() {
         this.#show();
-        const socket = this.#socket = new WebSocket(`${location.protocol === 'https:' ? 'wss' : 'ws'}://${location.host}/terminal/${this.#exec}`);
+        const socket = this.#socket = new WebSocket(
+            `${location.protocol === 'https:' ? 'wss' : 'ws'}://${location.host}/terminal/${this.#exec}`);
         socket.binaryType = 'arraybuffer';
         let wasOpen = false;
         socket.onopen = () => {
@@ -77,7 +78,8 @@ class Session {
             if (this.#isOver)
                 return;
             // A refused WebSocket tells no reason. The same address without one does.
-            const why = wasOpen ? 'The shell has ended.' : await open('GET', `/terminal/${this.#exec}`).then(() => '', failure => failure.message);
+            const why = wasOpen ? 'The shell has ended.'
+                : await open('GET', `/terminal/${this.#exec}`).then(() => '', failure => failure.message);
             this.#say(why, 'Open another');
         };
     }
@@ -139,11 +141,12 @@ function withoutInlineStyle(sheets) {
             sheets.push(sheet);
             document.adoptedStyleSheets = [...document.adoptedStyleSheets, sheet];
             element.hidden = true;
-            Object.defineProperty(element, 'textContent', { set: text => sheet.replaceSync(text) });
+            Object.defineProperty(element, 'textContent', { set: sheet.replaceSync.bind(sheet) });
         }
         return element;
     };
     return new Proxy(document, {
-        get: (target, name) => name === 'createElement' ? make : typeof target[name] === 'function' ? target[name].bind(target) : target[name],
+        get: (target, name) => name === 'createElement' ? make : typeof target[name] === 'function' ? target[name].bind(target)
+            : target[name],
     });
 }

@@ -1,58 +1,70 @@
-// What a running container uses, as small charts. One answer of the node brings a reading each second.
-import { follow, lines } from '../lib/api.js';
+// The usage of nodes and services in the last hour, as columns of tables and as charts. `usage` is the result of followUsage().
+import { latest } from '../lib/series.js';
+import { mayReadCluster } from '../lib/session.js';
+import { nodeName } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
-import { size } from '../lib/words.js';
-import { chart, points } from './chart.js';
+import { count, cpu, memory, percent, size } from '../lib/words.js';
+import { chart, gauge, spark } from './chart.js';
 
-const pause = 3_000;
+/** Below these values a chart stays flat, so that an idle service looks idle. */
+const minCpu = 100;
+const minMemory = 4 << 20;
 
-/** Follows a container until the signal ends it, and calls `changed` after each reading. Returns a function that draws the charts. */
-export function usage(container, signal, changed) {
-    const seen = { cpu: [], memory: [], received: [], sent: [] };
-    let last = null;
-    let limit = 0;
-    (async () => {
-        while (!signal.aborted) {
-            try {
-                for await (const reading of lines(await follow(`/containers/${container}/stats`, { signal, query: { stream: 1 } }))) {
-                    if (!(Date.parse(reading.read) > 0))
-                        return; // the container has ended
-                    if (last)
-                        add(seen, last, reading);
-                    last = reading;
-                    limit = reading.memory_stats.limit;
-                    changed();
-                }
-            } catch (failure) {
-                if (signal.aborted || failure.status === 404 || failure.status === 409)
-                    return;
-            }
-            await new Promise(resolve => setTimeout(resolve, pause));
-        }
-    })();
-    return () => h('div.charts',
-        chart('CPU', seen.cpu, value => `${value.toFixed(value < 10 ? 1 : 0)} %`),
-        chart('Memory', seen.memory, value => limit > 0 && limit < 2 ** 50 ? `${size(value, 1024)} of ${size(limit, 1024)}` : size(value, 1024)),
-        chart('Received', seen.received, value => `${size(value)}/s`),
-        chart('Sent', seen.sent, value => `${size(value)}/s`));
+export const periodText = ({ value }) => value && (value.period === 3600 ? 'Last hour' : `Last ${value.period / 60} minutes`);
+
+/** The columns for rows that are services. `isSorted`: the user can sort by them. */
+export function serviceUsageColumns({ value }, isSorted = true) {
+    const column = (name, member, format, minTop) => {
+        const series = service => value?.services.get(service.ID)?.[member];
+        const by = isSorted && (service => -(latest(series(service)) ?? -1));
+        return value !== null && { name, class: 'usage', by, show: service => spark(series(service), format, { minTop }) };
+    };
+    return [column('CPU', 'MilliCpus', cpu, minCpu), column('Memory', 'MemoryBytes', memory, minMemory)];
 }
 
-function add(seen, before, now) {
-    const seconds = (Date.parse(now.read) - Date.parse(before.read)) / 1000;
-    if (!(seconds > 0))
-        return;
-    const network = (reading, member) => Object.values(reading.networks ?? {}).reduce((sum, one) => sum + one[member], 0);
-    push(seen.cpu, Math.max(0, now.cpu_stats.cpu_usage.total_usage - before.cpu_stats.cpu_usage.total_usage) / seconds / 1e7);
-    push(seen.memory, used(now.memory_stats));
-    push(seen.received, Math.max(0, network(now, 'rx_bytes') - network(before, 'rx_bytes')) / seconds);
-    push(seen.sent, Math.max(0, network(now, 'tx_bytes') - network(before, 'tx_bytes')) / seconds);
+/** The columns for rows that are nodes. */
+export function nodeUsageColumns({ value }) {
+    const column = (name, show) =>
+        value !== null && mayReadCluster() && { name, class: 'usage', show: node => show(value?.nodes.get(node.ID) ?? {}) };
+    return [
+        column('CPU', own => spark(own.MilliCpus, used => percent(used / own.TotalMilliCpus), { top: own.TotalMilliCpus })),
+        column('Memory', own => spark(own.MemoryBytes, memory, { top: own.TotalMemoryBytes })),
+        column('Disk', own => gauge(latest(own.DiskBytes), own.TotalDiskBytes, `Of ${size(own.TotalDiskBytes ?? 0)}`)),
+    ];
 }
 
-/** Without the file cache that the kernel can free at once, as "orch stats" shows it. */
-const used = ({ usage = 0, stats = {} }) => usage - Math.min(usage, stats?.total_inactive_file ?? stats?.inactive_file ?? 0);
+/** Says why usage is missing or incomplete; null if it is not. */
+export function usageNote({ value, error }, nodeIds) {
+    const missing = [...value?.nodes.values() ?? []].filter(node => node.Problem && (nodeIds?.includes(node.NodeID) ?? true));
+    const text = error ? `The usage is not known: ${error}`
+        : value === null ? 'This manager does not report usage.'
+        : missing.length > 2 ? `The usage of ${count(missing.length, 'node')} is missing.`
+        : missing.map(node => `The usage of ${nodeName(node.NodeID)} is missing: ${node.Problem}.`).join(' ');
+    return text ? h('p.note', text) : null;
+}
 
-function push(values, value) {
-    values.push(value);
-    if (values.length > points)
-        values.shift();
+/** The charts of a service, or of one of its `tasks`. `limits` are those of one task. */
+export function serviceCharts({ value }, serviceId, limits, tasks) {
+    if (!value)
+        return [];
+    const { MilliCpus: cpus = [null, null], MemoryBytes: bytes = [null, null] } = value.services.get(serviceId) ?? {};
+    const limit = (amount, format) => amount * tasks > 0 && `of a limit of ${format(amount * tasks)}`;
+    const { period } = value;
+    return [
+        chart({ name: 'CPU', values: cpus, period, format: cpu, minTop: minCpu, note: limit(limits?.NanoCPUs / 1e6, cpu) || 'of one CPU' }),
+        chart({ name: 'Memory', values: bytes, period, format: memory, base: 2, minTop: minMemory,
+            note: limit(limits?.MemoryBytes, memory) }),
+    ];
+}
+
+export function nodeCharts({ value }, id) {
+    const own = mayReadCluster() && value?.nodes.get(id);
+    if (!own?.TotalMilliCpus)
+        return own && !own.Problem && h('p.note', 'The node takes its first sample within 30 seconds.');
+    const one = (name, values, top, format, total = format(top)) =>
+        chart({ name, values, period: value.period, top, format, note: `of ${total}` });
+    return h('div.charts',
+        one('CPU', own.MilliCpus, own.TotalMilliCpus, used => percent(used / own.TotalMilliCpus), count(own.TotalMilliCpus / 1000, 'CPU')),
+        one('Memory', own.MemoryBytes, own.TotalMemoryBytes, memory),
+        one('Disk', own.DiskBytes, own.TotalDiskBytes, size));
 }

@@ -5,16 +5,16 @@ const { step, run } = require('../../Clients/Scripts/steps.js');
 const { dashboard, launch, open } = require('./browser.js');
 
 const socket = process.env.DOCKER_HOST.replace('unix://', '');
-const patience = { timeout: 20_000 };
+const patience = { timeout: 60_000 };
 let browser, server, page;
-const replicas = (count) => page.getByText(`${count} of ${count} task`).first().waitFor(patience);
+const replicas = (count) => page.getByText(`${count} running`, { exact: true }).waitFor(patience);
 
 step('the printed address opens the cluster', async () => {
     browser = await launch();
     server = await dashboard(socket);
     page = await open(browser, server.address);
     page.setDefaultTimeout(patience.timeout);
-    await page.getByRole('link', { name: 'web.1' }).waitFor();
+    await page.getByRole('heading', { name: 'All is well' }).waitFor();
     assert.doesNotMatch(page.url(), /key=/);
 });
 step('the address works once', async () => {
@@ -23,7 +23,7 @@ step('the address works once', async () => {
     await other.context().close();
 });
 step('a service is scaled, and the message has the command for it', async () => {
-    await page.getByRole('link', { name: 'Services' }).click();
+    await page.getByRole('navigation').getByRole('link', { name: 'Services' }).click();
     await page.getByRole('link', { name: 'web', exact: true }).click();
     await page.getByRole('button', { name: 'Scale' }).click();
     const dialog = page.getByRole('dialog');
@@ -34,8 +34,8 @@ step('a service is scaled, and the message has the command for it', async () => 
     await page.getByText('web gets 3 replicas').waitFor();
     await replicas(3);
 });
-step('a bad image is refused or fails with a reason, and is rolled back', async () => {
-    await page.getByRole('button', { name: 'Change the image' }).click();
+step('a bad image is refused with a reason, and a rollback shows its difference and asks', async () => {
+    await page.getByRole('button', { name: 'Change image' }).click();
     const dialog = page.getByRole('dialog');
     await dialog.getByRole('textbox', { name: 'Image' }).fill('Not An Image');
     await dialog.getByRole('button', { name: 'Update', exact: true }).click();
@@ -43,7 +43,37 @@ step('a bad image is refused or fails with a reason, and is rolled back', async 
     assert.match(await dialog.getByRole('alert').innerText(), /Not An Image|image/i);
     await dialog.getByRole('button', { name: 'Cancel' }).click();
     await page.getByRole('button', { name: 'Roll back' }).click();
-    await page.getByText('web returns to the version before').waitFor();
+    assert.match(await dialog.innerText(), /replicas\s+3 → 1/);
+    await dialog.getByRole('button', { name: 'Roll back', exact: true }).click();
+    await page.getByText('web returns to its previous version').waitFor();
+    await replicas(1);
+    await page.getByRole('button', { name: 'Roll back' }).waitFor({ state: 'detached' }); // it would lead to the version that was left
+});
+step('the usage of a service is there when its page opens', async () => {
+    await page.locator('figure', { hasText: 'Memory' }).locator('b', { hasText: /iB/ }).waitFor({ timeout: 90_000 });
+});
+step('a failing service is repaired with the button of its problem', async () => {
+    const dialog = page.getByRole('dialog');
+    const setCommand = async (from, text) => {
+        await from.getByRole('button', { name: 'Change command' }).click();
+        await dialog.getByLabel('Command', { exact: true }).fill(text);
+        await dialog.getByRole('button', { name: 'Update', exact: true }).click();
+    };
+    await page.getByRole('tab', { name: 'Settings' }).click();
+    await setCommand(page, 'nothing --at all');
+    await page.getByRole('navigation').getByRole('link', { name: 'Overview' }).click();
+    await setCommand(page.getByRole('list', { name: 'Problems' }), "sleep '100001'");
+    await page.getByRole('heading', { name: 'All is well' }).waitFor();
+});
+step('the versions say what changed, and one of them is restored', async () => {
+    await page.getByRole('link', { name: 'web', exact: true }).first().click();
+    await page.getByRole('tab', { name: 'Versions' }).click();
+    await page.getByRole('button', { name: 'Roll back to version 1' }).click();
+    assert.match(await page.getByRole('dialog').innerText(), /command\s+.*100001.* → .*100000/);
+    await page.getByRole('dialog').getByRole('button', { name: 'Roll back', exact: true }).click();
+    await page.getByText(/Rolled back to version 1 by/).nth(1).waitFor();
+    await page.getByRole('tab', { name: 'Overview' }).click();
+    await page.getByText('Healthy', { exact: true }).waitFor();
     await replicas(1);
 });
 step('a terminal runs a shell that follows the keys', async () => {

@@ -1,68 +1,105 @@
 // A manager that plays a cluster: of any size, with failures of every kind, and with changes that never end.
 const fs = require('node:fs');
 const http = require('node:http');
+const reports = require('./reports.js');
 
 const names = ['shop_web', 'shop_api', 'shop_db', 'mail_smtp', 'mail_worker', 'blog_site', 'metrics', 'batch_import'];
 const id = (kind, number) => `${kind}${String(number).padStart(24, '0')}`;
 const ago = (seconds) => new Date(Date.now() - seconds * 1000).toISOString();
 
-const route = (Route, more) => ({ Route, ServiceID: id('s', 1), ServiceName: 'shop_api', URL: `https://${Route.Host}${Route.Path ?? ''}`, ...more });
+const route = (Route, more) =>
+    ({ Route, ServiceID: id('s', 1), ServiceName: 'shop_api', URL: `https://${Route.Host}${Route.Path ?? ''}`, ...more });
 const routes = [
-    route({ Host: 'shop.example', Path: '/api' }, { Backends: ['10.0.1.5:80', '10.0.1.6:80'], Certificate: { Source: 'acme', NotAfter: ago(-5e6) } }),
-    route({ Host: 'www.shop.example', Redirect: 'shop.example' }, { Certificate: { Source: 'acme', Problem: 'the authority says: <b>refused</b>' } }),
-    route({ Host: '*.shop.test' }, { Certificate: { Source: 'secret', NotAfter: ago(9e4) }, Problems: ['no task serves'] }),
+    route({ Host: 'shop.example', Path: '/api' },
+        { Backends: ['10.0.1.5:80', '10.0.1.6:80'], Certificate: { Source: 'acme', NotAfter: ago(-5e6) } }),
+    route({ Host: 'www.shop.example', Redirect: 'shop.example' },
+        { Certificate: { Source: 'acme', Problem: 'the authority says: <b>refused</b>' } }),
+    route({ Host: '*.shop.test', Certificate: 'test_pem' }, { Certificate: { Source: 'secret', NotAfter: ago(9e4) },
+        Problems: ['the program listens on the ports 80, 81: name one in the route'] }),
 ];
 
-/** play(socket, { tasks: 60, nodes: 5 }): ten times a second, `changes` tasks change, and `replaced` tasks get a new one in their place. */
-exports.play = (socket, { tasks: many = 60, nodes: hosts = 5, changes = 0, replaced = 0 } = {}) => {
+const healthyRoutes = [[0, 'shop.example'], [1, 'shop.example', '/api'], [5, 'blog.example']].map(([service, Host, Path]) =>
+    route({ Host, Path }, {
+    ServiceID: id('s', service), ServiceName: names[service], Backends: ['10.0.1.5:80'], Certificate: {
+        Source: 'acme', NotAfter: ago(-5.8e6),
+    },
+}));
+
+/**
+ * play(socket, { tasks: 60, nodes: 5 }): ten times a second, `changes` tasks change, and `replaced` tasks get a new one in their place.
+ * With `isHealthy` it is a small cluster without failures.
+ */
+exports.play = (socket, { tasks: many = 60, nodes: hosts = 5, changes = 0, replaced = 0, isHealthy = false } = {}) => {
     fs.rmSync(socket, { force: true });
-    const cluster = make(many, hosts);
+    const cluster = isHealthy ? makeHealthy() : make(many, hosts);
     const watchers = new Set();
     const tell = (news) => watchers.forEach((watcher) => watcher.write(`${JSON.stringify({ Index: ++cluster.index, ...news })}\r\n`));
     const moving = changes && setInterval(() => {
         const gone = Array.from({ length: replaced }, () => replace(cluster));
-        tell({ Tasks: [...gone.map(([, next]) => next), ...Array.from({ length: changes }, () => move(cluster))], Gone: gone.map(([before]) => before.ID) });
+        tell({ Tasks: [...gone.map(([, next]) => next), ...Array.from({ length: changes }, () => move(cluster))],
+            Gone: gone.map(([before]) => before.ID) });
     }, 100);
     const server = http.createServer((request, response) => {
         const url = new URL(request.url, 'http://manager');
         const path = url.pathname.split('/').slice(1);
-        const reply = (value, status = 200) => response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(value));
+        const reply = (value, status = 200) =>
+            response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(value));
+        const replyLines = (all) =>
+            response.writeHead(200, { 'Content-Type': 'application/json' }).write(all.map((one) => `${JSON.stringify(one)}\n`).join(''));
         if (url.pathname === '/orch/watch') {
             response.writeHead(200, { 'Content-Type': 'application/json' });
             response.write(`${JSON.stringify({ Index: cluster.index, Services: cluster.services, Nodes: cluster.nodes, Tasks: cluster.tasks })}\r\n`);
             watchers.add(response);
             response.on('close', () => watchers.delete(response));
+        } else if (url.pathname === '/orch/routes/logs') {
+            replyLines(reports.requests);
         } else if (path.at(-1) === 'logs') {
-            log(response, cluster, path[1], url.searchParams.get('details') === '1');
+            log(response, cluster, path[1], url.searchParams);
         } else if (path.at(-1) === 'stats') {
             stats(response);
         } else if (path.at(-1) === 'files') {
             reply(files);
         } else if (url.pathname === '/orch/audit') {
-            reply({ Type: 'service', Action: 'update', time: Math.floor(Date.now() / 1000) - 7200, timeNano: 1, Actor: { Attributes: { by: 'alice', name: 'shop_api' } } });
-        } else if (url.pathname === '/events' && url.searchParams.has('until')) {
-            reply({ Type: 'service', Action: 'update', time: Math.floor(Date.now() / 1000) - 7200, Actor: { Attributes: { name: 'shop_api', 'replicas.new': '8' } } });
+            replyLines(reports.audit(cluster));
+            response.end();
+        } else if (path.at(-1) === 'history') {
+            reply(reports.history((name) =>
+                name === path[2] || name.startsWith(`${path[2]}_`) || id('s', names.indexOf(name)) === path[2]));
+        } else if (url.pathname === '/orch/usage') {
+            reply(reports.usage(cluster, Number(url.searchParams.get('step'))));
+        } else if (url.pathname === '/orch/volumes') {
+            reply(reports.volumes(cluster, isHealthy));
+        } else if (path.at(-1) === 'snapshots') {
+            reply(reports.snapshots);
+        } else if (url.pathname === '/orch/health') {
+            reply({ Problem: '' });
         } else if (url.pathname === '/events') {
             response.writeHead(200, { 'Content-Type': 'application/json' }).flushHeaders();
         } else if (url.pathname === '/_ping') {
             response.end('OK');
         } else if (url.pathname === '/info') {
-            reply({ Name: 'node-1', Swarm: { NodeID: id('n', 0) } });
+            reply({ Name: 'node-1',
+                Swarm: { NodeID: id('n', 0), Cluster: { Spec: { Name: 'default', Backup: { To: '/backups', Password: 'key' } } } } });
         } else if (url.pathname === '/system/df') {
             reply({ ...stored(0), Containers: containers });
         } else if (url.pathname === '/volumes') {
             reply({ Volumes: stored(0).Volumes });
         } else if (url.pathname === '/orch/storage') {
             reply(cluster.nodes.map((node, i) => ({ NodeID: node.ID, Hostname: node.Description.Hostname, ...(i < 3 ? { Usage: stored(i) }
-                : { Problem: i === 3 ? 'its release is older than 0.10.0 and does not report this' : `node ${node.Description.Hostname} at ${node.ClusterAddr}, which is down, does not answer within 3 seconds` }) })));
+                : { Problem: i === 3 ? 'its release is older than 0.10.0 and does not report this'
+                : `node ${node.Description.Hostname} at ${node.ClusterAddr}, which is down, does not answer within 3 seconds` }) })));
         } else if (url.pathname === '/orch/routes') {
-            reply(routes);
+            reply(isHealthy ? healthyRoutes : routes);
         } else if (url.pathname === '/orch/routes/traffic') {
-            reply([{ ServiceID: id('s', 1), Host: 'shop.example', Path: '/api', Requests: 12_345, Errors: 17, Latency: [0, 9000, 3000, 0, 345] }]);
+            reply([{ ServiceID: id('s', 1), Host: 'shop.example', Path: '/api', Requests: 12_345, Errors: 17,
+                Latency: [0, 9000, 3000, 0, 345] }]);
         } else if (url.pathname === '/containers/json') {
             reply(containers);
         } else if (path[0] === 'containers' && path[2] === 'json') {
-            reply({ Id: 'd'.repeat(64), State: { Status: 'running', Running: true, StartedAt: ago(4000) }, Config: { Image: 'postgres:17' } });
+            reply({ Id: 'd'.repeat(64), State: { Status: 'running', Running: true, StartedAt: ago(4000) },
+                Config: { Image: 'postgres:17' } });
+        } else if (path[0] === 'secrets') {
+            reply([{ ID: 'k', CreatedAt: ago(1e5), Spec: { Name: 'key' } }]);
         } else if (path[0] === 'networks') {
             reply([{ Id: 'net1', Name: 'shop_default', Driver: 'overlay', Scope: 'swarm', IPAM: { Config: [{ Subnet: '10.0.1.0/24' }] } }]);
         } else if (path[0] === 'tasks' && path[1]) {
@@ -88,30 +125,52 @@ function make(many, hosts) {
         const isDown = i === 4 && many < 1000;
         cluster.nodes.push({
             ID: id('n', i), Version: { Index: i }, CreatedAt: ago(9e6), UpdatedAt: ago(9e5), ClusterAddr: `10.0.0.${i + 1}:2377`,
-            Spec: { Labels: i === 1 ? { disk: 'ssd' } : {}, Role: i < 3 ? 'manager' : 'worker', Availability: i === 3 && many < 1000 ? 'drain' : 'active' },
-            Description: { Hostname: `node-${i + 1}`, Platform: { Architecture: 'x86_64', OS: 'linux' }, Resources: { NanoCPUs: 4e9, MemoryBytes: 2 ** 33 }, Engine: { EngineVersion: '0.6.0' } },
-            Status: { State: isDown ? 'down' : 'ready', Addr: `10.0.0.${i + 1}`, ...(isDown && { Message: 'heartbeat failure', SilentSince: ago(200) }) },
+            Spec: {
+                Labels: i === 1 ? { disk: 'ssd' } : {}, Role: i < 3 ? 'manager' : 'worker',
+                Availability: i === 3 && many < 1000 ? 'drain' : 'active',
+            },
+            Description: {
+                Hostname: `node-${i + 1}`, Platform: { Architecture: 'x86_64', OS: 'linux' },
+                Resources: { NanoCPUs: 4e9, MemoryBytes: 2 ** 33 }, Engine: { EngineVersion: '0.11.0' },
+            },
+            Status: {
+                State: isDown ? 'down' : 'ready', Addr: `10.0.0.${i + 1}`,
+                ...(isDown && { Message: 'heartbeat failure', SilentSince: ago(200) }),
+            },
             ManagerStatus: i < 3 ? { Leader: i === 0, Reachability: 'reachable', Addr: `10.0.0.${i + 1}:2377` } : undefined,
         });
     }
     const each = Math.ceil(many / names.length);
     names.forEach((name, i) => cluster.services.push({
-        ID: id('s', i), Version: { Index: i }, SpecVersion: { Index: 7 }, CreatedAt: ago(8e5), UpdatedAt: ago(4000 * (i + 1)), PreviousSpec: { Name: name },
+        ID: id('s', i), Version: { Index: i }, SpecVersion: { Index: 7 }, CreatedAt: ago(8e5), UpdatedAt: ago(4000 * (i + 1)),
         Spec: {
-            Name: name, Labels: name.includes('_') ? { 'com.docker.stack.namespace': name.split('_')[0] } : {}, Mode: { Replicated: { Replicas: each } },
+            Name: name, Labels: name.includes('_') ? { 'com.docker.stack.namespace': name.split('_')[0] } : {},
+            Mode: { Replicated: { Replicas: each } },
             TaskTemplate: {
-                ContainerSpec: { Image: `registry.example/${name.replace('_', '/')}:1.${i}@sha256:${'ab'.repeat(32)}`, Env: ['MODE=production', 'DB_PASSWORD=hunter2', 'MOTTO=<b>text</b>'], Mounts: [{ Type: 'volume', Source: 'data', Target: '/data' }] },
+                ContainerSpec: {
+                    Image: `registry.example/${name.replace('_', '/')}:1.${i}@sha256:${'ab'.repeat(32)}`,
+                    Env: ['MODE=production', 'DB_PASSWORD=hunter2', 'DATABASE_URL=postgres://app:hunter2@db', 'MOTTO=<b>text</b>'],
+                    Mounts: [{ Type: 'volume', Source: 'data', Target: '/data' }],
+                },
                 Resources: { Reservations: { NanoCPUs: 1e8, MemoryBytes: 2 ** 26 } }, Networks: [{ Target: 'net1' }],
             },
             Orch: i === 1 ? { Routes: routes.map((one) => one.Route) } : undefined,
             UpdateConfig: { Parallelism: 2, Delay: 10e9, Order: 'start-first' },
         },
-        Endpoint: { VirtualIPs: [{ NetworkID: 'net1', Addr: `10.0.1.${i + 2}/24` }], Ports: i < 2 ? [{ Protocol: 'tcp', TargetPort: 80, PublishedPort: 8080 + i, PublishMode: 'ingress' }] : [] },
-        UpdateStatus: i === 1 ? { State: 'paused', StartedAt: ago(90), Message: 'update paused due to failure or early termination of task 8fj2kd0s' } : i === 2 ? { State: 'updating', StartedAt: ago(20), Message: 'update in progress' } : undefined,
+        Endpoint: {
+            VirtualIPs: [{ NetworkID: 'net1', Addr: `10.0.1.${i + 2}/24` }],
+            Ports: i < 2 ? [{ Protocol: 'tcp', TargetPort: 80, PublishedPort: 8080 + i, PublishMode: 'ingress' }] : [],
+        },
+        UpdateStatus: i === 1
+            ? { State: 'paused', StartedAt: ago(90), Message: 'update paused due to failure or early termination of task ' + id('t', 1) }
+            : i === 2 ? { State: 'updating', StartedAt: ago(20), Message: 'update in progress' } : undefined,
     }));
+    for (const service of cluster.services)
+        service.PreviousSpec = JSON.parse(JSON.stringify(service.Spec).replace(/:1\.\d@/, ':1.0-old@').replaceAll('hunter2', 'hunter1'));
     const hostsInUse = cluster.nodes.filter((node) => node.Status.State === 'ready' && node.Spec.Availability === 'active');
     for (let i = 0; i < many; i++)
-        cluster.tasks.push(task(cluster, i, i % names.length, Math.floor(i / names.length) + 1, hostsInUse[Math.floor(i / 3) % hostsInUse.length].ID));
+        cluster.tasks.push(task(cluster, i, i % names.length, Math.floor(i / names.length) + 1,
+            hostsInUse[Math.floor(i / 3) % hostsInUse.length].ID));
     if (many >= 40 && many < 1000)
         fail(cluster);
     for (const service of cluster.services) {
@@ -121,20 +180,40 @@ function make(many, hosts) {
     return cluster;
 }
 
+function makeHealthy() {
+    const cluster = make(0, 3);
+    const replicas = [4, 3, 1, 1, 2, 2];
+    cluster.services = replicas.map((count, i) => ({
+        ...cluster.services[i], UpdateStatus: undefined, ServiceStatus: { RunningTasks: count, DesiredTasks: count },
+        Endpoint: { Ports: i === 3 ? [{ Protocol: 'tcp', TargetPort: 587, PublishedPort: 587, PublishMode: 'ingress' }] : [] },
+    }));
+    for (const [service, count] of replicas.entries())
+        for (let slot = 1; slot <= count; slot++)
+            cluster.tasks.push(task(cluster, cluster.tasks.length, service, slot, id('n', cluster.tasks.length % 3)));
+    return cluster;
+}
+
 const task = (cluster, number, service, slot, node, status = {}, more = {}) => ({
-    ID: id('t', number), Version: { Index: number }, CreatedAt: ago(5000), UpdatedAt: ago(500), ServiceID: id('s', service), ServiceName: names[service], Slot: slot, NodeID: node, Spec: {},
+    ID: id('t', number), Version: { Index: number }, CreatedAt: ago(5000), UpdatedAt: ago(500), ServiceID: id('s', service),
+    ServiceName: names[service], Slot: slot, NodeID: node, Spec: {},
     SpecVersion: { Index: service === 2 && slot > 3 ? 6 : 7 }, DesiredState: 'running',
-    Status: { Timestamp: ago(500 + slot * 40), State: 'running', Message: 'started', ContainerStatus: { ContainerID: 'c'.repeat(64), PID: 12 }, ...status }, ...more,
+    Status: { Timestamp: ago(500 + slot * 40), State: 'running', Message: 'started',
+        ContainerStatus: { ContainerID: 'c'.repeat(64), PID: 12 }, ...status }, ...more,
 });
 
 /** One failure of each kind. */
 function fail({ tasks }) {
-    const change = (at, status, more = {}) => tasks[at] = { ...tasks[at], ...more, Status: { ...tasks[at].Status, Timestamp: ago(40), ...status } };
+    const change = (at, status, more = {}) =>
+        tasks[at] = { ...tasks[at], ...more, Status: { ...tasks[at].Status, Timestamp: ago(40), ...status } };
     change(3, { State: 'failed', Err: 'task: non-zero exit (137): out of memory, the limit was reached' }, { DesiredState: 'shutdown' });
-    tasks.push({ ...task(null, 900, 3, 1, tasks[3].NodeID, { State: 'ready', ContainerStatus: undefined }), CreatedAt: ago(30), DesiredState: 'ready', Status: { State: 'ready', Timestamp: ago(30), NextAttempt: ago(-75) } });
-    change(7, { State: 'pending', Err: 'no suitable node (insufficient resources on 3 nodes: 8 CPUs wanted by each task; 1 node not available for new tasks)', ContainerStatus: undefined }, { NodeID: '' });
+    tasks.push({ ...task(null, 900, 3, 1, tasks[3].NodeID, { State: 'ready', ContainerStatus: undefined }), CreatedAt: ago(30),
+        DesiredState: 'ready', Status: { State: 'ready', Timestamp: ago(30), NextAttempt: ago(-75) } });
+    change(7, { State: 'pending',
+        Err: 'no suitable node (insufficient resources on 3 nodes: 8 CPUs wanted by each task; 1 node not available for new tasks)',
+        ContainerStatus: undefined }, { NodeID: '' });
     change(12, { State: 'preparing', ContainerStatus: undefined });
-    change(21, { State: 'preparing', Err: 'No such image: registry.example/blog/site:1.9 (manifest unknown); next attempt at 12:00:10 UTC', NextAttempt: ago(-30), ContainerStatus: undefined });
+    change(21, { State: 'preparing', Err: 'No such image: registry.example/blog/site:1.9 (manifest unknown); next attempt at 12:00:10 UTC',
+        NextAttempt: ago(-30), ContainerStatus: undefined });
     change(22, { State: 'complete' });
 }
 
@@ -152,41 +231,56 @@ function replace(cluster) {
     return [before, cluster.tasks[at] = { ...before, ID: id('r', ++cluster.replaced), CreatedAt: ago(0) }];
 }
 
-const files = [['bin', 2 ** 31 + 2 ** 27, '/usr/bin'], ['etc', 2 ** 31], ['home', 2 ** 31], ['usr', 2 ** 31], ['<img src=x onerror=alert(1)>.txt', 420], ['app.conf', 420]]
+const files = [['bin', 2 ** 31 + 2 ** 27, '/usr/bin'], ['etc', 2 ** 31], ['home', 2 ** 31], ['usr', 2 ** 31],
+    ['<img src=x onerror=alert(1)>.txt', 420], ['app.conf', 420]]
     .map(([name, mode, linkTarget = '']) => ({ name, mode, linkTarget, size: 1234 * name.length, mtime: ago(90_000) }));
 
 /** What a node holds on its disk. */
 const stored = (node) => ({
-    Images: [['postgres:17', 4.2e8, 1], ['busybox', 4.4e6, 1], ['registry.example/shop/web:1.0', 9.1e7, 2], ['registry.example/shop/web:0.9', 9e7, 0]].slice(node % 2).map(([name, size, users], i) => ({
-        Id: `sha256:${String(i + node % 2).repeat(64)}`, RepoTags: [name], Size: size, SharedSize: 4e6, Containers: users, Created: i === 1 ? 0 : Date.now() / 1000 - 1e6,
+    Images: [['postgres:17', 4.2e8, 1], ['busybox', 4.4e6, 1], ['registry.example/shop/web:1.0', 9.1e7, 2],
+        ['registry.example/shop/web:0.9', 9e7, 0]].slice(node % 2).map(([name, size, users], i) => ({
+        Id: `sha256:${String(i + node % 2).repeat(64)}`, RepoTags: [name], Size: size, SharedSize: 4e6, Containers: users,
+        Created: i === 1 ? 0 : Date.now() / 1000 - 1e6,
     })),
     Volumes: ['data', 'old-data', 'e'.repeat(64)].slice(0, 3 - node).map((name, i) => ({
-        Name: name, Driver: 'local', CreatedAt: ago(1e6), Labels: i === 2 ? { 'com.docker.volume.anonymous': '' } : {}, UsageData: { Size: 3e8 * (i + 1), RefCount: i === 0 ? 2 : 0 },
+        Name: name, Driver: 'local', CreatedAt: ago(1e6), Labels: i === 2 ? { 'com.docker.volume.anonymous': '' } : {},
+        UsageData: { Size: 3e8 * (i + 1), RefCount: i === 0 ? 2 : 0 },
     })),
 });
 
-const containers = [['db', 'postgres:17', 'running', 5432], ['old', 'busybox', 'exited'], [`shop_web.1.${'a'.repeat(25)}`, 'registry.example/shop/web:1.0', 'running']].map(([name, image, state, port], i) => ({
+const containers = [['db', 'postgres:17', 'running', 5432], ['old', 'busybox', 'exited'],
+    [`shop_web.1.${'a'.repeat(25)}`, 'registry.example/shop/web:1.0', 'running']].map(([name, image, state, port], i) => ({
     Id: String(i).repeat(64), Names: [`/${name}`], Image: image, State: state, Status: state, Created: Date.now() / 1000 - 4000 * (i + 1),
-    Ports: port ? [{ PublicPort: port, PrivatePort: port, Type: 'tcp' }] : [], Labels: i === 2 ? { 'com.docker.swarm.task.id': id('t', 0) } : {},
+    Ports: port ? [{ PublicPort: port, PrivatePort: port, Type: 'tcp' }] : [],
+    Labels: i === 2 ? { 'com.docker.swarm.task.id': id('t', 0) } : {},
     ImageID: stored(0).Images.find((one) => one.RepoTags[0] === image).Id, Mounts: i === 0 ? [{ Type: 'volume', Name: 'data' }] : [],
 }));
 
-function log(response, cluster, of, hasDetails) {
+/** As in a followed log, the earlier lines come task by task, and not in the order of time. */
+function log(response, cluster, of, query) {
+    const hasDetails = query.get('details') === '1';
     response.writeHead(200, { 'Content-Type': 'application/vnd.docker.multiplexed-stream' });
     const writers = cluster.tasks.filter((one) => one.ServiceID === of || one.ID === of || of === 'db').slice(0, 20);
-    const lines = ['GET /index.html 200 3 ms', 'GET /cart 200 11 ms', '\x1b[32minfo\x1b[0m cache filled with 1,204 entries', '\x1b[1;31merror\x1b[0m upstream <b>timed out</b>\x1b]0;another title\x07\x1b[2J'];
+    const lines = ['GET /index.html 200 3 ms', 'connected to redis://:hunter2@cache', '\x1b[32minfo\x1b[0m cache filled with 1,204 entries',
+        '\x1b[1;31merror\x1b[0m upstream <b>timed out</b>\x1b]0;another title\x07\x1b[2J'];
     let number = 0;
-    const say = () => {
+    const say = (age = 0) => {
         const writer = writers[number++ % writers.length];
         const text = lines[number % lines.length];
-        const details = hasDetails ? `com.docker.swarm.node.id=${writer.NodeID},com.docker.swarm.service.id=${of},com.docker.swarm.task.id=${writer.ID} ` : '';
-        const body = Buffer.from(`${ago(0).replace('Z', `${String(number % 1e6).padStart(6, '0')}Z`)} ${details}${text}\n`);
+        const details = hasDetails
+            ? `com.docker.swarm.node.id=${writer.NodeID},com.docker.swarm.service.id=${of},com.docker.swarm.task.id=${writer.ID} ` : '';
+        const body = Buffer.from(`${ago(age).replace('Z', `${String(number % 1e6).padStart(6, '0')}Z`)} ${details}${text}\n`);
         const head = Buffer.alloc(8);
         head[0] = text.includes('error') ? 2 : 1;
         head.writeUInt32BE(body.length, 4);
         response.write(Buffer.concat([head, body]));
     };
-    for (let i = 0; i < 40; i++) say();
+    for (let i = 0; i < 40; i++)
+        if (!(Date.parse(ago(i % 7 * 500)) < Date.parse(query.get('since')))) say(i % 7 * 500);
+    if (query.get('follow') !== '1') {
+        response.end();
+        return;
+    }
     const writing = setInterval(say, 2000);
     response.on('close', () => clearInterval(writing));
 }

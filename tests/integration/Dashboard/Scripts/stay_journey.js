@@ -3,12 +3,12 @@ const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');
 const { step, run } = require('../../Clients/Scripts/steps.js');
-const { dashboard, launch, open } = require('./browser.js');
+const { dashboard, launch } = require('./browser.js');
 const { play } = require('./manager.js');
 
 const minutes = Number(process.env.ORCH_PAGE_MINUTES ?? 0.1);
 const socket = path.join(process.env.DOCKER_HOST.replace('unix://', ''), '..', 'stayed.sock');
-const pages = { cluster: '/', 'service with its log': '/services/shop_api' };
+const pages = { overview: '/', 'service with its log': '/services/shop_api?show=logs' };
 
 /** In a second, 20 of the tasks change, and 10 are replaced by new ones: 36,000 in an hour. */
 const cluster = { tasks: 300, nodes: 5, changes: 2, replaced: 1 };
@@ -36,7 +36,8 @@ step(`pages stay open for ${minutes} minutes`, async () => {
         await new Promise((done) => setTimeout(done, began + at * minutes * 10_000 - Date.now()));
         for (const page of watched) page.memory.push(await weigh(page.devtools));
         fs.writeFileSync(`${process.env.SHOTS}/memory.txt`, watched.map(({ name, memory }) =>
-            `${name}, ${minutes} minutes: ${memory.map(({ heap, nodes }) => `${heap.toFixed(1)} MB and ${nodes} nodes`).join(', ')}\n`).join(''));
+            `${name}, ${minutes} minutes: ${memory.map(({ heap, nodes }) => `${heap.toFixed(1)} MB and ${nodes} nodes`).join(', ')}\n`)
+                .join(''));
     }
     await browser.close();
     server.end();

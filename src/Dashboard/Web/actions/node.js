@@ -1,0 +1,63 @@
+// Changes of a node, and the cluster's backup.
+import { get, post, remove } from '../lib/api.js';
+import { go } from '../lib/navigation.js';
+import { nodePath } from '../lib/paths.js';
+import { quote } from '../lib/shell.js';
+import { nodeName } from '../lib/tasks.js';
+import { act, ask, field } from '../parts/dialog.js';
+
+/** A manager leaves the Raft membership a moment after its demotion, and cannot be removed before. */
+const demotionPolls = 50;
+const demotionPollInterval = 200;
+
+async function update(node, change) {
+    const now = await get(`/nodes/${node.ID}`);
+    await post(`/nodes/${node.ID}/update`, { ...now.Spec, ...change(now.Spec) }, { query: { version: now.Version.Index } });
+}
+
+export const activate = node => act(`${nodeName(node.ID)} takes tasks again`,
+    `orch node update --availability active ${quote(nodeName(node.ID))}`, () => update(node, () => ({ Availability: 'active' })));
+
+export const drain = node => ask({
+    title: `Drain ${nodeName(node.ID)}?`, action: 'Drain', done: `${nodeName(node.ID)} is drained`,
+    text: 'Its tasks move to other nodes that have the capacity, and it gets no new ones until you activate it.',
+    same: `orch node update --availability drain ${quote(nodeName(node.ID))}`,
+    run: () => update(node, () => ({ Availability: 'drain' })),
+});
+
+export const addLabel = node => ask({
+    title: `Label ${nodeName(node.ID)}`, text: 'Services can ask for nodes with a label in their constraints.', action: 'Add label',
+    fields: () => [field('Name', 'label', '', { required: true, pattern: '[^=\\s]+' }), field('Value', 'value', '')],
+    same: ({ label, value }) => `orch node update --label-add ${quote(label || 'NAME')}=${quote(value)} ${quote(nodeName(node.ID))}`,
+    done: ({ label }) => `${nodeName(node.ID)} has the label ${label}`,
+    run: ({ label, value }) => update(node, spec => ({ Labels: { ...spec.Labels, [label]: value } })),
+});
+
+export function removeNode(node) {
+    const name = nodeName(node.ID);
+    const removal = `orch node rm ${quote(name)}`;
+    ask({
+        title: `Remove ${name} from the cluster?`, name, action: 'Remove', done: `${name} is removed`,
+        text: 'Do this only if the host is gone for good: it can return only as a new node. Volumes without a copy stay on it.',
+        same: node.ManagerStatus ? `orch node demote ${quote(name)}`.concat(' && ', removal) : removal,
+        run: async () => {
+            if (node.ManagerStatus)
+                await demote(node);
+            await remove(`/nodes/${node.ID}`);
+            if (location.pathname === nodePath(node.ID))
+                go('/nodes');
+        },
+    });
+}
+
+async function demote(node) {
+    await update(node, () => ({ Role: 'worker' }));
+    for (let i = 0; i < demotionPolls && (await get(`/nodes/${node.ID}`)).ManagerStatus; i++)
+        await new Promise(resolve => setTimeout(resolve, demotionPollInterval));
+}
+
+export const backUpCluster = () => ask({
+    title: 'Back up the cluster now?',
+    text: 'Its services, secrets and settings are saved in its repository. Volumes have their own backups.',
+    action: 'Back up', same: 'orch swarm backup', done: 'The cluster is backed up', run: () => post('/orch/swarm/snapshots'),
+});

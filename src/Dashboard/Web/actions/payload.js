@@ -1,0 +1,22 @@
+// New data for a secret or a config.
+import { put } from '../lib/api.js';
+import { quote } from '../lib/shell.js';
+import { h } from '../lib/view.js';
+import { ask } from '../parts/dialog.js';
+
+/** The text of a field as the API's base64. Browsers send its line breaks as CR LF. */
+export const encodeData = text =>
+    btoa(Array.from(new TextEncoder().encode(text.replaceAll('\r\n', '\n')), byte => String.fromCharCode(byte)).join(''));
+
+/** `noun` is 'secret' or 'config'. */
+export const replaceData = (noun, name, text = 'The services that use it are updated.') => ask({
+    title: `Replace the ${noun} ${name}`, text, action: 'Replace', isWide: true,
+    fields: () => h('label', 'New content',
+        h('textarea', { name: 'data', rows: 8, required: true, spellcheck: 'false', autocomplete: 'off' })),
+    same: `orch ${quote(noun)} update ${quote(name)} FILE`, done: `The ${noun} ${name} is replaced`,
+    run: ({ data }) => put(`/orch/${noun}s/${encodeURIComponent(name)}/data`, { Data: encodeData(data) }),
+});
+
+export const replaceCertificate = ({ Certificate: secret, Key: key }) => replaceData('secret', secret, key
+    ? `Paste the certificate as PEM. It must belong to the key in the secret ${key}: for a new key, deploy the stack with both files.`
+    : 'Paste the certificate and its key as PEM. The proxies take them without a restart.');

@@ -1,0 +1,67 @@
+// The everyday changes of a service.
+import { get, post, remove } from '../lib/api.js';
+import { go } from '../lib/navigation.js';
+import { quote } from '../lib/shell.js';
+import { stackOf } from '../lib/stacks.js';
+import { count, image } from '../lib/words.js';
+import { act, ask, field } from '../parts/dialog.js';
+
+/** Posts a changed copy of the spec. The manager refuses it if the service has changed since it was read. */
+async function update(service, change) {
+    const now = await get(`/services/${service.ID}`);
+    change(now.Spec);
+    await post(`/services/${service.ID}/update`, now.Spec, { query: { version: now.Version.Index } });
+}
+
+/** Asks as ask() does, then calls change(spec, values). `flags(values)` are the words of "orch service update" that do the same. */
+export function askToUpdate(service, { flags, change, ...question }) {
+    const { Name: name, Labels: labels } = service.Spec;
+    ask({
+        action: 'Update', done: `${name} is being updated`,
+        note: stackOf(labels) && `The next deploy of the stack ${stackOf(labels)} sets this as its file says.`,
+        same: values => ['orch service update', ...flags(values).map(quote), quote(name)].join(' '),
+        run: values => update(service, spec => change(spec, values)),
+        ...question,
+    });
+}
+
+export function scale(service) {
+    const { Name: name, Mode: mode } = service.Spec;
+    askToUpdate(service, {
+        title: `Scale ${name}`, action: 'Scale',
+        fields: () => field('Replicas', 'replicas', mode.Replicated.Replicas ?? 1,
+            { type: 'number', min: 0, max: 100_000, required: true }),
+        same: ({ replicas }) => `orch service scale ${quote(name)}=${quote(replicas)}`,
+        change: (spec, { replicas }) => spec.Mode.Replicated.Replicas = Number(replicas),
+        done: ({ replicas }) => `${name} gets ${count(Number(replicas), 'replica')}`,
+    });
+}
+
+export const setImage = service => askToUpdate(service, {
+    title: `Change the image of ${service.Spec.Name}`, text: 'Its tasks are replaced as its update settings say.',
+    fields: () => field('Image', 'image', image(service.Spec.TaskTemplate.ContainerSpec?.Image), { required: true }),
+    flags: values => ['--image', values.image.trim()],
+    change: (spec, values) => spec.TaskTemplate.ContainerSpec.Image = values.image.trim(),
+});
+
+export const restart = service => askToUpdate(service, {
+    title: `Restart ${service.Spec.Name}?`, text: 'Each task is replaced by a new one, as the update settings say.', action: 'Restart',
+    note: null, done: `${service.Spec.Name} restarts`, flags: () => ['--force'],
+    change: spec => spec.TaskTemplate.ForceUpdate = (spec.TaskTemplate.ForceUpdate ?? 0) + 1,
+});
+
+const control = (verb, outcome) => ({ ID: id, Spec: { Name: name } }) =>
+    act(`The update of ${name} ${outcome}`, `orch service ${quote(verb)} ${quote(name)}`, () => post(`/orch/services/${id}/${verb}`));
+
+export const pause = control('pause', 'is paused');
+export const resume = control('resume', 'goes on');
+export const promote = control('promote', 'goes on to all replicas');
+
+export const removeService = ({ ID: id, Spec: { Name: name } }) => ask({
+    title: `Remove ${name}?`, text: 'Its tasks stop, and their logs are deleted. Volumes stay.', action: 'Remove', name,
+    same: `orch service rm ${quote(name)}`, done: `${name} is removed`,
+    run: async () => {
+        await remove(`/services/${id}`);
+        go('/services');
+    },
+});

@@ -1,0 +1,42 @@
+// Changes of a volume that belongs to slots. Each takes an item of GET /orch/volumes.
+import { post } from '../lib/api.js';
+import { quote } from '../lib/shell.js';
+import { nodeName, sortedNodes } from '../lib/tasks.js';
+import { h } from '../lib/view.js';
+import { act, ask } from '../parts/dialog.js';
+
+const request = (name, verb, body) => post(`/orch/volumes/${encodeURIComponent(name)}/${verb}`, body);
+
+export const backUp = ({ Volume: { Name: name } }) =>
+    act(`The backup of ${name} has started`, `orch volume backup ${quote(name)}`, () => request(name, 'backup'));
+
+export function move({ Volume: { Name: name, Primary: primary } }) {
+    const nodes = sortedNodes().filter(node => node.Status.State === 'ready').sort((a, b) => (a.ID === primary) - (b.ID === primary));
+    ask({
+        title: `Move ${name}`, action: 'Move',
+        text: 'The data is copied while its tasks run. They stop for the last changes, and start on the new node.',
+        fields: () => h('label', 'Node', h('select', { name: 'node', required: true }, nodes.map(({ ID: id }) =>
+            h('option', { value: id }, nodeName(id), id === primary && ' (has it now: cancels a move)')))),
+        same: ({ node }) => `orch volume move ${quote(name)} ${quote(nodeName(node))}`,
+        done: ({ node }) => `${name} moves to ${nodeName(node)}`,
+        run: ({ node }) => request(name, 'move', { Node: node }),
+    });
+}
+
+/** From a snapshot { ID, Time }, or from the newest one. */
+export function restore({ Volume: { Name: name } }, snapshot) {
+    const source = snapshot ? `the backup of ${new Date(snapshot.Time).toLocaleString()}` : 'its newest backup';
+    ask({
+        title: `Restore ${name}?`, name, action: 'Restore', done: `${name} is being restored`,
+        text: `Its tasks stop, and start again with the data of ${source}. They will not see later writes.`,
+        same: snapshot ? `orch volume restore ${quote(name)} ${quote(snapshot.ID.slice(0, 8))}` : `orch volume restore ${quote(name)}`,
+        run: () => request(name, 'restore', { Snapshot: snapshot?.ID }),
+    });
+}
+
+export const abandon = ({ Volume: { Name: name } }) => ask({
+    title: `Abandon the data of ${name}?`, name, action: 'Abandon', same: `orch volume abandon ${quote(name)}`,
+    done: `${name} is abandoned`,
+    text: 'Its tasks go on without the data that they cannot reach. If its node is lost, they start on an empty volume.',
+    run: () => request(name, 'abandon'),
+});

@@ -1,0 +1,43 @@
+// The recent changes of the cluster. The audit trail has the user and the object, and a service's history has the settings.
+import { get, lines, open } from './api.js';
+import { live } from './live.js';
+import { poll } from './poll.js';
+import { mayReadCluster } from './session.js';
+
+/** A deploy may change hundreds of objects, and each one with details costs a call. */
+export const maxObjectsShown = 4;
+
+/** Polls the newest changes: [{ index, at, by, records }]. The records { type, action, id, name, version } were written together. */
+export function followActivity({ signal }, limit) {
+    const histories = new Map();
+    const historyOf = async (id, index) => {
+        if (!(histories.get(id)?.index >= index))
+            histories.set(id, { index, versions: await get(`/orch/services/${id}/history`, { signal }).catch(withoutHistory) });
+        return histories.get(id).versions;
+    };
+    return poll(async () => {
+        const changes = (await readTrail(signal)).slice(0, limit);
+        for (const { index, at, records } of changes) {
+            const services = records.slice(0, maxObjectsShown).filter(record => record.type === 'service' && live.services.has(record.id));
+            for (const record of services)
+                record.version = (await historyOf(record.id, index)).find(version => Math.abs(Date.parse(version.At) - at) <= 1);
+        }
+        return changes;
+    }, { every: 10_000, signal, isWanted: () => live.isKnown && mayReadCluster() });
+}
+
+/** The manager is too old for histories, the service has just been removed, or the role may not read it. */
+const withoutHistory = failure => [403, 404].includes(failure.status) ? [] : Promise.reject(failure);
+
+async function readTrail(signal) {
+    const changes = new Map();
+    for await (const event of lines(await open('GET', '/api/orch/audit', { signal }))) {
+        const { by, name, version: index } = event.Actor.Attributes;
+        if (!changes.has(index))
+            changes.set(index, { index: Number(index), at: Math.floor(event.timeNano / 1e6), by, records: [] });
+        const { records } = changes.get(index);
+        const record = { type: event.Type, action: event.Action, id: event.Actor.ID, name };
+        records.splice(record.type === 'service' ? records.filter(one => one.type === 'service').length : records.length, 0, record);
+    }
+    return [...changes.values()].reverse();
+}

@@ -1,0 +1,50 @@
+// Hides passwords in text. view.js passes every text through mask(), so a page cannot forget it.
+
+export const hidden = '••••••';
+
+// Lengths are bounded, so that a long log line costs linear time.
+
+/** scheme://user:password@host. People leave "@" and "/" in passwords, so the last "@" ends it. Digits before a path are a port. */
+const userInfo = /(:\/\/[^\s:/["]{0,256}:)(?!\d{1,5}[/?#,;)'])(?:(?!:\/\/)[^\s"]){1,512}@/g;
+
+/** https://TOKEN@host, as Git hosts and error trackers use it. */
+const tokenAsUser = /(https?:\/\/)[\w-]{20,256}@/g;
+
+/** user:password@tcp(host), the address of Go's MySQL driver. */
+const dataSource = /(\w:)[^\s":]{1,512}(?=@(?:tcp|unix)\()/g;
+
+/** ?password=…, --token=… and PGPASSWORD=…, unless the value is a reference such as $(cat file). */
+const parameter = /((?:password|passwd|pwd|secret|token|(?:api|access|secret|account)[_-]?key)=)(?!\$)[^\s&;"']+/gi;
+
+export function mask(text) {
+    const withoutUsers = !text.includes('@') ? text
+        : text.replace(userInfo, `$1${hidden}@`).replace(tokenAsUser, `$1${hidden}@`).replace(dataSource, `$1${hidden}`);
+    return text.includes('=') ? withoutUsers.replace(parameter, `$1${hidden}`) : withoutUsers;
+}
+
+const secretName = /pass|pwd$|secret|token|key|credential/i;
+
+/** A variable's value: hidden if its name suggests a secret. The path of a mounted secret is not one. */
+export const maskVariable = (name, value) =>
+    value && secretName.test(name) && !value.startsWith('/run/secrets/') ? hidden : mask(value);
+
+/** A stack file, with the variables of each "environment" treated as by maskVariable(). */
+export function maskStackFile(text) {
+    let environment = -1; // the indentation of the key while its block lasts
+    let secret = -1; // the same for a hidden variable, whose value may have several lines
+    return text.split('\n').flatMap(line => {
+        const indent = line.search(/\S/);
+        if (secret >= 0 && (indent > secret || indent < 0))
+            return [];
+        secret = -1;
+        if (indent >= 0 && indent <= environment && !/^\s*- /.test(line))
+            environment = -1;
+        if (/^\s*environment:\s*$/.test(line))
+            environment = indent;
+        const [, start, name, value] = /^(\s*(?:- )?["']?([\w.-]+)["']?(?:: +|=))(.+)$/.exec(line) ?? [];
+        if (environment < 0 || !name || maskVariable(name, value.replace(/^["']/, '')) !== hidden)
+            return mask(line);
+        secret = indent;
+        return start + hidden;
+    }).join('\n');
+}

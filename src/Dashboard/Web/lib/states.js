@@ -1,0 +1,42 @@
+// The state of a service or a stack in one word.
+
+export const isJob = service => Boolean(service.Spec.Mode?.ReplicatedJob ?? service.Spec.Mode?.GlobalJob);
+
+/** [running, wanted]: the tasks of these services that run, and those that should. Completed tasks count as neither. */
+export function replicasOf(services) {
+    const sum = [0, 0];
+    for (const { ServiceStatus: status } of services) {
+        const { RunningTasks: running = 0, DesiredTasks: desired = 0, CompletedTasks: completed = 0 } = status ?? {};
+        sum[0] += running;
+        sum[1] += Math.max(completed > 0 ? running : 0, desired - completed);
+    }
+    return sum;
+}
+
+/** { word, tone }. The tone is a class of tags. `problem` is the service's own from diagnose(), if it has one. */
+export function serviceState(service, problem) {
+    const [running, wanted] = replicasOf([service]);
+    const update = service.UpdateStatus?.State;
+    if (problem?.severity === 'critical')
+        return { word: running === 0 ? 'Down' : 'Failing', tone: 'fails' };
+    if (problem?.severity === 'warning')
+        return { word: /paused$/.test(update) ? 'Update stopped' : isJob(service) ? 'Failing' : 'Degraded', tone: 'waits' };
+    if (update === 'updating' || update === 'rollback_started')
+        return { word: update === 'updating' ? 'Updating' : 'Rolling back', tone: 'starts' };
+    if (running < wanted)
+        return { word: 'Starting', tone: 'starts' };
+    if (wanted === 0 && running === 0)
+        return { word: service.ServiceStatus?.CompletedTasks > 0 ? 'Completed' : 'Stopped', tone: 'ended' };
+    return { word: isJob(service) ? 'Running' : 'Healthy', tone: 'runs' };
+}
+
+const tones = ['fails', 'waits', 'starts', 'runs', 'ended'];
+
+/** Lower is worse. */
+export const rankOf = state => tones.indexOf(state.tone);
+
+/** The state of a stack is that of its worst service. It is down only if nothing else of it runs. */
+export function stackState(states) {
+    const worst = states.reduce((a, b) => rankOf(b) < rankOf(a) ? b : a);
+    return worst.word === 'Down' && states.some(state => !['fails', 'ended'].includes(state.tone)) ? { ...worst, word: 'Failing' } : worst;
+}

@@ -1,0 +1,54 @@
+// All nodes: their usage, and the tasks on each.
+import { live } from '../lib/live.js';
+import { quorumOf } from '../lib/quorum.js';
+import { problems } from '../lib/status.js';
+import { nodeName, slotsByNode, sortedNodes } from '../lib/tasks.js';
+import { followUsage } from '../lib/usage.js';
+import { h } from '../lib/view.js';
+import { count } from '../lib/words.js';
+import { card, dotted, head, nodeLink } from '../parts/layout.js';
+import { nodeTable } from '../parts/nodes.js';
+import { problemList } from '../parts/problems.js';
+import { tally, tiles } from '../parts/tile.js';
+import { periodText, usageNote } from '../parts/usage.js';
+import { waiting } from '../parts/waiting.js';
+
+/** With more tasks the tiles lose their names; with still more they are only on the page of each node. */
+const maxNamedTiles = 300;
+const maxTiles = 1_500;
+
+export const title = 'Nodes';
+
+const columns = [
+    { name: 'Address', class: 'nowrap', show: node => node.Status.Addr },
+    { name: 'Version', show: node => node.Description?.Engine?.EngineVersion },
+];
+
+export function open(view) {
+    const usage = followUsage(view);
+    view.show(() => {
+        if (!live.isKnown)
+            return waiting();
+        const { total, reachable } = quorumOf(live.nodes.values());
+        return [
+            head({ title, about: dotted(count(live.nodes.size, 'node'), `${reachable} of ${count(total, 'manager')} reachable`,
+                periodText(usage)) }),
+            problemList(problems().filter(problem => problem.href.startsWith('/nodes'))),
+            nodeTable('nodes', sortedNodes(), usage, columns),
+            usageNote(usage),
+            placement(),
+        ];
+    });
+}
+
+function placement() {
+    const byNode = slotsByNode();
+    const total = [...byNode.values()].reduce((sum, slots) => sum + slots.length, 0);
+    const ids = [...byNode.has('') ? [''] : [], ...sortedNodes().map(node => node.ID)];
+    return card('Tasks by node', null, h('div.placement', ids.map(id => {
+        const slots = byNode.get(id) ?? [];
+        return h('div', { key: id },
+            h('h3', id ? nodeLink(id) : 'Waiting for a node'), h('p.note', tally(slots) || 'No tasks'),
+            total <= maxTiles && slots.length > 0 && tiles(slots, { small: total > maxNamedTiles, label: `Tasks on ${nodeName(id)}` }));
+    })));
+}

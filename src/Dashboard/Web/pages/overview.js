@@ -1,0 +1,101 @@
+// The first page: whether all is well, and what runs where.
+import { followActivity } from '../lib/activity.js';
+import { live } from '../lib/live.js';
+import { mayDeployAny, session } from '../lib/session.js';
+import { stackOf } from '../lib/stacks.js';
+import { rankOf, replicasOf } from '../lib/states.js';
+import { isDiagnosed, problems, serviceStates, status, withoutNotices } from '../lib/status.js';
+import { sortedNodes, sortedServices } from '../lib/tasks.js';
+import { troublesError } from '../lib/troubles.js';
+import { followUsage } from '../lib/usage.js';
+import { h } from '../lib/view.js';
+import { count } from '../lib/words.js';
+import { activityList } from '../parts/activity.js';
+import { addresses } from '../parts/addresses.js';
+import { icon } from '../parts/icon.js';
+import { card, errorNote, stackLink } from '../parts/layout.js';
+import { nodeState, nodeTable } from '../parts/nodes.js';
+import { problemList } from '../parts/problems.js';
+import { briefHeadings, serviceTable } from '../parts/services.js';
+import { periodText, usageNote } from '../parts/usage.js';
+import { vitals } from '../parts/vitals.js';
+import { waiting } from '../parts/waiting.js';
+
+// A large cluster shows its least healthy stacks, services and nodes here, and the rest on their pages.
+const maxProblems = 6;
+const maxStacks = 8;
+const maxServices = 8;
+const maxNodes = 10;
+const maxChanges = 7;
+
+export const title = 'Overview';
+
+export function open(view) {
+    const [usage, activity] = [followUsage(view), followActivity(view, maxChanges)];
+    let showsAll = false;
+    const showAll = () => {
+        showsAll = true;
+        view.refresh();
+    };
+    view.show(() => {
+        if (!live.isKnown)
+            return waiting();
+        const found = problems();
+        const stateOf = serviceStates(found);
+        const error = troublesError() || (live.state === 'live' && (status.health.error || status.routes.error));
+        return [
+            verdict(withoutNotices(found), stateOf),
+            errorNote(error && `Problems may be missing here. ${error}`),
+            problemList(showsAll ? found : found.slice(0, maxProblems)),
+            !showsAll && found.length > maxProblems
+                && h('p', h('button.quiet', { onclick: showAll }, `Show ${found.length - maxProblems} more`)),
+            vitals(found),
+            h('div.split', { key: 'split' },
+                h('div.rows', stackCard(stateOf, usage), nodeCard(usage)),
+                session.role !== 'deployer' && card('Recent changes', h('a', { href: '/changes' }, 'All changes'),
+                    activityList(activity, 2))),
+        ];
+    });
+}
+
+function verdict(found, stateOf) {
+    const services = [...live.services.values()];
+    const changing = services.filter(service => stateOf(service).tone === 'starts');
+    const [running] = replicasOf(services);
+    const nodes = [...live.nodes.values()];
+    const ready = nodes.filter(node => node.Status.State === 'ready').length;
+    const [severity, text] = live.state !== 'live' ? ['warning', 'No connection to the cluster']
+        : found.length > 0 ? [found[0].severity, `${count(found.length, 'problem')} ${found.length === 1 ? 'needs' : 'need'} attention`]
+        : !isDiagnosed() ? ['notice', 'Checking the cluster…']
+        : changing.length > 1 ? ['notice', `${changing.length} services are changing`]
+        : changing.length > 0 ? ['notice', `${changing[0].Spec.Name} is ${stateOf(changing[0]).word.toLowerCase()}`]
+        : ['well', 'All is well'];
+    return h('header.head.verdict', { class: severity },
+        h('span.emblem', icon(severity)),
+        h('div', h('h1', { 'aria-live': 'polite' }, text), h('p.about',
+            `${count(running, 'task')} of ${count(services.length, 'service')} ${running === 1 ? 'runs' : 'run'} on `,
+            `${ready < nodes.length ? `${ready} of ` : ''}${count(nodes.length, 'node')}.`)),
+        mayDeployAny() && h('div.actions', h('a.button', { href: '/deploy' }, 'Deploy a stack')));
+}
+
+/** All items in their order; or, if they are too many, the least healthy ones. */
+const worstOf = (items, max, rank) => items.length <= max ? items : items.toSorted((a, b) => rank(a) - rank(b)).slice(0, max);
+
+const more = (hidden, noun, href) => hidden > 0 && h('p.more', h('a', { href }, count(hidden, `more ${noun}`)));
+
+function stackCard(stateOf, usage) {
+    const rank = service => rankOf(stateOf(service));
+    const groups = [...Map.groupBy(sortedServices(), service => stackOf(service.Spec.Labels) ?? '')].sort(([a], [b]) => !a - !b);
+    return card('Stacks', periodText(usage),
+        groups.length > 0 ? briefHeadings(usage) : h('p.empty', 'Nothing runs yet. A stack is a Compose file with services.'),
+        worstOf(groups, maxStacks, ([, services]) => Math.min(...services.map(rank)))
+            .map(([stack, services]) => h('div.group', { key: stack },
+            h('header', h('h3', stack ? stackLink(stack) : 'Without a stack'), addresses(services)),
+            serviceTable(`overview ${stack}`, worstOf(services, maxServices, rank), { stateOf, usage, stack, isBrief: true }),
+            more(services.length - maxServices, 'service', '/services'))),
+        more(groups.length - maxStacks, 'stack', '/stacks'));
+}
+
+const nodeCard = usage => card('Nodes', periodText(usage),
+    nodeTable('overview nodes', worstOf(sortedNodes(), maxNodes, node => rankOf(nodeState(node))), usage),
+    more(live.nodes.size - maxNodes, 'node', '/nodes'), usageNote(usage));

@@ -1,0 +1,60 @@
+// One host name: its routes, its certificate and its access log.
+import { accessLog } from '../lib/logsources.js';
+import { mayReadCluster } from '../lib/session.js';
+import { problems, status } from '../lib/status.js';
+import { h } from '../lib/view.js';
+import { size, span } from '../lib/words.js';
+import { routeAddress } from '../parts/addresses.js';
+import { facts } from '../parts/facts.js';
+import { card, head, tabs } from '../parts/layout.js';
+import { log } from '../parts/log.js';
+import { problemList } from '../parts/problems.js';
+import { followTraffic, issuerOf, routeTable } from '../parts/routes.js';
+import { due, time } from '../parts/time.js';
+import { waiting } from '../parts/waiting.js';
+
+export const title = view => view.params.id;
+
+const parents = [['Routes', '/routes']];
+
+export function open(view) {
+    const { id: host } = view.params;
+    const traffic = followTraffic(view);
+    view.show(() => {
+        const rows = status.routes.value?.filter(row => row.Route.Host === host);
+        if (!rows?.length)
+            return waiting() ?? head({
+                parents, title: host, about: status.routes.error || (rows ? 'No route has this host name.' : 'Loading…'),
+            });
+        const found = problems().filter(problem => problem.owner === host || rows.some(row => row.ServiceID === problem.owner));
+        return [
+            head({ parents, title: host, about: routeAddress(rows[0]) }),
+            problemList(found),
+            routeTable(rows, traffic),
+            tabs(view, [
+                mayReadCluster() && ['log', 'Access log', () => log(accessLog(host))],
+                ['settings', 'Certificate and options', () => h('div.columns', certificate(rows), h('div.rows', rows.map(options)))],
+            ]),
+        ];
+    });
+}
+
+function certificate(rows) {
+    const own = rows.find(row => row.Certificate)?.Certificate;
+    return card('Certificate', null, !own ? h('p.empty', 'This name is served without HTTPS.') : facts([
+        ['Source', issuerOf(own.Source)], ['Expires', own.NotAfter ? time(own.NotAfter) : 'It has not been issued'],
+        ['Next renewal', own.NextOrder && due(own.NextOrder)], ['Trust it with', own.Source === 'private' && h('code', 'orch route ca')],
+    ]));
+}
+
+// Headers are shown without their values, which may be credentials.
+const options = ({ Route: route, Backends: backends = [] }) =>
+    card(`Path ${route.Path ?? '/'}${route.Match === 'exact' ? ' (exact)' : ''}`, null, facts([
+    ['Redirects to', route.Redirect], ['Port', !route.Redirect && (route.Port ?? 'The one that the program opens')],
+    ['Backends', backends.slice(0, 20).join(', ')], ['Allowed clients', route.Allow?.join(', ') ?? 'All'],
+    ['Basic authentication', route.BasicAuth && (route.BasicAuth.Secret ? `Users of the secret ${route.BasicAuth.Secret}` : 'On')],
+    ['Rate limit', route.RateLimit && `${route.RateLimit.Requests} requests in ${span(route.RateLimit.Period / 1e9)}`],
+    ['Largest body', route.MaxBody && size(route.MaxBody)], ['Sticky cookie', route.StickyCookie],
+    ['Stripped prefixes', route.StripPrefixes?.join(', ')], ['Request headers', Object.keys(route.RequestHeaders ?? {}).join(', ')],
+    ['Response headers', Object.keys(route.ResponseHeaders ?? {}).join(', ')],
+]));

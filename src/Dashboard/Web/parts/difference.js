@@ -1,0 +1,33 @@
+// Differences between two versions.
+import { maskVariable } from '../lib/masking.js';
+import { describeSetting } from '../lib/versions.js';
+import { h } from '../lib/view.js';
+
+const actionWords = { created: 'added', updated: 'changed', removed: 'removed' };
+
+/** Two images without what says nothing: their digests if the names differ, and with `isBrief` a repository that they share. */
+function images(both, isBrief) {
+    const names = both.map(image => image?.replace(/ \(\w+\)$/, ''));
+    const [from, to] = names.map(name => /^(.+):([^:/]+)$/.exec(name ?? ''));
+    return names[0] === names[1] ? both : isBrief && from && from[1] === to?.[1] ? [from[2], to[2]] : names;
+}
+
+/** The old and the new value of one setting { field, before, after, action }. */
+export function values({ field, action, ...setting }, isBrief = false) {
+    const both = [setting.before, setting.after];
+    const [, variable] = /^environment\.(.*)/s.exec(field) ?? [];
+    const [before, after] = field === 'image' ? images(both, isBrief)
+        : variable ? both.map(one => one && maskVariable(variable, one)) : both;
+    return before === undefined && after === undefined ? h('span.soft', actionWords[action])
+        : [before !== undefined && h('del', before), before !== undefined && after !== undefined && ' → ',
+            after !== undefined && h('ins', after)];
+}
+
+export const settingList = settings => settings.length > 0
+    && h('dl.changes', settings.map(setting => h('div', h('dt', setting.field), h('dd', values(setting)))));
+
+/** Objects { Kind, Name, Action } with their changed settings. Without `settingsOf` they are a history's `Changes`. */
+export const changeList = (changes, settingsOf = change => (change.Settings ?? []).map(describeSetting)) =>
+    h('ul.changed', changes.map(change => h('li', { key: `${change.Kind} ${change.Name}` },
+        h('span.tag', { class: { created: 'runs', removed: 'fails' }[change.Action] ?? 'starts' }, change.Action),
+        ` ${change.Kind} `, h('b', change.Name), settingList(settingsOf(change)))));

@@ -1,0 +1,36 @@
+// The versions of a service or a stack, each with its author and its changes.
+import { rollBackTo } from '../actions/rollback.js';
+import { get } from '../lib/api.js';
+import { poll } from '../lib/poll.js';
+import { describeSetting } from '../lib/versions.js';
+import { h } from '../lib/view.js';
+import { changeList, settingList } from './difference.js';
+import { dotted, errorNote } from './layout.js';
+import { time } from './time.js';
+
+/** Polls the history while the tab "versions" is open. `kind` is 'service' or 'stack'. Returns a function that draws it. */
+export function followVersions(view, kind, name) {
+    const path = `/orch/${kind}s/${encodeURIComponent(name)}`;
+    const history = poll(() => get(`${path}/history`, { signal: view.signal }),
+        { every: 3_000, signal: view.signal, isWanted: () => view.query.get('show') === 'versions' });
+    return mayRollBack => [
+        errorNote(history.error),
+        history.value === null && h('p.empty', 'This manager does not show versions.'),
+        history.value && h('ol.versions.card', history.value.toReversed().map((version, i) => h('li', { key: version.Number },
+            h('header',
+                h('h2', `Version ${version.Number}`), i === 0 && h('span.tag.runs', 'current'),
+                h('span.soft', dotted([causeOf(version), version.By && ` by ${version.By}`], time(version.At))),
+                i > 0 && mayRollBack && h('button', {
+                    'aria-label': `Roll back to version ${version.Number}`,
+                    onclick: () => rollBackTo({ kind, name, path, history: history.value, number: version.Number }),
+                }, 'Roll back')),
+            kind === 'stack' ? changeList(version.Changes ?? [])
+                : settingList((version.Changes?.[0]?.Settings ?? []).map(describeSetting))))),
+    ];
+}
+
+function causeOf({ Cause: cause, RestoredNumber: restored }) {
+    const target = restored ? ` to version ${restored}` : '';
+    return { create: 'Created', rollback: `Rolled back${target}`, automatic_rollback: `Rolled back automatically${target}` }[cause]
+        ?? 'Updated';
+}

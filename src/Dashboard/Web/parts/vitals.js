@@ -1,0 +1,84 @@
+// The four facts at the top of the overview: nodes, quorum, certificates and backups.
+import { live } from '../lib/live.js';
+import { quorumOf } from '../lib/quorum.js';
+import { status } from '../lib/status.js';
+import { h } from '../lib/view.js';
+import { capitalized, count, memory } from '../lib/words.js';
+import { icon } from './icon.js';
+import { time } from './time.js';
+
+export const vitals = problems => h('ul.vitals', { key: 'vitals' },
+    vital('Nodes', 'nodes', '/nodes', nodes()),
+    vital('Quorum', 'quorum', '/nodes', quorum()),
+    vital('Certificates', 'secrets', '/routes', certificates(problems)),
+    vital('Backups', 'backups', '/volumes', backups()));
+
+/** A fact is [tone, value, explanation]. */
+const vital = (name, symbol, href, [tone, value, explanation]) => h('li', { key: name },
+    h('a.card', { href, class: tone }, h('span.name', icon(symbol), name), h('b', value), h('span.soft', explanation)));
+
+const unknown = ({ value, error }) => ['ended', value === undefined && !error ? '…' : 'Not known', error];
+
+function nodes() {
+    const all = [...live.nodes.values()];
+    const ready = all.filter(node => node.Status.State === 'ready');
+    const sum = member => ready.reduce((total, node) => total + (node.Description?.Resources?.[member] ?? 0), 0);
+    const resting = ready.filter(node => node.Spec.Availability !== 'active').length;
+    return [
+        ready.length < all.length ? 'waits' : 'runs', `${ready.length} of ${all.length} ready`,
+        resting > 0 ? `${resting} drained or paused` : `${count(sum('NanoCPUs') / 1e9, 'CPU')}, ${memory(sum('MemoryBytes'))} of memory`,
+    ];
+}
+
+function quorum() {
+    const { total, reachable, spare } = quorumOf(live.nodes.values());
+    const value = `${reachable} of ${count(total, 'manager')}`;
+    return spare < 0 ? ['fails', value, 'The majority is lost']
+        : spare > 0 ? [reachable < total ? 'waits' : 'runs', value, `Survives the loss of ${spare}`]
+        : reachable < total ? ['fails', value, 'The next loss stops the cluster']
+        : ['ended', value, 'Three would survive a loss'];
+}
+
+function certificates(problems) {
+    if (!status.routes.value)
+        return unknown(status.routes);
+    const all = [...new Map(status.routes.value.filter(row => row.Certificate).map(row => [row.Route.Host, row.Certificate])).values()];
+    if (all.length === 0)
+        return ['ended', 'None', 'No route uses HTTPS'];
+    const ends = all.map(one => one.NotAfter).filter(end => Date.parse(end) > Date.now()).sort();
+    const worst = problems.find(problem => problem.id.startsWith('certificate '));
+    return [
+        worst ? { critical: 'fails' }[worst.severity] ?? 'waits' : ends.length < all.length ? 'starts' : 'runs',
+        ends.length < all.length ? `${ends.length} of ${all.length} valid` : `${all.length} valid`,
+        ends.length > 0 ? ['The next expires ', time(ends[0])] : 'None has been issued',
+    ];
+}
+
+/** The cluster's own backup: { isSetUp, newest, error, repository }. Only backups into a folder report their time. */
+export function clusterBackup() {
+    const [folder, repository] = [status.health.value?.Backups, status.info.value?.Swarm?.Cluster?.Spec?.Backup];
+    const failing = [...live.nodes.values()].flatMap(node => node.Status.Conditions ?? []).find(one => one.Type === 'BackupFailing');
+    return { isSetUp: Boolean(folder ?? repository), newest: folder?.Newest, error: folder?.Problem || failing?.Message, repository };
+}
+
+function backups() {
+    if (status.volumes.value === undefined || status.health.value === undefined)
+        return unknown(status.volumes);
+    const volumes = (status.volumes.value ?? []).map(row => row.Volume).filter(volume => volume.Users?.length > 0);
+    const saved = volumes.filter(volume => volume.Policy?.Backup).map(volume => volume.Status?.Backup ?? {});
+    const cluster = clusterBackup();
+    if (saved.length === 0 && !cluster.isSetUp)
+        return ['ended', 'Not set up',
+            volumes.length > 0 ? `${count(volumes.length, 'volume')} without a backup` : 'The cluster has no backup'];
+    const covered = capitalized([
+        volumes.length > 0 && (saved.length < volumes.length ? `${saved.length} of ` : '') + count(volumes.length, 'volume'),
+        `cluster state ${!cluster.isSetUp ? 'not saved' : cluster.newest ? 'included' : cluster.error ? 'failing' : 'scheduled'}`,
+    ].filter(Boolean).join(', '));
+    if (cluster.error || saved.some(backup => backup.Error || backup.IsOverdue))
+        return ['fails', 'Failing', covered];
+    if (saved.some(backup => !backup.Instant))
+        return ['starts', 'None yet', covered];
+    // Everything that has backups is at least as recent as the oldest of them.
+    const [oldest] = [...saved.map(backup => backup.Instant), cluster.newest].filter(Boolean).sort();
+    return [saved.length < volumes.length ? 'ended' : 'runs', oldest ? time(oldest) : 'Scheduled', covered];
+}

@@ -1,0 +1,77 @@
+// The reports of the manager that manager.js plays: usage, histories, the audit trail and owned volumes.
+const started = Date.now();
+const before = (seconds) => new Date(started - seconds * 1000).toISOString();
+
+/** An hour of values around a level, the same in every run. */
+const series = (level, swing, seed, step) => Array.from({ length: 3600 / step }, (_, i) => {
+    const minute = i * step / 60;
+    const wave = 0.5 * Math.sin(minute / (5 + seed % 4) + seed * 2) + 0.3 * Math.sin(minute / 1.3 + seed) + 0.25 * Math.sin(
+        i * i * 1.7 + seed);
+    return Math.round(level * (1 + swing * wave));
+});
+
+exports.usage = ({ nodes, services }, step) => ({
+    StepSeconds: step,
+    Nodes: nodes.map(({ ID: id, Status: status }, i) => status.State === 'down' ? { NodeID: id, Problem: 'the node is down' } : {
+        NodeID: id, TotalMilliCpus: 4000, TotalMemoryBytes: 2 ** 33, TotalDiskBytes: 160e9,
+        MilliCpus: series(1500 - 300 * (i % 3), 0.55, i, step), MemoryBytes: series(2 ** 30 * (3.4 - 0.6 * (i % 3)), 0.06, i, step),
+        DiskBytes: series(160e9 * (0.41 - 0.09 * (i % 3)), 0, i, step),
+    }),
+    Services: services.map(({ ID: id }, i) => ({
+        ServiceID: id, MilliCpus: series([820, 460, 350, 20, 140, 60][i % 6], 0.7, i + 3, step),
+        MemoryBytes: series(2 ** 20 * [610, 380, 1750, 42, 190, 96][i % 6], 0.12, i + 1, step),
+    })),
+});
+
+const setting = (Name, Before, After) => ({ Name, Action: 'updated', Before, After });
+
+/** The service, the age in seconds, the user and the settings of each update, the oldest first. */
+const updates = [
+    ['mail_worker', 95_000, 'root', [setting('Resources.Limits.MemoryBytes', String(2 ** 28), String(2 ** 29))]],
+    ['blog_site', 19_000, 'user:ci', [setting('Image', 'registry.example/blog/site:1.4', 'registry.example/blog/site:1.5')]],
+    ['shop_api', 7500, 'user:ci',
+        [setting('Image', 'registry.example/shop/api:1.0', 'registry.example/shop/api:1.1'), setting('Env.MODE')]],
+    ['shop_web', 2500, 'root', [setting('Replicas', '2', '4')]],
+    ['shop_web', 750, 'user:ci', [setting('Image', 'registry.example/shop/web:0.9', 'registry.example/shop/web:1.0')]],
+];
+
+/** The history of the services whose names pass the test. */
+exports.history = (isMember) => [
+    { Number: 1, At: before(8e5), By: 'root', Cause: 'create' },
+    ...updates.filter(([name]) => isMember(name)).map(([name, age, by, settings], i) => ({
+        Number: i + 2, At: before(age), By: by, Cause: 'update',
+        Changes: [{ Kind: 'service', Name: name, Action: 'updated', Settings: settings }],
+    })),
+];
+
+exports.audit = ({ services }) => [
+    ['node', 'create', 'n'.padEnd(24, '0') + 2, 'node-3', 3e5, 'root'], ['secret', 'create', 'k', 'mail_password', 1e5, 'root'],
+    ...updates.map(([name, age, by]) => ['service', 'update', services.find((one) => one.Spec.Name === name).ID, name, age, by]),
+].map(([type, action, id, name, age, by], i) => ({
+    Type: type, Action: action, timeNano: (started - age * 1000) * 1e6, Actor: { ID: id, Attributes: { by, name, version: String(i + 1) } },
+}));
+
+exports.volumes = ({ nodes, services }, isHealthy) => [{
+    Volume: {
+        Name: 'data', ID: 'v', Epoch: 1, Primary: nodes[0].ID, Origin: { Kind: 'existing' },
+        Users: [{ ServiceID: services[2].ID, Slot: 1 }],
+        Standbys: [nodes[2].ID],
+        Policy: {
+            Copies: 1, Every: 60e9, Backup: { To: 'rest:https://shop:hunter2@backups.example/', Schedule: '0 * * * *', Password: 'key' },
+        },
+        Status: {
+            SizeBytes: 3e8, Standbys: [{ Node: nodes[2].ID, Epoch: 1, Instant: before(40) }],
+            Backup: { Instant: before(1400), Snapshot: 'f'.repeat(64), Error: isHealthy ? undefined : 'the disk is full' },
+        },
+    },
+    Names: { [nodes[0].ID]: 'node-1', [nodes[2].ID]: 'node-3', [services[2].ID]: 'shop_db' },
+    Problems: isHealthy ? [] : ['the backup of volume data has failed, and the last one is of today: the disk is full'],
+}];
+
+exports.snapshots = {
+    Snapshots: [5000, 1400].map((age, i) => ({ ID: 'ef'[i].repeat(64), Time: before(age), Node: 'node-1', SizeBytes: 3e8 })),
+};
+
+exports.requests = [200, 200, 502].map((status, i) => ({
+    Time: before(30 - i), Node: 'node-1', Client: '192.0.2.7', Method: 'GET', Path: '/api/cart', Status: status, Duration: 4e6,
+}));
