@@ -85,8 +85,8 @@ export function setPorts(service) {
             portField('Published port', `published${i}`, port.PublishedPort, false),
             portField('Port of the program', `target${i}`, port.TargetPort, true),
         ])),
-        flags: values => wanted(values).flatMap((port, i) =>
-            text(port) === text(present[i]) ? [] : ['--publish-rm', text(present[i]), '--publish-add', text(port)]),
+        flags: values => wanted(values).flatMap((port, i) => text(port) === text(present[i]) ? []
+            : ['--publish-rm', `${present[i].TargetPort}/${port.Protocol ?? 'tcp'}`, '--publish-add', text(port)]),
         change: (spec, values) => spec.EndpointSpec.Ports = wanted(values),
     });
 }

@@ -4,7 +4,7 @@
 /** The first row that matches is used. */
 const taskAdvice = [
     [/^its node \S+ is down/, ['nodes'], 'Its tasks start on other nodes when their node counts as lost.'],
-    [/(unhealthy|health check|readiness).*(not found|no such file)/is, ['healthCheck'],
+    [/(unhealthy|health check|readiness).*(not found|no such file|the image lacks)/is, ['healthCheck'],
         'The health check calls a program that the image lacks. Change the check, or add the program to the image.'],
     [/unhealthy|health check/i, ['log', 'healthCheck'], 'The program runs, but its health check fails.'],
     [/readiness|not ready/i, ['log'], 'The program runs, but gets no traffic while its readiness check fails.'],

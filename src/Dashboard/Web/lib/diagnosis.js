@@ -86,6 +86,7 @@ function volumeProblem(troubles) {
     const [, severity, title] = [
         [/which is down|which was removed|is not in place/, 'critical', `The volume ${name} is not available`],
         [/empty or older volume/, 'critical', `The volume ${name} lacks data`],
+        [/the writes between/, 'warning', `The volume ${name} has lost its last writes`],
         [/backup|backed up/, 'warning', `The volume ${name} is not backed up`],
         [/./, 'warning', `The volume ${name} needs attention`],
     ].find(([words]) => words.test(text));

@@ -14,7 +14,7 @@ const readHealth = () => get('/orch/health').catch(failure => failure.body?.Prob
 /** Each is { value, error }, as poll() describes it. */
 export const status = {
     info: poll(() => get('/info'), { every: 60_000 }),
-    health: ofManager(readHealth, 10_000),
+    health: poll(readHealth, { every: 10_000, isWanted: () => live.state !== 'connecting' }),
     routes: ofManager(() => get('/orch/routes'), 5_000),
     volumes: ofManager(() => get('/orch/volumes'), 5_000),
 };

@@ -52,8 +52,15 @@ function flat(children, into = []) {
 function change(place, before, wanted) {
     const keyed = new Map();
     const others = [];
-    for (const old of before)
-        old.key === undefined ? others.push(old) : keyed.set(old.key, old);
+    const keys = new Set(wanted.map(one => one.key));
+    for (const old of before) {
+        if (old.key === undefined)
+            others.push(old);
+        else if (keys.has(old.key) && !keyed.has(old.key))
+            keyed.set(old.key, old);
+        else
+            remove(old); // first, or every element after it would be moved, and lose its selection
+    }
     let other = 0;
     let next = place.firstChild;
     const drawn = [];

@@ -72,9 +72,10 @@ function verdict(found, stateOf) {
         : ['well', 'All is well'];
     return h('header.head.verdict', { class: severity },
         h('span.emblem', icon(severity)),
-        h('div', h('h1', { 'aria-live': 'polite' }, text), h('p.about',
-            `${count(running, 'task')} of ${count(services.length, 'service')} ${running === 1 ? 'runs' : 'run'} on `,
-            `${ready < nodes.length ? `${ready} of ` : ''}${count(nodes.length, 'node')}.`)),
+        h('div', h('h1', { 'aria-live': 'polite' }, text), h('p.about', services.length === 0
+            ? `${count(ready, 'node')} ${ready === 1 ? 'is' : 'are'} ready for a first stack.`
+            : `${count(running, 'task')} of ${count(services.length, 'service')} ${running === 1 ? 'runs' : 'run'} on `
+                + `${ready < nodes.length ? `${ready} of ` : ''}${count(nodes.length, 'node')}.`)),
         mayDeployAny() && h('div.actions', h('a.button', { href: '/deploy' }, 'Deploy a stack')));
 }
 

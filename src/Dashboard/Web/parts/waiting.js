@@ -1,9 +1,38 @@
-// What a page shows before the manager has told anything.
+// The page while the cluster is not known: before the first response, on a worker, or on a manager without a majority.
 import { live } from '../lib/live.js';
+import { status } from '../lib/status.js';
 import { h } from '../lib/view.js';
+import { capitalized } from '../lib/words.js';
+import { icon } from './icon.js';
+import { card, head, tag } from './layout.js';
+import { table } from './table.js';
 
-/** Null once the cluster is known. A daemon that is no manager still has containers. */
-export const waiting = () => live.isKnown ? null
-    : live.state === 'connecting' ? h('p.empty', 'Loading…')
-    : [h('header.head', h('h1', 'No cluster to show')), live.status === 503 && h('p', live.problem), live.status === 503 && h('p',
-        h('a', { href: '/containers' }, 'Show the containers of this node'))];
+/** Null once the cluster is known. */
+export function waiting() {
+    if (live.isKnown)
+        return null;
+    if (live.state === 'connecting')
+        return h('p.empty', 'Loading…');
+    const containers = live.status === 503 && h('p', h('a', { href: '/containers' }, 'Show the containers of this node'));
+    const health = status.health.value;
+    if (!health?.Problem)
+        return [head({ title: 'No cluster to show', about: live.status === 503 && live.problem }), containers];
+    return [
+        h('header.head.verdict.critical', h('span.emblem', icon('critical')), h('div',
+            h('h1', 'The cluster cannot make changes'),
+            h('p.about', `${capitalized(health.Problem)}. Tasks keep running, but none is replaced.`))),
+        live.status === 503 && h('p.problem', live.problem),
+        card('Managers', null, table('managers', health.Managers ?? [], managerColumns, { key: one => one.NodeID, label: 'Managers' })),
+        containers,
+    ];
+}
+
+const managerColumns = [
+    { name: 'Manager', by: one => one.Hostname, show: one => one.Hostname },
+    {
+        name: 'State',
+        show: ({ ManagerStatus: { Reachability: state = 'unknown' } }) =>
+            tag({ word: capitalized(state), tone: state === 'reachable' ? 'runs' : 'fails' }),
+    },
+    { name: 'Address', show: one => one.ManagerStatus.Addr },
+];

@@ -119,6 +119,7 @@ step('each failure gets the fix for its cause first', () => {
         ['No such image: hello:lates', 'image'], ['task: non-zero exit (137): out of memory', 'resources'],
         ['task: non-zero exit (3)', 'log'],
         ['unhealthy container: exec: "curl": executable file not found in $PATH', 'healthCheck'], ['task: non-zero exit (127)', 'command'],
+        ['unhealthy container: the health check needs curl, which the image lacks', 'healthCheck'],
         ['no suitable node (scheduling constraints not satisfied on 3 nodes)', 'constraints'],
         ['listens on 80/tcp, not on 8000/tcp', 'ports'],
         ['volume data is on node b, which is down: go on from a backup with "orch volume restore data"', 'restore'],

@@ -128,7 +128,7 @@ step('a log is in the order of time, also in a range and in its download', () =>
     const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Download' }).click()]);
     const lines = fs.readFileSync(await download.path(), 'utf8').trim().split('\n');
     assert.deepEqual([download.suggestedFilename(), lines.length], ['shop_api.log', 12]);
-    assert.deepEqual(lines, lines.toSorted());
+    assert.deepEqual(lines, [...lines].sort());
     assert.ok(lines.some((line) => line.includes('redis://:••••••@cache')));
 }));
 
@@ -154,6 +154,13 @@ step('a role gets only the buttons that it may use', () => show({}, {}, async (p
         for (const path of ['/services/mail_smtp', pages.node, pages.volume])
             assert.deepEqual(await buttons(path), []);
     }
+}));
+
+step('a manager without a majority says so, and lists the managers', () => show({ hasLeader: false }, {}, async (page) => {
+    await page.getByRole('heading', { name: 'The cluster cannot make changes' }).waitFor();
+    await page.getByRole('row', { name: /node-2 Unreachable/ }).waitFor();
+    await picture(page, `${folder}/no-majority.png`);
+    page.faults = page.faults.filter((fault) => !fault.includes('503')); // the browser notes each refused call
 }));
 
 step('users\' text stays text', () => show({}, {}, async (page) => {

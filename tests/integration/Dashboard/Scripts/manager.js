@@ -29,7 +29,7 @@ const healthyRoutes = [[0, 'shop.example'], [1, 'shop.example', '/api'], [5, 'bl
  * play(socket, { tasks: 60, nodes: 5 }): ten times a second, `changes` tasks change, and `replaced` tasks get a new one in their place.
  * With `isHealthy` it is a small cluster without failures.
  */
-exports.play = (socket, { tasks: many = 60, nodes: hosts = 5, changes = 0, replaced = 0, isHealthy = false } = {}) => {
+exports.play = (socket, { tasks: many = 60, nodes: hosts = 5, changes = 0, replaced = 0, isHealthy = false, hasLeader = true } = {}) => {
     fs.rmSync(socket, { force: true });
     const cluster = isHealthy ? makeHealthy() : make(many, hosts);
     const watchers = new Set();
@@ -46,7 +46,11 @@ exports.play = (socket, { tasks: many = 60, nodes: hosts = 5, changes = 0, repla
             response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(value));
         const replyLines = (all) =>
             response.writeHead(200, { 'Content-Type': 'application/json' }).write(all.map((one) => `${JSON.stringify(one)}\n`).join(''));
-        if (url.pathname === '/orch/watch') {
+        if (!hasLeader && url.pathname === '/orch/health') {
+            reply(reports.withoutMajority(cluster), 503);
+        } else if (!hasLeader && path[0] === 'orch' && path[1] !== 'whoami') {
+            reply({ message: 'The swarm does not have a leader.' }, 503);
+        } else if (url.pathname === '/orch/watch') {
             response.writeHead(200, { 'Content-Type': 'application/json' });
             response.write(`${JSON.stringify({ Index: cluster.index, Services: cluster.services, Nodes: cluster.nodes, Tasks: cluster.tasks })}\r\n`);
             watchers.add(response);

@@ -75,3 +75,11 @@ exports.snapshots = {
 exports.requests = [200, 200, 502].map((status, i) => ({
     Time: before(30 - i), Node: 'node-1', Client: '192.0.2.7', Method: 'GET', Path: '/api/cart', Status: status, Duration: 4e6,
 }));
+
+exports.withoutMajority = ({ nodes }) => ({
+    Problem: 'this manager knows no leader',
+    Managers: nodes.slice(0, 3).map((node, i) => ({
+        NodeID: node.ID, Hostname: node.Description.Hostname,
+        ManagerStatus: { Reachability: i === 0 ? 'reachable' : 'unreachable', Addr: node.ClusterAddr },
+    })),
+});
