@@ -4,10 +4,11 @@ BEGIN {
     print "heading() { printf '\\n== %s (at %d s)\\n' \"$1\" \"$SECONDS\"; }"
 }
 !fenced && /^## / {
-    print "heading \"$(cat <<'END_OF_BLOCK'\n" substr($0, 4) "\nEND_OF_BLOCK\n)\""
+    heading = "heading \"$(cat <<'END_OF_BLOCK'\n" substr($0, 4) "\nEND_OF_BLOCK\n)\""
 }
 /^```/ && !fenced {
-    fenced = 1; language = substr($0, 4); text = ""; file = ""
+    if (heading != "") print heading
+    heading = ""; fenced = 1; language = substr($0, 4); text = ""; file = ""
     next
 }
 /^```/ {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Commands;
+using Orchestrator.Cli.Commands.Help;
 using Orchestrator.Shim.Oci;
 
 namespace Orchestrator.Tests.Unit.Manual;
@@ -38,7 +39,9 @@ internal static class CommandPages
         select ((Command, Command)?)(parent, other)).FirstOrDefault();
 
     private static string Describe(Command command, string path) =>
-        $"{Markdown.Escape(command.Description)}\n\n    {CommandLine.Usage(path, command)}\n\n"
+        $"{Markdown.Escape(command.Description)}\n\n{string.Concat(HelpText.Usages(path, command).Select(usage => $"    {usage}\n"))}\n"
+        + Markdown.Table(
+            ["example", "effect"], HelpExamples.For(path).Select(example => new[] { $"`{example.Line}`", Markdown.Escape(example.Effect) }))
         + (command.Aliases.Count > 0 ? $"Aliases: {Markdown.CodeList(command.Aliases.Order(StringComparer.Ordinal))}\n\n" : "")
         + Markdown.Table(["argument", "meaning"], command.Arguments.Where(argument => !string.IsNullOrEmpty(argument.Description))
             .Select(argument => new[] { $"`{argument.Name}`", Markdown.Escape(argument.Description) }))
