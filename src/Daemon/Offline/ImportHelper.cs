@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Worker.Volumes.Replication;
 
@@ -37,12 +38,18 @@ public enum HelperOperation
 /// </summary>
 public static class ImportHelper
 {
+    private static readonly TimeSpan TurnTimeout = TimeSpan.FromMinutes(1);
+
     /// <param name="scratch">A folder that lasts as long as the container.</param>
     public static async Task RunAsync(
         HelperOperation operation, string folder, string scratch, (Stream Input, Stream Output) streams, TimeProvider time,
         CancellationToken stop)
     {
-        var volume = new StagedVolume(folder);
+        var (volume, work) = (new StagedVolume(folder), Path.Combine(scratch, Path.GetFileName(folder)));
+        Directory.CreateDirectory(scratch);
+
+        // The program of a copy whose connection broke may still run when the client tries again.
+        await using var turn = await FileLock.WaitAsync(Path.Combine(scratch, $".{Path.GetFileName(folder)}.lock"), TurnTimeout, time, stop);
         switch (operation)
         {
             case HelperOperation.Wait:
@@ -55,7 +62,7 @@ public static class ImportHelper
                 break;
             case HelperOperation.SendAhead or HelperOperation.SendFinal:
                 var kind = operation == HelperOperation.SendFinal ? CopyKind.Final : CopyKind.Ahead;
-                volume.Send(Path.Combine(scratch, Path.GetFileName(folder)), kind, streams, time, stop);
+                volume.Send(work, kind, streams, time, stop);
                 break;
             case HelperOperation.Receive or HelperOperation.Replace:
                 if (operation == HelperOperation.Receive)

@@ -1,7 +1,10 @@
+using System.Text;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Swarms.Import.Plans;
 using Orchestrator.Cli.Commands.Swarms.Import.Transfer;
 using Orchestrator.Daemon.Offline;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Swarms.Import;
@@ -60,13 +63,38 @@ internal sealed class ImportReturn(ImportSession session)
         session.Save(Record with { HasCopiedBack = true, Volumes = volumes });
         await Task.WhenAll(copier.OpenInDockerAsync(stop), copier.OpenInOrchAsync(stop));
         await copier.CopyAheadAsync(stop);
+        var (phase, services) = (Record.Phase, await cluster.ImportedAsync(stop));
         session.Save(Record with { Phase = ImportPhase.Returning });
-        await StopServicesAsync(stop);
-        if (await CurrentNodesAsync(stop) is var now
-            && now.Zip(volumes).FirstOrDefault(v => v.First.Node != v.Second.Node).First is { } moved)
-            throw new CommandException($"volume {moved.Name} has moved to another node during the copy");
-        await copier.CopyFinalAsync(stop);
-        await RemoveServicesAsync(stop);
+        try
+        {
+            await StopServicesAsync(stop);
+            if ((await CurrentNodesAsync(stop)).Where((now, index) => now.Node != volumes[index].Node).FirstOrDefault() is { } moved)
+                throw new CommandException($"volume {moved.Name} has moved to another node during the copy");
+            await copier.CopyFinalAsync(stop);
+        }
+        catch (Exception e) when (phase != ImportPhase.Returning && (e is OperationCanceledException || ImportSession.IsFailure(e)))
+        {
+            await RestartServicesAsync(services, phase);
+            throw;
+        }
+
+        await RemoveServicesAsync(CancellationToken.None);
+    }
+
+    /// <summary>After a failed copy, this cluster still has the newest data, so it serves until the next attempt.</summary>
+    private async Task RestartServicesAsync(List<Service> services, ImportPhase phase)
+    {
+        session.Report("Starting the services in this cluster again");
+        try
+        {
+            await Concurrent.EachAsync(services, service => session.Services.UpdateAsync(
+                service.Id.Value, _ => Encoding.UTF8.GetString(ModelJson.Write(service.Spec)), CancellationToken.None));
+            session.Save(Record with { Phase = phase });
+        }
+        catch (Exception e) when (ImportSession.IsFailure(e))
+        {
+            session.Warn($"the services cannot be started again: {ImportSession.Describe(e)}");
+        }
     }
 
     /// <summary>This is also the way back from a cluster that does not respond.</summary>

@@ -55,9 +55,8 @@ internal sealed class ImportRun(ImportSession session)
             }
             catch (Exception second) when (ImportSession.IsFailure(second))
             {
-                throw new CommandException(
-                    $"{ImportSession.Describe(e)}\nUndoing the import has failed too: {ImportSession.Describe(second)}\n"
-                    + "Try that again: orch swarm import --back");
+                throw new CommandException((e is OperationCanceledException ? "" : $"{ImportSession.Describe(e)}\n")
+                    + $"Undoing the import has failed: {ImportSession.Describe(second)}\nTry that again: orch swarm import --back");
             }
 
             session.Report(

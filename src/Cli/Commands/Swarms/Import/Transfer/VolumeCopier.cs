@@ -5,6 +5,7 @@ using Orchestrator.Cli.Output;
 using Orchestrator.Daemon.Offline;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Polly;
 
 namespace Orchestrator.Cli.Commands.Swarms.Import.Transfer;
 
@@ -27,6 +28,15 @@ internal sealed class VolumeCopier(ImportSession session, IReadOnlyList<VolumeTr
     private static readonly TimeSpan ShortPass = TimeSpan.FromSeconds(5), ProgressInterval = TimeSpan.FromSeconds(15);
 
     private readonly ConcurrentDictionary<VolumeTransfer, HelperContainer> inDocker = new(), inOrch = new();
+
+    /// <summary>A busy node or a broken connection must not cost the stop of the services. A copy goes on where it ended.</summary>
+    private readonly ResiliencePipeline retries = new ResiliencePipelineBuilder { TimeProvider = session.Time }.AddRetry(new()
+    {
+        MaxRetryAttempts = 3,
+        Delay = TimeSpan.FromSeconds(1),
+        ShouldHandle = attempt =>
+            new(attempt.Outcome.Exception is EngineException { Status: >= 500 } or EngineUnreachableException or IOException),
+    }).Build();
 
     /// <summary>Starts a container on each Docker host. It may write only if the data goes to Docker.</summary>
     internal Task OpenInDockerAsync(CancellationToken stop) => Concurrent.EachAsync(volumes.GroupBy(volume => volume.Host), async host =>
@@ -102,11 +112,9 @@ internal sealed class VolumeCopier(ImportSession session, IReadOnlyList<VolumeTr
         }
     });
 
-    internal Task RunInDockerAsync(HelperOperation operation, CancellationToken stop) =>
-        Concurrent.EachAsync(volumes, volume => inDocker[volume].RunAsync(operation, Folder(volume), stop));
+    internal Task RunInDockerAsync(HelperOperation operation, CancellationToken stop) => RunAsync(inDocker, operation, stop);
 
-    internal Task RunInOrchAsync(HelperOperation operation, CancellationToken stop) =>
-        Concurrent.EachAsync(volumes, volume => inOrch[volume].RunAsync(operation, Folder(volume), stop));
+    internal Task RunInOrchAsync(HelperOperation operation, CancellationToken stop) => RunAsync(inOrch, operation, stop);
 
     private static string Folder(VolumeTransfer volume) => $"/volumes/{volume.Name}";
 
@@ -114,6 +122,10 @@ internal sealed class VolumeCopier(ImportSession session, IReadOnlyList<VolumeTr
     {
         Type = "volume", Source = volume.Name, Target = Folder(volume), VolumeOptions = new() { NoCopy = true, Labels = volume.Labels },
     };
+
+    private Task RunAsync(ConcurrentDictionary<VolumeTransfer, HelperContainer> side, HelperOperation operation, CancellationToken stop) =>
+        Concurrent.EachAsync(volumes, async volume =>
+            await retries.ExecuteAsync(async token => await side[volume].RunAsync(operation, Folder(volume), token), stop));
 
     private async Task<string> CreateContainerAsync(EngineClient docker, IEnumerable<Mount> mounts, CancellationToken stop)
     {
@@ -138,7 +150,8 @@ internal sealed class VolumeCopier(ImportSession session, IReadOnlyList<VolumeTr
                 : (inOrch[volume], inDocker[volume], HelperOperation.Replace);
             try
             {
-                await from.ConnectAsync(send, to, receive, Folder(volume), Count, stop);
+                await retries.ExecuteAsync(
+                    async token => await from.ConnectAsync(send, to, receive, Folder(volume), Count, token), stop);
             }
             catch (Exception e) when (e is CommandException or IOException or EngineException)
             {

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Orchestrator.Cli.Commands.Swarms.Import;
 using Orchestrator.Cli.Commands.Swarms.Import.Plans;
 
@@ -101,6 +102,22 @@ public sealed class ImportCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_way_back_that_fails_after_the_stop_starts_the_services_here_again()
+    {
+        const string web = """{"ID": "w", "Version": {"Index": 1}, "Spec": {"Name": "web", "Mode": {"Replicated": {"Replicas": 3}}}}""";
+        Store(ImportPhase.Running);
+        orch.On("GET /services", $"[{web}]").On("GET /services/w", web).On("POST /services/w/update", "{}")
+            .On("GET /tasks", """{"message": "no leader"}""", 503);
+
+        Assert.Equal(1, (await RunAsync("--back", "--yes")).Code);
+
+        var updates = orch.Calls.Where(call => call.Call.StartsWith("POST /services/w/", StringComparison.Ordinal));
+        Assert.Equal([0, 3], updates.Select(call => (int)JsonNode.Parse(call.Body)!["Mode"]!["Replicated"]!["Replicas"]!));
+        Assert.Empty(Writes(docker));
+        Assert.Equal(ImportPhase.Running, Stored()!.Phase);
+    }
+
+    [Fact]
     public async Task Only_a_complete_import_can_be_finished()
     {
         Store(ImportPhase.Stopping);
@@ -132,7 +149,7 @@ public sealed class ImportCommandTests : IAsyncLifetime
         {
             Id = "1", Cluster = "cluster", From = docker.Socket, Phase = phase, Addresses = new Dictionary<string, string>(),
             HelperHosts = [], Workloads = [new("s1", "web", """{"Name":"web"}""", [])], Volumes = volumes, Labels = [],
-            Objects = ["/secrets/key"], Services = [],
+            Objects = ["/secrets/key"], Services = [new("web", "{}", WasRunning: true)],
         });
     }
 }
