@@ -1,11 +1,15 @@
 # shellcheck shell=bash
 # Sourced by prove: its parts.
-swarm_host() { docker host1 service ps --filter desired-state=running --format '{{.Name}} {{.Node}}' "${1%.*}" | sed -n "s/^$1 //p"; } # SLOT
-swarm_container() { docker "$(swarm_host "$1")" ps --quiet --filter "name=$1." | grep .; }                                          # SLOT
-in_swarm() { docker "$(swarm_host "$1")" exec "$(swarm_container "$1")" "${@:2}"; }                                                 # SLOT COMMAND…
-orch_host() { on host1 service ps --filter desired-state=running --format '{{.Name}} {{.Node}}' "${1%.*}" | sed -n "s/^$1 //p"; }    # SLOT
-in_orch() { on "$(orch_host "$1")" exec "$(on "$(orch_host "$1")" ps --quiet --filter "name=$1.")" "${@:2}"; }                      # SLOT COMMAND…
-slots() { for slot in shop_db.1 blog_store.1 blog_store.2; do echo "$slot $("$1" $slot)"; done; }                                   # FUNCTION
+
+# The first argument of these is a slot, such as shop_db.1.
+running=(service ps --filter desired-state=running --format '{{.Name}} {{.Node}}')
+swarm_host() { docker host1 "${running[@]}" "${1%.*}" | sed -n "s/^$1 //p"; }
+orch_host() { on host1 "${running[@]}" "${1%.*}" | sed -n "s/^$1 //p"; }
+swarm_container() { docker "$(swarm_host "$1")" ps --quiet --filter "name=$1." | grep .; }
+in_swarm() { docker "$(swarm_host "$1")" exec "$(swarm_container "$1")" "${@:2}"; }
+in_orch() { on "$(orch_host "$1")" exec "$(on "$(orch_host "$1")" ps --quiet --filter "name=$1.")" "${@:2}"; }
+
+slots() { for slot in shop_db.1 blog_store.1 blog_store.2; do echo "$slot $("$1" $slot)"; done; } # FUNCTION
 swarm_specs() { docker host1 service inspect --format '{{json .Spec}}' shop_db shop_web blog_web blog_store; }
 docker_folder() { docker "$1" volume inspect --format '{{.Mountpoint}}' "$2"; } # HOST VOLUME
 orch_folder() { echo "${work:?}/${name:?}/hosts/$1/data/volumes/$2/_data"; }    # HOST VOLUME
@@ -25,11 +29,11 @@ deploy_stacks() {
 }
 
 has_no_helpers() {
-    local host
+    local host helpers=(--quiet --filter label=orch.import.helper)
     for host in "${hosts[@]:?}"; do
-        [ -z "$(docker "$host" ps --all --quiet --filter label=orch.import.helper)$(docker "$host" images --quiet orch-import)" ] || return 1
+        [ -z "$(docker "$host" ps --all "${helpers[@]}")$(docker "$host" images --quiet orch-import)" ] || return 1
     done
-    [ -z "$(docker host1 service ls --quiet --filter label=orch.import.helper)$(on host1 service ls --quiet --filter label=orch.import.helper)" ]
+    [ -z "$(docker host1 service ls "${helpers[@]}")$(on host1 service ls "${helpers[@]}")" ]
 }
 
 is_unchanged_by_deploy() { # STACK

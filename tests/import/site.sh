@@ -12,7 +12,8 @@ write_files() {
     echo 'the blog' >index.html
     cat >order <<'END'
 #!/bin/sh
-id=$(PGCONNECT_TIMEOUT=2 PGPASSWORD=$(cat /run/secrets/db-password) psql -h db -qXAt -c 'insert into rows default values returning id') || exit
+export PGCONNECT_TIMEOUT=2 PGPASSWORD="$(cat /run/secrets/db-password)"
+id=$(psql -h db -qXAt -c 'insert into rows default values returning id') || exit
 printf 'Content-Type: text/plain\r\n\r\nrow %s\n' "$id"
 END
     chmod 755 order
@@ -133,8 +134,8 @@ check_rows() { # TITLE EXEC-COMMAND…
     cut -d ' ' -f 2 "$work/acknowledged" | sort >"$work/expected"
     "${@:2}" psql -qXAt -c 'select id from rows' | sort >"$work/present"
     lost=$(comm -23 "$work/expected" "$work/present" | wc -l)
-    away=$(awk -v since="${checked-0}" '$1 > since && last && $1 - last > gap { gap = $1 - last } { last = $1 } END { printf "%.1f", gap }' \
-        "$work/acknowledged")
+    away=$(awk -v since="${checked-0}" '$1 > since && last && $1 - last > gap { gap = $1 - last }
+        { last = $1 } END { printf "%.1f", gap }' "$work/acknowledged")
     checked=$EPOCHREALTIME
     echo "== $1: the site was away for $away s; $(wc -l <"$work/expected") rows acknowledged, $lost lost;" \
         "$("${@:2}" psql -qXAt -c 'select count(*) from orders') orders; the secret is '$("${@:2}" cat /run/secrets/db-password)'"

@@ -49,7 +49,8 @@ public static class ImportHelper
         Directory.CreateDirectory(scratch);
 
         // The program of a copy whose connection broke may still run when the client tries again.
-        await using var turn = await FileLock.WaitAsync(Path.Combine(scratch, $".{Path.GetFileName(folder)}.lock"), TurnTimeout, time, stop);
+        var lockFile = Path.Combine(scratch, $".{Path.GetFileName(folder)}.lock");
+        await using var turn = await FileLock.WaitAsync(lockFile, TurnTimeout, time, stop);
         switch (operation)
         {
             case HelperOperation.Wait:

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Orchestrator.Cli.Client;
@@ -37,8 +36,9 @@ internal sealed class HelperImage(string import)
     internal IReadOnlyDictionary<string, string> Labels => new Dictionary<string, string>(StringComparer.Ordinal) { [Label] = import };
 
     /// <summary>The folder of the .NET installation for a build that is not native; null for a release.</summary>
-    private static string? Runtime =>
-        RuntimeFeature.IsDynamicCodeSupported ? Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../..")) : null;
+    private static string? Runtime => File.Exists(Path.Combine(AppContext.BaseDirectory, "orch.dll"))
+        ? Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../.."))
+        : null;
 
     /// <summary>
     /// A build that is not native has its files mounted, so it imports only between hosts that share this machine's files.
@@ -90,7 +90,7 @@ internal sealed class HelperImage(string import)
 
     private static byte[] Compose()
     {
-        _ = RandomNumberGenerator.GetBytes(1); // loads OpenSSL, which a replica's key needs
+        _ = SHA256.HashData([]); // loads OpenSSL, which a replica's key needs
         using var self = Process.GetCurrentProcess();
         var libraries = self.Modules.Cast<ProcessModule>().Select(module => module.FileName)
             .Where(path => path != Environment.ProcessPath && File.Exists(path)

@@ -93,7 +93,7 @@ internal sealed class ImageCopier(ImportSession session, ImportLogins logins)
             {
                 await session.Orch.DeleteIfExistsAsync($"/services/{id}", stop);
                 return [.. ended.Where(task => task.Status.Err?.Contains(NoProgram, StringComparison.Ordinal) != true)
-                    .Select(task => (task.NodeId, task.Status.Err ?? task.Status.Message ?? ""))];
+                    .Select(task => (task.NodeId, (task.Status.Err ?? "").Replace(spec.Name, "SERVICE", StringComparison.Ordinal)))];
             }
 
             if (session.Time.GetElapsedTime(began) > DownloadTimeout)
