@@ -164,7 +164,7 @@ internal sealed class NodeProxyApi(
     {
         using var body = new MemoryStream();
         await request.Http.Request.Body.CopyToAsync(body, request.Stop);
-        var created = await AskAsync(request, proxy, state, task, $"/containers/{container}/exec", body.ToArray());
+        var created = await AskAsync(request, proxy, state, task, ($"/containers/{container}/exec", body.ToArray()));
         if (created.Status == StatusCodes.Status201Created)
             execs.Add(ModelJson.Read<ContainerCreateReply>(created.Body).Id, task.NodeId);
         await RelayAsync(request, created);
@@ -173,15 +173,16 @@ internal sealed class NodeProxyApi(
     /// <summary>The other node knows no users, so this manager reads the response and hides what the caller may not see.</summary>
     private static async Task InspectAsync(ApiRequest request, NodeProxyClient proxy, ClusterState state, ServiceTask task, string path)
     {
-        var inspected = await AskAsync(request, proxy, state, task, request.Flag("size") ? $"{path}?size=1" : path, body: null);
+        var inspected = await AskAsync(request, proxy, state, task, (request.Flag("size") ? $"{path}?size=1" : path, null));
         await (inspected.Status == StatusCodes.Status200OK
             ? request.ReplyAsync(ModelJson.Read<ContainerInspect>(inspected.Body))
             : RelayAsync(request, inspected));
     }
 
     private static async Task<NodeResponse> AskAsync(
-        ApiRequest request, NodeProxyClient proxy, ClusterState state, ServiceTask task, string path, byte[]? body)
+        ApiRequest request, NodeProxyClient proxy, ClusterState state, ServiceTask task, (string Path, byte[]? Body) call)
     {
+        var (path, body) = call;
         try
         {
             return await proxy.Engine.AskAsync(

@@ -17,15 +17,16 @@ internal sealed class RouteTrafficApi(ISwarmNode node, Func<NodeProxyClient?> no
 
     internal void Map(ApiRouter router)
     {
-        router.Map("GET", "/orch/routes/traffic", Permission.ReadCluster, async request =>
+        router.Map("GET", "/orch/routes/traffic", Permission.ReadStack, async request =>
         {
             var (cluster, client) = Manager();
             var state = cluster.Current;
             var asked = state.NodesWithProxy.Where(n => n.Status.State != NodeState.Down)
                 .Select(n => AskAsync(client, state, n, request.Stop));
-            await request.ReplyAsync(RouteMetrics.Sum((await Task.WhenAll(asked)).SelectMany(some => some)));
+            var counted = (await Task.WhenAll(asked)).SelectMany(some => some);
+            await request.ReplyAsync(RouteMetrics.Sum(counted.Where(route => UserAccess.MaySee(request, state, route.ServiceName))));
         });
-        router.Map("GET", "/orch/routes/logs", Permission.ReadCluster, async request =>
+        router.Map("GET", "/orch/routes/logs", Permission.ReadStack, async request =>
         {
             var (cluster, client) = Manager();
             var query = ProxyApi.ReadQuery(request, time.GetUtcNow());
@@ -33,7 +34,10 @@ internal sealed class RouteTrafficApi(ISwarmNode node, Func<NodeProxyClient?> no
             var lines = await request.LinesAsync();
             var log = new ClusterAccessLog(() => cluster.Current, client.Engine.ReadLinesAsync, time);
             await foreach (var entry in log.ReadAsync(query, either.Token))
-                await lines.WriteAsync(entry, request.Stop);
+            {
+                if (UserAccess.MaySee(request, cluster.Current, entry.Service))
+                    await lines.WriteAsync(entry, request.Stop);
+            }
         });
     }
 

@@ -33,6 +33,10 @@ public static class UserAccess
             : cached = new(state, user.Spec);
     }
 
+    /// <summary>Whether the caller may get data about the service with this name; null: about no service.</summary>
+    public static bool MaySee(ApiRequest request, ClusterState state, string? service) => request.Deployer is not { } deployer
+        || (state.ServiceIndex.Named(service ?? "") is { } found && deployer.Spec.Owns(found.Spec.Labels));
+
     /// <summary>The full name of the deployer's task that a reference to a container means. That name never means another task.</summary>
     /// <param name="enters">The deployer wants the container's programs or files, and so gets all that the container can reach.</param>
     /// <exception cref="ApiException">404: it is none of the deployer's. 403: the container has more rights than the deployer.</exception>

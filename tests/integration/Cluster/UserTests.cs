@@ -26,7 +26,8 @@ public sealed class UserTests
         var (file, stack) = (Path.Combine(admin.Root, "ci.dockercontext"), Path.Combine(folder, "stack.yml"));
         var ci = (await admin.OrchAsync("user", "create", "ci", "--role", "deployer", "--stack", "shop", "-o", file)).Succeeded().Output;
         var eve = (await admin.OrchAsync("user", "create", "eve", "--role", "viewer")).Succeeded().Output;
-        (await admin.OrchAsync("service", "create", "-d", "--name", "bank", "--stop-signal", "KILL", "busybox", "sleep", "600")).Succeeded();
+        (await admin.OrchAsync("service", "create", "-d", "--name", "bank", "--stop-signal", "KILL", "busybox", "sleep", "600"))
+            .Succeeded();
         Task<ShellResult> OrchAsync(string token, params string[] words) =>
             world[1].InsideAsync(["env", $"ORCH_TOKEN={token}", OrchBinary.Path, .. words]);
         Task<ShellResult> DockerAsync(params string[] words) =>

@@ -76,9 +76,10 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
     /// <summary>An alias on a shared network would get the connections that other stacks make to that name on any network.</summary>
     private IEnumerable<string?> RefuseNames(NetworkAttachmentConfig attachment)
     {
-        if (Find(attachment) is not { } network || scope.User.Owns(network.Labels) || RefuseNetwork(attachment) is not null)
+        if (Find(attachment) is not { } network || RefuseNetwork(attachment) is not null)
             yield break;
-        if (attachment.DriverOpts.Count > 0)
+        var isGranted = !scope.User.Owns(network.Labels);
+        if (isGranted && attachment.DriverOpts.Count > 0)
             yield return $"only an admin can set addresses or options on the shared network {network.Name}";
         var taken = (
             from other in scope.State.Services.Values
@@ -88,13 +89,14 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
             from name in peer.Spec.TaskTemplate.Networks.SelectMany(n => n.Aliases).Append(peer.Spec.Name)
             select name).ToHashSet(StringComparer.OrdinalIgnoreCase);
         var own = service.Spec.Labels.GetValueOrDefault(StackSpec.NamespaceLabel);
+
         // The cluster's DNS also resolves the host names of tasks.
         string[] names = Spec.Hostname is { Length: > 0 } hostname ? [.. attachment.Aliases, hostname] : [.. attachment.Aliases];
         foreach (var written in names)
         {
             var alias = UsedNames.Expand(written, service.Spec.Name);
             var isOwn = scope.OwnsName(alias) || ($"{own}_{alias}" == service.Spec.Name && scope.StackOf(alias) is null);
-            if (!isOwn || taken.Contains(alias) || alias.AsSpan().ContainsAny('.', '{'))
+            if (taken.Contains(alias) || (isGranted && (!isOwn || alias.AsSpan().ContainsAny('.', '{'))))
             {
                 yield return UserGrants.Refuse(
                     scope.User, $"the name {written} on the shared network {network.Name}, which another stack may use,",

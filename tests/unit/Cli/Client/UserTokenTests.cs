@@ -24,7 +24,8 @@ public sealed class UserTokenTests
     [InlineData("TOKEN\r\nX-Header: 1")]
     public void A_damaged_token_is_an_error_that_does_not_repeat_it(string text)
     {
-        var error = Assert.Throws<EngineUnreachableException>(() => Find(new(null), text.Replace("TOKEN", Token, StringComparison.Ordinal)));
+        var error = Assert.Throws<EngineUnreachableException>(
+            () => Find(new(null), text.Replace("TOKEN", Token, StringComparison.Ordinal)));
         Assert.DoesNotContain("orchuser", error.Message, StringComparison.Ordinal);
     }
 

@@ -1,6 +1,8 @@
+using Microsoft.AspNetCore.Http;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model.Engine;
 using static Orchestrator.Tests.Unit.Manager.Users.UserScene;
 
 namespace Orchestrator.Tests.Unit.Manager.Users;
@@ -133,11 +135,34 @@ public sealed class DeployerTests
         RefusedAsync(Service("'Mounts':[{'Type':'bind','Source':'/srv/link','Target':'/x'}]"), "bind:/srv/link", "bind:/srv");
 
     [Fact]
-    public Task A_deployer_cannot_write_to_a_path_that_was_granted_read_only() => RefusedAsync(Service(HostBind), "bind:/srv", "bind-ro:/srv");
+    public Task A_deployer_cannot_write_to_a_path_that_was_granted_read_only() =>
+        RefusedAsync(Service(HostBind), "bind:/srv", "bind-ro:/srv");
 
     [Fact]
     public Task A_deployer_cannot_take_another_stacks_name_on_a_shared_network() =>
         RefusedAsync(Service(task: "'Networks':[{'Target':'bank_net','Aliases':['DB']}]"), "alias:DB", "network:bank_net");
+
+    [Fact]
+    public async Task A_deployer_cannot_take_the_name_on_its_own_network_if_the_other_stack_has_joined_that()
+    {
+        var scene = await CreateAsync();
+        await scene.SucceedAsync("ci", "POST", "/networks/create", $"{{'Name':'shop_net','Driver':'overlay','Labels':{{{Shop}}}}}");
+        var joined = Service(task: "'Networks':[{'Target':'shop_net'}]").Replace("shop_web", "bank_web", StringComparison.Ordinal);
+        await scene.AdminAsync("POST", "/services/create", joined.Replace(Shop, Bank, StringComparison.Ordinal));
+        var aliased = Service(task: "'Networks':[{'Target':'shop_net','Aliases':['db']}]");
+        await scene.RefusedAsync("POST", "/services/create", aliased, "alias:db");
+    }
+
+    [Fact]
+    public async Task A_deployer_cannot_read_the_requests_to_another_stacks_routes()
+    {
+        var (scene, http) = (await CreateAsync(), new DefaultHttpContext());
+        await scene.SucceedAsync("ci", "POST", "/services/create", Service());
+        http.Features.Set(UserAccess.Describe(scene.User("ci"), () => scene.State));
+        var request = new ApiRequest(http, new Dictionary<string, string>(StringComparer.Ordinal), ApiVersion.Newest);
+        string?[] services = ["shop_web", "bank_db", null];
+        Assert.Equal("shop_web", Assert.Single(services, service => UserAccess.MaySee(request, scene.State, service)));
+    }
 
     [Fact]
     public Task A_deployer_cannot_take_that_name_as_its_host_name() =>
@@ -152,7 +177,8 @@ public sealed class DeployerTests
     [InlineData("'Driver':'overlay','Options':{'com.docker.network.driver.overlay.vxlanid_list':'4097'}", "only an admin")]
     [InlineData("'Driver':'overlay','IPAM':{'Config':[{'Subnet':'192.0.2.0/24'}]}", "subnets")]
     public async Task A_deployer_cannot_create_a_network_that_reaches_others(string members, string expected) =>
-        await (await CreateAsync()).RefusedAsync("POST", "/networks/create", $"{{'Name':'shop_x','Labels':{{{Shop}}},{members}}}", expected);
+        await (await CreateAsync()).RefusedAsync(
+            "POST", "/networks/create", $"{{'Name':'shop_x','Labels':{{{Shop}}},{members}}}", expected);
 
     [Fact]
     public async Task A_deployer_cannot_have_the_managers_build_and_deploy_a_branch() => await (await CreateAsync()).RefusedAsync(
@@ -187,7 +213,8 @@ public sealed class DeployerTests
         await scene.AdminAsync(
             "POST", "/services/create", $"{{'Name':'pay','Labels':{{{Labels}}},'TaskTemplate':{{'ContainerSpec':{{'Image':'web:1'}}}}}}");
         var guard = $"{Shop},'traefik.enable':'true','traefik.http.middlewares.guard.ipallowlist.sourcerange':'0.0.0.0/0'";
-        await scene.RefusedAsync("POST", "/services/create", Service().Replace(Shop, guard, StringComparison.Ordinal), "routes of service pay");
+        await scene.RefusedAsync(
+            "POST", "/services/create", Service().Replace(Shop, guard, StringComparison.Ordinal), "routes of service pay");
     }
 
     [Fact]
@@ -195,7 +222,7 @@ public sealed class DeployerTests
     {
         var scene = await CreateAsync();
         var spec = Scene.Spec("other") with { TaskTemplate = new() { ContainerSpec = new() { Image = "images.example/bank/pay:1" } } };
-        var login = new Orchestrator.Shared.Model.Engine.RegistryAuth { Username = "bank", Password = "x" }.BoundTo("images.example/bank/pay:1");
+        var login = new RegistryAuth { Username = "bank", Password = "x" }.BoundTo("images.example/bank/pay:1");
         scene.Do(new CreateService(new("other"), spec) { At = scene.Scene.Now, Registry = login });
         await scene.RefusedAsync("POST", "/services/create", Service(image: "images.example/bank/pay:1"), "image:images.example/bank/pay");
     }
@@ -216,7 +243,8 @@ public sealed class DeployerTests
         var scene = await CreateAsync();
         await scene.AdminAsync("PUT", "/orch/stacks/shop", Stack(Service(HostBind)));
         await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", Stack(Service()));
-        await scene.RefusedAsync("POST", $"/services/shop_web/update?rollback=previous&version={scene.State.Index}", Service(), "bind:/srv");
+        await scene.RefusedAsync(
+            "POST", $"/services/shop_web/update?rollback=previous&version={scene.State.Index}", Service(), "bind:/srv");
         await scene.RefusedAsync("POST", "/orch/services/shop_web/rollback?to=1", null, "bind:/srv");
         await scene.RefusedAsync("POST", "/orch/stacks/shop/rollback", null, "bind:/srv");
     }
@@ -239,7 +267,8 @@ public sealed class DeployerTests
     {
         var scene = await CreateAsync("bind:/srv");
         var user = scene.User("ci");
-        scene.Interleave = () => scene.Do(new UpdateUser(user.Id, user.Version.Index, user.Spec with { Grants = [] }) { At = scene.Scene.Now });
+        scene.Interleave = () =>
+            scene.Do(new UpdateUser(user.Id, user.Version.Index, user.Spec with { Grants = [] }) { At = scene.Scene.Now });
         Assert.Equal(403, (await scene.SendAsync("ci", "POST", "/services/create", Service(HostBind))).Status);
         Assert.Null(scene.State.ServiceIndex.Named("shop_web"));
     }

@@ -18,7 +18,8 @@ public sealed class GrantTests
 
     [Fact]
     public Task A_deployer_cannot_bind_through_options_of_the_local_volume_driver() => NeedsAsync(
-        "volume-drivers", Service("'Mounts':[{'Type':'volume','Source':'shop_x','Target':'/x','VolumeOptions':{'DriverConfig':{'Options':{'type':'none','o':'bind','device':'/'}}}}]"));
+        "volume-drivers", Service("'Mounts':[{'Type':'volume','Source':'shop_x','Target':'/x',"
+            + "'VolumeOptions':{'DriverConfig':{'Options':{'type':'none','o':'bind','device':'/'}}}}]"));
 
     [Fact]
     public Task A_deployer_cannot_use_a_volume_plugin() => NeedsAsync(

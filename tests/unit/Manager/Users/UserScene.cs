@@ -60,7 +60,8 @@ internal sealed class UserScene
 
     /// <summary>The JSON of a service of the stack <c>shop</c>, with more members at each level.</summary>
     internal static string Service(string container = "", string task = "", string service = "", string image = "web:1") =>
-        $"{{'Name':'shop_web','Labels':{{{Shop}}},'TaskTemplate':{{'ContainerSpec':{{'Image':'{image}'{More(container)}}}{More(task)}}}{More(service)}}}";
+        $"{{'Name':'shop_web','Labels':{{{Shop}}},'TaskTemplate':{{'ContainerSpec':{{'Image':'{image}'"
+        + $"{More(container)}}}{More(task)}}}{More(service)}}}";
 
     internal static string Stack(string service) => $"{{'Services':[{service}]}}";
 

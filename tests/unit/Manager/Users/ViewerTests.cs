@@ -31,7 +31,8 @@ public sealed class ViewerTests
         await scene.AdminAsync("PUT", "/orch/stacks/shop", Stack(Service(
             "'Env':['A=hunter2'],'Hooks':{'PostStart':[{'Command':['id'],'Env':['B=hunter2']}]},"
             + "'Labels':{'traefik.http.middlewares.a.basicauth.users':'ann:hunter2'},"
-            + "'Mounts':[{'Type':'volume','Source':'data','Target':'/x','VolumeOptions':{'DriverConfig':{'Options':{'o':'password=hunter2'}}}}]",
+            + "'Mounts':[{'Type':'volume','Source':'data','Target':'/x',"
+            + "'VolumeOptions':{'DriverConfig':{'Options':{'o':'password=hunter2'}}}}]",
             service: "'Orch':{'Routes':[{'Host':'shop.example','Port':80,'RequestHeaders':{'X-Key':'hunter2'}}]}")));
         scene.Run();
 
@@ -79,8 +80,8 @@ public sealed class ViewerTests
         var (contracts, seen) = (ResponseList.Contracts(), new HashSet<Type>());
         var shown = allowed.Where(contracts.ContainsKey).SelectMany(route => Shown(contracts[route].Type)).ToList();
         Assert.NotEmpty(shown);
-        Assert.Equal("", string.Join(' ', shown.Where(member => words.Any(word => member.Split('.')[1].Contains(word, StringComparison.Ordinal)))
-            .Except(known, StringComparer.Ordinal)));
+        var suspect = shown.Where(member => words.Any(word => member.Split('.')[1].Contains(word, StringComparison.Ordinal)));
+        Assert.Equal("", string.Join(' ', suspect.Except(known, StringComparer.Ordinal)));
 
         IEnumerable<string> Shown(Type type)
         {
