@@ -22,7 +22,9 @@ internal static class PageFiles
         var headers = http.Response.Headers;
         headers.ETag = Tag;
         headers.CacheControl = "no-cache"; // the browser revalidates by ETag each time, and gets 304
-        if (path != Index && http.Request.Headers.IfNoneMatch == Tag)
+
+        // One address serves the dashboard or the login page, by the session. A 304 would keep the other one.
+        if (!path.EndsWith(".html", StringComparison.Ordinal) && http.Request.Headers.IfNoneMatch == Tag)
         {
             http.Response.StatusCode = StatusCodes.Status304NotModified;
             return;

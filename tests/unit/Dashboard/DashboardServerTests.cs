@@ -39,6 +39,19 @@ public sealed class DashboardServerTests : IAsyncLifetime
         Assert.Contains("samesite=strict", cookie, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_browser_that_has_lost_its_session_does_not_get_the_page_from_its_cache()
+    {
+        using var cached = await browser.GetAsync(server.NewLoginUrl());
+        using var other = new HttpClient();
+        other.DefaultRequestHeaders.IfNoneMatch.Add(cached.Headers.ETag!);
+
+        using var page = await other.GetAsync(server.Address);
+        using var module = await other.GetAsync(server.Address + "web/main.js");
+
+        Assert.Equal((HttpStatusCode.Unauthorized, HttpStatusCode.NotModified), (page.StatusCode, module.StatusCode));
+    }
+
     [Theory]
     [InlineData("api/services")]
     [InlineData("own/session")]
