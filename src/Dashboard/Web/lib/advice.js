@@ -37,7 +37,8 @@ export function volumeFixes(volume, text) {
         /secret that backup/.test(text) && 'secrets',
         /standby copies:|upgrade (that )?node/.test(text) && 'nodes',
     ];
-    return [...kinds.filter(Boolean), 'volume'].map(kind => ({ kind, volume }));
+    const [, kept] = /from its volume (\S+), then remove/.exec(text) ?? [];
+    return [...kept ? [{ kind: 'keptCopy', volume: kept }] : [], ...[...kinds.filter(Boolean), 'volume'].map(kind => ({ kind, volume }))];
 }
 
 /** { advice, fixes } for a failure of a service's tasks. */

@@ -50,8 +50,10 @@ export function open(view) {
             errorNote(status.volumes.error),
             problemList(problems().filter(problem => problem.href.startsWith('/volumes'))),
             [...duplicates(rows)].map(duplicateNote),
-            owned.length > 0 && card('Volumes of services', null,
-                table('owned volumes', owned, ownedColumns(rows), { key: row => row.Volume.Name, label: 'Volumes of services' })),
+            (owned.length > 0 || !mayReadCluster()) && card('Volumes of services', null,
+                table('owned volumes', owned, ownedColumns(rows), {
+                    key: row => row.Volume.Name, label: 'Volumes of services', empty: 'Your services have no volumes.',
+                })),
             mayReadCluster() && card('On the nodes’ disks', null,
                 here ? [diskTable(rows, found), missingNodes(found)] : h('p.empty', view.problem || 'Loading…')),
             live.isKnown && mayReadCluster() && stateBackup(),

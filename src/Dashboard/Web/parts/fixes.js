@@ -58,6 +58,7 @@ const kinds = {
     node: ({ node }) => node && { label: 'Show node', href: nodePath(node.ID) },
     route: ({ host }) => ({ label: 'Show route', href: routePath(host) }),
     volume: ({ volume }) => ({ label: 'Show volume', href: volumePath(volume) }),
+    keptCopy: ({ volume }) => ({ label: 'Show the other copy', href: volumePath(volume) }),
     nodes: () => ({ label: 'Show nodes', href: '/nodes' }),
     routes: () => ({ label: 'Show routes', href: '/routes' }),
     secrets: () => mayAdminister() && { label: 'Add a secret', href: '/secrets' },

@@ -56,7 +56,7 @@ step('a failing service is repaired with the button of its problem', async () =>
     const dialog = page.getByRole('dialog');
     const setCommand = async (from, text) => {
         await from.getByRole('button', { name: 'Change command' }).click();
-        await dialog.getByLabel('Command', { exact: true }).fill(text);
+        await dialog.getByRole('textbox').fill(text);
         await dialog.getByRole('button', { name: 'Update', exact: true }).click();
     };
     await page.getByRole('tab', { name: 'Settings' }).click();
