@@ -56,10 +56,9 @@ prepare() {
         procps skopeo umoci docker-registry zstd iptables dbus-daemon xz-utils bzip2 lzip ncompress restic
 }
 
-# Builds all projects with the analyzers.
-build_solution() {
+build_with_analyzers() { # PROJECT
     parts="$root/build/solution.parts"
-    build_projects Orchestrator.sln
+    build_projects "$1"
 }
 
 # build_suites SUITE… builds without the analyzers, as ./orch does, so that each finds the other's work.
