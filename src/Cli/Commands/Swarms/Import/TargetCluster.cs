@@ -112,7 +112,10 @@ internal sealed class TargetCluster(ImportSession session)
             while (await orch.FindAsync<Node>($"/nodes/{own.Key}", stop) is { } node)
             {
                 var labels = node.Spec.Labels.ToDictionary(StringComparer.Ordinal);
-                if (own.Count(label => edit(labels, label)) is var edits && edits == 0)
+                var isChanged = false;
+                foreach (var label in own)
+                    isChanged |= edit(labels, label);
+                if (!isChanged)
                     break;
                 try
                 {

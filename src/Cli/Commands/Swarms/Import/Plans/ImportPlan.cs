@@ -1,7 +1,6 @@
 using Orchestrator.Cli.Commands.Swarms.Import.Sources;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
 

@@ -9,7 +9,7 @@ namespace Orchestrator.Cli.Commands.Swarms.Import.Sources;
 /// <summary>Makes a stack of a Compose project's containers, as <c>orch stack deploy</c> would make it from the project's file.</summary>
 internal static class ComposeSnapshotPlan
 {
-    private static readonly IReadOnlyDictionary<string, string> NoLabels = new Dictionary<string, string>(StringComparer.Ordinal);
+    private static readonly Dictionary<string, string> NoLabels = new(StringComparer.Ordinal);
 
     internal static SourceSnapshot Build(
         string project, SourceHost host, IReadOnlyList<ComposeContainer> containers, IReadOnlyList<Network> networks)

@@ -105,7 +105,7 @@ internal sealed class ComposeSource(DockerHosts hosts, string project) : IImport
         reply => reply, stop);
 
     /// <summary>Compose gives a container its secrets as read-only binds below /run/secrets.</summary>
-    private async Task<IReadOnlyDictionary<string, byte[]>> ReadSecretFilesAsync(ContainerInspect container, CancellationToken stop)
+    private async Task<Dictionary<string, byte[]>> ReadSecretFilesAsync(ContainerInspect container, CancellationToken stop)
     {
         var files = new Dictionary<string, byte[]>(StringComparer.Ordinal);
         foreach (var mount in container.Mounts.Where(
