@@ -9,7 +9,6 @@ public static partial class Mounts
     private const int NoFollow = 8;
     private const ulong NoSuid = 2;
     private const ulong NoDev = 4;
-    private const ulong NoExec = 8;
 
     /// <summary>Mount points at or below a directory, the last mounted first.</summary>
     public static IReadOnlyList<string> Below(string directory) => Parse(File.ReadAllText("/proc/self/mountinfo"), directory);
@@ -60,7 +59,7 @@ public static partial class Mounts
     /// </summary>
     public static void MountMemory(string point, long bytes, ulong mode)
     {
-        const ulong flags = NoSuid | NoDev | NoExec;
+        const ulong flags = NoSuid | NoDev;
         var octal = Convert.ToString((long)mode, 8);
         if (mount("tmpfs", point, "tmpfs", flags, $"size={bytes},mode={octal},noswap") == 0)
             return;

@@ -109,6 +109,17 @@ public sealed class MemoryFilesTests
         Assert.Contains("the owner 70000 of a secret or config is outside the id ranges", refused.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task One_whose_mode_allows_it_can_be_executed()
+    {
+        await using var world = await HostWorld.StartAsync();
+        var files = new ContainerFiles([new("/entry", 0, 0, 0x16d, "#!/bin/sh\necho ran\n"u8.ToArray())]);
+        var made = await world.Containers.CreateAsync(HostWorld.Script("/entry; echo done; exec sleep 1000"), null, files, HostWorld.Soon);
+        await world.Containers.StartAsync(made.Id, HostWorld.Soon);
+        await world.UntilOutputAsync(made.Id, "done");
+        Assert.StartsWith("ran\n", await world.OutputAsync(made.Id), StringComparison.Ordinal);
+    }
+
     private static async Task<string> StartAsync(HostWorld world, string script)
     {
         var made = await world.Containers.CreateAsync(HostWorld.Script(script), null, Files, HostWorld.Soon);

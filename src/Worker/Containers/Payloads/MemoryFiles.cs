@@ -12,6 +12,10 @@ namespace Orchestrator.Worker.Containers.Payloads;
 internal sealed class MemoryFiles : IDisposable
 {
     private const ulong OwnerOnly = 0x1c0; // 0700
+
+    /// <summary>0111. Stacks give scripts such as entrypoints to their tasks as configs with these bits.</summary>
+    private const uint Executable = 0x49;
+
     private readonly string? mounted;
 
     private MemoryFiles(string? mounted, ImmutableArray<OciMount> mounts)
@@ -45,7 +49,7 @@ internal sealed class MemoryFiles : IDisposable
                     Destination = f.Target,
                     Source = Path.Combine(directory, Name(i)),
                     Type = "bind",
-                    Options = ["bind", "rprivate", "ro", "nosuid", "nodev", "noexec"],
+                    Options = ["bind", "rprivate", "ro", "nosuid", "nodev", (f.Mode & Executable) == 0 ? "noexec" : "exec"],
                 }),
             ]);
         try
