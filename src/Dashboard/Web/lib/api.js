@@ -2,11 +2,10 @@
 
 /** An answer that is an error. Its message is a sentence for people. */
 export class Refusal extends Error {
-    constructor(status, message, body) {
+    constructor(status, message, problems = []) {
         super(message);
         this.status = status;
-        this.body = body;
-        this.problems = body?.Problems ?? [];
+        this.problems = problems;
         // The daemon is too old for the route. Released versions say so only in these words: a missing object is a 404 too.
         this.isUnknownRoute = /page not found/.test(message);
     }
@@ -41,7 +40,7 @@ export async function open(method, path, { body, signal, query, headers } = {}) 
     } catch {
         told = { message: text || `The answer was ${answer.status} ${answer.statusText}` };
     }
-    throw new Refusal(answer.status, told.message, told);
+    throw new Refusal(answer.status, told.message, told.Problems ?? []);
 }
 
 /** Calls below /own/ are answered by the dashboard's server, all others by the daemon. */

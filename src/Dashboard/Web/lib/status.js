@@ -8,8 +8,21 @@ import { troublesError, troublesNow } from './troubles.js';
 
 const ofManager = (load, every) => poll(load, { every, isWanted: () => live.isKnown });
 
-/** A manager that cannot serve sends its report with the status 503. */
-const readHealth = () => get('/orch/health').catch(failure => failure.body?.Problem ? failure.body : Promise.reject(failure));
+/** The status 503 arrives without its report. It comes from a worker, or from a manager that cannot serve; /info says which. */
+async function readHealth() {
+    try {
+        return await get('/orch/health');
+    } catch (failure) {
+        const swarm = failure.status === 503 && (await get('/info')).Swarm;
+        if (!swarm?.ControlAvailable)
+            throw failure;
+        const managers = swarm.RemoteManagers ?? [];
+        const reachable = managers.filter(manager => manager.Seen?.State !== 'unreachable').length;
+        const problem = reachable > managers.length / 2 ? 'this manager knows no leader, or cannot write its journal'
+            : `only ${reachable} of ${managers.length} managers can be reached, which is not a majority`;
+        return { Problem: problem, Peers: managers };
+    }
+}
 
 /** Each is { value, error }, as poll() describes it. */
 export const status = {

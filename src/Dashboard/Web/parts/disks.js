@@ -23,7 +23,7 @@ export const duplicates = rows => new Map([...Map.groupBy(rows.filter(row => row
 
 export const duplicateNote = ([name, rows]) => h('p.away', { key: name },
     h('a', { href: volumePath(name) }, name),
-    ` is on ${rows.length > 4 ? count(rows.length, 'node') : rows.map(row => row.node.node).join(' and ')}.`,
+    ` is on ${rows.length > 4 ? count(rows.length, 'node') : new Intl.ListFormat('en-GB').format(rows.map(row => row.node.node))}.`,
     ' These are separate volumes with different data. Check which one you need before you remove any.');
 
 export function diskTable(rows, { here, others }) {

@@ -6,6 +6,7 @@ import { capitalized } from '../lib/words.js';
 import { icon } from './icon.js';
 import { card, head, tag } from './layout.js';
 import { table } from './table.js';
+import { time } from './time.js';
 
 /** Null once the cluster is known. */
 export function waiting() {
@@ -22,17 +23,17 @@ export function waiting() {
             h('h1', 'The cluster cannot make changes'),
             h('p.about', `${capitalized(health.Problem)}. Tasks keep running, but none is replaced.`))),
         live.status === 503 && h('p.problem', live.problem),
-        card('Managers', null, table('managers', health.Managers ?? [], managerColumns, { key: one => one.NodeID, label: 'Managers' })),
+        card('Managers', null, table('managers', health.Peers, managerColumns, { key: one => one.NodeID, label: 'Managers' })),
         containers,
     ];
 }
 
 const managerColumns = [
-    { name: 'Manager', by: one => one.Hostname, show: one => one.Hostname },
+    { name: 'Address', by: one => one.Addr, show: one => one.Addr },
     {
         name: 'State',
-        show: ({ ManagerStatus: { Reachability: state = 'unknown' } }) =>
-            tag({ word: capitalized(state), tone: state === 'reachable' ? 'runs' : 'fails' }),
+        show: ({ Seen: seen }) =>
+            tag({ word: capitalized(seen?.State ?? 'unknown'), tone: seen?.State === 'reachable' ? 'runs' : 'fails' }),
     },
-    { name: 'Address', show: one => one.ManagerStatus.Addr },
+    { name: 'Since', show: one => time(one.Seen?.Since) },
 ];

@@ -158,7 +158,7 @@ step('a role gets only the buttons that it may use', () => show({}, {}, async (p
 
 step('a manager without a majority says so, and lists the managers', () => show({ hasLeader: false }, {}, async (page) => {
     await page.getByRole('heading', { name: 'The cluster cannot make changes' }).waitFor();
-    await page.getByRole('row', { name: /node-2 Unreachable/ }).waitFor();
+    await page.getByRole('row', { name: /10\.0\.0\.2:2377 Unreachable/ }).waitFor();
     await picture(page, `${folder}/no-majority.png`);
     page.faults = page.faults.filter((fault) => !fault.includes('503')); // the browser notes each refused call
 }));

@@ -47,7 +47,9 @@ exports.play = (socket, { tasks: many = 60, nodes: hosts = 5, changes = 0, repla
         const replyLines = (all) =>
             response.writeHead(200, { 'Content-Type': 'application/json' }).write(all.map((one) => `${JSON.stringify(one)}\n`).join(''));
         if (!hasLeader && url.pathname === '/orch/health') {
-            reply(reports.withoutMajority(cluster), 503);
+            reply({ Problem: 'this manager knows no leader' }, 503);
+        } else if (!hasLeader && url.pathname === '/info') {
+            reply({ Name: 'node-1', Swarm: reports.withoutMajority(cluster) });
         } else if (!hasLeader && path[0] === 'orch' && path[1] !== 'whoami') {
             reply({ message: 'The swarm does not have a leader.' }, 503);
         } else if (url.pathname === '/orch/watch') {

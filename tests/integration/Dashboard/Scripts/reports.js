@@ -76,10 +76,10 @@ exports.requests = [200, 200, 502].map((status, i) => ({
     Time: before(30 - i), Node: 'node-1', Client: '192.0.2.7', Method: 'GET', Path: '/api/cart', Status: status, Duration: 4e6,
 }));
 
+/** The member "Swarm" of GET /info on the only manager of three that is left. */
 exports.withoutMajority = ({ nodes }) => ({
-    Problem: 'this manager knows no leader',
-    Managers: nodes.slice(0, 3).map((node, i) => ({
-        NodeID: node.ID, Hostname: node.Description.Hostname,
-        ManagerStatus: { Reachability: i === 0 ? 'reachable' : 'unreachable', Addr: node.ClusterAddr },
+    ControlAvailable: true,
+    RemoteManagers: nodes.slice(0, 3).map((node, i) => ({
+        NodeID: node.ID, Addr: node.ClusterAddr, Seen: { State: i === 0 ? 'reachable' : 'unreachable', Since: before(90) },
     })),
 });
