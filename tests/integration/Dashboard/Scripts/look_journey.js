@@ -121,7 +121,8 @@ step('a log is in the order of time, also in a range and in its download', () =>
     await visit(page, pages.logs);
     const times = () => page.locator('.lines time').evaluateAll((all) => all.map((one) => one.dateTime));
     await page.locator('.lines time').nth(39).waitFor();
-    assert.deepEqual(await times(), (await times()).sort());
+    const shown = await times();
+    assert.deepEqual(shown, [...shown].sort());
     await page.getByLabel('Range').selectOption('Last 15 minutes');
     await page.locator('.lines time').first().waitFor();
     assert.ok(Date.now() - Date.parse((await times())[0]) < 1_000_000);
