@@ -37,6 +37,8 @@ internal enum ImportPhase
 /// <summary>An import that is neither finished nor undone. It has no secret's value.</summary>
 internal sealed record ImportRecord
 {
+    private static readonly Dictionary<string, string> NoAddresses = [];
+
     public required string Id { get; init; }
     public required string Cluster { get; init; }
     public required string From { get; init; }
@@ -51,19 +53,19 @@ internal sealed record ImportRecord
     public bool DiscardsWrites { get; init; }
 
     /// <summary>The address of each Docker host.</summary>
-    public required IReadOnlyDictionary<string, string> Addresses { get; init; }
+    public IReadOnlyDictionary<string, string> Addresses { get; init => field = value ?? NoAddresses; } = NoAddresses;
 
     /// <summary>The Docker hosts that may have the helper's image.</summary>
-    public required IReadOnlyList<string> HelperHosts { get; init; }
+    public IReadOnlyList<string> HelperHosts { get; init => field = value ?? []; } = [];
 
-    public required IReadOnlyList<SourceWorkload> Workloads { get; init; }
-    public required IReadOnlyList<VolumeTransfer> Volumes { get; init; }
-    public required IReadOnlyList<NodeLabel> Labels { get; init; }
+    public IReadOnlyList<SourceWorkload> Workloads { get; init => field = value ?? []; } = [];
+    public IReadOnlyList<VolumeTransfer> Volumes { get; init => field = value ?? []; } = [];
+    public IReadOnlyList<NodeLabel> Labels { get; init => field = value ?? []; } = [];
 
     /// <summary>The API's paths of the networks, secrets and configs that the import creates.</summary>
-    public required IReadOnlyList<string> Objects { get; init; }
+    public IReadOnlyList<string> Objects { get; init => field = value ?? []; } = [];
 
-    public required IReadOnlyList<ImportedService> Services { get; init; }
+    public IReadOnlyList<ImportedService> Services { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>A service that an import creates.</summary>

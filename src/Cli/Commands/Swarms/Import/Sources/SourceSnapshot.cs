@@ -78,4 +78,7 @@ internal sealed record SourceTask(int Slot, string Host, string ContainerId, boo
 /// <summary>A service of a Swarm or a container of a Compose project, with all that is needed to start it again after its stop.</summary>
 /// <param name="Original">The JSON of the service's spec, or of the container's restart policy. Null: it does not run.</param>
 /// <param name="Hosts">The hosts of a replicated service's slots, in order, if it has data on them.</param>
-internal sealed record SourceWorkload(string Id, string Name, string? Original, IReadOnlyList<string> Hosts);
+internal sealed record SourceWorkload(string Id, string Name, string? Original, IReadOnlyList<string> Hosts)
+{
+    public IReadOnlyList<string> Hosts { get; init => field = value ?? []; } = Hosts ?? [];
+}
