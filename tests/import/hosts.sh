@@ -62,9 +62,9 @@ start_hosts() {
     on host3 builder prune --all --force >/dev/null
     for host in "${hosts[@]}"; do docker "$host" load --quiet --input "$work/images.tar" >/dev/null; done
 
-    on host1 swarm init --listen-addr 0.0.0.0:2378 --advertise-addr "$(address host1):2378" --data-path-port 4791 >/dev/null
+    on host1 swarm init --listen-addr 0.0.0.0:2387 --advertise-addr "$(address host1):2387" --data-path-port 4791 >/dev/null
     token=$(on host1 swarm join-token --quiet worker)
-    for host in host2 host3; do on "$host" swarm join --listen-addr 0.0.0.0:2378 --token "$token" "$(address host1):2378" >/dev/null; done
+    for host in host2 host3; do on "$host" swarm join --listen-addr 0.0.0.0:2387 --token "$token" "$(address host1):2387" >/dev/null; done
 }
 
 stop_hosts() {
