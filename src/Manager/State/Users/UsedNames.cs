@@ -1,5 +1,4 @@
 using System.Text;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Users;
 
