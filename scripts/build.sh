@@ -2,7 +2,7 @@
 # Sourced by scripts that have set $root and say(). build_orch KIND builds build/KIND/orch if the sources have changed since the last build:
 #   release   machine code, for hosts: takes some minutes
 #   unfolded  the same without the folding of identical methods, which saves a tenth of the size and takes a quarter of the time. It is
-#             for ./test, and is made from the assemblies that ./test has built
+#             for ./test, and is made from the assemblies that ./test has put into build/unfolded.parts
 #   quick     code that is compiled while it runs: takes up to a minute
 #   portable  the same in one file with .NET's runtime, for hosts without .NET
 #   arm64     the release binary for arm64 hosts, built on x86-64
@@ -55,10 +55,7 @@ publish() {
     if [ "$1" = release ] || [ "$1" = unfolded ]; then
         need_packages gcc libc6-dev
         options=(-p:NativeDebugSymbols=false) # they would be made, linked and removed again
-        if [ "$1" = unfolded ]; then
-            parts="$root/build/solution.parts"
-            options+=(--no-build -p:IlcFoldIdenticalMethodBodies=false)
-        fi
+        [ "$1" != unfolded ] || options+=(--no-build -p:IlcFoldIdenticalMethodBodies=false)
         say "building the release binary, which takes some minutes…"
     elif [ "$1" = portable ]; then
         say "building, which takes some minutes…"
