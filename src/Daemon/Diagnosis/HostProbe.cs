@@ -21,6 +21,7 @@ public enum Trial
     Nftables,
     BridgeRules,
     Ipsec,
+    SocketDiagnostics,
 }
 
 /// <summary>The facts about a host, read from the kernel or found out by trying.</summary>

@@ -23,6 +23,7 @@ internal static class NetworkTrials
         (Trial.Ipsec, () => Send(
             NetlinkFamily.Ipsec,
             batch => batch.Add(new SecurityAssociation(IPAddress.Loopback, IPAddress.Loopback, 256, new string('0', 72))))),
+        (Trial.SocketDiagnostics, ListSockets),
     ];
 
     /// <summary>Call it on a <see cref="NamespaceThread"/>. The namespace and its content end when the thread leaves it.</summary>
@@ -30,6 +31,12 @@ internal static class NetworkTrials
     {
         using var ns = Namespaces.UnshareNetwork();
         trial();
+    }
+
+    private static void ListSockets()
+    {
+        using var socket = NetlinkSocket.Open(NetlinkFamily.SocketDiagnostics);
+        _ = SocketDiagnostics.ReadListening(socket);
     }
 
     private static void CreateVeth()

@@ -29,7 +29,7 @@ public sealed class HostFindingsTests
     {
         var failed = HostFindings.From(Good with { Trials = Good.Trials.ToImmutableSortedDictionary(t => t.Key, _ => (string?)"refused") })
             .Where(f => f.Level != FindingLevel.Good).ToList();
-        Assert.Equal(["bridge", "cgroups", "namespaces", "nftables", "overlayfs", "seccomp", "system calls", "veth"],
+        Assert.Equal(["bridge", "cgroups", "namespaces", "nftables", "overlayfs", "seccomp", "socket lists", "system calls", "veth"],
             Subjects(failed, FindingLevel.Missing));
         Assert.Equal(["AppArmor", "IPsec", "bridge rules", "user namespaces", "vxlan"], Subjects(failed, FindingLevel.Limited));
         Assert.All(failed, f => Assert.Equal(("refused", true), (f.Text, f.Advice is not null)));
