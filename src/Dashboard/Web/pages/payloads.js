@@ -121,5 +121,5 @@ const removeOne = (kind, one, path) => ask({
     title: `Remove the ${kind.noun} ${one.Spec.Name}?`, text: kind.noun === 'secret' ? 'Its data is lost for good.' : 'No service uses it.',
     name: one.Spec.Name, action: 'Remove', same: `orch ${quote(kind.noun)} rm ${quote(one.Spec.Name)}`,
     done: `The ${kind.noun} ${one.Spec.Name} is removed`,
-    run: () => remove(`${path}/${one.ID}`),
+    run: () => remove(`${path}/${encodeURIComponent(one.Spec.Name)}`), // a replacement has changed the id, perhaps after this row was drawn
 });
