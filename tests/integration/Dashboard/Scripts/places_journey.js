@@ -35,7 +35,7 @@ step('the stacks are reached from the first page', async () => {
     await place('Stacks');
     await page.getByText('There are no stacks yet').waitFor();
     await page.getByRole('link', { name: 'Deploy a stack' }).click();
-    text = page.getByLabel('Stack file', { exact: true });
+    text = page.getByRole('textbox', { name: 'Stack file', exact: true });
 });
 step('a mistake is told with its line, and leads there', async () => {
     await page.getByLabel('Name of the stack').fill('shop');
