@@ -39,7 +39,7 @@ public static class UserAccess
 
     /// <summary>The full name of the deployer's task that a reference to a container means. That name never means another task.</summary>
     /// <param name="enters">The deployer wants the container's programs or files, and so gets all that the container can reach.</param>
-    /// <exception cref="ApiException">404: it is none of the deployer's. 403: the container has more rights than the deployer.</exception>
+    /// <exception cref="ApiException">404: the container is not the deployer's. 403: it has more rights than the deployer.</exception>
     public static string FindContainer(ClusterState state, UserSpec user, string reference, TaskNaming naming, bool enters)
     {
         if (TaskContainers.TryFind(DeployerView.Build(state, user), reference, naming) is not { } task)

@@ -55,7 +55,7 @@ public sealed record ManifestPut
     public required RegistryManifest Manifest { get; init; }
     public IReadOnlyList<string> Tags { get; init => field = value ?? []; } = [];
 
-    /// <summary>The user who has logged in, for the audit trail; null for a node or a token.</summary>
+    /// <summary>The user's name, for the audit trail; null for a node or a token.</summary>
     public string? By { get; init; }
 }
 
