@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Progress;
@@ -147,19 +148,15 @@ internal static class Convergence
         var noMore = live.Count == 0
             && (policy.Condition == RestartCondition.None || (attempts > 0 && (ulong)ended.Count > attempts));
         if (noMore)
-            return FailureReason(ended[0]);
+            return TaskFaults.FailureReason(ended[0]);
         var rejected = ended.FindAll(t => t.Status.State == TaskState.Rejected);
         if (ended.Count - rejected.Count >= CrashLoop || rejected.Count >= MaxRejections
             || rejected.CountBy(t => t.NodeId).Any(node => node.Value >= MaxRejectionsByNode))
-            return $"{FailureReason(ended[0])} ({ended.Count} times; orch keeps trying)";
+            return $"{TaskFaults.FailureReason(ended[0])} ({ended.Count} times; orch keeps trying)";
         return policy.Delay is { } delay && delay > MaxRestartDelay && live.TrueForAll(t => t.DesiredState < TaskState.Running)
-            ? $"{FailureReason(ended[0])} (orch tries again after {HumanDuration.Format(delay).ToLowerInvariant()})"
+            ? $"{TaskFaults.FailureReason(ended[0])} (orch tries again after {HumanDuration.Format(delay).ToLowerInvariant()})"
             : null;
     }
-
-    internal static string FailureReason(ServiceTask task) => task.Status.Err is { Length: > 0 } error ? error
-        : task.Status.State == TaskState.Complete ? "the program ends by itself, but the service must keep running"
-        : task.Status.Message ?? "the task failed";
 
     private static string State(ServiceTask task) => task.Status.Err is { Length: > 0 } error
         ? task.Status.NotReady ? error : $"{task.Status.State.ToString().ToLowerInvariant()}: {WithoutSubject(error)}"

@@ -6,6 +6,7 @@ using Orchestrator.Cli.Commands.Top;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 
@@ -80,7 +81,7 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
 
     private async Task ExplainAsync(Service service, string reason, ServiceTask? culprit, CancellationToken stop)
     {
-        if (culprit is not null && Convergence.Ended(culprit) && Convergence.FailureReason(culprit) is var cause
+        if (culprit is not null && Convergence.Ended(culprit) && TaskFaults.FailureReason(culprit) is var cause
             && !reason.Contains(cause, StringComparison.Ordinal))
             reason += $": {cause}";
         await call.WarnAsync([reason]);
@@ -92,7 +93,7 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
         {
             var query = EngineClient.Query("/nodes", ("filters", EngineClient.Filters(Flags.Filters(null, ("id", id)))));
             await call.WarnAsync((await ReadOptionalAsync<Node>(query, stop)).Where(node => node.Id == culprit.NodeId)
-                .Select(node => $"The node {ClusterSnapshot.NameOf(node)} rejected {service.Spec.Name}.{TaskSlotKey.From(culprit)}."));
+                .Select(node => $"The node {NodeFaults.NameOf(node)} rejected {service.Spec.Name}.{TaskSlotKey.From(culprit)}."));
         }
 
         var image = (culprit?.Spec ?? service.Spec.TaskTemplate).ContainerSpec?.Image;
@@ -124,7 +125,7 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
             s => PortWarningPlan.Conflicts(s, troubled).Any() || s.Endpoint.Ports.Any(p => p.PublishMode == "host"));
         var filters = needsAll ? null : EngineClient.Filters(Flags.Filters(null, ("role", "manager")));
         var nodes = await ReadOptionalAsync<Node>(EngineClient.Query("/nodes", ("filters", filters)), stop);
-        return [.. nodes.OrderBy(ClusterSnapshot.NameOf, StringComparer.Ordinal)];
+        return [.. nodes.OrderBy(NodeFaults.NameOf, StringComparer.Ordinal)];
     }
 
     private Task<IReadOnlyList<T>> ReadOptionalAsync<T>(string path, CancellationToken stop) =>

@@ -2,6 +2,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Failures;
 
 namespace Orchestrator.Cli.Commands.Services;
 
@@ -49,7 +50,7 @@ internal static class ServiceQueries
             .Concat(VolumeText.Warnings(volumes));
 
         // On a terminal the table has each error in full.
-        var shown = (call.TableScreen() is null ? [] : rows).Select(r => TaskRow.Fault(r.Task.Status)).OfType<string>().ToHashSet();
+        var shown = (call.TableScreen() is null ? [] : rows).Select(r => TaskFaults.Describe(r.Task.Status)).OfType<string>().ToHashSet();
         return (rows, warnings.Where(warning => !shown.Any(error => warning.EndsWith(error, StringComparison.Ordinal))));
     }
 }

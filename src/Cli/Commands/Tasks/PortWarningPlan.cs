@@ -1,6 +1,7 @@
 using System.Globalization;
 using Orchestrator.Cli.Commands.Top;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Failures;
 
 namespace Orchestrator.Cli.Commands.Tasks;
 
@@ -19,9 +20,9 @@ internal static class PortWarningPlan
         var subjects = service.Endpoint.Ports.Where(p => p.PublishMode == "ingress").Select(Subject).ToHashSet(StringComparer.Ordinal);
         List<string> lines =
         [
-            .. nodes.Where(n => n.Status.State != NodeState.Down).OrderBy(ClusterSnapshot.NameOf, StringComparer.Ordinal)
+            .. nodes.Where(n => n.Status.State != NodeState.Down).OrderBy(NodeFaults.NameOf, StringComparer.Ordinal)
                 .SelectMany(n => n.Status.Conditions.Where(c => c.Type == ConditionTypes.PortConflict && subjects.Contains(c.Subject))
-                    .Select(c => $"{service.Spec.Name} does not answer on {ClusterSnapshot.NameOf(n)}: {c.Message}")),
+                    .Select(c => $"{service.Spec.Name} does not answer on {NodeFaults.NameOf(n)}: {c.Message}")),
         ];
         return lines.Count <= MaxLines
             ? lines

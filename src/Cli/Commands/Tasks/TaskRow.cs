@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Failures;
 
 namespace Orchestrator.Cli.Commands.Tasks;
 
@@ -61,9 +62,9 @@ internal sealed record TaskRow(ServiceTask Task, string Name, string Node, bool 
                 Severity = r => r.StateSeverity,
                 Brief = Humanized.Abbreviate,
             },
-            new("Error", "ERROR", r => Error(Fault(r.Task.Status), noTrunc))
+            new("Error", "ERROR", r => Error(TaskFaults.Describe(r.Task.Status), noTrunc))
             {
-                OnTerminal = r => r.IsLost ? $"its node {r.Node} is down" : Fault(r.Task.Status) ?? "",
+                OnTerminal = r => r.IsLost ? $"its node {r.Node} is down" : TaskFaults.Describe(r.Task.Status) ?? "",
                 Severity = r => r.StateSeverity is var severity and not Severity.Good ? severity : Severity.Busy,
             },
             new("Ports", "PORTS", r => CellFormat.HostPorts(r.Task)),
@@ -79,13 +80,6 @@ internal sealed record TaskRow(ServiceTask Task, string Name, string Node, bool 
     {
         Terminal = new() { Optional = ["DesiredState", "Image", "ID", "Ports"], Errors = ["Error", "NextAttempt"] },
     };
-
-    /// <summary>The task's error; else the reason why no published port leads to its program; else its lost processes.</summary>
-    internal static string? Fault(ServiceTaskStatus status) => status.Err is { Length: > 0 } error ? error
-        : status is { State: TaskState.Running, PortMismatch: { IsTotal: true } mismatch } ? mismatch.Describe()
-        : status is { State: TaskState.Starting or TaskState.Running, OomKills: > 0 and var kills }
-            ? $"out of memory: {kills} {(kills == 1 ? "process" : "processes")} killed; the task runs on"
-        : null;
 
     private static string State(ServiceTask task, DateTimeOffset now) =>
         $"{task.Status.State} {Humanized.Ago(task.Status.Timestamp, now).ToLowerInvariant()}";

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Top;
@@ -45,14 +45,6 @@ internal sealed record ClusterFailure(string OwnerId, string Name, string Reason
 /// <summary>Finds the failures in a cluster, and their reasons.</summary>
 internal static class ClusterFailurePlan
 {
-    /// <summary>A task that runs still counts as failing if its slot failed this often within <see cref="CrashLoopWindow"/>.</summary>
-    private const int CrashLoop = 2;
-
-    /// <summary>A new task may take this long to find a node and to start before the reason for its wait is a failure.</summary>
-    private static readonly TimeSpan StartGrace = TimeSpan.FromSeconds(10);
-
-    private static readonly TimeSpan CrashLoopWindow = TimeSpan.FromMinutes(5);
-
     /// <summary>The period for which a rolled-back update is reported. Its service runs as before.</summary>
     private static readonly TimeSpan RollbackReportPeriod = TimeSpan.FromHours(1);
 
@@ -61,7 +53,7 @@ internal static class ClusterFailurePlan
     /// </summary>
     internal static ImmutableArray<ClusterFailure> Find(ClusterSnapshot snapshot, DateTimeOffset now) =>
     [
-        .. snapshot.Nodes.OrderBy(ClusterSnapshot.NameOf, StringComparer.Ordinal).SelectMany(ForNode),
+        .. snapshot.Nodes.OrderBy(NodeFaults.NameOf, StringComparer.Ordinal).SelectMany(ForNode),
         .. snapshot.Volumes.SelectMany(ForVolume),
         .. snapshot.Services.OrderBy(s => s.ServiceStatus is { RunningTasks: > 0 }).ThenBy(s => s.Spec.Name, StringComparer.Ordinal)
             .SelectMany(s => ForService(s, snapshot, now)),
@@ -69,18 +61,14 @@ internal static class ClusterFailurePlan
 
     private static IEnumerable<ClusterFailure> ForNode(Node node)
     {
-        var (cause, reason) = node switch
+        var cause = node.Status switch
         {
-            { Status: { State: NodeState.Down, SilentSince: null } } => (FailureCause.NodeLeft, "the node has left the cluster"),
-            { Status.State: NodeState.Down } => (FailureCause.NodeUnreachable, "the node is down: the managers no longer hear from it"),
-            { Status.State: NodeState.Disconnected } => (FailureCause.NodeUnreachable, "the node has lost its connection to the managers"),
-            { Status.State: NodeState.Unknown } => (FailureCause.NodeUnreachable, "the node has not connected to the leader yet"),
-            { ManagerStatus.Reachability: Reachability.Unreachable } =>
-                (FailureCause.ManagerUnreachable, "the other managers do not reach this manager"),
-            _ => default((FailureCause, string?)),
+            { State: NodeState.Down, SilentSince: null } => FailureCause.NodeLeft,
+            { State: NodeState.Ready } => FailureCause.ManagerUnreachable,
+            _ => FailureCause.NodeUnreachable,
         };
-        var (id, name) = (node.Id.Value, ClusterSnapshot.NameOf(node));
-        if (reason is not null)
+        var (id, name) = (node.Id.Value, NodeFaults.NameOf(node));
+        if (NodeFaults.DescribeAbsence(node) is { } reason)
             yield return new(id, name, reason, node.Status.SilentSince) { Owner = name, IsNode = true, Cause = cause };
         foreach (var condition in node.Status.State == NodeState.Down ? [] : node.Status.Conditions)
         {
@@ -116,12 +104,12 @@ internal static class ClusterFailurePlan
         if (service.JobStatus is { } run)
             tasks = tasks.Where(t => t.JobIteration == run.JobIteration);
         // Of thousands of slots, few have a task that failed or waits.
-        var suspects = tasks.Where(t => TaskRow.Fault(t.Status) is not null || HasFailed(t, service.Spec) || snapshot.IsLost(t))
+        var suspects = tasks.Where(t => TaskFaults.IsSuspect(t, service.Spec, snapshot.DownNodes))
             .Select(TaskSlotKey.From).ToHashSet(StringComparer.Ordinal);
         if (suspects.Count == 0)
             yield break;
         var reasons = tasks.GroupBy(TaskSlotKey.From, StringComparer.Ordinal).Where(slot => suspects.Contains(slot.Key))
-            .Select(slot => (Place: slot.Key, Fault: ForSlot([.. slot], service, snapshot, now)))
+            .Select(slot => (Place: slot.Key, Fault: SlotFailurePlan.Find([.. slot], service, snapshot.DownNodes, now)))
             .Where(p => p.Fault is not null).GroupBy(p => p.Fault!.Reason, StringComparer.Ordinal);
         foreach (var same in reasons.OrderByDescending(g => g.Count()).ThenBy(g => g.Key, StringComparer.Ordinal))
         {
@@ -147,58 +135,4 @@ internal static class ClusterFailurePlan
         UpdateState.RollbackCompleted when now - update.CompletedAt < RollbackReportPeriod => "the update was rolled back",
         _ => null,
     };
-
-    /// <param name="tasks">All tasks of one slot in a service, the history included.</param>
-    private static SlotFailure? ForSlot(List<ServiceTask> tasks, Service service, ClusterSnapshot snapshot, DateTimeOffset now)
-    {
-        // An update that starts first and is rolled back leaves the older task running, and the failed one as the slot's newest.
-        var isPaused = service.UpdateStatus is { IsPaused: true };
-        var newest = tasks.MaxBy(t => (!isPaused && t.DesiredState <= TaskState.Running, t.CreatedAt, t.Version.Index))!;
-        if (snapshot.IsLost(newest) && !service.Spec.Mode.IsGlobal)
-        {
-            var since = snapshot.DownNodes[newest.NodeId].Status.SilentSince ?? newest.Status.Timestamp;
-            return new($"its node {snapshot.NodeName(newest.NodeId)} is down", since, 0, null, null, newest.Id, null);
-        }
-
-        // Failures of an older spec say nothing about the present one.
-        var failures = tasks.Where(t => t.SpecVersion == newest.SpecVersion && HasFailed(t, service.Spec))
-            .OrderByDescending(t => t.Status.Timestamp)
-            .ToList();
-        var status = newest.Status;
-        if (status is { State: TaskState.Running, PortMismatch: { IsTotal: true } mismatch })
-            return Found(status, mismatch.Describe()) with { Times = 0, Ended = null };
-        if (status is { State: TaskState.Running, NotReady: true, Err: { } notReady })
-            return Found(status, notReady) with { Times = 0, Ended = null };
-        if (status.State == TaskState.Running)
-        {
-            failures = failures.FindAll(t => now - t.Status.Timestamp < CrashLoopWindow);
-            return failures.Count < CrashLoop ? null : Found(failures[0].Status, Convergence.FailureReason(failures[0]));
-        }
-
-        if (!status.State.IsTerminal() && status.Err is { Length: > 0 } error)
-            return now - newest.CreatedAt < StartGrace ? null : Found(status, WithoutTime(error)) with { Times = 0 };
-        // The newest task was stopped on purpose, because its slot is no longer wanted.
-        return failures.Count == 0 || (status.State.IsTerminal() && failures[0].Id != newest.Id)
-            ? null
-            : Found(status with { Timestamp = failures[0].Status.Timestamp }, Convergence.FailureReason(failures[0]));
-
-        SlotFailure Found(ServiceTaskStatus at, string reason) =>
-            new(reason, at.Timestamp, failures.Count, at.NextAttempt, at.GivenUp, newest.Id, failures.Count > 0 ? failures[0].Id : null);
-    }
-
-    /// <summary>
-    /// A node that cannot get an image names the time of its next attempt. It differs from task to task, and
-    /// <see cref="ClusterFailure.Next"/> has it. Released nodes put the time into the error text, so it is cut from there.
-    /// </summary>
-    private static string WithoutTime(string reason) =>
-        reason.IndexOf("; next attempt at ", StringComparison.Ordinal) is > 0 and var end ? reason[..end] : reason;
-
-    /// <summary>A job's tasks are meant to end, and so are those of a service that is not always restarted.</summary>
-    private static bool HasFailed(ServiceTask task, ServiceSpec service) => task.Status.State is TaskState.Failed or TaskState.Rejected
-        || (task.Status.State == TaskState.Complete && !service.Mode.IsJob
-            && service.TaskTemplate.RestartPolicy is not { Condition: not RestartCondition.Any });
-
-    /// <summary>The reason why one slot of a service does not run as it should.</summary>
-    private sealed record SlotFailure(
-        string Reason, DateTimeOffset Since, int Times, DateTimeOffset? Next, string? GivenUp, TaskId Newest, TaskId? Ended);
 }

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Top;
@@ -6,7 +7,7 @@ namespace Orchestrator.Cli.Commands.Top;
 /// <summary>A snapshot of the cluster, as the API's watch reports it.</summary>
 internal sealed record ClusterSnapshot(IReadOnlyList<Node> Nodes, IReadOnlyList<Service> Services, IReadOnlyList<ServiceTask> Tasks)
 {
-    private readonly Dictionary<NodeId, string> names = Nodes.ToDictionary(n => n.Id, NameOf);
+    private readonly Dictionary<NodeId, string> names = Nodes.ToDictionary(n => n.Id, NodeFaults.NameOf);
 
     internal IReadOnlyList<VolumeOverview> Volumes { get; init; } = [];
 
@@ -17,11 +18,7 @@ internal sealed record ClusterSnapshot(IReadOnlyList<Node> Nodes, IReadOnlyList<
     internal IReadOnlyDictionary<NodeId, Node> DownNodes { get; } =
         Nodes.Where(n => n.Status.State == NodeState.Down).ToDictionary(n => n.Id);
 
-    /// <summary>The task is meant to run on a node that is down. Its state is the last that the node reported.</summary>
-    internal bool IsLost(ServiceTask task) =>
-        task.DesiredState < TaskState.Shutdown && !task.Status.State.IsTerminal() && DownNodes.ContainsKey(task.NodeId);
-
-    internal static string NameOf(Node node) => node.Description?.Hostname is { Length: > 0 } host ? host : node.Id.Value;
+    internal bool IsLost(ServiceTask task) => TaskFaults.IsLost(task, DownNodes);
 
     /// <summary>The name of a task's node; empty before the task has one.</summary>
     internal string NodeName(NodeId id) => names.GetValueOrDefault(id) ?? id.Value ?? "";

@@ -3,6 +3,7 @@ using System.Globalization;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Failures;
 
 namespace Orchestrator.Cli.Commands.Top;
 
@@ -74,7 +75,7 @@ internal static class OverviewPlan
 
     private static TopRow RowForNode(Node node, ServiceTask[] tasks, NodeLoad? load)
     {
-        var (total, name) = (node.Description?.Resources ?? new(), ClusterSnapshot.NameOf(node));
+        var (total, name) = (node.Description?.Resources ?? new(), NodeFaults.NameOf(node));
         var reserved = tasks.Select(t => t.Spec.Resources?.Reservations).OfType<ResourceAmounts>().ToList();
         var isReady = node.Status.State == NodeState.Ready;
         var state = node.Status.State.ToString().ToLowerInvariant();

@@ -3,6 +3,7 @@ using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Failures;
 
 namespace Orchestrator.Cli.Commands.Top;
 
@@ -72,8 +73,9 @@ internal static class TopTablesPlan
                 DisplayText.Clean(snapshot.NodeName(task.NodeId)),
                 state.ToString().ToLowerInvariant(),
                 OverviewPlan.Age(task.Status.Timestamp, now),
-                DisplayText.Clean(ErrorText.Simplify(
-                    state is TaskState.Failed or TaskState.Rejected ? Convergence.FailureReason(task) : TaskRow.Fault(task.Status) ?? "")),
+                DisplayText.Clean(ErrorText.Simplify(state is TaskState.Failed or TaskState.Rejected
+                    ? TaskFaults.FailureReason(task)
+                    : TaskFaults.Describe(task.Status) ?? "")),
             ])
         {
             Severity = TaskRow.SeverityOf(task, isFormer),

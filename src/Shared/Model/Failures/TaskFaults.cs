@@ -1,0 +1,30 @@
+namespace Orchestrator.Shared.Model.Failures;
+
+/// <summary>The faults of a single task.</summary>
+public static class TaskFaults
+{
+    /// <summary>The task's error; else the reason why no published port leads to its program; else its lost processes.</summary>
+    public static string? Describe(ServiceTaskStatus status) => status.Err is { Length: > 0 } error ? error
+        : status is { State: TaskState.Running, PortMismatch: { IsTotal: true } mismatch } ? mismatch.Describe()
+        : status is { State: TaskState.Starting or TaskState.Running, OomKills: > 0 and var kills }
+            ? $"out of memory: {kills} {(kills == 1 ? "process" : "processes")} killed; the task runs on"
+        : null;
+
+    /// <summary>The reason of a task for which <see cref="HasFailed"/> holds.</summary>
+    public static string FailureReason(ServiceTask task) => task.Status.Err is { Length: > 0 } error ? error
+        : task.Status.State == TaskState.Complete ? "the program ends by itself, but the service must keep running"
+        : task.Status.Message ?? "the task failed";
+
+    /// <summary>A job's tasks are meant to end, and so are those of a service that is not always restarted.</summary>
+    public static bool HasFailed(ServiceTask task, ServiceSpec service) => task.Status.State is TaskState.Failed or TaskState.Rejected
+        || (task.Status.State == TaskState.Complete && !service.Mode.IsJob
+            && service.TaskTemplate.RestartPolicy is not { Condition: not RestartCondition.Any });
+
+    /// <summary>The task is meant to run on a node that is down. Its state is the last that the node reported.</summary>
+    public static bool IsLost(ServiceTask task, IReadOnlyDictionary<NodeId, Node> downNodes) =>
+        task.DesiredState < TaskState.Shutdown && !task.Status.State.IsTerminal() && downNodes.ContainsKey(task.NodeId);
+
+    /// <summary>Only a slot with such a task can have a <see cref="SlotFailure"/>.</summary>
+    public static bool IsSuspect(ServiceTask task, ServiceSpec service, IReadOnlyDictionary<NodeId, Node> downNodes) =>
+        Describe(task.Status) is not null || HasFailed(task, service) || IsLost(task, downNodes);
+}
