@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.Acme;
+using Orchestrator.Manager.Alerts;
 using Orchestrator.Manager.Certificates;
 using Orchestrator.Manager.Csi;
 using Orchestrator.Manager.Dispatch;
@@ -17,6 +18,7 @@ using Orchestrator.Manager.Roles;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
+using Orchestrator.Manager.Webhooks;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
@@ -39,6 +41,8 @@ public sealed class ManagerHost : IAsyncDisposable
     private readonly Dispatcher dispatcher;
     private readonly ControlLoop control;
     private readonly ClusterVolumeLoop? clusterVolumes;
+    private readonly DeliveryLoop deliveries;
+    private readonly LeaderLossLoop leaderLoss;
     private readonly LeaderLoops leaderLoops;
     private readonly RpcPeerNetwork? rpc;
     private readonly PeerDirectory peers;
@@ -110,6 +114,9 @@ public sealed class ManagerHost : IAsyncDisposable
         control = new(cluster, options.Time, ids, options.Logs.CreateLogger<ControlLoop>()) { BeforeSleep = options.BeforeSleep };
         if (options.Csi is { } csi)
             clusterVolumes = new(cluster, csi, new(options.Time, options.Logs.CreateLogger<ClusterVolumeLoop>()));
+        var (webhooks, alertLog) = (new WebhookSender(options.Time), options.Logs.CreateLogger<AlertLoop>());
+        deliveries = new(cluster, webhooks, options.Time, alertLog);
+        leaderLoss = new(cluster, () => managers.View, webhooks, options.Time, alertLog);
         leaderLoops = new(
             raft,
             [
@@ -117,6 +124,8 @@ public sealed class ManagerHost : IAsyncDisposable
                 ("dispatcher", dispatcher.RunAsync),
                 ("cluster volumes", stop => clusterVolumes?.RunAsync(stop) ?? Task.Delay(Timeout.InfiniteTimeSpan, options.Time, stop)),
                 ("parts of commands", stop => cluster.DiscardAbandonedPartsAsync(options.Time, stop)),
+                ("alerts", new AlertLoop(cluster, () => managers.View, options.Time).RunAsync),
+                ("notifications", deliveries.RunAsync),
                 ("roles", new RoleLoop(cluster, managers, options.Time, log).RunAsync),
                 ("certificates of routes", new CertificateLoop(
                     cluster, new(), dispatcher.ConfirmProxiesAsync, options.Time, options.Logs.CreateLogger<CertificateLoop>()).RunAsync),
@@ -182,6 +191,9 @@ public sealed class ManagerHost : IAsyncDisposable
         if (JournalProblem is { } outage)
             yield return ("journal", outage);
     }
+
+    /// <summary>The receivers of alerts that do not take this manager's notifications, by id.</summary>
+    public IEnumerable<(string Subject, string Message)> FailingReceivers => deliveries.Failures;
 
     /// <summary>The reason why writes wait for the journal's server; null: they do not.</summary>
     public string? JournalProblem => options.Outage.Reason;
@@ -333,10 +345,10 @@ public sealed class ManagerHost : IAsyncDisposable
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping.Token);
         (string Name, Task Run)[] loops =
         [
-            ("raft", raft.RunAsync(voter, ending.Token)), Again("leader's rooms", leaderLoops.RunAsync),
+            ("raft", raft.RunAsync(voter, ending.Token)), Again("leader's loops", leaderLoops.RunAsync),
             Again("forwarding", forwarding.RunAsync),
             Again("peers", WatchPeersAsync), Again("key rotation", keys.RotateAsync), Again("key protection", keys.ProtectAsync),
-            Again("admission", AdmitAsync), Again("presence", RunGossipAsync),
+            Again("admission", AdmitAsync), Again("gossip", RunGossipAsync), Again("loss of the leader", leaderLoss.RunAsync),
         ];
         (string Name, Task Run) Again(string name, Func<CancellationToken, Task> run) =>
             (name, work.UntilDoneAsync(name, () => run(ending.Token), ending.Token));

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Help;
+using Orchestrator.Cli.Commands.Alerts;
 using Orchestrator.Cli.Commands.Completions;
 using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Cli.Commands.Contexts;
@@ -37,7 +38,7 @@ internal static class CommandTable
 
     internal static IReadOnlyList<string> Names { get; } =
     [
-        "stack", "service", "node", "swarm", "container", "image", "network", "secret", "config", "volume", "route",
+        "stack", "service", "node", "swarm", "alert", "container", "image", "network", "secret", "config", "volume", "route",
         "user", "plugin", "cp", "diff", "export",
         "commit", "ps", "logs", "inspect", "run", "create", "exec", "attach", "start", "restart", "rename", "port", "stop", "kill", "wait",
         "rm", "pause", "unpause", "update", "top", "stats", "images", "build", "builder", "load", "import", "save", "tag", "rmi",
@@ -81,6 +82,7 @@ internal static class CommandTable
         "service" => ServiceCommands.Create(shell),
         "node" => NodeCommands.Create(shell),
         "swarm" => SwarmCommands.Create(shell),
+        "alert" => AlertCommands.Create(shell),
         "container" => ContainerCommands.Create(shell),
         "image" => ImageCommands.Create(shell),
         "network" => NetworkCommands.Create(shell),

@@ -49,6 +49,7 @@ internal sealed class ConditionMonitor(NodeConditions conditions, NodeMembership
             conditions.SetAll(
                 ConditionTypes.ManagerDegraded,
                 member?.Manager.UnavailableReason is { } reason ? [("", reason)] : member?.Manager.Host?.Problems() ?? []);
+            conditions.SetAll(ConditionTypes.NotificationFailing, member?.Manager.Host?.FailingReceivers ?? []);
             conditions.Set(ConditionTypes.CertificateStale, "node", member?.RenewalProblem);
             conditions.Set(
                 ConditionTypes.RegistryDown, "",

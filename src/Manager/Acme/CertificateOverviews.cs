@@ -9,6 +9,9 @@ namespace Orchestrator.Manager.Acme;
 /// <summary>Describes a route's certificate from the replicated state alone, so that every manager says the same.</summary>
 internal static class CertificateOverviews
 {
+    /// <summary>The start of the one problem that ends by itself.</summary>
+    internal const string Queued = "it waits for its turn";
+
     /// <summary>Returns null for a route without HTTPS. A name whose first order is on its way has neither an end nor a problem.</summary>
     internal static CertificateOverview? Build(ClusterState state, HttpRoute route, DateTimeOffset now)
     {
@@ -55,7 +58,7 @@ internal static class CertificateOverviews
             return (Decision.Later(RetryPlan.RetryAt(state, outage, null, now), now), Join(addresses, outage.Message));
         var budget = RateBudget.NewOrders;
         var availableAt = budget.AvailableAt(account?.BudgetFullAt, now);
-        var turn = $"it waits for its turn: after {budget.Capacity} new names, one is ordered every {budget.Refill.TotalSeconds:0} s";
+        var turn = $"{Queued}: after {budget.Capacity} new names, one is ordered every {budget.Refill.TotalSeconds:0} s";
         return record.Order is null && record.Issued?.Issuer != account?.Directory && availableAt > next
             ? (availableAt, Join(problem, turn))
             : (next, problem);

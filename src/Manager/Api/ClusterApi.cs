@@ -36,6 +36,7 @@ public static class ClusterApi
         new HistoryApi(access).Map(routes);
         new OwnedVolumeApi(access).Map(routes);
         new RouteApi(access).Map(routes);
+        new AlertApi(access, new(time)).Map(routes);
         new WatchApi(access, time).Map(routes);
         new AuditApi(access).Map(router);
         new RegistryApi(access).Map(routes);

@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -76,9 +77,14 @@ public static class ClusterEvents
             (ChangeKind.Updated, _, StoredPayload p) => Message(p.Noun, "update", p.Id, p.Content.Name),
             (ChangeKind.Removed, StoredPayload p, _) => Message(p.Noun, "remove", p.Id, p.Content.Name),
             (_, _, CertificateEvent happened) => Certificate(happened),
+            (_, _, Alert firing) => FromAlert(firing, "fire"),
+            (_, Alert resolved, _) => FromAlert(resolved, "resolve"),
             _ => null,
         };
     }
+
+    private static EventMessage FromAlert(Alert alert, string action) => Message(
+        "alert", action, alert.Key, alert.Name, new(StringComparer.Ordinal) { ["severity"] = alert.Severity, ["summary"] = alert.Summary });
 
     private static EventMessage Certificate(CertificateEvent happened)
     {

@@ -11,6 +11,8 @@ namespace Orchestrator.Manager.Api;
 /// <summary>Describes the routes from the replicated state alone, so that every manager says the same.</summary>
 internal static class RouteOverviews
 {
+    internal const string NoTask = "no task of the service serves";
+
     /// <summary>Passes over the nodes and over the tasks of the routed services. The result is in the order of hosts and paths.</summary>
     internal static IReadOnlyList<RouteOverview> List(ClusterState state, DateTimeOffset now)
     {
@@ -19,14 +21,17 @@ internal static class RouteOverviews
         var proxies = ProxyProblems(state).ToList();
         return
         [
-            .. state.RouteIndex.ByService.Values.SelectMany(service => Describe(state, service, proxies, now))
+            .. state.RouteIndex.ByService.Values.SelectMany(service => Describe(state, service, proxies, now, int.MaxValue))
                 .OrderBy(row => row.Route.Host, StringComparer.Ordinal).ThenBy(row => row.Route.Path, StringComparer.Ordinal),
         ];
     }
 
-    private static IEnumerable<RouteOverview> Describe(ClusterState state, RoutedService service, List<string> proxies, DateTimeOffset now)
+    /// <param name="proxies">The problems that concern every route.</param>
+    /// <param name="maxTasks">The number of serving tasks that are read.</param>
+    internal static IEnumerable<RouteOverview> Describe(
+        ClusterState state, RoutedService service, List<string> proxies, DateTimeOffset now, int maxTasks)
     {
-        var tasks = ServingTasks(state, service.Id);
+        var tasks = ServingTasks(state, service.Id, maxTasks);
         var unreachable = state.Services.TryGetValue(service.Id, out var stored) ? RouteTargets.FindProblem(state, stored) : null;
         foreach (var route in service.Routes)
         {
@@ -59,12 +64,12 @@ internal static class RouteOverviews
         };
     }
 
-    private static List<(ServiceTask Task, RouteBackend Backend)> ServingTasks(ClusterState state, ServiceId id)
+    private static List<(ServiceTask Task, RouteBackend Backend)> ServingTasks(ClusterState state, ServiceId id, int max)
     {
         var tasks = state.RouteIndex.Forwards(id)
             ? state.Tasks.OfService(id)
                 .Where(task => task.IsServing && state.Nodes.GetValueOrDefault(task.NodeId) is { Status.State: not NodeState.Down })
-                .ToList()
+                .Take(max).ToList()
             : [];
         var newest = tasks.Where(task => task.Status.Listens.Count > 0).MaxBy(task => task.RunningSince);
         return BackendRule.For(state, id, newest?.Status.Listens ?? []) is not { } rule ? [] :
@@ -80,7 +85,7 @@ internal static class RouteOverviews
     private static string? TaskProblem(List<(ServiceTask Task, RouteBackend Backend)> tasks, int? own)
     {
         if (tasks.Count == 0)
-            return "no task of the service serves";
+            return NoTask;
         foreach (var (task, backend) in tasks)
         {
             if ((own ?? backend.Port) is not { } port)

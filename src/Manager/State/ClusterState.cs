@@ -5,6 +5,7 @@ using Orchestrator.Manager.State.Sites;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -164,6 +165,12 @@ public sealed record ClusterState
 
     /// <summary>Null while the cluster has no user.</summary>
     internal UserAuthority? UserAuthority => UserAuthorities.Count == 0 ? null : UserAuthorities.Values.First();
+
+    /// <summary>The alerts that fire, by key. Empty while the cluster has no receiver.</summary>
+    internal BTreeMap<string, Alert> Alerts { get; init; } = BTreeMap<string, Alert>.Empty;
+
+    /// <summary>The notifications that a receiver has yet to take, by number.</summary>
+    internal BTreeMap<ulong, Notification> Notifications { get; init; } = BTreeMap<ulong, Notification>.Empty;
 
     /// <summary>The parts of the large command that is being written, by their numbers.</summary>
     internal BTreeMap<int, CommandPart> CommandParts { get; init; } = BTreeMap<int, CommandPart>.Empty;

@@ -22,4 +22,7 @@ internal enum StateParts
 
     /// <summary>Services without their tasks. They are also part of <see cref="Work"/>.</summary>
     Services = 32,
+
+    /// <summary>The notifications that wait for their receivers.</summary>
+    Notifications = 64,
 }

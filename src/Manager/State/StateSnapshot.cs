@@ -8,6 +8,7 @@ using Orchestrator.Manager.State.Sites;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State;
@@ -37,6 +38,8 @@ internal sealed record SnapshotRecord
     public SiteCertificate? SiteCertificate { get; init; }
     public AcmeAccount? AcmeAccount { get; init; }
     public PrivateCa? PrivateCa { get; init; }
+    public Alert? Alert { get; init; }
+    public Notification? Notification { get; init; }
     public StoredUser? User { get; init; }
     public UserAuthority? UserAuthority { get; init; }
     public StoredTask? Task { get; init; }

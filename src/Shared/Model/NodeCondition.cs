@@ -85,6 +85,9 @@ public static class ConditionTypes
     /// <summary>A receiver of metrics or of containers' logs does not take them.</summary>
     public const string ExportFailing = "ExportFailing";
 
+    /// <summary>A receiver of alerts does not take the leader's notifications. The subject is the receiver's id.</summary>
+    public const string NotificationFailing = "NotificationFailing";
+
     /// <summary>The node cannot retire its former copy of an owned volume.</summary>
     public const string VolumeStuck = "VolumeStuck";
 
@@ -106,6 +109,6 @@ public static class ConditionTypes
         TunnelDown, NetworkBroken, SocketLost, PortConflict, DiskPressure, ClockSkew, AppArmorFailed, FirewallBlocks, AddressNotLocal,
         AddressConflict, ManagerUnreachable, ManagerDegraded, CertificateStale, BackupFailing, RegistryDown, SettingsNotApplied,
         RecordsUnreadable, RecoveryIncomplete, PluginDown, CsiPluginDown, VolumeStillMounted, ExportFailing, VolumeStuck, ProxyFailing,
-        UserPortClosed, RepeatedFailure,
+        NotificationFailing, UserPortClosed, RepeatedFailure,
     ];
 }

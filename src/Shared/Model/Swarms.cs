@@ -63,6 +63,9 @@ public sealed record SwarmSpec
     /// </summary>
     public Volumes.VolumeBackupPolicy? Backup { get; init; }
 
+    /// <summary>Not in the Engine API. In an update, absent means unchanged, and an object without receivers ends them.</summary>
+    public Alerts.NotificationConfig? Notifications { get; init; }
+
     /// <summary>Not in the Engine API. In an update, absent means unchanged, and an empty object restores the defaults.</summary>
     public Routes.ProxyConfig? Proxy { get; init; }
 

@@ -12,6 +12,8 @@ public static class WireNames
 
     public static string ToWireName(this RevisionCause cause) => SnakeCase(cause.ToString());
 
+    public static string ToWireName(this Alerts.WebhookFormat format) => SnakeCase(format.ToString());
+
     public static string ToWireName(this Users.UserRole role) => SnakeCase(role.ToString());
 
     public static string ToWireName(this HealthStatus status) => SnakeCase(status.ToString());

@@ -46,6 +46,7 @@ public sealed partial class LimitTableTests
         ["OwnedVolumeApi.MaxNameLength"],
         ["MemberSets.MaxMembers"],
         ["ClusterVolumeValidation.MaxNameLength"],
+        ["NotificationConfig.MaxReceivers", "AlertPlan.MaxAlerts", "Notification.MaxPending"],
         ["SpecLimit.MaxBytes"],
         ["ServiceHistory.MaxRevisions", "ServiceHistory.MaxBytes"],
         ["ServiceHistory.MaxRevisions", "StackHistory.MaxBytes"],

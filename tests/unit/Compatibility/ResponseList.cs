@@ -3,6 +3,7 @@ using Orchestrator.Files;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Json;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Routes;
@@ -52,6 +53,8 @@ internal static class ResponseList
         ["POST /orch/swarm/restore"] = typeof(SwarmRestoreReply),
         ["GET /orch/usage"] = typeof(UsageReport),
         ["GET /orch/usage/node"] = typeof(UsageReport),
+        ["GET /orch/alerts"] = typeof(AlertOverview),
+        ["POST /orch/alerts/test"] = typeof(AlertOverview),
         ["GET /orch/users"] = typeof(IReadOnlyList<ClusterUser>),
         ["POST /orch/users/create"] = typeof(UserCredentials),
         ["GET /orch/users/{name}"] = typeof(ClusterUser),

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Alerts;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Swarms;
@@ -11,6 +12,7 @@ internal static class SwarmUpdateCommand
     {
         var more = new SwarmSpecFlags();
         var backups = new SwarmBackupFlags();
+        var notify = new NotifyFlags();
         var locked = new Option<bool?>("--autolock")
         {
             Description = "Change manager autolocking setting (true|false)", Arity = ArgumentArity.ZeroOrOne,
@@ -24,7 +26,7 @@ internal static class SwarmUpdateCommand
         {
             var swarm = await call.Client.GetAsync<Swarm>("/swarm", stop);
             var before = swarm.Spec.EncryptionConfig.AutoLockManagers;
-            var spec = backups.Apply(call, more.Apply(call, swarm.Spec));
+            var spec = notify.Apply(call, backups.Apply(call, more.Apply(call, swarm.Spec)));
             if (call.Has(locked))
                 spec = spec with { EncryptionConfig = new() { AutoLockManagers = call.Get(locked) ?? true } };
             if (FlagValues.Parse(call, expiry, Compose.Values.GoDurations.Parse) is { } validity)
@@ -42,7 +44,8 @@ internal static class SwarmUpdateCommand
                 await UnlockCommands.ExplainAsync(call, stop);
             await more.VerifyAsync(call, stop);
             await backups.VerifyAsync(call, stop);
+            await notify.VerifyAsync(call, stop);
             return 0;
-        }).With(more.All).With(backups.All);
+        }).With(more.All).With(backups.All).With(notify.All);
     }
 }

@@ -161,6 +161,8 @@ internal static class CommandApplier
             case AdvancePublication advance: PublicationSteps.Advance(draft, advance); break;
             case EditCertificates edit: CertificateSteps.Edit(draft, edit); break;
             case SetPrivateCa set: CertificateSteps.SetCa(draft, set); break;
+            case EditAlerts edit: AlertSteps.Edit(draft, edit); break;
+            case ConfirmNotification confirm: AlertSteps.Confirm(draft, confirm); break;
             case AddPart add: PartSteps.Add(draft, add.Part); break;
             case ApplyParts: PartSteps.RefuseIncomplete(draft); break; // Run has not found its parts
             case DiscardParts: PartSteps.Discard(draft); break;

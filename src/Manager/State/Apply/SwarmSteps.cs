@@ -43,6 +43,7 @@ internal static class SwarmSteps
         var volumeData = draft.Has(ClusterCapabilities.OwnedVolumes) ? wanted.VolumeData ?? old.VolumeData : old.VolumeData;
         command = command with { Spec = command.Spec with { Orchestration = wanted with { VolumeData = volumeData } } };
         command = command with { Spec = RouteSteps.KeepSettings(draft, command.Spec, swarm.Spec) };
+        command = command with { Spec = AlertSteps.ChangeReceivers(draft, command.Spec, swarm.Spec) };
         if (swarm.Version.Index != command.Version)
             draft.Refuse(
                 RefusalKind.OutOfSequence, $"update out of sequence: the swarm is at version {swarm.Version.Index}, not {command.Version}");

@@ -53,6 +53,8 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(AdvancePublication), "csi-advance")]
 [JsonDerivedType(typeof(EditCertificates), "certificates-edit")]
 [JsonDerivedType(typeof(SetPrivateCa), "private-ca-set")]
+[JsonDerivedType(typeof(EditAlerts), "alerts-edit")]
+[JsonDerivedType(typeof(ConfirmNotification), "notification-confirm")]
 [JsonDerivedType(typeof(AddPart), "part-add")]
 [JsonDerivedType(typeof(ApplyParts), "parts-apply")]
 [JsonDerivedType(typeof(DiscardParts), "parts-discard")]

@@ -24,7 +24,7 @@ internal static class Preflight
             UpdateSwarm update =>
             [
                 .. SwarmValidation.CheckSpec(update.Spec), .. VolumeData(state, update.Spec),
-                .. SwarmBackupChecks.Check(state, update.Spec), .. ProxySettings(state, update.Spec),
+                .. SwarmBackupChecks.Check(state, update.Spec), .. ProxySettings(state, update.Spec), .. Receivers(state, update.Spec),
             ],
             CreateService create =>
                 [.. SingleService(state, create.Spec, null), .. FixedAddressAdmission.Check(state, create, create.Id, create.Spec)],
@@ -76,6 +76,11 @@ internal static class Preflight
         .. NeedsRoutes(state, state.Swarm?.Spec.Proxy is null ? spec.Proxy : null, "Proxy"),
         .. NeedsRoutes(state, state.Swarm?.Spec.Acme is null ? spec.Acme : null, "Acme"),
     ];
+
+    private static IReadOnlyList<Problem> Receivers(ClusterState state, SwarmSpec spec) =>
+        spec.Notifications is { Receivers.Count: > 0 } && state.Swarm?.Spec.Notifications is null
+            ? ClusterCapabilities.Notifications.Check(state.NodeIndex.Outdated.Values, "Notifications")
+            : [];
 
     private static IReadOnlyList<Problem> NeedsRoutes(ClusterState state, object? setting, string where) =>
         setting is null ? [] : ClusterCapabilities.Routes.Check(state.NodeIndex.Outdated.Values, where);

@@ -18,12 +18,15 @@ public static class VolumeProblems
     [
         .. new[]
         {
-            volume.Users.Count > 0 && volume.IsCarried(state) ? VolumeReasons.ExplainLoss(state, volume) : null,
+            FindLoss(state, volume),
             VolumeReasons.ExplainError(state, volume), VolumeReasons.ExplainMoveFailure(state, volume), FindStay(state, volume),
             FindGap(volume, now), FindRepair(state, volume, now), FindBackupProblem(state, volume),
         }.OfType<string>(),
         .. ListStandbys(state, volume, now), .. ListDiverged(state, volume), .. ListSeparate(state, volume),
     ];
+
+    internal static string? FindLoss(ClusterState state, OwnedVolume volume) =>
+        volume.Users.Count > 0 && volume.IsCarried(state) ? VolumeReasons.ExplainLoss(state, volume) : null;
 
     private static string? FindStay(ClusterState state, OwnedVolume volume)
     {
@@ -49,7 +52,7 @@ public static class VolumeProblems
                 + $"and was repaired at {Time(repair.At)}: check that node's disk and memory"
             : null;
 
-    private static string? FindBackupProblem(ClusterState state, OwnedVolume volume)
+    internal static string? FindBackupProblem(ClusterState state, OwnedVolume volume)
     {
         if (volume is not { Users.Count: > 0, Policy.Backup: { } policy })
             return null;

@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Sites;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Tables;
@@ -119,6 +120,18 @@ internal static class StoredKinds
         ToRecord = c => new() { PrivateCa = c }, FromRecord = record => record.PrivateCa, Part = StateParts.Certificates,
     };
 
+    internal static readonly StoredKind<string, Alert> Alerts = new()
+    {
+        Key = a => a.Key, Get = state => state.Alerts, Set = (state, table) => state with { Alerts = table },
+        ToRecord = a => new() { Alert = a }, FromRecord = record => record.Alert, IsWatched = true,
+    };
+
+    internal static readonly StoredKind<ulong, Notification> Notifications = new()
+    {
+        Key = n => n.Number, Get = state => state.Notifications, Set = (state, table) => state with { Notifications = table },
+        ToRecord = n => new() { Notification = n }, FromRecord = record => record.Notification, Part = StateParts.Notifications,
+    };
+
     internal static readonly StoredKind<int, CommandPart> CommandParts = new()
     {
         Key = p => p.Number, Get = state => state.CommandParts, Set = (state, table) => state with { CommandParts = table },
@@ -142,6 +155,6 @@ internal static class StoredKinds
     [
         Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins, CommandParts,
         RetiredPayloads, ServiceHistories, StackHistories, Volumes, ClusterVolumes, SiteCertificates, AcmeAccounts, PrivateCas,
-        Users, UserAuthorities,
+        Users, UserAuthorities, Alerts, Notifications,
     ];
 }

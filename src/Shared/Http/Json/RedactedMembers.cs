@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -44,6 +45,7 @@ public static class RedactedMembers
             "JoinTokens" => (_, _) => null,
             "Users" when owner == typeof(BasicAuthConfig) => (_, value) => ((IReadOnlyList<string>)value).Select(_ => Hidden).ToList(),
             "To" when owner == typeof(VolumeBackupPolicy) => (_, _) => Hidden,
+            "Url" when owner == typeof(WebhookReceiver) => (_, _) => Hidden,
             "Before" or "After" when owner == typeof(ChangedSetting) =>
                 (setting, value) => IsShown((ChangedSetting)setting) ? value : null,
             _ => null,

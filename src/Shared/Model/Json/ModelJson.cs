@@ -235,6 +235,7 @@ internal sealed partial class ShortJsonContext : JsonSerializerContext;
 [JsonSerializable(typeof(Dictionary<string, string>))]
 [JsonSerializable(typeof(string))]
 [JsonSerializable(typeof(IReadOnlyList<Users.ClusterUser>))]
+[JsonSerializable(typeof(Alerts.AlertOverview))]
 [JsonSerializable(typeof(Users.UserRequest))]
 [JsonSerializable(typeof(Users.UserCredentials))]
 [JsonSerializable(typeof(RegistrySpec))]

@@ -180,6 +180,12 @@ public static class ClusterCapabilities
         StoredMembers = ["Spec.Backup"],
     });
 
+    public static ClusterCapability Notifications { get; } = Add(new("a receiver of alerts", Release11, Managers)
+    {
+        StoredMembers =
+            ["Spec.Notifications", "snapshot.Alert", "snapshot.Notification", "(kind=alerts-edit)", "(kind=notification-confirm)"],
+    });
+
     public static ClusterCapability NodePenalties { get; } = Add(new("the memory of nodes' failures", Release11, Managers)
     {
         StoredMembers = ["Penalties"],

@@ -53,6 +53,7 @@ public static class SwarmValidation
     private static void Spec(SwarmSpec spec, string path, ProblemCollector found)
     {
         ProxyValidation.Check(found, spec, path);
+        NotificationValidation.Check(found, spec.Notifications, path + "Notifications");
         found.When(spec.Dispatcher.HeartbeatPeriod < TimeSpan.FromMilliseconds(100), path + "Dispatcher.HeartbeatPeriod",
             "the heartbeat period must be at least 100ms");
         found.When(spec.Dispatcher.NodeLostAfter < TimeSpan.FromSeconds(1), path + "Dispatcher.NodeLostAfter",

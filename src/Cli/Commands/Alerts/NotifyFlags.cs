@@ -1,0 +1,73 @@
+using System.CommandLine;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Alerts;
+
+namespace Orchestrator.Cli.Commands.Alerts;
+
+/// <summary>The flags of <c>swarm update</c> for notifications. A flag that is absent changes nothing.</summary>
+internal sealed class NotifyFlags
+{
+    private const string Off = "none";
+
+    private readonly Option<string[]> urls = Flags.List(
+        "--notify", $"Send alerts to these webhooks, as json, slack, discord or ntfy ({Off}: stop)", "[format=]url");
+    private readonly Option<string?> after = Flags.Text(
+        "--notify-after", "Time that a problem lasts before its alert fires (default 30s)", "duration");
+    private readonly Option<string?> name = Flags.Text("--notify-name", "Name of the cluster in notifications (default orch)");
+
+    internal IEnumerable<Option> All => [urls, after, name];
+
+    /// <summary>Without a format, the URL's host decides. No message repeats the URL, because it is a credential.</summary>
+    internal static WebhookReceiver ParseReceiver(string text)
+    {
+        if (text.Split('=', 2) is [var word, var rest] && word.All(char.IsAsciiLetter))
+        {
+            return Enum.TryParse<WebhookFormat>(word, ignoreCase: true, out var named)
+                ? new() { Url = rest, Format = named }
+                : throw new CommandException($"--notify: unknown format '{word}': use json, slack, discord or ntfy");
+        }
+
+        var format = (Uri.TryCreate(text, UriKind.Absolute, out var url) ? url.Host.Split('.') : []) switch
+        {
+            ["hooks", "slack", "com"] => WebhookFormat.Slack,
+            [.., "discord" or "discordapp", "com"] => WebhookFormat.Discord,
+            ["ntfy", ..] => WebhookFormat.Ntfy,
+            _ => WebhookFormat.Json,
+        };
+        return new() { Url = text, Format = format };
+    }
+
+    internal SwarmSpec Apply(Invocation call, SwarmSpec spec)
+    {
+        if (!All.Any(call.Has))
+            return spec;
+        if (call.Get(urls) is [Off])
+            return spec with { Notifications = new() };
+        var old = spec.Notifications ?? new();
+        var config = new NotificationConfig
+        {
+            Receivers = call.Has(urls) ? [.. call.Get(urls)!.Select(ParseReceiver)] : old.Receivers,
+            After = FlagValues.Parse(call, after, Compose.Values.GoDurations.Parse) switch
+            {
+                { Ticks: 0 } => throw new CommandException("--notify-after must be from 1s to 1h"),
+                var given => given ?? old.After,
+            },
+            ClusterName = call.Get(name) ?? old.ClusterName,
+        };
+        return config.Receivers.Count == 0
+            ? throw new CommandException("the cluster has no receiver of alerts: name one with --notify URL")
+            : spec with { Notifications = config };
+    }
+
+    /// <summary>Tests new receivers. One that fails stays set: it may be a service that has yet to be deployed.</summary>
+    /// <exception cref="CommandException">The manager has dropped the settings, as releases before 0.11.0 do.</exception>
+    internal async Task VerifyAsync(Invocation call, CancellationToken stop)
+    {
+        if (!call.Has(urls) || call.Get(urls) is [Off])
+            return;
+        if ((await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Notifications is null)
+            throw new CommandException("--notify had no effect: it needs orch 0.11.0 on every manager");
+        foreach (var result in await AlertCommands.TestAsync(call, stop))
+            await call.Shell.Error.WriteLineAsync((result.Error is null ? "" : "WARNING: ") + AlertCommands.Describe(result));
+    }
+}

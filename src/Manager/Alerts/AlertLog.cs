@@ -1,0 +1,9 @@
+using Microsoft.Extensions.Logging;
+
+namespace Orchestrator.Manager.Alerts;
+
+internal static partial class AlertLog
+{
+    [LoggerMessage(1, LogLevel.Warning, "The receiver of alerts at {Host} has not taken a notification: {Reason}")]
+    public static partial void NotDelivered(this ILogger log, string host, string reason);
+}

@@ -1,0 +1,89 @@
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Alerts;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Manager.State.Apply;
+
+/// <summary>Applies changes of alerts. One entry writes an alert and its notification, so neither exists alone.</summary>
+internal static class AlertSteps
+{
+    internal static void Edit(Draft draft, EditAlerts command)
+    {
+        if (draft.Swarm!.Spec.Notifications is not { } config)
+            return;
+        var (firing, resolved) = (new List<Alert>(), new List<Alert>());
+        foreach (var ended in command.Resolved)
+        {
+            if (!draft.State.Alerts.TryGetValue(ended.Key, out var stored))
+                continue;
+            resolved.Add(stored with { Until = ended.Until });
+            draft.Remove(StoredKinds.Alerts, ended.Key);
+        }
+
+        foreach (var alert in command.Firing)
+        {
+            var stored = draft.State.Alerts.GetValueOrDefault(alert.Key);
+            if (stored is not null && (stored.IsCritical || !alert.IsCritical))
+                continue;
+            firing.Add(alert with { Since = stored?.Since ?? alert.Since });
+            draft.Put(StoredKinds.Alerts, firing[^1]);
+        }
+
+        Enqueue(draft, firing, resolved, ReceiverIds(config));
+    }
+
+    internal static void Confirm(Draft draft, ConfirmNotification command)
+    {
+        if (draft.State.Notifications.TryGetValue(command.Number, out var stored))
+            RemoveReceivers(draft, stored, [command.Receiver]);
+    }
+
+    /// <summary>
+    /// Returns the spec to store. A new receiver gets the alerts that fire, so that it sees no end without a beginning. A removed one
+    /// gets nothing more.
+    /// </summary>
+    internal static SwarmSpec ChangeReceivers(Draft draft, SwarmSpec wanted, SwarmSpec old)
+    {
+        if (wanted.Notifications is not { } config || !draft.Has(ClusterCapabilities.Notifications))
+            return wanted with { Notifications = old.Notifications };
+        var (before, after) = (ReceiverIds(old.Notifications), ReceiverIds(config));
+        foreach (var stored in draft.State.Notifications.Values)
+            RemoveReceivers(draft, stored, before.Except(after, StringComparer.Ordinal));
+        Enqueue(draft, [.. draft.State.Alerts.Values], [], [.. after.Except(before, StringComparer.Ordinal)]);
+        if (after.Count > 0)
+            return wanted;
+        foreach (var key in draft.State.Alerts.Keys)
+            draft.Remove(StoredKinds.Alerts, key);
+        return wanted with { Notifications = null };
+    }
+
+    private static List<string> ReceiverIds(NotificationConfig? config) =>
+        [.. (config?.Receivers ?? []).OfType<WebhookReceiver>().Select(receiver => receiver.Id)];
+
+    private static void RemoveReceivers(Draft draft, Notification stored, IEnumerable<string> done)
+    {
+        var left = stored.Receivers.Except(done, StringComparer.Ordinal).ToList();
+        if (left.Count == 0)
+            draft.Remove(StoredKinds.Notifications, stored.Number);
+        else if (left.Count < stored.Receivers.Count)
+            draft.Put(StoredKinds.Notifications, stored with { Receivers = left });
+    }
+
+    private static void Enqueue(Draft draft, List<Alert> firing, List<Alert> resolved, List<string> receivers)
+    {
+        if (receivers.Count == 0 || firing.Count + resolved.Count == 0)
+            return;
+        if (draft.State.Notifications.Count >= Notification.MaxPending)
+            draft.Remove(StoredKinds.Notifications, draft.State.Notifications.Keys.First());
+        draft.Put(StoredKinds.Notifications, new Notification(draft.Version.Index, draft.At)
+        {
+            Firing = Listed(firing), MoreFiring = Math.Max(0, firing.Count - Notification.MaxListed),
+            Resolved = Listed(resolved), MoreResolved = Math.Max(0, resolved.Count - Notification.MaxListed),
+            Receivers = receivers,
+        });
+    }
+
+    private static List<Alert> Listed(List<Alert> alerts) => [.. AlertKeys.InOrder(alerts).Take(Notification.MaxListed)];
+}

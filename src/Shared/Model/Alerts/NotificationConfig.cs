@@ -1,0 +1,46 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
+
+namespace Orchestrator.Shared.Model.Alerts;
+
+/// <summary>The webhooks that receive the cluster's alerts.</summary>
+public sealed record NotificationConfig
+{
+    public const int MaxReceivers = 10;
+
+    public IReadOnlyList<WebhookReceiver> Receivers { get; init => field = value ?? []; } = [];
+
+    /// <summary>The time for which a problem lasts before its alert fires, and is absent before the alert is resolved.</summary>
+    [JsonConverter(typeof(NanosecondsConverter))]
+    public TimeSpan After { get => field == TimeSpan.Zero ? TimeSpan.FromSeconds(30) : field; init; }
+
+    /// <summary>The cluster's name in notifications; null: <c>orch</c>.</summary>
+    public string? ClusterName { get; init; }
+}
+
+/// <summary>A webhook. Its URL is a credential: only <see cref="Host"/> may be shown or logged.</summary>
+public sealed record WebhookReceiver
+{
+    public string Url { get => field ?? ""; init; } = "";
+
+    public WebhookFormat Format { get; init; }
+
+    /// <summary>Stands for the receiver in the state and in conditions.</summary>
+    [JsonIgnore] public string Id => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Url)), 0, 6);
+
+    [JsonIgnore] public string Host => Uri.TryCreate(Url, UriKind.Absolute, out var url) ? url.Authority : "";
+
+    public override string ToString() => Host;
+}
+
+/// <summary>The form of a webhook's request.</summary>
+[JsonConverter(typeof(StrictEnumConverter<WebhookFormat>))]
+public enum WebhookFormat
+{
+    [JsonStringEnumMemberName("json")] Json,
+    [JsonStringEnumMemberName("slack")] Slack,
+    [JsonStringEnumMemberName("discord")] Discord,
+    [JsonStringEnumMemberName("ntfy")] Ntfy,
+}

@@ -1,0 +1,139 @@
+using System.Net;
+using System.Text.Json;
+using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Manager.Alerts;
+using Orchestrator.Manager.Leadership;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.Webhooks;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Alerts;
+using Orchestrator.Tests.Simulation.Control;
+using Orchestrator.Tests.Simulation.Liveness;
+
+namespace Orchestrator.Tests.Simulation.Alerts;
+
+/// <summary>A request that a receiver has taken. Its alerts are written as <c>STATUS SEVERITY SUMMARY</c>.</summary>
+internal sealed record Delivery(string Host, DateTimeOffset At, string Id, string[] Alerts, int Omitted, string Body);
+
+/// <summary>Two managers with the loops of alerts, four nodes and the receivers, all in virtual time.</summary>
+internal sealed class AlertLab
+{
+    internal const string First = "first.example", Second = "second.example";
+
+    private readonly World world = new();
+    private readonly SharedLog log;
+    private readonly List<(SharedLog.Replica Seat, DeliveryLoop Deliveries)> managers = [];
+
+    internal AlertLab(params string[] hosts)
+    {
+        log = new(world.Time, new(1));
+        Boot(1);
+        Boot(2);
+        log.Elect(managers[0].Seat);
+        Do(new InitSwarm(new() { Id = "swarm" }, Sites.Node(1)) { At = Now });
+        foreach (var number in Enumerable.Range(2, 3))
+            Do(new JoinNode(Sites.Node(number)) { At = Now });
+        Configure(hosts);
+    }
+
+    internal List<Delivery> Taken { get; } = [];
+
+    /// <summary>The times of all requests.</summary>
+    internal List<DateTimeOffset> Attempts { get; } = [];
+
+    /// <summary>The response of a host; null: it hangs.</summary>
+    internal Func<string, HttpResponseMessage?> Respond { get; set; } = _ => new(HttpStatusCode.OK);
+
+    /// <summary>The number of the three voters that are reachable. Without a majority they have no leader.</summary>
+    internal int Reachable { get; set; } = 3;
+
+    internal ClusterState State => log.Leader!.Cluster.Current;
+
+    internal DateTimeOffset Now => world.Time.GetUtcNow();
+
+    internal IEnumerable<string> Conditions => managers.SelectMany(m => m.Deliveries.Failures).Select(failure => failure.Message);
+
+    internal IEnumerable<string> Lines(string host = First) => Taken.Where(d => d.Host == host).SelectMany(d => d.Alerts);
+
+    internal void Do(Command command) =>
+        Assert.Null(world.Run(() => log.Leader!.Cluster.ProposeAsync(command, CancellationToken.None), TimeSpan.FromMinutes(1)).Refusal);
+
+    internal void Configure(params string[] hosts)
+    {
+        var config = new NotificationConfig { Receivers = [.. hosts.Select(host => new WebhookReceiver { Url = $"https://{host}/key" })] };
+        Do(new UpdateSwarm(State.Swarm!.Version.Index, State.Swarm.Spec with { Notifications = config }) { At = Now });
+    }
+
+    internal void SetNode(int number, NodeState state) =>
+        Do(new SetNodeState(new($"node-{number}"), state, "", state == NodeState.Down ? Now : null) { At = Now });
+
+    internal void RunFor(double seconds) => world.RunUntil(() => false, TimeSpan.FromSeconds(seconds));
+
+    internal void ChangeLeader() => world.Post(_ => log.Elect(managers.First(manager => manager.Seat != log.Leader).Seat), null);
+
+    private ManagersView View(int self) => new(
+        new($"node-{self}"), Reachable > 1 ? new("node-1") : default(NodeId?),
+        [.. Enumerable.Range(1, 3).Select(n => new ManagerMember(new((ulong)n), new($"node-{n}"), Votes: true, n <= Reachable))])
+    {
+        Statuses = [new(new("node-1"), MemberState.Reachable, Now, ""), new(new("node-2"), MemberState.Reachable, Now, "")],
+    };
+
+    private void Boot(int number)
+    {
+        var cluster = new Cluster((ulong)number);
+        var seat = log.Join(new((ulong)number), cluster);
+        cluster.ProposeThrough(seat);
+        var sender = new WebhookSender(world.Time) { Connect = () => new Handler(this) };
+        var deliveries = new DeliveryLoop(cluster, sender, world.Time, NullLogger.Instance);
+        managers.Add((seat, deliveries));
+        var alerts = new AlertLoop(cluster, () => View(number), world.Time);
+        var loops = new LeaderLoops(
+            seat, [("alerts", s => CheckedAsync(alerts.RunAsync, s)), ("notifications", s => CheckedAsync(deliveries.RunAsync, s))],
+            world.Time, NullLogger.Instance);
+        var leaderLoss = new LeaderLossLoop(cluster, () => View(number), sender, world.Time, NullLogger.Instance);
+        world.Post(_ => _ = loops.RunAsync(CancellationToken.None), null);
+        world.Post(_ => _ = CheckedAsync(leaderLoss.RunAsync, CancellationToken.None), null);
+    }
+
+    /// <summary>The leader would start a loop that throws again, and hide the fault.</summary>
+    private async Task CheckedAsync(Func<CancellationToken, Task> run, CancellationToken stop)
+    {
+        try
+        {
+            await run(stop);
+        }
+        catch (Exception fault) when (!stop.IsCancellationRequested)
+        {
+            world.Post(_ => Assert.Fail(fault.ToString()), null);
+        }
+    }
+
+    private async Task<HttpResponseMessage> ReceiveAsync(HttpRequestMessage request, CancellationToken stop)
+    {
+        Attempts.Add(Now);
+        var response = Respond(request.RequestUri!.Host);
+        if (response is { IsSuccessStatusCode: true })
+        {
+            using var json = JsonDocument.Parse(await request.Content!.ReadAsByteArrayAsync(stop));
+            var root = json.RootElement;
+            string[] alerts =
+            [
+                .. root.GetProperty("alerts").EnumerateArray()
+                    .Select(a => $"{a.GetProperty("status")} {a.GetProperty("severity")} {a.GetProperty("summary")}"),
+            ];
+            Taken.Add(new(
+                request.RequestUri.Host, Now, request.Headers.GetValues("Idempotency-Key").Single(), alerts,
+                root.GetProperty("omitted").GetInt32(), root.GetRawText()));
+        }
+
+        await Task.Delay(response is null ? Timeout.InfiniteTimeSpan : TimeSpan.FromMilliseconds(200), world.Time, stop);
+        return response!;
+    }
+
+    private sealed class Handler(AlertLab lab) : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            lab.ReceiveAsync(request, cancellationToken);
+    }
+}
