@@ -13,7 +13,7 @@ Packager: @MAINTAINER@
 AutoReqProv: no
 Requires: @LIBRARIES@
 Requires(post): /usr/sbin/groupadd
-Recommends: ca-certificates, kmod, restic >= 0.14
+Recommends: ca-certificates, kmod, restic >= 0.14, tzdata
 Suggests: bash-completion, git, openssh-clients
 
 %description

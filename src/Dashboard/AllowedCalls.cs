@@ -33,6 +33,7 @@ internal static class AllowedCalls
         "POST /api/services/{id}/update", "DELETE /api/services/{id}",
         "POST /api/orch/services/{id}/rollback", "POST /api/orch/stacks/{name}/rollback",
         "POST /api/orch/services/{id}/pause", "POST /api/orch/services/{id}/resume", "POST /api/orch/services/{id}/promote",
+        "POST /api/orch/services/{id}/run",
         "POST /api/nodes/{id}/update", "DELETE /api/nodes/{id}",
         "POST /api/orch/volumes/{name}/move", "POST /api/orch/volumes/{name}/abandon", "POST /api/orch/volumes/{name}/backup",
         "GET /api/orch/volumes/{name}/snapshots", "POST /api/orch/volumes/{name}/restore", "POST /api/orch/swarm/snapshots",

@@ -66,6 +66,7 @@ internal sealed record ComposeService
     public IReadOnlyList<ComposeDependency> DependsOn { get; init; } = [];
     public CanaryConfig? Canary { get; init; }
     public bool StableAddresses { get; init; }
+    public JobSchedule? Schedule { get; init; }
     public IReadOnlyList<ComposeRoute> Routes { get; init; } = [];
 }
 

@@ -32,6 +32,12 @@ public static class ClusterEvents
                     publish(condition);
             }
 
+            if (change.After is Service { ScheduleStatus: { } runs } job)
+            {
+                foreach (var (action, attributes) in RunEventPlan.List((change.Before as Service)?.ScheduleStatus, runs))
+                    publish(Message("service", action, job.Id.Value, job.Spec.Name, attributes));
+            }
+
             if (change.After is OwnedVolume volume)
             {
                 foreach (var (action, attributes) in VolumeEventPlan.List(change.State, change.Before as OwnedVolume, volume))

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.Api;
 
@@ -18,7 +19,8 @@ internal sealed class LogApi(ClusterAccess access, LoggedTasks sent, TimeProvide
         router.Map("GET", "/services/{id}/logs", Permission.ReadStack, r =>
         {
             var service = ClusterLookup.Service(access.StateFor(r), r.Argument("id"));
-            return RespondAsync(r, service.Spec.TaskTemplate.ContainerSpec?.Tty ?? false, new(service.Id));
+            var scope = new LogScope(service.Id) { Run = r.OptionalNumber("run") is { } number ? IterationOf(service, number) : null };
+            return RespondAsync(r, service.Spec.TaskTemplate.ContainerSpec?.Tty ?? false, scope);
         });
         router.Map("GET", "/tasks/{id}/logs", Permission.ReadStack, r =>
         {
@@ -26,6 +28,14 @@ internal sealed class LogApi(ClusterAccess access, LoggedTasks sent, TimeProvide
             return RespondAsync(r, task.Spec.ContainerSpec?.Tty ?? false, new(task.ServiceId, task.Id));
         });
     }
+
+    private static ObjectVersion IterationOf(Service job, ulong number) =>
+        job.ScheduleStatus?.Runs.FirstOrDefault(run => (ulong)run.Number == number) switch
+        {
+            null => throw new ApiException(404, $"service {job.Spec.Name} has no run {number} in its history"),
+            { JobIteration: { } iteration } => iteration,
+            var run => throw new ApiException(409, $"{job.Spec.Name} has no log of this run: {ScheduleText.Describe(run)}"),
+        };
 
     private async Task RespondAsync(ApiRequest request, bool tty, LogScope scope)
     {

@@ -10,7 +10,10 @@ using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Api;
 
-/// <summary>Follows the logs of all current tasks at once, and of tasks that are created later, until the client disconnects.</summary>
+/// <summary>
+/// Follows the logs of all current tasks at once, and of tasks that are created later, until the client disconnects. The logs of a job's
+/// run end with the last line of its tasks.
+/// </summary>
 internal sealed class LogFollower(ICluster cluster, ITaskLogs logs, LogScope scope, LogQuery query, LoopServices services)
 {
     /// <summary>The delay before a node that did not respond is asked again.</summary>
@@ -41,18 +44,9 @@ internal sealed class LogFollower(ICluster cluster, ITaskLogs logs, LogScope sco
     {
         try
         {
-            // The watch begins before the state is read, so that no task is missed in between.
-            await using var changes = cluster.WatchAsync(leaving).GetAsyncEnumerator(leaving);
-            var change = changes.MoveNextAsync();
-            Begin(scope.Tasks(cluster.Current), query, leaving);
-            var withoutTail = query with { Tail = null }; // of a task that starts during the call, every line is new
-            while (await change)
-            {
-                if (changes.Current.After is ServiceTask task && scope.Includes(task))
-                    Begin([task], withoutTail, leaving);
-                change = changes.MoveNextAsync();
-            }
-
+            await BeginReadersAsync(leaving);
+            if (scope.HasEnded(cluster.Current))
+                await Task.WhenAll(readers.Values);
             lines.Writer.TryComplete();
         }
         catch (OperationCanceledException) when (leaving.IsCancellationRequested)
@@ -67,6 +61,29 @@ internal sealed class LogFollower(ICluster cluster, ITaskLogs logs, LogScope sco
         {
             await Task.WhenAll(readers.Values);
         }
+    }
+
+    /// <summary>Returns when the scope gets no further task, or the manager stops.</summary>
+    private async Task BeginReadersAsync(CancellationToken leaving)
+    {
+        // The watch begins before the state is read, so that no task is missed in between.
+        using var watching = CancellationTokenSource.CreateLinkedTokenSource(leaving);
+        await using var changes = cluster.WatchAsync(watching.Token).GetAsyncEnumerator(watching.Token);
+        var change = changes.MoveNextAsync().AsTask();
+        Begin(scope.Tasks(cluster.Current), query, leaving);
+        var withoutTail = query with { Tail = null }; // of a task that starts during the call, every line is new
+        while (!scope.HasEnded(cluster.Current))
+        {
+            if (!await change)
+                return;
+            if (changes.Current.After is ServiceTask task && scope.Includes(task))
+                Begin([task], withoutTail, leaving);
+            change = changes.MoveNextAsync().AsTask();
+        }
+
+        await watching.CancelAsync();
+        await ((Task)change).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        Begin(scope.Tasks(cluster.Current), withoutTail, leaving);
     }
 
     private void Begin(IEnumerable<ServiceTask> tasks, LogQuery from, CancellationToken leaving)
@@ -105,7 +122,7 @@ internal sealed class LogFollower(ICluster cluster, ITaskLogs logs, LogScope sco
                     if (!reported)
                         await ReportAsync(task, failure, leaving);
                     reported = true;
-                    if (failure is not NodeSilentException)
+                    if (failure is not NodeSilentException || scope.HasEnded(cluster.Current))
                         return;
                 }
 

@@ -22,10 +22,10 @@ internal sealed class NextAttempts(ClusterState state)
         if (slot is not [.., var newest] || newest.Id != task.Id)
             return task;
         if (RestartRule.WantsAnother(task, slot))
-            return At(task, task.UpdatedAt + RestartRule.Delay(task));
+            return service.ScheduleStatus is { Running: null } ? task : At(task, task.UpdatedAt + RestartRule.Delay(task));
         var policy = task.Spec.RestartPolicy ?? new();
-        var why = policy.Condition == RestartCondition.None
-            ? "the restart condition is none"
+        var why = policy.Condition == RestartCondition.None ? "the restart condition is none"
+            : RestartRule.HasSingleAttempt(task) ? "a run is retried only with max_attempts"
             : $"{policy.MaxAttempts} of {policy.MaxAttempts} restart attempts are used up";
         return task with { Status = task.Status with { GivenUp = why } };
     }

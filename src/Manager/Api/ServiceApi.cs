@@ -22,6 +22,7 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         router.Map("GET", "/services/{id}", Permission.ReadStack, InspectAsync);
         router.Map("DELETE", "/services/{id}", Permission.Deploy, RemoveAsync);
         router.Map("POST", "/services/{id}/update", Permission.Deploy, UpdateAsync);
+        router.Map("POST", "/orch/services/{id}/run", Permission.Deploy, RunAsync);
         router.Map("POST", "/orch/services/{id}/pause", Permission.Deploy, request => ControlAsync(request, UpdateAction.Pause));
         router.Map("POST", "/orch/services/{id}/resume", Permission.Deploy, request => ControlAsync(request, UpdateAction.Resume));
         router.Map("POST", "/orch/services/{id}/promote", Permission.Deploy, request => ControlAsync(request, UpdateAction.Promote));
@@ -146,6 +147,15 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         var service = ClusterLookup.Service(access.StateFor(request), request.Argument("id"));
         await access.ProposeAsync(new ControlUpdate(service.Id, action) { At = access.Now }, request);
         await request.ReplyAsync(204);
+    }
+
+    private async Task RunAsync(ApiRequest request)
+    {
+        var job = ClusterLookup.Service(access.StateFor(request), request.Argument("id"));
+        var outcome = await access.ProposeAsync(new RunJob(job.Id) { At = access.Now }, request);
+        var run = access.State.Services.GetValueOrDefault(job.Id)?.ScheduleStatus?.Runs
+            .FirstOrDefault(one => one.JobIteration?.Index == outcome.Index);
+        await request.ReplyAsync(run ?? throw new ApiException(409, $"job {job.Spec.Name} was changed or removed during the request"), 201);
     }
 
     private async Task RemoveAsync(ApiRequest request)

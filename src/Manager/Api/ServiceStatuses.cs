@@ -40,7 +40,7 @@ internal sealed class ServiceStatuses(ClusterState state)
             {
                 { Global: not null } => (ulong)(live - Leaving(service.Id)),
                 { GlobalJob: not null } => (ulong)slots,
-                { ReplicatedJob: { } job } => job.MaxConcurrent ?? 1,
+                { ReplicatedJob: { } job } => service.ScheduleStatus is { Running: null } ? 0 : job.MaxConcurrent ?? 1,
                 _ => replicas - Math.Min((ulong)doneSlots, replicas),
             },
             CompletedTasks = (ulong)(mode.IsJob ? complete : doneSlots),

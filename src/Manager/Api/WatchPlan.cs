@@ -139,7 +139,8 @@ internal static class WatchPlan
 
     /// <summary>Compares the members of a service that filters and next attempts read.</summary>
     private static bool IsSameForTasks(Service? a, Service? b) =>
-        ReferenceEquals(a?.Spec, b?.Spec) && a?.PendingDelete == b?.PendingDelete && a?.JobStatus == b?.JobStatus;
+        ReferenceEquals(a?.Spec, b?.Spec) && a?.PendingDelete == b?.PendingDelete && a?.JobStatus == b?.JobStatus
+        && a?.ScheduleStatus?.Running == b?.ScheduleStatus?.Running;
 
     private static Service Shown((Service Stored, ServiceStatus Status) service) => service.Stored with { ServiceStatus = service.Status };
 

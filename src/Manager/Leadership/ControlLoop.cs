@@ -14,6 +14,9 @@ internal sealed class ControlLoop
     /// <summary>The pause after a proposal that was not accepted: leadership is about to change or to be confirmed.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>The longest sleep while a job waits for its schedule: a timer does not notice that the clock was set.</summary>
+    internal static readonly TimeSpan ClockCheck = TimeSpan.FromSeconds(10);
+
     private readonly Cluster cluster;
     private readonly TimeProvider time;
     private readonly IdSource ids;
@@ -40,12 +43,17 @@ internal sealed class ControlLoop
         var waiter = new StateWaiter(cluster, StateParts.Members | StateParts.Work, time);
         var queue = new WorkQueue();
         var leadsSince = cluster.Clock.BeginTerm(cluster.Current, time);
+        var before = leadsSince;
         try
         {
             while (true)
             {
                 stop.ThrowIfCancellationRequested();
-                var (state, now) = (cluster.Current with { LeadsSince = leadsSince }, cluster.Clock.Now(time));
+                var (current, (now, lead)) = (cluster.Current, cluster.Clock.Read(time));
+
+                // The leader's clock goes back only after it was far ahead. Periods then begin again, as with a new leader.
+                (leadsSince, before) = (now < before ? now : leadsSince, now);
+                var state = current with { LeadsSince = leadsSince, ClockLead = lead };
                 var decision = ControlTurn.Plan(queue, state, now, ids, quarantine);
                 if (decision.Commands.Count > 0)
                 {
@@ -58,7 +66,8 @@ internal sealed class ControlLoop
                 else
                 {
                     BeforeSleep?.Invoke(state, now, decision.WakeAt);
-                    await waiter.WaitAsync(state, decision.WakeAt - now, stop);
+                    var sleep = decision.WakeAt - now;
+                    await waiter.WaitAsync(state, queue.WaitsForHostTime && sleep > ClockCheck ? ClockCheck : sleep, stop);
                 }
             }
         }

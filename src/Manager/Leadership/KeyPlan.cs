@@ -138,8 +138,13 @@ internal static class KeyPlan
         || !ReferenceEquals(before.FormerPorts, after.FormerPorts)
         || before.Spec.UpdateConfig != after.Spec.UpdateConfig || before.Spec.RollbackConfig != after.Spec.RollbackConfig
         || before.JobStatus?.JobIteration != after.JobStatus?.JobIteration || UpdatePhase(before) != UpdatePhase(after)
+        || RunPhase(before) != RunPhase(after)
         || KeptAddresses.AreStable(before.Spec) != KeptAddresses.AreStable(after.Spec)
         || before.UpdatesPaused != after.UpdatesPaused || CanaryLabels.Effective(before.Spec) != CanaryLabels.Effective(after.Spec);
+
+    /// <summary>The part of a job's runs that its slots read.</summary>
+    private static (int? Running, ulong? FirstKept)? RunPhase(Service service) =>
+        service.ScheduleStatus is { } status ? (status.Running?.Number, RunSlotPlan.FirstKept(status)) : null;
 
     /// <summary>The part of the status that slots read. A completed update is the same for them as none.</summary>
     private static UpdateStatus? UpdatePhase(Service service) =>

@@ -5,6 +5,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Leadership;
 
@@ -76,7 +77,7 @@ internal sealed class ServiceOrchestrator(WorkQueue queue, DateTimeOffset now, I
     {
         var (progress, progressChanges) = SlotProgress.Compute(slot);
         work.Update.Record(slot.Id, progress);
-        if (slot.Service.Spec.Mode.ReplicatedJob is not null)
+        if (slot.Service.Spec.Mode.IsJob)
             work.Job.Record(slot);
         if (Decision.Earlier(decision.WakeAt, progressChanges) is { } wake)
             queue.AddAt(wake, new SlotKey(work.Id, slot.Id));
@@ -100,10 +101,25 @@ internal sealed class ServiceOrchestrator(WorkQueue queue, DateTimeOffset now, I
         }
     }
 
+    /// <summary>Runs end and start before the schedule is read, so that a run that has finished is no overlap.</summary>
+    private IReadOnlyList<Command> PlanRuns(ServiceContext context, ServiceWork work)
+    {
+        var schedule = ScheduleLabels.Effective(context.Service.Spec);
+        var runs = JobRunPlan.Plan(context, work.Job, schedule);
+        queue.AddAt(runs.WakeAt, new ServiceKey(work.Id));
+        if (runs.Commands.Count > 0 || schedule is null)
+            return runs.Commands;
+        var times = JobSchedulePlan.Plan(context, schedule);
+        queue.AddAtHostTime(times.WakeAt, new ServiceKey(work.Id));
+        return times.Commands;
+    }
+
     private IReadOnlyList<Command> PlanService(ServiceContext context, ServiceWork work, int maxTasks)
     {
         if (context.Service.PendingDelete)
             return context.State.Tasks.IndexFor(work.Id).Counts.All == 0 ? [new DeleteServices([work.Id]) { At = now }] : [];
+        if (context.Service.ScheduleStatus is not null && PlanRuns(context, work) is var runs && (runs.Count > 0 || context.IsBetweenRuns))
+            return runs;
         if (context.Service.Spec.Mode.ReplicatedJob is not null)
             return SlotDecision.ToCommands(JobPlan.Plan(context, work.Job, maxTasks), now);
         if (context.Service.Spec.Mode.Replicated is not null && Scale(context, work, maxTasks) is [_, ..] scaling)

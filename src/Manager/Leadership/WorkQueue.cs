@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Orchestrator.Manager.Scheduling;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 
@@ -23,6 +24,10 @@ internal sealed class WorkQueue
     private readonly Dictionary<Resource, HashSet<WorkKey>> waiters = [];
     private readonly WakeTimes<WorkKey> timers = new();
 
+    /// <summary>The times of schedules. They are of the host's clock, which may go back.</summary>
+    private readonly WakeTimes<WorkKey> hostTimers = new();
+    private DateTimeOffset hostTime;
+
     /// <summary>The newest state whose keys are here. During a turn and after it, this is the state that the turn will lead to.</summary>
     internal ClusterState State { get; private set; } = ClusterState.Empty;
 
@@ -36,7 +41,9 @@ internal sealed class WorkQueue
         fresh.Count + busy.Count > 0 || Unaddressed.HasWork || Unplaced.HasWork || AreNetworksDirty || AreAttachmentsDirty
         || Volumes.HasWork;
 
-    internal DateTimeOffset? NextWake => timers.Next;
+    internal DateTimeOffset? NextWake => Decision.Earlier(timers.Next, hostTimers.Next + State.ClockLead);
+
+    internal bool WaitsForHostTime => hostTimers.Next is not null;
 
     /// <summary>Moves to another state, and adds the keys that the difference concerns.</summary>
     internal void Observe(ClusterState state, DateTimeOffset now)
@@ -51,12 +58,24 @@ internal sealed class WorkQueue
     {
         while (timers.TakeDue(now) is { } key)
             Add(key, now);
+
+        // After the clock was set back, any schedule may have an earlier time.
+        var host = now - State.ClockLead;
+        while (hostTimers.TakeDue(host < hostTime ? DateTimeOffset.MaxValue : host) is { } key)
+            Add(key, now);
+        hostTime = host;
     }
 
     internal void AddAt(DateTimeOffset? time, WorkKey key)
     {
         if (time is { } due)
             timers.Set(key, due);
+    }
+
+    internal void AddAtHostTime(DateTimeOffset? time, WorkKey key)
+    {
+        if (time is { } due)
+            hostTimers.Set(key, due);
     }
 
     /// <summary>Adds the key at the next change of the resource.</summary>

@@ -4,7 +4,8 @@ namespace Orchestrator.Manager.Orchestration;
 
 /// <summary>
 /// Runs a replicated job: each of the slots 1 to N has to complete once, and the job says how many run at the same time. A slot that failed
-/// for good is left as it is. A slot is used again when the tasks of earlier runs are gone from it.
+/// for good is left as it is. A slot is used again when the tasks of earlier runs are gone from it; a scheduled or requested run
+/// has waited for that before its start (<see cref="JobRunPlan"/>).
 /// </summary>
 internal static class JobPlan
 {
@@ -16,7 +17,7 @@ internal static class JobPlan
         return
         [
             .. progress.Open.TakeWhile(number => number <= total).Take(free).Select(number => new Slot(context, new(number)))
-                .Where(slot => slot.Former.All(t => t.IsGone)).Take(maxTasks)
+                .Where(slot => context.Service.ScheduleStatus is not null || slot.Former.All(t => t.IsGone)).Take(maxTasks)
                 .Select(slot => new SlotDecision { Create = slot.CreateTask(context.FirstDesiredState) }),
         ];
     }

@@ -27,6 +27,12 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
     internal Service Service => service;
     internal DateTimeOffset Now => now;
 
+    /// <summary>The time by the leader's host, which schedules follow. It is behind <see cref="Now"/> after it was set back.</summary>
+    internal DateTimeOffset HostTime => now - state.ClockLead;
+
+    /// <summary>The service is a job that waits for its schedule or for a request, so it gets no task.</summary>
+    internal bool IsBetweenRuns { get; } = service.ScheduleStatus is { Running: null };
+
     /// <summary>The reason why its tasks may not start yet; null when they may.</summary>
     internal string? HoldsStart { get; } = DependencyConditions.HoldsStart(state, service);
 

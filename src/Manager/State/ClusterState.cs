@@ -30,6 +30,9 @@ public sealed record ClusterState
     /// <summary>The time at which this manager began to lead. Never stored: the control loop sets it in the states that it plans.</summary>
     internal DateTimeOffset LeadsSince { get; init; }
 
+    /// <summary>The time by which the <see cref="LeaderClock"/> is ahead of its host's. Never stored, like the one above.</summary>
+    internal TimeSpan ClockLead { get; init; }
+
     /// <summary>
     /// The start of a period that must not end early. A stored time may be of a former leader, whose clock may have been behind, so such a
     /// period begins again with each leader, as a lease does in etcd.

@@ -7,13 +7,16 @@ namespace Orchestrator.Manager.State;
 internal sealed class LeaderClock
 {
     /// <summary>A time that is further ahead comes from a broken clock. Following it would spoil every later time.</summary>
-    private static readonly TimeSpan MaxLead = TimeSpan.FromDays(2);
+    internal static readonly TimeSpan MaxLead = TimeSpan.FromDays(2);
 
     private readonly Lock guard = new();
     private DateTimeOffset last;
     private TimeSpan lead;
 
-    internal DateTimeOffset Now(TimeProvider time)
+    internal DateTimeOffset Now(TimeProvider time) => Read(time).Now;
+
+    /// <summary>The time, and how far it is ahead of the host's.</summary>
+    internal (DateTimeOffset Now, TimeSpan Lead) Read(TimeProvider time)
     {
         lock (guard)
         {
@@ -22,7 +25,7 @@ internal sealed class LeaderClock
                 lead = TimeSpan.Zero;
             else if (host + lead < last)
                 lead = last - host + TimeSpan.FromTicks(1);
-            return last = host + lead;
+            return (last = host + lead, lead);
         }
     }
 

@@ -16,13 +16,18 @@ public sealed record ServiceExtension
     /// <summary>Labels can say the same: read it through <see cref="Rules.CanaryLabels.Effective"/>.</summary>
     public CanaryConfig? Canary { get; init; }
 
+    /// <summary>Labels can say the same: read it through <see cref="Rules.ScheduleLabels.Effective"/>.</summary>
+    public JobSchedule? Schedule { get; init; }
+
     /// <summary>Each slot keeps its addresses. A label can say the same: read it through <see cref="Rules.KeptAddresses"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool StableAddresses { get; init; }
 
     /// <summary>Labels can say the same: read them through <c>RouteLabels.Effective</c>.</summary>
     public IReadOnlyList<HttpRoute> Routes { get; init => field = value ?? []; } = [];
 
-    [JsonIgnore] public bool IsEmpty => this is { DependsOn.Count: 0, Canary: null, StableAddresses: false, Routes.Count: 0 };
+    [JsonIgnore]
+    public bool IsEmpty =>
+        this is { DependsOn.Count: 0, Canary: null, Schedule: null, StableAddresses: false, Routes.Count: 0 };
 }
 
 /// <summary>The canary of a service's updates: the new version runs in some slots first, and the others wait.</summary>

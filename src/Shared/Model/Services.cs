@@ -20,6 +20,8 @@ public sealed record Service
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool UpdatesPaused { get; init; }
     /// <summary>Set for jobs only.</summary>
     public JobStatus? JobStatus { get; init; }
+    /// <summary>Set for a job that has a schedule, or was run on request. Not in Docker's API.</summary>
+    public ScheduleStatus? ScheduleStatus { get; init; }
     /// <summary>Filled in for <c>GET /services?status=true</c> only; never stored.</summary>
     public ServiceStatus? ServiceStatus { get; init; }
 
@@ -127,6 +129,7 @@ public sealed record JobStatus
 {
     /// <summary>Identifies the run by the log index of the request for it. Each of its tasks carries this value.</summary>
     public ObjectVersion JobIteration { get => field ?? new(0); init; } = new(0);
+    /// <summary>The default value while a job with a schedule waits for its first run.</summary>
     public DateTimeOffset LastExecution { get; init; }
 }
 

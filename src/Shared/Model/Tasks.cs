@@ -55,6 +55,9 @@ public sealed record ServiceTask
     public IReadOnlyList<NetworkAttachment> NetworksAttachments { get; init => field = value ?? []; } = [];
     public ObjectVersion? JobIteration { get; init; }
 
+    /// <summary>The <see cref="JobRun.Number"/> of its run, if that was scheduled or requested; else 0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public int Run { get; init; }
+
     /// <summary>The service's spec version this task was made from.</summary>
     public ObjectVersion? SpecVersion { get; init; }
 

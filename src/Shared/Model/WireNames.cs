@@ -8,6 +8,10 @@ public static class WireNames
 {
     public static string ToWireName(this UpdateState state) => SnakeCase(state.ToString());
 
+    public static string ToWireName(this RunState state) => SnakeCase(state.ToString());
+
+    public static string ToWireName(this RunOverlap overlap) => SnakeCase(overlap.ToString());
+
     public static string ToWireName(this ContainerRunState state) => SnakeCase(state.ToString());
 
     public static string ToWireName(this RevisionCause cause) => SnakeCase(cause.ToString());

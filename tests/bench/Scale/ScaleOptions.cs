@@ -10,6 +10,7 @@ internal sealed record ScaleOptions(int Agents, int Tasks)
           --replicas N       replicas of each service, at most 100000 (1000; with --day 100, on average)
           --networked SHARE  the share of services, from 0 to 1, that have an overlay network (0; with --day 0.3)
           --published SHARE  the share of services that have a network and a published port (0; with --day 0.05)
+          --schedules N      jobs with a daily schedule, created first; their times lie hours after the run (0)
           --reports N        reports of a starting task: 1 running; 2 preparing, running; 3 accepted, starting, running (1)
           --start-rate N     tasks that are created each second (as many as the managers accept)
           --churn SECONDS    the time for which tasks end and nodes leave, after all tasks run (0)
@@ -27,6 +28,7 @@ internal sealed record ScaleOptions(int Agents, int Tasks)
     internal int? Replicas { get; init; }
     internal double? Networked { get; init; }
     internal double? Published { get; init; }
+    internal int Schedules { get; init; }
     internal int Reports { get; init; } = 1;
     internal double StartRate { get; init; } = double.PositiveInfinity;
     internal TimeSpan Churn { get; init; }
@@ -53,6 +55,7 @@ internal sealed record ScaleOptions(int Agents, int Tasks)
                 "--replicas" => options with { Replicas = Count(value, 100_000) },
                 "--networked" => options with { Networked = Number(value, 0, 1) },
                 "--published" => options with { Published = Number(value, 0, 1) },
+                "--schedules" => options with { Schedules = Count(value, 1_000_000) },
                 "--reports" => options with { Reports = Count(value, 3) },
                 "--start-rate" => options with { StartRate = Number(value, 1, 1e9) },
                 "--churn" => options with { Churn = Seconds(value) },

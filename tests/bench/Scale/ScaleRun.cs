@@ -63,6 +63,15 @@ internal sealed class ScaleRun(LoopbackManagers managers, Fleet fleet, ScaleOpti
         var alone = await StartOneReplicaAsync(stop);
         var empty = await ReadManagersAsync();
         Console.WriteLine($"empty cluster: one replica {alone:F1} ms; leader resident {empty[managers.Leader].Resident / 1e6:F0} MB");
+        if (options.Schedules > 0)
+        {
+            await workload.CreateSchedulesAsync(options.Schedules, stop);
+            var withJobs = await StartOneReplicaAsync(stop);
+            empty = await ReadManagersAsync(); // the costs of a task are counted from here
+            var resident = empty[managers.Leader].Resident / 1e6;
+            Console.WriteLine($"{options.Schedules} schedules: one replica {withJobs:F1} ms; leader resident {resident:F0} MB");
+        }
+
         var release = (await managers.Api.GetAsync("version"))["Version"]!.GetValue<string>();
         var results = new List<ScalePoint>();
         foreach (var size in options.Sizes.Where(size => size < options.Tasks).Append(options.Tasks).Order().Distinct())

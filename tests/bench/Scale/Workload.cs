@@ -80,6 +80,18 @@ internal sealed class Workload(LoopbackManagers managers, double networked, doub
         return service;
     }
 
+    /// <summary>Creates jobs whose times are 6 to 18 hours away. The simulated agents would never complete a run.</summary>
+    internal Task CreateSchedulesAsync(int count, CancellationToken stop) => Parallel.ForAsync(
+        0, count, new ParallelOptions { MaxDegreeOfParallelism = 32, CancellationToken = stop }, async (number, cancel) =>
+        {
+            var time = TimeProvider.System.GetUtcNow().AddHours(6).AddMinutes(number % 720);
+            var spec = new WantedService($"job{number}", 1).ToSpec();
+            spec.Remove("UpdateConfig");
+            spec["Mode"] = new JsonObject { ["ReplicatedJob"] = new JsonObject() };
+            spec["Orch"] = new JsonObject { ["Schedule"] = new JsonObject { ["Cron"] = $"{time.Minute} {time.Hour} * * *" } };
+            await managers.Api.PostAsync("services/create", spec).WaitAsync(cancel);
+        });
+
     /// <summary>A subnet with two addresses for each replica, since a task and its replacement may both have one.</summary>
     private string TakeSubnet(int replicas)
     {

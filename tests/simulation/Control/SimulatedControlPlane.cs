@@ -83,6 +83,8 @@ internal sealed class SimulatedControlPlane
 
     internal void RunFor(TimeSpan length) => world.RunUntil(() => false, length);
 
+    internal void SetClock(TimeSpan ahead) => world.Time.Offset = ahead;
+
     internal ServiceId Create(ServiceSpec spec)
     {
         var id = new ServiceId(ids.Next());

@@ -9,7 +9,10 @@ internal sealed class VirtualTime : TimeProvider
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
-    public override DateTimeOffset GetUtcNow() => new(now, TimeSpan.Zero);
+    /// <summary>The time by which the clock was set. Timers and timestamps do not follow it.</summary>
+    internal TimeSpan Offset { get; set; }
+
+    public override DateTimeOffset GetUtcNow() => new(now + Offset.Ticks, TimeSpan.Zero);
 
     public override long GetTimestamp() => now;
 
@@ -23,6 +26,7 @@ internal sealed class VirtualTime : TimeProvider
     /// <summary>Fires the next timer. False when there is none before the end, which becomes now.</summary>
     internal bool JumpToNext(DateTimeOffset end)
     {
+        end -= Offset;
         while (due.TryPeek(out var next, out var at))
         {
             if (at.Due > end.UtcTicks)

@@ -136,6 +136,8 @@ internal sealed class PlanningRun
         foreach (var service in state.Services.Values.Where(s => !s.PendingDelete))
         {
             var slots = state.Tasks.OfService(service.Id).Where(t => t.DesiredState < TaskState.Remove).ToLookup(SlotId.For);
+            if (service.ScheduleStatus is { } runs)
+                Assert.All(slots.SelectMany(s => s).Where(t => t.IsLive), t => Assert.Equal(runs.Running?.JobIteration, t.JobIteration));
             if (service.Spec.Mode.Replicated?.Replicas is { } replicas)
                 Assert.Equal((int)replicas, slots.Count);
         }

@@ -77,6 +77,8 @@ internal sealed class RandomEvents(SeededRandom random, IdSource ids)
         var name = $"s{random.Below(RandomSpecs.Names)}";
         if (state.ServiceIndex.Named(name) is not { } service)
             return new CreateService(new(ids.Next()), specs.Create(name)) { At = at };
+        if (service.Spec.Mode.IsJob && random.Chance(25))
+            return new RunJob(service.Id) { At = at };
         if (random.Chance(12))
             return new ControlUpdate(service.Id, specs.Pick(Enum.GetValues<UpdateAction>())) { At = at };
         return random.Chance(8)

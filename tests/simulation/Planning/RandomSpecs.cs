@@ -36,6 +36,7 @@ internal sealed class RandomSpecs(SeededRandom random)
         14 when !spec.Mode.IsJob => spec with { Orch = (spec.Orch ?? new()) with { StableAddresses = random.Chance(80) } },
         15 when !spec.Mode.IsJob => spec with { TaskTemplate = AsMember(spec.TaskTemplate) },
         16 when !spec.Mode.IsJob => spec with { Orch = (spec.Orch ?? new()) with { Routes = random.Chance(75) ? [Route()] : [] } },
+        6 or 14 or 15 => spec with { Orch = (spec.Orch ?? new()) with { Schedule = random.Chance(85) ? Schedule() : null } },
         5 => spec with { Labels = new Dictionary<string, string> { ["n"] = $"{random.Below(9)}" } },
         _ => spec with { TaskTemplate = Change(spec.TaskTemplate) },
     };
@@ -99,6 +100,12 @@ internal sealed class RandomSpecs(SeededRandom random)
     };
 
     private CanaryConfig Canary() => new() { Replicas = 1 + (ulong)random.Below(2), For = Seconds(4) };
+
+    private JobSchedule Schedule() => new()
+    {
+        Cron = Pick("* * * * *", "*/2 * * * *"), Zone = random.Chance(5) ? "Nowhere" : null, Overlap = Pick(Enum.GetValues<RunOverlap>()),
+        Deadline = Pick(TimeSpan.Zero, Seconds(30)), Timeout = Pick(TimeSpan.Zero, Seconds(150)), History = 1 + random.Below(3),
+    };
 
     private PortConfig Port() => random.Chance(50)
         ? new() { TargetPort = 80, PublishedPort = 9000, PublishMode = "host" }

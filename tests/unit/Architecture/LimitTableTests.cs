@@ -30,6 +30,7 @@ public sealed partial class LimitTableTests
         ["ServiceSpecValidation.MaxTasks"],
         ["KeptAddresses.MaxReplicas"],
         ["CanaryValidation.MaxTime"],
+        ["ScheduleValidation.MaxTime", "ScheduleValidation.MaxHistory"],
         ["RouteValidation.MaxRoutes", "RouteValidation.MaxTotalLength"],
         ["RouteValidation.MaxHeaders", "RouteValidation.MaxListItems", "RouteValidation.MaxTextLength"],
         ["TraefikLabels.MaxTextLength", "TraefikLabels.MaxRouters"],

@@ -102,6 +102,7 @@ internal static class HelpGroups
             ("Volumes, secrets and configs", "mount volume volumes tmpfs secret config read-only storage"),
             ("Health", "health no-healthcheck readiness no-readiness"),
             ("Updates", "update rollback canary"),
+            ("Schedule", "schedule"),
             ("Restarts and stops", "restart stop"),
             ("Resources", "limit reserve cpu cpus cpuset memory kernel-memory blkio io device pids ulimit oom shm"),
             ("Privileges and namespaces",

@@ -36,8 +36,9 @@ internal sealed class ServiceText
         Line($"Service Mode:\t{Mode(spec.Mode)}");
         if (spec.Mode.ReplicatedJob is { } job)
             Line($" Max Concurrent:\t{job.MaxConcurrent ?? 1}\n Total Completions:\t{job.TotalCompletions ?? job.MaxConcurrent ?? 1}");
-        if (service.JobStatus is { } run)
+        if (service.JobStatus is { LastExecution.Ticks: > 0 } run)
             Line(string.Create(CultureInfo.InvariantCulture, $"JobStatus:\n Last Execution:\t{run.LastExecution:yyyy-MM-dd HH:mm:ss} UTC"));
+        Schedule(ScheduleLabels.Effective(spec), service.ScheduleStatus);
         if (spec.Mode.Replicated is { } replicated)
             Line($" Replicas:\t{replicated.Replicas ?? 1}");
         if (service.UpdateStatus is { State: { } state } status)
@@ -94,6 +95,26 @@ internal sealed class ServiceText
             Line("Addresses:\tstable");
         Health(" Healthcheck:", spec.TaskTemplate.ContainerSpec?.Healthcheck);
         Health(" Readiness:", spec.TaskTemplate.ContainerSpec?.Orch?.Readiness);
+    }
+
+    private void Schedule(JobSchedule? schedule, ScheduleStatus? status)
+    {
+        if (schedule is not null)
+        {
+            Line($"Schedule:\t{schedule.Cron}\n Zone:\t\t{schedule.Zone ?? "UTC"}\n Overlap:\t{schedule.Overlap.ToWireName()}");
+            if (schedule.Deadline > TimeSpan.Zero)
+                Line($" Deadline:\t{Humanized.Span(schedule.Deadline)}");
+            if (schedule.Timeout > TimeSpan.Zero)
+                Line($" Timeout:\t{Humanized.Span(schedule.Timeout)}");
+            Line($" History:\t{schedule.History ?? JobSchedule.DefaultHistory}");
+        }
+
+        if (status?.Problem is { } problem)
+            Line($" Problem:\t{problem}");
+        else if (status?.Next is { } next)
+            Line($" Next run:\t{ScheduleText.Time(next)}");
+        if (status?.LastResult is { } last)
+            Line($" Last result:\t{ScheduleText.Describe(last)}");
     }
 
     private static string Mode(ServiceMode mode) => mode switch

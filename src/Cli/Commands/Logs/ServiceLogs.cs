@@ -16,11 +16,24 @@ internal static class ServiceLogs
     {
         var flags = new ServiceLogFlags();
         var name = Flags.One("SERVICE|TASK");
-        return new Command("logs", "Fetch the logs of a service or task").WithAction(
-            shell, [.. flags.All, name], async (call, stop) => await FindAsync(call, call.Get(name), stop) is { } found
+        var run = Flags.Text("--run", "Show only this run of a job, from \"orch service runs\"", "uint");
+        return new Command("logs", "Fetch the logs of a service or task").WithAction(shell, [.. flags.All, run, name], async (call, stop) =>
+        {
+            if (FlagValues.Count(call, run) is { } number)
+                return await WriteAsync(call, flags, Source(await call.ServiceAsync(call.Get(name), stop), number), stop);
+            return await FindAsync(call, call.Get(name), stop) is { } found
                 ? await WriteAsync(call, flags, found, stop)
                 : await TryWriteAsync(call, flags, call.Get(name), stop)
-                    ?? throw new EngineException(404, $"no such task or service: {call.Get(name)}", []));
+                    ?? throw new EngineException(404, $"no such task or service: {call.Get(name)}", []);
+        });
+    }
+
+    /// <summary>Prints the output of a job's run until its end. The lines name their tasks only if the run can have several.</summary>
+    internal static Task FollowRunAsync(Invocation call, Service job, int run, CancellationToken stop)
+    {
+        var names = job.Spec.Mode.ReplicatedJob is { TotalCompletions: null or 1 } ? null : new LogNames(call) { NoTaskIds = true };
+        var (path, tty) = Source(job, (ulong)run);
+        return CopyAsync(call, ($"{path}&stdout=1&stderr=1&follow=1{(names is null ? "" : "&details=1")}", tty), names, false, stop);
     }
 
     /// <summary>Prints the logs of the service or stack that a name means, and returns the exit code. Null if it means neither.</summary>
@@ -35,25 +48,31 @@ internal static class ServiceLogs
     private static async Task<int> WriteAsync(
         Invocation call, ServiceLogFlags flags, (string Path, bool Tty) source, CancellationToken stop)
     {
-        using var response = await call.Client.OpenAsync(
-            HttpMethod.Get, flags.Common.Path(call, source.Path, details: !flags.IsRaw(call)), null, stop);
+        var path = flags.Common.Path(call, source.Path, details: !flags.IsRaw(call));
+        await CopyAsync(call, (path, source.Tty), flags.IsRaw(call) ? null : flags.Names(call), flags.Common.Timestamps(call), stop);
+        return 0;
+    }
+
+    /// <param name="names">Null: the lines are printed as they come.</param>
+    private static async Task CopyAsync(
+        Invocation call, (string Path, bool Tty) source, LogNames? names, bool timestamps, CancellationToken stop)
+    {
+        using var response = await call.Client.OpenAsync(HttpMethod.Get, source.Path, null, stop);
         await using var stream = await response.Content.ReadAsStreamAsync(stop);
         if (source.Tty)
         {
             await stream.CopyToAsync(call.Shell.RawOut, stop);
-            return 0;
+            return;
         }
-        var names = flags.Names(call);
         await LogDemultiplexer.CopyAsync(stream, async (kind, text) =>
         {
             var to = kind == 2 ? call.Shell.RawError : call.Shell.RawOut;
-            await to.WriteAsync(flags.IsRaw(call) ? text : await names.PrefixAsync(text, flags.Common.Timestamps(call), stop), stop);
+            await to.WriteAsync(names is null ? text : await names.PrefixAsync(text, timestamps, stop), stop);
         }, stop);
-        return 0;
     }
 
-    private static (string Path, bool Tty) Source(Service service) =>
-        ($"/services/{service.Id.Value}/logs", service.Spec.TaskTemplate.ContainerSpec?.Tty ?? false);
+    private static (string Path, bool Tty) Source(Service service, ulong? run = null) =>
+        ($"/services/{service.Id.Value}/logs{(run is null ? "" : $"?run={run}")}", service.Spec.TaskTemplate.ContainerSpec?.Tty ?? false);
 
     private static async Task<(string Path, bool Tty)?> FindAsync(Invocation call, string name, CancellationToken stop)
     {

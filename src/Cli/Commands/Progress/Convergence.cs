@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Progress;
@@ -61,6 +62,8 @@ internal static class Convergence
     {
         var (before, blockedFor, grace) = wait;
         var name = service.Spec.Name;
+        if (service.ScheduleStatus is { } runs)
+            return ForRuns(service, runs);
         var update = service.UpdateStatus;
         // Only an operator ends these two, so the wait is over.
         if ((service.UpdatesPaused && update is { IsPaused: true }) || CanaryLabels.AwaitsPromotion(service))
@@ -125,6 +128,16 @@ internal static class Convergence
                 $"{name}.{TaskSlotKey.From(blocked)}: {blocked.Status.Err}", true);
         return new(name, ConvergenceState.Waiting, waiting is null ? count : $"{count}, {waiting}", null, blocked is not null);
     }
+
+    /// <summary>A change does not start a run of such a job, so the wait ends when the leader has taken up its schedule.</summary>
+    private static ServiceProgress ForRuns(Service job, ScheduleStatus runs) => ScheduleText.DescribeNext(runs) switch
+    {
+        { } text when runs.Problem is not null => new(job.Spec.Name, ConvergenceState.Failed, text, $"{job.Spec.Name}: {text}", false),
+        { } text => new(job.Spec.Name, ConvergenceState.Running, text, null, false),
+        null when ScheduleLabels.Effective(job.Spec) is null =>
+            new(job.Spec.Name, ConvergenceState.Running, "runs on request", null, false),
+        null => new(job.Spec.Name, ConvergenceState.Waiting, "scheduling", null, false),
+    };
 
     internal static ulong DesiredCount(Service service, IReadOnlyList<ServiceTask> tasks) => service.Spec.Mode.IsGlobal
         ? service.ServiceStatus?.DesiredTasks ?? (ulong)tasks.Where(t => t.DesiredState <= TaskState.Running).Select(t => t.NodeId)

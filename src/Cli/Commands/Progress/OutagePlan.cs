@@ -11,7 +11,7 @@ internal static class OutagePlan
     {
         var (name, desired) = (service.Spec.Name, Convergence.DesiredCount(service, tasks));
         if (service.Spec.Mode.IsJob)
-            return $"{name} has not completed.";
+            return service.ScheduleStatus is { Problem: not null } ? $"{name} does not run." : $"{name} has not completed.";
         // In an update that starts first, a slot can have two tasks that serve.
         var serving = (ulong)tasks.Where(Serves).DistinctBy(t => t.Slot > 0 ? (t.Slot, default) : (0, t.NodeId)).Count();
         return serving == 0 ? $"{name} is DOWN (0/{desired})."

@@ -15,7 +15,7 @@ internal static class ServiceCommands
     internal static Command Create(Shell shell) => Flags.Group(
         "service", "Manage Swarm services",
         ServiceCreateCommand.Create(shell), List(shell), Tasks(shell), InspectCommand.For(shell, "service", "services"), Scale(shell),
-        HistoryCommand.Create(shell, "service"),
+        HistoryCommand.Create(shell, "service"), ServiceRunCommand.Create(shell), ServiceRunsCommand.Create(shell),
         ServiceLogs.Create(shell), ServiceUpdateCommand.Create(shell), ServiceRollbackCommand.Create(shell), Remove(shell),
         UpdateControlCommands.Pause(shell), UpdateControlCommands.Resume(shell), UpdateControlCommands.Promote(shell));
 

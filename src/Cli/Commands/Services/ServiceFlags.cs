@@ -35,6 +35,7 @@ internal sealed class ServiceFlags(string add)
     private readonly CanaryFlags canary = new();
     private readonly HealthFlags health = new();
     private readonly MemberFlags members = new();
+    private readonly ScheduleFlags schedule = new();
     private readonly HostFlags hostOptions = new(add);
     private readonly Option<string?> user = Flags.Text("--user", "Username or UID (format: <name|uid>[:<group|gid>])", "string", "-u");
     private readonly Option<string?> workdir = Flags.Text("--workdir", "Working directory inside the container", "string", "-w");
@@ -98,7 +99,7 @@ internal sealed class ServiceFlags(string add)
         replicas, maxConcurrent, maxPerNode, endpointMode, limitCpu, limitMemory, limitPids, reserveCpu, reserveMemory,
         restartCondition, restartDelay,
         restartMax, restartWindow, .. update.All, .. rollback.All, .. canary.All, .. health.All, .. hostOptions.All, user, workdir,
-        hostname, stopSignal, stopGrace, .. members.All,
+        hostname, stopSignal, stopGrace, .. members.All, .. schedule.All,
         entrypoint, logDriver, oomScore, logOpt, publish, env, label, containerLabel, constraint, preference, network, mount, host, dns,
         dnsSearch, dnsOption, group, sysctl, ulimit, userns, securityOpt, capAdd, capDrop, readOnly, init, tty,
     ];
@@ -135,7 +136,7 @@ internal sealed class ServiceFlags(string add)
             Init = call.Has(init) ? call.Get(init) : container.Init,
             Tty = call.Has(tty) ? call.Get(tty) : container.Tty,
         };
-        return members.Apply(call, spec with
+        spec = members.Apply(call, spec with
         {
             Labels = FlagValues.Pairs(spec.Labels, call.Get(label)),
             Mode = Replicas(call, spec.Mode),
@@ -157,6 +158,7 @@ internal sealed class ServiceFlags(string add)
             Orch = canary.Apply(call, spec.Orch),
             EndpointSpec = Endpoint(call, spec.EndpointSpec),
         });
+        return schedule.Apply(call, spec);
     }
 
     private Privileges? Security(Invocation call, Privileges? old)

@@ -3,6 +3,7 @@ using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Services;
 
@@ -42,10 +43,12 @@ internal static class ServiceQueries
         var proxy = StopDelayPlan.Explain(tasks, services.Values, nodes).Any()
             ? (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Proxy
             : null;
+        var named = filters.GetValueOrDefault("service") ?? []; // a job has no task before its first run
         var warnings = rows.GroupBy(r => r.Task.ServiceId, r => r.Task).Where(own => services.ContainsKey(own.Key))
             .SelectMany(own => PortWarningPlan.Find(services[own.Key], own, troubled)
                 .Concat(QuorumWaitPlan.Explain(services[own.Key], own, nodes)))
             .Concat(StopDelayPlan.Explain(tasks, services.Values, nodes, proxy))
+            .Concat(DescribeRuns(tasks.Select(t => t.ServiceId.Value).Union(named, StringComparer.Ordinal), services))
             .Concat(volumes.Where(v => VolumeText.Progress(v) is not null).Select(v => $"Volume {v.Volume.Name}: {VolumeText.Progress(v)}"))
             .Concat(VolumeText.Warnings(volumes));
 
@@ -53,4 +56,8 @@ internal static class ServiceQueries
         var shown = (call.TableScreen() is null ? [] : rows).Select(r => TaskFaults.Describe(r.Task.Status)).OfType<string>().ToHashSet();
         return (rows, warnings.Where(warning => !shown.Any(error => warning.EndsWith(error, StringComparison.Ordinal))));
     }
+
+    private static IEnumerable<string> DescribeRuns(IEnumerable<string> ids, Dictionary<ServiceId, Service> services) =>
+        ids.Select(id => services.GetValueOrDefault(new ServiceId(id))).OfType<Service>().Where(job => job.ScheduleStatus is not null)
+            .Select(job => $"{job.Spec.Name}: {ScheduleText.Describe(job.ScheduleStatus!)}").Order(StringComparer.Ordinal);
 }

@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Services;
 
@@ -24,6 +25,8 @@ internal static class ServiceRow
     internal static Severity SeverityOf(Service service) => (service.ServiceStatus ?? new()) switch
     {
         _ when service.UpdateStatus is { IsPaused: true } && !service.UpdatesPaused => Severity.Bad,
+        _ when service.ScheduleStatus is { Problem: not null } or { Running: null, LastResult.HasFailed: true } => Severity.Bad,
+        _ when service.ScheduleStatus is { Running: null } => Severity.Good,
         var status when service.Spec.Mode.IsJob => status.CompletedTasks >= Completions(service) ? Severity.Good : Severity.Busy,
         { DesiredTasks: 0, RunningTasks: 0, CompletedTasks: 0 } => Severity.Faint,
         { DesiredTasks: > 0, RunningTasks: 0 } => Severity.Bad,
@@ -33,7 +36,15 @@ internal static class ServiceRow
     };
 
     /// <summary>A service whose tasks have all completed is <c>1/1 completed</c> on a terminal, as in its deploy.</summary>
-    internal static string ReplicasInWords(Service service) =>
+    internal static string ReplicasInWords(Service service) => service.ScheduleStatus switch
+    {
+        { Running: null, Problem: not null } => "schedule stopped",
+        { Running: null, LastResult: { HasFailed: true } last } => $"last run {ScheduleText.State(last.State)}",
+        { Running: null, Next: not null } => "scheduled",
+        _ => TasksInWords(service),
+    };
+
+    private static string TasksInWords(Service service) =>
         service.ServiceStatus is { RunningTasks: 0, CompletedTasks: > 0 and var done } status
         && (service.Spec.Mode.IsJob ? done >= Completions(service) : status.DesiredTasks == 0)
             ? $"{done}/{done} completed"

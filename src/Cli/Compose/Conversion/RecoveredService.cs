@@ -59,12 +59,18 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
             .Add("x-orch", new YamlMap()
                 .Add("routes", YamlMap.List((service.Orch?.Routes ?? []).Select(r => RecoveredRoute.Write(r, file))))
                 .Add("canary", Canary()).Add("readiness", Health(own.Readiness))
+                .Add("schedule", Schedule())
                 .Add("addresses", service.Orch?.StableAddresses == true ? KeptAddresses.Stable : null));
     }
 
     private YamlMap Canary() => service.Orch?.Canary is not { } canary ? new() : new YamlMap()
         .Add("replicas", canary.Replicas).AddSet("for", canary.For).Add("weight", canary.Weight is { } weight ? $"{weight}%" : null)
         .Add("max_errors", canary.MaxErrorShare is { } share ? Percentage.Format(share) : null);
+
+    private YamlMap Schedule() => service.Orch?.Schedule is not { } schedule ? new() : new YamlMap()
+        .Add("cron", schedule.Cron).Add("zone", schedule.Zone)
+        .Add("overlap", schedule.Overlap == RunOverlap.Skip ? null : schedule.Overlap.ToWireName())
+        .AddSet("deadline", schedule.Deadline).AddSet("timeout", schedule.Timeout).Add("history", schedule.History ?? 0);
 
     /// <summary>The image as the file named it, unless the service was given another one since.</summary>
     private string Image()

@@ -66,6 +66,12 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
         ("Orch.DependsOn", ["depends_on"]),
         ("Orch.Canary", ["x-orch.canary"]),
         ("Orch.Routes", ["x-orch.routes", "deploy.labels", "labels"]),
+        ("Orch.Schedule.Cron", ["x-orch.schedule.cron", "x-orch.schedule"]),
+        ("Orch.Schedule.Zone", ["x-orch.schedule.zone"]),
+        ("Orch.Schedule.Deadline", ["x-orch.schedule.deadline"]),
+        ("Orch.Schedule.Timeout", ["x-orch.schedule.timeout"]),
+        ("Orch.Schedule.History", ["x-orch.schedule.history"]),
+        ("Orch.Schedule", ["x-orch.schedule"]),
         ("Orch.StableAddresses", ["x-orch.addresses"]),
         ("Labels", ["deploy.labels"]),
     ];

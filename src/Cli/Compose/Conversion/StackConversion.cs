@@ -120,12 +120,13 @@ internal static class StackConversion
             Mode = service.Mode,
             UpdateConfig = service.UpdateConfig,
             RollbackConfig = service.RollbackConfig,
-            Orch = service is { DependsOn.Count: 0, Canary: null, StableAddresses: false, Routes.Count: 0 } ? null : new ServiceExtension
+            Orch = new ServiceExtension
             {
                 Routes = [.. service.Routes
                     .Select(r => ComposeRoute.RenameSecrets(r.Route, key => payloads.Secrets.GetValueOrDefault(key, key)))],
                 Canary = service.Canary,
                 StableAddresses = service.StableAddresses,
+                Schedule = service.Schedule,
                 DependsOn = [.. service.DependsOn.OrderBy(d => d.Service, StringComparer.Ordinal).Select(d => new ServiceDependency
                 {
                     Service = $"{stack}_{d.Service}",
@@ -133,7 +134,7 @@ internal static class StackConversion
                     Restart = d.Restart,
                     Optional = !d.Required,
                 })],
-            },
+            } is { IsEmpty: false } extension ? extension : null,
             EndpointSpec = new EndpointSpec
             {
                 Mode = service.EndpointMode,

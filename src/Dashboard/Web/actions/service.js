@@ -44,7 +44,8 @@ export const setImage = service => askToUpdate(service, {
     change: (spec, values) => spec.TaskTemplate.ContainerSpec.Image = values.image.trim(),
 });
 
-export const restart = service => askToUpdate(service, {
+/** A forced update starts no run of a job that has a schedule. */
+export const restart = service => service.ScheduleStatus ? runNow(service) : askToUpdate(service, {
     title: `Restart ${service.Spec.Name}?`, text: 'Each task is replaced by a new one, as the update settings say.', action: 'Restart',
     note: null, done: `${service.Spec.Name} restarts`, flags: () => ['--force'],
     change: spec => spec.TaskTemplate.ForceUpdate = (spec.TaskTemplate.ForceUpdate ?? 0) + 1,
@@ -56,6 +57,11 @@ const control = (verb, outcome) => ({ ID: id, Spec: { Name: name } }) =>
 export const pause = control('pause', 'is paused');
 export const resume = control('resume', 'goes on');
 export const promote = control('promote', 'goes on to all replicas');
+
+export const runNow = ({ ID: id, Spec: { Name: name } }) => ask({
+    title: `Run ${name} now?`, text: 'It runs once, beside any schedule that it has.', action: 'Run',
+    same: `orch service run ${quote(name)}`, done: `A run of ${name} is queued`, run: () => post(`/orch/services/${id}/run`),
+});
 
 export const removeService = ({ ID: id, Spec: { Name: name } }) => ask({
     title: `Remove ${name}?`, text: 'Its tasks stop, and their logs are deleted. Volumes stay.', action: 'Remove', name,

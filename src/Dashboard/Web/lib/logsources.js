@@ -7,11 +7,12 @@ import { sortableTime } from './logbuffer.js';
 import { nodeName } from './tasks.js';
 import { short } from './words.js';
 
-/** The output of a container, a task or, with `hasTasks`, a service. */
-export const outputLog = (path, name, { hasTasks = false } = {}) => ({
+/** The output of a container, a task or, with `hasTasks`, a service. `run` chooses one run of a job. */
+export const outputLog = (path, name, { hasTasks = false, run } = {}) => ({
     name,
     read: async (query, signal) => parseOutput(
-        await follow(path, { signal, query: { stdout: 1, stderr: 1, timestamps: 1, details: hasTasks ? 1 : 0, ...query } }), hasTasks),
+        await follow(path, { signal, query: { stdout: 1, stderr: 1, timestamps: 1, details: hasTasks ? 1 : 0, run, ...query } }),
+        hasTasks),
 });
 
 async function* parseOutput(response, hasTasks) {

@@ -1,4 +1,5 @@
 // The state of a service or a stack in one word.
+import { idleState } from './runs.js';
 
 export const isJob = service => Boolean(service.Spec.Mode?.ReplicatedJob ?? service.Spec.Mode?.GlobalJob);
 
@@ -17,6 +18,9 @@ export function replicasOf(services) {
 export function serviceState(service, problem) {
     const [running, wanted] = replicasOf([service]);
     const update = service.UpdateStatus?.State;
+    const idle = idleState(service);
+    if (idle)
+        return idle;
     if (problem?.severity === 'critical')
         return { word: running === 0 ? 'Down' : 'Failing', tone: 'fails' };
     if (problem?.severity === 'warning')

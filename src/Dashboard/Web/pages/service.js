@@ -1,6 +1,6 @@
 // A service: its state, an update as it goes on, its usage, addresses, logs, versions, settings and tasks.
 import { rollBack } from '../actions/rollback.js';
-import { pause, removeService, restart, scale, setImage } from '../actions/service.js';
+import { pause, removeService, restart, runNow, scale, setImage } from '../actions/service.js';
 import { get } from '../lib/api.js';
 import { awaitsPromotion } from '../lib/diagnosis.js';
 import { live } from '../lib/live.js';
@@ -10,7 +10,7 @@ import { poll } from '../lib/poll.js';
 import { mayChange } from '../lib/session.js';
 import { hasEnded, hasFailed, isRunning } from '../lib/slots.js';
 import { stackOf } from '../lib/stacks.js';
-import { replicasOf } from '../lib/states.js';
+import { isJob, replicasOf } from '../lib/states.js';
 import { problems, serviceStates } from '../lib/status.js';
 import { findService, nodeName, slotsOf, taskName, withTaskNames } from '../lib/tasks.js';
 import { followUsage } from '../lib/usage.js';
@@ -22,6 +22,7 @@ import { button, card, dotted, head, nodeLink, tabs, tag } from '../parts/layout
 import { log } from '../parts/log.js';
 import { problemList } from '../parts/problems.js';
 import { followTraffic, routeTable } from '../parts/routes.js';
+import { runCards, runLog } from '../parts/runs.js';
 import { imageOf } from '../parts/services.js';
 import { settings } from '../parts/settings.js';
 import { table } from '../parts/table.js';
@@ -56,7 +57,8 @@ export function open(view) {
             progress(service),
             tabs(view, [
                 ['overview', 'Overview', () => overview(service, usage, traffic, networkName)],
-                ['logs', 'Logs', () => log(outputLog(`/services/${service.ID}/logs`, service.Spec.Name, { hasTasks: true }))],
+                ['logs', 'Logs', () => view.query.has('run') ? runLog(service, view.query.get('run'))
+                    : log(outputLog(`/services/${service.ID}/logs`, service.Spec.Name, { hasTasks: true }))],
                 ['versions', 'Versions', () => versions(mayChange(service))],
                 ['settings', 'Settings', () => settings(service, { revealed, networkName })],
                 ['tasks', 'Tasks', () => history(service)],
@@ -76,7 +78,7 @@ function top(service, state) {
         actions: !mayChange(service) ? [] : [
             mode.Replicated && button('Scale', () => scale(service)),
             button('Change image', () => setImage(service)),
-            button('Restart', () => restart(service)),
+            isJob(service) ? button('Run now', () => runNow(service)) : button('Restart', () => restart(service)),
             hasPrevious && button('Roll back', () => rollBack(service)),
             button('Remove', () => removeService(service), 'risky'),
         ],
@@ -108,6 +110,7 @@ function overview(service, usage, traffic, networkName) {
     const slots = slotsOf(service);
     const charts = serviceCharts(usage, service.ID, service.Spec.TaskTemplate.Resources?.Limits, replicasOf([service])[0]);
     return [
+        service.ScheduleStatus && runCards(service),
         card('Replicas', tally(slots), slots.length === 0 ? h('p.empty', 'The service has no tasks.') : h('div.body', tiles(slots, {
             showsNode: true, small: slots.length > maxLargeTiles, label: `Replicas of ${service.Spec.Name}`,
             isOld: slot => isUpdating(service) && !isNew(service, slot),

@@ -11,7 +11,7 @@ import { time } from './time.js';
 
 const verbs = {
     create: 'created', update: 'updated', remove: 'removed', move: 'moved', backup: 'backup started', restore: 'restored',
-    abandon: 'abandoned',
+    abandon: 'abandoned', run: 'run started',
 };
 
 /** `activity` is the result of followActivity(). */

@@ -16,7 +16,7 @@ internal static class AuditPlan
         foreach (var change in changes)
         {
             if (Describe(change) is var (type, action, id, name))
-                trail = trail.Add(new(state.Index, command.At, by, type, action, id, name));
+                trail = trail.Add(new(state.Index, command.At, by, type, command is RunJob ? "run" : action, id, name));
         }
 
         return state with { Audit = trail };

@@ -117,6 +117,10 @@ internal static class CommandApplier
             case SetVirtualAddresses set: ServiceSteps.SetAddresses(draft, set); break;
             case SetSlotAddresses set: ServiceSteps.SetAddresses(draft, set); break;
             case DeleteServices delete: ServiceSteps.Delete(draft, delete); break;
+            case RunJob run: ScheduleSteps.Request(draft, run); break;
+            case AdvanceSchedule advance: ScheduleSteps.Advance(draft, advance); break;
+            case StartRun start: ScheduleSteps.Start(draft, start); break;
+            case EndRun end: ScheduleSteps.End(draft, end); break;
             case CreateNetwork create: NetworkSteps.Create(draft, create.Id, create.Spec); break;
             case RemoveNetwork remove: NetworkSteps.Remove(draft, remove); break;
             case AllocateNetwork allocate: NetworkSteps.Allocate(draft, allocate); break;

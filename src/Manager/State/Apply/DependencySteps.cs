@@ -12,6 +12,8 @@ internal static class DependencySteps
     /// <param name="cycle">The result of <see cref="FindCycle"/>, if it serves several services.</param>
     internal static void Refuse(Draft draft, ServiceSpec spec, string where, Lazy<IReadOnlyList<string>?>? cycle = null)
     {
+        if (ScheduleSteps.IsScheduled(draft, spec) && draft.ServiceIndex.DependentsOf(spec.Name).FirstOrDefault() is { } dependent)
+            RefuseScheduled(draft, dependent.Spec.Name, spec.Name, where);
         if (spec.Orch is not { } extension)
             return;
         var field = where.Length == 0 ? "Orch.DependsOn" : where + ".Orch.DependsOn";
@@ -20,6 +22,10 @@ internal static class DependencySteps
             var other = draft.ServiceIndex.Named(need.Service);
             if (other is null && !need.Optional)
                 draft.Refuse(RefusalKind.Invalid, $"service {spec.Name} depends on {need.Service}, which does not exist", field);
+
+            // A job of the same entry has refused by itself.
+            if (other is not null && other.SpecVersion != draft.Version && ScheduleSteps.IsScheduled(draft, other.Spec))
+                RefuseScheduled(draft, spec.Name, need.Service, field);
             if (other is not null && need.Condition == DependencyCondition.Completed && !other.Spec.Mode.IsJob
                 && (other.Spec.TaskTemplate.RestartPolicy?.Condition ?? RestartCondition.Any) == RestartCondition.Any)
             {
@@ -35,6 +41,9 @@ internal static class DependencySteps
             && names.Contains(spec.Name))
             draft.Refuse(RefusalKind.Invalid, $"services wait for each other in a circle: {string.Join(" → ", names)}", field);
     }
+
+    private static void RefuseScheduled(Draft draft, string dependent, string job, string where) => draft.Refuse(
+        RefusalKind.Invalid, $"service {dependent} cannot depend on {job}, which has a schedule: it would wait for the next run", where);
 
     /// <summary>The first cycle among all services. It passes over those that have dependencies.</summary>
     internal static IReadOnlyList<string>? FindCycle(Draft draft) => DependencyCycle.Find(

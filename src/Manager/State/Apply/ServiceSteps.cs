@@ -163,8 +163,15 @@ internal static class ServiceSteps
         }
     }
 
-    internal static void Put(Draft draft, ServiceId id, ServiceSpec spec) =>
-        draft.Put(new Service { Id = id, CreatedAt = draft.At, Spec = spec, SpecVersion = draft.Version, JobStatus = Run(draft, spec) });
+    internal static void Put(Draft draft, ServiceId id, ServiceSpec spec)
+    {
+        var service = new Service { Id = id, CreatedAt = draft.At, Spec = spec, SpecVersion = draft.Version };
+
+        // Stock clients read the iteration of every job, so one that waits for its schedule has one too.
+        draft.Put(ScheduleSteps.IsScheduled(draft, spec)
+            ? service with { JobStatus = new() { JobIteration = draft.Version }, ScheduleStatus = new() }
+            : service with { JobStatus = Run(draft, spec) });
+    }
 
     private static JobStatus? Run(Draft draft, ServiceSpec spec) =>
         spec.Mode.IsJob ? new() { JobIteration = draft.Version, LastExecution = draft.At } : null;
@@ -190,6 +197,7 @@ internal static class ServiceSteps
         }
 
         var continues = status is null && UpdateSteps.Continues(draft, service, spec);
+        var runs = ScheduleSteps.AfterChange(draft, service, spec, hasSameTasks: isKept);
         draft.Put(service with
         {
             Spec = spec with { TaskTemplate = template },
@@ -199,7 +207,9 @@ internal static class ServiceSteps
             UpdateStatus = spec.Mode.IsJob ? null : continues ? UpdateSteps.Continue(service, spec) : status,
             UpdatesPaused = service.UpdatesPaused && status is null, // a rollback does not wait
             // A job runs again when its template changes, which --force does, too. When only its counts change, the present run continues.
-            JobStatus = isKept ? service.JobStatus : Run(draft, spec),
+            // With a schedule, the next run gets the template.
+            JobStatus = isKept || runs is not null ? service.JobStatus : Run(draft, spec),
+            ScheduleStatus = runs,
         });
     }
 

@@ -20,7 +20,8 @@ internal static class TaskSteps
         foreach (var plan in command.Tasks)
         {
             if (!draft.Services.TryGetValue(plan.ServiceId, out var service) || service.PendingDelete
-                || service.SpecVersion.Index != plan.SpecVersion || draft.FindTask(plan.Id) is not null)
+                || service.SpecVersion.Index != plan.SpecVersion || draft.FindTask(plan.Id) is not null
+                || service.ScheduleStatus is { Running: null })
                 continue;
             var model = plan.TemplateOf is { } id ? draft.FindTask(id) : null;
             if (plan.TemplateOf is not null && model?.ServiceId != service.Id)
@@ -42,6 +43,7 @@ internal static class TaskSteps
                 Handover = TaskCompaction.Compact(plan.Handover),
                 Penalties = plan.Penalties,
                 JobIteration = service.JobStatus?.JobIteration,
+                Run = service.ScheduleStatus?.Running?.Number ?? 0,
                 HostPorts = model?.HostPorts ?? HostPorts(service.Spec),
                 Status = new() { Timestamp = draft.At, State = TaskState.New, Message = "created" },
             });

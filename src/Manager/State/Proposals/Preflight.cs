@@ -35,6 +35,7 @@ internal static class Preflight
             ],
             ControlUpdate => ClusterCapabilities.ResumableUpdates.Check(state.NodeIndex.Outdated.Values),
             VolumeCommand => ClusterCapabilities.OwnedVolumes.Check(state.NodeIndex.Outdated.Values),
+            RunJob => ClusterCapabilities.Schedules.Check(state.NodeIndex.Outdated.Values),
             SetPrivateCa => ClusterCapabilities.SiteCertificates.Check(state.NodeIndex.Outdated.Values),
             UserCommand => ClusterCapabilities.Users.Check(state.NodeIndex.Outdated.Values),
             CreateSecret create => PayloadValidation.Check(create.Spec),
@@ -125,7 +126,7 @@ internal static class Preflight
     private static IReadOnlyList<Problem> Service(ClusterState state, ServiceSpec spec, Service? stored, VolumeSettingChecks volumes) =>
     [
         .. ServiceSpecValidation.Check(spec), .. ServiceCapabilities.Check(spec, state.NodeIndex.Outdated.Values),
-        .. SpecLimit.Check(spec, stored?.Spec), .. volumes.Check(spec, stored?.Spec),
+        .. SpecLimit.Check(spec, stored?.Spec), .. volumes.Check(spec, stored?.Spec), .. ScheduleValidation.CheckHostHasZones(spec),
     ];
 
     private static List<Problem> Stack(ClusterState state, DeployStack deploy)

@@ -33,6 +33,9 @@ internal static class RestartRule
     internal static bool IsDone(ServiceTask task) => task.Status.State == TaskState.Complete
         && (task.JobIteration is not null || task.Spec.RestartPolicy?.Condition is RestartCondition.OnFailure or RestartCondition.None);
 
+    /// <summary>A scheduled or requested run repeats a task only within a limit. Without one, a failing run would never end.</summary>
+    internal static bool HasSingleAttempt(ServiceTask task) => task is { Run: > 0, Spec.RestartPolicy: null or { MaxAttempts: null or 0 } };
+
     /// <summary>Whether a task that ended by itself is followed by another one.</summary>
     /// <param name="slot">All tasks of the slot, oldest first.</param>
     internal static bool WantsAnother(ServiceTask task, IReadOnlyList<ServiceTask> slot)
@@ -40,7 +43,7 @@ internal static class RestartRule
         if (task.Status.RangeTaken)
             return true;
         var policy = task.Spec.RestartPolicy ?? new();
-        if (policy.Condition == RestartCondition.None || IsDone(task))
+        if (policy.Condition == RestartCondition.None || IsDone(task) || HasSingleAttempt(task))
             return false;
         return policy.MaxAttempts is not ({ } max and > 0) || CountRestarts(slot, task, policy.Window ?? TimeSpan.Zero) < max;
     }

@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Security;
 using Cronos;
 
 namespace Orchestrator.Shared.Model.Formats;
@@ -9,11 +8,15 @@ public sealed class CronSchedule
 {
     private const int MaxLength = 200;
     private const string Form = "expected five fields (minute, hour, day, month, weekday) as in '0 3 * * *', or a name such as @daily";
+    private const string NoSeconds = "a schedule has no seconds, and comes at most once a minute";
 
     private readonly CronExpression[] alternatives;
     private readonly TimeZoneInfo zone;
 
     private CronSchedule(CronExpression[] alternatives, TimeZoneInfo zone) => (this.alternatives, this.zone) = (alternatives, zone);
+
+    /// <summary>Whether this host has the database of time zones.</summary>
+    public static bool HostHasZones => TimeZoneInfo.TryFindSystemTimeZoneById("Europe/London", out _);
 
     /// <param name="zone">A name such as <c>Europe/Berlin</c>; null: UTC.</param>
     /// <param name="error">A sentence for the user.</param>
@@ -36,6 +39,22 @@ public sealed class CronSchedule
     /// <summary>The first time after the given one; null if the schedule has no later time.</summary>
     public DateTimeOffset? Next(DateTimeOffset after) => alternatives.Min(one => one.GetNextOccurrence(after, zone))?.ToUniversalTime();
 
+    /// <summary>The last time from <paramref name="first"/> to <paramref name="until"/>. It bisects: years may lie between them.</summary>
+    /// <param name="first">A time of the schedule.</param>
+    public DateTimeOffset Last(DateTimeOffset first, DateTimeOffset until)
+    {
+        while (Next(first) is { } next && next <= until)
+        {
+            var middle = next + ((until - next) / 2);
+            (first, until) = Next(middle) is { } later && later <= until ? (later, until) : (next, middle);
+        }
+
+        return first;
+    }
+
+    /// <summary>A sentence for the user if this host does not know the zone; else null.</summary>
+    public static string? CheckZone(string zone) => TryParse("@daily", zone, out _, out var error) ? null : error;
+
     private static CronExpression[] Parse(string text)
     {
         if (text.Length > MaxLength)
@@ -48,6 +67,7 @@ public sealed class CronSchedule
             [var minute, var hour, [not ('*' or '?'), ..] day, var month, [not ('*' or '?'), ..] weekday] =>
                 [$"{minute} {hour} {day} {month} *", $"{minute} {hour} * {month} {weekday}"],
             { Length: 5 } => [text],
+            { Length: 6 } or [['@', ..]] => throw new FormatException($"invalid schedule '{text}': {NoSeconds}; {Form}"),
             _ => throw new FormatException($"invalid schedule '{text}': {Form}"),
         };
         try
@@ -68,15 +88,14 @@ public sealed class CronSchedule
         }
     }
 
-    private static TimeZoneInfo FindZone(string name)
-    {
-        try
-        {
-            return TimeZoneInfo.FindSystemTimeZoneById(name);
-        }
-        catch (Exception e) when (e is TimeZoneNotFoundException or InvalidTimeZoneException or SecurityException)
-        {
-            throw new FormatException($"unknown time zone '{name}': use a name such as Europe/Berlin, and install the package tzdata", e);
-        }
-    }
+    /// <summary>
+    /// Takes only names that mean the same on every host. <c>localtime</c> does not, and neither does a name in other letter case, which
+    /// the framework finds only while it has the zone in its cache.
+    /// </summary>
+    private static TimeZoneInfo FindZone(string name) =>
+        name.Length <= MaxLength && name != "localtime" && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '_' or '+' or '-')
+        && TimeZoneInfo.TryFindSystemTimeZoneById(name, out var found)
+        && (found.Id == name || found.Id == "UTC" || !found.Id.Equals(name, StringComparison.OrdinalIgnoreCase))
+            ? found
+            : throw new FormatException($"unknown time zone '{name}': use a name such as Europe/Berlin, and install the package tzdata");
 }

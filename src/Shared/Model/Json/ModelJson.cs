@@ -151,6 +151,7 @@ internal sealed partial class ShortJsonContext : JsonSerializerContext;
 [JsonSerializable(typeof(Service))]
 [JsonSerializable(typeof(IReadOnlyList<Service>))]
 [JsonSerializable(typeof(ServiceUpdateReply))]
+[JsonSerializable(typeof(JobRun))]
 [JsonSerializable(typeof(ServiceTask))]
 [JsonSerializable(typeof(Protocol.TaskLogsRequest))]
 [JsonSerializable(typeof(IReadOnlyList<ServiceTask>))]

@@ -209,6 +209,17 @@ public static class ClusterCapabilities
         StoredMembers = ["Orch.Canary", "CanarySince", "IsPromoted"],
     });
 
+    /// <summary>An older manager takes the labels of a schedule for plain ones, and runs the job at its deploy.</summary>
+    public static ClusterCapability Schedules { get; } = Add(new("a scheduled or requested run of a job", Release11, Managers)
+    {
+        IsUsedBy = spec => ScheduleLabels.Effective(spec) is not null,
+        StoredMembers =
+        [
+            "Orch.Schedule", "Service.ScheduleStatus", "Task.Run", "(kind=job-run)", "(kind=schedule-advance)", "(kind=run-start)",
+            "(kind=run-end)",
+        ],
+    });
+
     /// <summary>A node's description holds the memory that its cgroup allows the daemon.</summary>
     public static ClusterCapability HeapLimits { get; } = Add(new("a daemon's limit of memory", Release11, Managers)
     {

@@ -33,6 +33,7 @@ public static class ServiceSpecValidation
         CanaryValidation.Check(found, spec);
         ServiceRouteValidation.Check(found, spec);
         ReadinessValidation.Check(found, spec);
+        ScheduleValidation.Check(found, spec);
         StableAddressValidation.Check(found, spec);
         Endpoint(found, spec);
         found.When(spec.Labels.ContainsKey(DeregistrationDelay.Label) && DeregistrationDelay.Read(spec) is null, "Labels",

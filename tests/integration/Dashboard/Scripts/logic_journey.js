@@ -13,7 +13,7 @@ step('the modules load without a document', async () => {
     try {
         fs.cpSync(path.join(__dirname, '../../../../src/Dashboard/Web/lib'), folder, { recursive: true });
         fs.writeFileSync(path.join(folder, 'package.json'), '{"type": "module"}');
-        for (const name of ['diagnosis', 'logbuffer', 'masking', 'quorum', 'series', 'shell', 'slots', 'states', 'versions', 'yaml'])
+        for (const name of 'diagnosis logbuffer masking quorum runs series shell slots states versions yaml'.split(' '))
             Object.assign(lib, await import(path.join(folder, `${name}.js`)));
     } finally {
         fs.rmSync(folder, { recursive: true });
@@ -48,6 +48,10 @@ step('a task on a lost node and one without its image do not look healthy', () =
     assert.deepEqual(slots([task('a', 'preparing', 'running', { Status: { State: 'preparing', Err: 'No such image' } })]), ['a fails']);
 });
 
+step('a job between its runs shows its schedule or its last failure', () => assert.deepEqual(
+    [[], ['failed', 'succeeded'], ['succeeded', 'timed_out', 'skipped'], ['failed', 'running']]
+        .map(states => lib.idleState({ ScheduleStatus: { Next: '2026-01-01', Runs: states.map(State => ({ State })) } })?.word),
+    ['Scheduled', 'Scheduled', 'Timed out', undefined]));
 step('a job shows only its present run', () => assert.deepEqual(slots(
     [1, 2].map((Index) => task(`run${Index}`, 'complete', 'complete', { Slot: Index, JobIteration: { Index } })),
     { Spec: { Mode: { ReplicatedJob: {} } }, JobStatus: { JobIteration: { Index: 2 } } }), ['run2 ended']));

@@ -63,6 +63,7 @@ public sealed class DeployerTests
     [InlineData("GET", "/networks/bank_net")]
     [InlineData("POST", "/services/bank_db/update?version=1")]
     [InlineData("POST", "/orch/services/bank_db/pause")]
+    [InlineData("POST", "/orch/services/bank_db/run")]
     [InlineData("POST", "/orch/services/bank_db/rollback?to=1")]
     [InlineData("PUT", "/orch/secrets/bank_key/data")]
     [InlineData("DELETE", "/services/bank_db")]
@@ -73,6 +74,17 @@ public sealed class DeployerTests
         var scene = await CreateAsync();
         scene.Run();
         await scene.RefusedAsync(method, path, null, "not found", 404);
+    }
+
+    [Fact]
+    public async Task A_deployer_schedules_and_runs_a_job_of_its_stack()
+    {
+        var scene = await CreateAsync();
+        var job = UserScene.Service(service: "'Mode':{'ReplicatedJob':{}},'Orch':{'Schedule':{'Cron':'@daily','Timeout':60000000000}}");
+        await scene.SucceedAsync("ci", "POST", "/services/create", job);
+        Assert.Equal(403, (await scene.SendAsync("eve", "POST", "/orch/services/shop_web/run")).Status);
+        await scene.SucceedAsync("ci", "POST", "/orch/services/shop_web/run");
+        Assert.NotNull(scene.State.ServiceIndex.Named("shop_web")!.ScheduleStatus!.Queued);
     }
 
     [Theory]

@@ -9,11 +9,11 @@ public sealed class SpecShapeTests
 {
     [Theory]
     [InlineData("Service", typeof(Service),
-        "PreviousSpec SpecVersion PendingDelete VolumeLocations UpdatesPaused FormerPorts SlotAddresses")]
+        "PreviousSpec SpecVersion ScheduleStatus PendingDelete VolumeLocations UpdatesPaused FormerPorts SlotAddresses")]
     [InlineData("ServiceSpec", typeof(ServiceSpec), "Orch")]
     [InlineData("TaskSpec", typeof(TaskSpec), "ImageDigest")]
     [InlineData("Task", typeof(ServiceTask),
-        "NetworksAttachments HostPorts SpecVersion ServiceName NotBefore RunningSince Relief Handover Penalties Volumes")]
+        "NetworksAttachments HostPorts SpecVersion Run ServiceName NotBefore RunningSince Relief Handover Penalties Volumes")]
     [InlineData("TaskStatus", typeof(ServiceTaskStatus),
         "NextAttempt GivenUp RunsHooks AwaitsListener RangeTaken Listens PortMismatch RanFor NotReady OomKills")]
     [InlineData("Node", typeof(Node), "ClusterAddr DataPathAddr")]
