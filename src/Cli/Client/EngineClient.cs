@@ -296,30 +296,7 @@ internal sealed class EngineClient : IDisposable
 
     private static SocketException? Refusal(HttpRequestException e) => e.InnerException as SocketException;
 
-    private EngineUnreachableException Unreachable(SocketException e)
-    {
-        if (Address is { Tcp: not null, Token: not null })
-        {
-            return new EngineUnreachableException(
-                $"Cannot connect to a manager at {Address.Url}{(managers.Length > 1 ? " or at the token's other addresses" : "")}: {e.Message}. Managers open port {Address.Tcp.Port} while the cluster has a user; a firewall has to admit it", e);
-        }
-
-        if (Address.Tcp is not null)
-        {
-            return new EngineUnreachableException(
-                $"Cannot connect to the orch daemon at {Address.Url} (set by {Address.ChosenBy}): {e.Message}. Start a daemon on that host: orch daemon -H tcp://ADDRESS:{Address.Tcp.Port} --tlsverify …", e);
-        }
-
-        var why = Address.ChosenBy switch
-        {
-            "default" => "the default socket; choose another with ORCH_HOST or -H",
-            var chosen => $"socket set by {chosen}",
-        };
-        var message = e.SocketErrorCode == SocketError.AccessDenied
-            ? $"Permission denied at {Address.Url} ({why}). Run as root, or join the socket's group."
-            : $"Cannot connect to the orch daemon at {Address.Url}. Start one: sudo orch daemon ({why})";
-        return new EngineUnreachableException(message, e);
-    }
+    private EngineUnreachableException Unreachable(SocketException e) => new(DaemonAdvice.Describe(Address, e), e);
 
     private static async Task<EngineException> ErrorAsync(HttpResponseMessage response, CancellationToken stop)
     {

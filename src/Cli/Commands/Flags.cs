@@ -94,10 +94,6 @@ internal static class Flags
             {
                 throw new CommandException(await call.WithHintAsync(e.Message, stop), e.ExitCode);
             }
-            catch (Client.EngineUnreachableException e) when (call.HasClient)
-            {
-                throw new CommandException(DaemonAdvice.Describe(e, call.Client.Address));
-            }
         });
         return command;
     }

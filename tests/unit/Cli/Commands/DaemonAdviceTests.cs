@@ -17,14 +17,13 @@ public sealed class DaemonAdviceTests : IDisposable
     [Fact]
     public void A_host_with_the_unit_is_advised_to_start_it()
     {
-        using var client = new EngineClient(new(Socket, "default"));
-        var error = Assert.Throws<EngineUnreachableException>(() => client.Connect(CancellationToken.None));
+        var error = new SocketException((int)SocketError.AddressNotAvailable);
         var address = new EngineAddress(EngineAddress.DefaultPath, "default");
         Write("lib/systemd/system/orch.service", "");
-        Assert.Contains("sudo orch daemon", DaemonAdvice.Describe(error, address, root), StringComparison.Ordinal);
+        Assert.Contains("sudo orch daemon", DaemonAdvice.Describe(address, error, root), StringComparison.Ordinal);
         Directory.CreateDirectory(Path.Combine(root, "run/systemd/system"));
-        Assert.Contains("sudo systemctl start orch", DaemonAdvice.Describe(error, address, root), StringComparison.Ordinal);
-        Assert.Equal(error.Message, DaemonAdvice.Describe(error, client.Address, root));
+        Assert.Contains("sudo systemctl start orch", DaemonAdvice.Describe(address, error, root), StringComparison.Ordinal);
+        Assert.Contains("sudo orch daemon", DaemonAdvice.Describe(new(Socket, "-H"), error, root), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -32,10 +31,9 @@ public sealed class DaemonAdviceTests : IDisposable
     {
         Write("orch.sock", "");
         Write("etc/group", $"other:x:99999:\ndocker:x:{FileOps.Status(Socket)!.Value.Gid}:ann\n");
-        var error = new EngineUnreachableException(
-            "Permission denied. Run as root, or join the socket's group.", new SocketException((int)SocketError.AccessDenied));
+        var error = new SocketException((int)SocketError.AccessDenied);
         Assert.EndsWith(
-            "group \"docker\" and log in again: sudo usermod -aG docker $USER", DaemonAdvice.Describe(error, new(Socket, "-H"), root),
+            "group \"docker\" and log in again: sudo usermod -aG docker $USER", DaemonAdvice.Describe(new(Socket, "-H"), error, root),
             StringComparison.Ordinal);
     }
 

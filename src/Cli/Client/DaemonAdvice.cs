@@ -1,0 +1,58 @@
+using System.Globalization;
+using System.Net.Sockets;
+using Orchestrator.Linux;
+
+namespace Orchestrator.Cli.Client;
+
+/// <summary>The error for a daemon that cannot be reached. Its remedy fits this host's service manager and the socket's group.</summary>
+internal static class DaemonAdvice
+{
+    private static readonly string[] UnitFolders = ["etc/systemd/system", "lib/systemd/system", "usr/lib/systemd/system"];
+
+    /// <param name="root">The host's root folder.</param>
+    internal static string Describe(EngineAddress address, SocketException error, string root = "/")
+    {
+        if (address is { Tcp: { } manager, Token: not null })
+        {
+            var others = address.Fallbacks.Count > 0 ? " or at the token's other addresses" : "";
+            return $"Cannot connect to a manager at {address.Url}{others}: {error.Message}. "
+                + $"Managers open port {manager.Port} while the cluster has a user; a firewall has to admit it";
+        }
+
+        if (address.Tcp is { } tcp)
+        {
+            return $"Cannot connect to the orch daemon at {address.Url} (set by {address.ChosenBy}): {error.Message}. "
+                + $"Start a daemon on that host: orch daemon -H tcp://ADDRESS:{tcp.Port} --tlsverify …";
+        }
+
+        var why = address.ChosenBy == "default"
+            ? "the default socket; choose another with ORCH_HOST or -H"
+            : $"socket set by {address.ChosenBy}";
+        if (error.SocketErrorCode == SocketError.AccessDenied)
+            return $"Permission denied at {address.Url} ({why}). {AccessRemedy(GroupOf(address.Path, root))}";
+        var start = address.Path == EngineAddress.DefaultPath && HasUnit(root) ? "sudo systemctl start orch" : "sudo orch daemon";
+        return $"Cannot connect to the orch daemon at {address.Url}. Start one: {start} ({why})";
+    }
+
+    private static string AccessRemedy(string? group) => group switch
+    {
+        null => "Run as root, or join the socket's group.",
+        "root" => "Only root may use it. Run as root, or give the daemon a group with --group.",
+        _ => $"Run as root, or join the socket's group \"{group}\" and log in again: sudo usermod -aG {group} $USER",
+    };
+
+    /// <summary>sd_booted(3) tests for the same folder.</summary>
+    private static bool HasUnit(string root) => Directory.Exists(Path.Combine(root, "run/systemd/system"))
+        && UnitFolders.Any(folder => File.Exists(Path.Combine(root, folder, "orch.service")));
+
+    /// <summary>The group's name, or its id if /etc/group lacks it. Null if the user may not even see the socket.</summary>
+    private static string? GroupOf(string socket, string root)
+    {
+        if (!File.Exists(socket)
+            || FileOps.Status(File.ResolveLinkTarget(socket, returnFinalTarget: true)?.FullName ?? socket) is not { } file)
+            return null;
+        var (id, groups) = (file.Gid.ToString(CultureInfo.InvariantCulture), Path.Combine(root, "etc/group"));
+        return (File.Exists(groups) ? File.ReadLines(groups) : []).Select(line => line.Split(':'))
+            .FirstOrDefault(fields => fields.Length > 2 && fields[2] == id)?[0] ?? id;
+    }
+}
