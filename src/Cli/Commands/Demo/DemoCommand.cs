@@ -18,7 +18,10 @@ internal static class DemoCommand
 {
     private const string Stack = "hello";
     private const string ServiceName = "hello_web";
-    private const int DefaultPort = 8080;
+    private const int DefaultPort = 8080, ClusterPort = 2377, DataPathPort = 4789;
+
+    /// <summary>A cluster also uses the port after each of its two, so the next cluster leaves a gap.</summary>
+    private const int PortStep = 100, MaxPortShift = 1000;
 
     internal static Command Create(Shell shell)
     {
@@ -108,9 +111,20 @@ internal static class DemoCommand
         if (info.Swarm.LocalNodeState != LocalNodeState.Active)
         {
             await PrintAsync(call.Shell, "Initializing a swarm on this host");
-            await call.Client.SendAsync<SwarmInitRequest, string>(
-                HttpMethod.Post, "/swarm/init", new SwarmInitRequest { ListenAddr = "0.0.0.0:2377" }, stop);
+            await call.Client.SendAsync<SwarmInitRequest, string>(HttpMethod.Post, "/swarm/init", PlanInit(DemoHost.IsFree), stop);
         }
+    }
+
+    /// <summary>On a node of another cluster, the demo's cluster takes other ports for its manager and for its tunnels.</summary>
+    internal static SwarmInitRequest PlanInit(Func<int, bool> isFree)
+    {
+        for (var shift = 0; shift <= MaxPortShift; shift += PortStep)
+        {
+            if (isFree(ClusterPort + shift))
+                return new() { ListenAddr = $"0.0.0.0:{ClusterPort + shift}", DataPathPort = (uint)(DataPathPort + shift) };
+        }
+
+        throw new CommandException($"the demo needs one of the ports {ClusterPort}, {ClusterPort + PortStep}, …, and all are in use");
     }
 
     private static async Task<int> DeployAsync(Invocation call, int port, CancellationToken stop)
