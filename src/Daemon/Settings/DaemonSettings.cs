@@ -157,6 +157,12 @@ public static class DaemonSettings
             HelpName = "int", IsLive = true,
         },
         .. BuildCacheOptions.Settings,
+        new("--builder-network-host", "builder.entitlements.network-host", SettingKind.Switch,
+            "Let builds ask for the host's network (default true)",
+            (o, v) => o with { Defaults = o.Defaults with { AllowsHostNetworkBuilds = IsOn(v) } }),
+        new("--builder-security-insecure", "builder.entitlements.security-insecure", SettingKind.Switch,
+            "Let builds ask for privileged steps (default true)",
+            (o, v) => o with { Defaults = o.Defaults with { AllowsInsecureBuilds = IsOn(v) } }),
         new("--backup-to", "backup-to", SettingKind.Text, "While this host is a manager, back the swarm up into this directory",
             (o, v) => o with { BackupTo = v[0] })
         {

@@ -30,9 +30,7 @@ internal static class IgnoredDockerSettings
     {
         new("authorization-plugins", "orch has no authorization plugins, so nothing would check the requests", [], Always),
         new("bridge", "orch always creates the default network, with a bridge of its own", [], value => value.Text == "none"),
-        new("builder", "of the builder's settings, orch has gc.enabled and the default sizes of gc", []),
-        new("builder.entitlements", "every build may ask for network.host and security.insecure with --allow", [],
-            value => value.Members.Any(m => m is { Key: "network-host", Value.Kind: JsonTokenType.False })),
+        new("builder", "of the builder's settings, orch has the entitlements, gc.enabled and the default sizes of gc", []),
         new("default-network-opts", "set them for each network with --opt", [],
             value => value.Members.SelectMany(driver => driver.Value.Members).Any(Restricts)),
         new("default-runtime", OwnRuntime, ["runc", "io.containerd.runc.v2", "orch"],

@@ -61,6 +61,10 @@ internal sealed class BuildStepRunner(ContainerServices services, string scratch
             problems.Add(
                 new("networkmode",
                     "a build step cannot use another container's network: use default, host, none or the name of a network"));
+        if (settings.NetworkMode == "host" && !services.Facts.Defaults.AllowsHostNetworkBuilds)
+            problems.Add(new("networkmode", "this daemon gives no build the host's network: builder.entitlements.network-host is false"));
+        if (settings.Privileged && !services.Facts.Defaults.AllowsInsecureBuilds)
+            problems.Add(new("security", "this daemon runs no privileged build step: builder.entitlements.security-insecure is false"));
         return problems;
     }
 

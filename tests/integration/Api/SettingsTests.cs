@@ -49,6 +49,25 @@ public sealed class SettingsTests
     }
 
     [Fact]
+    public async Task A_build_gets_no_entitlement_that_the_daemon_withholds()
+    {
+        await using var host = await OrchHost.StartAsync();
+        await host.StopDaemonAsync();
+        await host.StartDaemonAsync("--builder-network-host=false --builder-security-insecure=false");
+        await Cli.CliHost.LoadBusyboxAsync(host);
+        foreach (var (step, flag, key) in new[]
+        {
+            ("--security=insecure", "--allow=security.insecure", "security-insecure"),
+            ("--network=host", "--allow=network.host", "network-host"), ("", "--network=host", "network-host"),
+        })
+        {
+            var built = await host.ClientAsync("orch", $"FROM busybox\nRUN {step} true\n", "build", flag, "-");
+            Assert.NotEqual(0, built.ExitCode);
+            Assert.Contains($"builder.entitlements.{key} is false", built.Error, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
     public async Task An_administrator_sees_metrics_readiness_and_the_audit_trail()
     {
         await using var host = await OrchHost.StartAsync();

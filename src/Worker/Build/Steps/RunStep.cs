@@ -76,6 +76,9 @@ internal sealed class RunStep(BuildSession session, Stage stage, BuildStages sta
             Need("security.insecure", "security=insecure");
             host = host with { Privileged = true };
         }
+        // Every kind of build comes here, so the daemon's entitlements hold for all of them.
+        if (host is { Privileged: true } or { NetworkMode: "host" } && session.Runner.Check(host) is [var problem, ..])
+            throw new FormatException(problem.Message);
         return host;
     }
 

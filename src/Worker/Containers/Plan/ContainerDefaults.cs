@@ -16,6 +16,12 @@ public sealed record ContainerDefaults
     /// <summary>Whether set-uid programs and file capabilities give no privileges.</summary>
     public bool NoNewPrivileges { get; init; }
 
+    /// <summary>Whether a step of a build may be privileged, if the build asks for it.</summary>
+    public bool AllowsInsecureBuilds { get; init; } = true;
+
+    /// <summary>Whether a step of a build may use the host's network, if the build asks for it.</summary>
+    public bool AllowsHostNetworkBuilds { get; init; } = true;
+
     /// <summary>The host's address for published ports if neither they nor their network name one; null: every address.</summary>
     public IPAddress? HostAddress { get; init; }
 

@@ -28,6 +28,15 @@ public sealed class SettingsTests
     }
 
     [Fact]
+    public void The_builders_entitlements_are_settings()
+    {
+        var loaded = Load("""{"builder": {"entitlements": {"network-host": true, "security-insecure": false}}}""");
+        Assert.Empty(loaded.Problems);
+        Assert.Empty(loaded.Warnings);
+        Assert.Equal((true, false), (loaded.Options.Defaults.AllowsHostNetworkBuilds, loaded.Options.Defaults.AllowsInsecureBuilds));
+    }
+
+    [Fact]
     public void The_settings_of_a_new_installation_limit_the_size_of_logs()
     {
         var loaded = Load(File.ReadAllText(Checkout.At("packaging/daemon.json")));
@@ -77,7 +86,6 @@ public sealed class SettingsTests
     [Theory]
     [InlineData("authorization-plugins", """["opa"]""")]
     [InlineData("bridge", "\"none\"")]
-    [InlineData("builder", """{"entitlements": {"network-host": false}}""")]
     [InlineData("default-network-opts", """{"bridge": {"com.docker.network.bridge.host_binding_ipv4": "127.0.0.1"}}""")]
     [InlineData("default-network-opts", """{"bridge": {"com.docker.network.bridge.enable_icc": "false"}}""")]
     [InlineData("default-network-opts", """{"overlay": {"encrypted": ""}}""")]
