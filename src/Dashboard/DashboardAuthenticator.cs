@@ -14,8 +14,7 @@ internal sealed class DashboardAuthenticator(string? password, TimeProvider time
 {
     private readonly Lock guard = new();
 
-    /// <summary>The token of each session's user, by its cookie. Null: the session has the rights of the command's own client.</summary>
-    private readonly Dictionary<string, string?> sessions = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, BrowserSession> sessions = new(StringComparer.Ordinal);
     private readonly byte[]? expected = password is null ? null : Digest(password);
     private readonly LoginThrottle throttle = new(time);
     private string? key;
@@ -61,25 +60,25 @@ internal sealed class DashboardAuthenticator(string? password, TimeProvider time
             return CreateSession(token);
     }
 
-    internal bool HasSession(string? cookie) => HasSession(cookie, out _);
-
-    /// <param name="token">The token of the session's user, if it has one.</param>
-    internal bool HasSession(string? cookie, out string? token)
+    internal BrowserSession? FindSession(string? cookie)
     {
         lock (guard)
-            return sessions.TryGetValue(cookie ?? "", out token);
+            return sessions.GetValueOrDefault(cookie ?? "");
     }
 
     internal void EndSession(string cookie)
     {
         lock (guard)
-            sessions.Remove(cookie);
+        {
+            if (sessions.Remove(cookie, out var session))
+                session.End.SetResult();
+        }
     }
 
     private string CreateSession(string? token = null)
     {
         var cookie = Secret();
-        sessions.Add(cookie, token);
+        sessions.Add(cookie, new(token));
         return cookie;
     }
 

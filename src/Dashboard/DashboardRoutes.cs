@@ -1,5 +1,7 @@
 using System.IO.Pipelines;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Hijacking;
 
@@ -20,12 +22,17 @@ public sealed class DashboardRoutes
         (this.router, this.options, this.authenticator, this.daemon, this.time) = (router, options, authenticator, daemon, time);
 
     /// <summary>Maps <c>METHOD /path</c>. A read-only dashboard refuses it, unless <see cref="AllowedCalls.ReadOnly"/> has it.</summary>
-    public void Map(string call, ApiHandler handler) => MapPublic(call, request =>
+    public void Map(string call, ApiHandler handler) => MapPublic(call, async request =>
     {
-        Demand(request.Http);
-        return !options.ReadOnly || AllowedCalls.ReadOnly.Contains(call, StringComparer.Ordinal)
-            ? handler(request)
-            : throw new ApiException(403, "this dashboard was started with --read-only, so it changes nothing and shows no files");
+        var session = Demand(request.Http);
+        if (options.ReadOnly && !AllowedCalls.ReadOnly.Contains(call, StringComparer.Ordinal))
+            throw new ApiException(403, "this dashboard was started with --read-only, so it changes nothing and shows no files");
+        daemon.ActAs(session.Token);
+        var handling = handler(request);
+        // Closes the connection even if a terminal or a stream has taken it over.
+        if (await Task.WhenAny(handling, session.End.Task) != handling)
+            request.Http.Features.GetRequiredFeature<IConnectionLifetimeFeature>().Abort();
+        await handling;
     });
 
     /// <summary>Maps a route with a streaming response: lines of JSON over a WebSocket.</summary>
@@ -51,12 +58,8 @@ public sealed class DashboardRoutes
         });
     }
 
-    private void Demand(HttpContext http)
-    {
-        if (!authenticator.HasSession(SessionCookie.Read(http), out var token))
-            throw new ApiException(401, options.HasLogin
-                ? "log in first: load this page again"
-                : "this browser has no key for the dashboard: open the address that \"orch dashboard\" prints");
-        daemon.ActAs(token);
-    }
+    private BrowserSession Demand(HttpContext http) =>
+        authenticator.FindSession(SessionCookie.Read(http)) ?? throw new ApiException(401, options.HasLogin
+            ? "log in first: load this page again"
+            : "this browser has no key for the dashboard: open the address that \"orch dashboard\" prints");
 }

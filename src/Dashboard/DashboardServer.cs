@@ -117,8 +117,8 @@ public sealed class DashboardServer : IAsyncDisposable
     {
         if (request.Query("key") is { } key && authenticator.Redeem(key) is { } cookie)
             SessionCookie.Set(request.Http, cookie, options.Certificate is not null);
-        else if (!authenticator.HasSession(SessionCookie.Read(request.Http), out var token)
-            || (token is not null && !await IsUserAsync(token, request.Stop)))
+        else if (authenticator.FindSession(SessionCookie.Read(request.Http)) is not { } session
+            || (session.Token is { } token && !await IsUserAsync(token, request.Stop)))
         {
             request.Http.Response.StatusCode = StatusCodes.Status401Unauthorized;
             await PageFiles.SendAsync(request.Http, options.HasLogin ? "login.html" : "closed.html");
@@ -144,7 +144,7 @@ public sealed class DashboardServer : IAsyncDisposable
         var cookie = !options.HasLogin || UserToken.Parse(given.Trim()) is not { Text: var token }
             ? authenticator.LogIn(given, request.Http.Connection.RemoteIpAddress)
             : await IsUserAsync(token, request.Stop) ? authenticator.LogInUser(token)
-            : throw new ApiException(StatusCodes.Status403Forbidden, "This is not the token of a user of this cluster.");
+            : throw new ApiException(StatusCodes.Status403Forbidden, "This is not the token of a user of this cluster, or it has expired.");
         SessionCookie.Set(request.Http, cookie, options.Certificate is not null);
         await request.ReplyAsync(StatusCodes.Status204NoContent);
     }
@@ -158,7 +158,7 @@ public sealed class DashboardServer : IAsyncDisposable
     /// <summary>Pages hide what the role cannot do.</summary>
     private async Task SessionAsync(ApiRequest request)
     {
-        authenticator.HasSession(SessionCookie.Read(request.Http), out var token);
+        var token = authenticator.FindSession(SessionCookie.Read(request.Http))?.Token;
         var user = (token is null ? self : await daemon.IdentifyAsync(request.Stop))
             ?? throw new ApiException(StatusCodes.Status401Unauthorized, "log in first: load this page again");
         request.Http.Response.ContentType = "application/json";

@@ -23,7 +23,7 @@ public sealed class DashboardAuthenticatorTests
         var cookie = admission.Redeem(key);
 
         Assert.NotEqual(key, cookie);
-        Assert.True(admission.HasSession(cookie));
+        Assert.NotNull(admission.FindSession(cookie));
         Assert.Null(admission.Redeem(key));
     }
 
@@ -37,7 +37,7 @@ public sealed class DashboardAuthenticatorTests
         admission.NewKey();
 
         Assert.Null(admission.Redeem(old));
-        Assert.True(admission.HasSession(cookie));
+        Assert.NotNull(admission.FindSession(cookie));
     }
 
     [Fact]
@@ -47,10 +47,10 @@ public sealed class DashboardAuthenticatorTests
 
         Assert.Contains("not the password", Refusal(admission, "wrong", Guesser), StringComparison.Ordinal);
         Assert.Contains("Try again in a second", Refusal(admission, Password, Guesser), StringComparison.Ordinal);
-        Assert.True(admission.HasSession(admission.LogIn(Password, User)));
+        Assert.NotNull(admission.FindSession(admission.LogIn(Password, User)));
 
         clock.Advance(LoginThrottle.Delay);
-        Assert.True(admission.HasSession(admission.LogIn(Password, Guesser)));
+        Assert.NotNull(admission.FindSession(admission.LogIn(Password, Guesser)));
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class DashboardAuthenticatorTests
             Assert.Contains("in a second", Refusal(admission, "wrong", new([10, 0, 1, (byte)i])), StringComparison.Ordinal);
 
         Assert.Contains("in 60 seconds", Refusal(admission, "wrong", Guesser), StringComparison.Ordinal);
-        Assert.True(admission.HasSession(admission.LogIn(Password, User)));
+        Assert.NotNull(admission.FindSession(admission.LogIn(Password, User)));
 
         clock.Advance(LoginThrottle.AttackDelay);
         Assert.Contains("in a second", Refusal(admission, "wrong", Guesser), StringComparison.Ordinal);
