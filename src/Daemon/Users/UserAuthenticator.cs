@@ -12,8 +12,8 @@ using Orchestrator.Shared.Model.Users;
 namespace Orchestrator.Daemon.Users;
 
 /// <summary>
-/// Finds the user of each call, and ends the call's connection when that user is removed or changed. The leader confirms the state each
-/// time, so a manager that is cut off serves no user whom the others have removed.
+/// Finds the user of each call, and ends the call's connection when that user is removed, is changed or expires. The leader confirms the
+/// state each time, so a manager that is cut off serves no user whom the others have removed.
 /// </summary>
 internal sealed class UserAuthenticator(NodeMembership membership, RequestDelegate next, TimeProvider time, ILogger log)
 {
@@ -73,6 +73,12 @@ internal sealed class UserAuthenticator(NodeMembership membership, RequestDelega
             return;
         }
 
+        if (FindExpiry(user) is { } expiry)
+        {
+            await RefuseAsync(http, StatusCodes.Status401Unauthorized, expiry);
+            return;
+        }
+
         http.Features.Set(UserAccess.Describe(user, () => cluster.Current));
         using var over = new CancellationTokenSource();
         var watching = WatchAsync(http, credential, user, over.Token);
@@ -94,6 +100,11 @@ internal sealed class UserAuthenticator(NodeMembership membership, RequestDelega
         return (cluster, UserAccess.FindUser(await cluster.FreshAsync(stop), credential.Hash, credential.IsToken));
     }
 
+    /// <summary>The reason for refusing a user that has expired; otherwise null.</summary>
+    private string? FindExpiry(ClusterUser user) => user.Spec is { ExpiresAt: { } end, Name: var name } && end <= time.GetUtcNow()
+        ? $"user {name} expired at {end.UtcDateTime:u}. An admin can extend it: orch user update {name} --expires 90d"
+        : null;
+
     private async Task WatchAsync(HttpContext http, Credential credential, ClusterUser user, CancellationToken over)
     {
         var reason = "the user was changed or removed";
@@ -101,7 +112,8 @@ internal sealed class UserAuthenticator(NodeMembership membership, RequestDelega
         {
             do
                 await Task.Delay(CheckInterval, time, over);
-            while ((await FindAsync(credential, over)).User?.Version == user.Version);
+            while (FindExpiry(user) is null && (await FindAsync(credential, over)).User?.Version == user.Version);
+            reason = FindExpiry(user) ?? reason;
         }
         catch (OperationCanceledException) when (over.IsCancellationRequested)
         {

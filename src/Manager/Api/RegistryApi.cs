@@ -82,6 +82,8 @@ internal sealed class RegistryApi(ClusterAccess access)
     private async Task CreateTokenAsync(ApiRequest request)
     {
         var wanted = await request.StrictBodyAsync<RegistryToken>();
+        if (wanted.ExpiresAt is not null)
+            throw new ApiException(400, "ExpiresAt: a registry's token does not expire; a user does: orch user create --expires");
         var secret = RegistryTokens.Write(RandomNumberGenerator.GetBytes(24));
         var token = wanted with { Id = ClusterAccess.NewId()[..12], Hash = RegistryTokens.Hash(secret) };
         await access.ProposeAsync(new CreateRegistryToken(token) { At = access.Now }, request);

@@ -37,6 +37,10 @@ internal sealed class UserApi(ClusterAccess access)
             throw ClusterAccess.Refused(new(RefusalKind.Invalid, problems));
     }
 
+    /// <summary>Only for a new user: an update of one that has expired keeps its time.</summary>
+    private Problem[] CheckExpiry(UserSpec spec) =>
+        spec.ExpiresAt <= access.Now ? [new("ExpiresAt", $"it has passed: this manager's time is {access.Now.UtcDateTime:u}")] : [];
+
     private StoredUser Find(ApiRequest request)
     {
         var (state, name) = (access.State, request.Argument("name"));
@@ -48,7 +52,7 @@ internal sealed class UserApi(ClusterAccess access)
         await access.FreshAsync(request.Stop);
         var wanted = await request.StrictBodyAsync<UserRequest>();
         var (state, spec) = (access.State, Normalize(wanted.Spec ?? new()));
-        Require([.. UserValidation.Check(spec), .. UserValidation.CheckHosts(wanted.Hosts)]);
+        Require([.. UserValidation.Check(spec), .. CheckExpiry(spec), .. UserValidation.CheckHosts(wanted.Hosts)]);
         var authority = state.UserAuthority ?? UserIssuer.CreateAuthority(access.Now);
         var (credentials, login) = UserIssuer.Issue(authority, spec.Name, wanted.Hosts, Managers(state), access.Now);
         await access.ProposeAsync(new CreateUser(ClusterAccess.NewId(), spec, login, authority) { At = access.Now }, request);

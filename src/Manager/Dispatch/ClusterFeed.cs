@@ -2,6 +2,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch;
@@ -15,6 +16,7 @@ internal sealed class ClusterFeed(DispatchState dispatch, NodeId node)
     private BTreeMap<NodeId, Revocation> revocations = BTreeMap<NodeId, Revocation>.Empty;
     private RegistrySetup? registry;
     private BTreeMap<string, StoredUser>? users;
+    private bool knowsExpiry;
     private BTreeMap<NodeId, RegistryNode> registryNodes = BTreeMap<NodeId, RegistryNode>.Empty;
 
     /// <summary>Adds the changes since the last call to the message. Returns null if nothing has changed.</summary>
@@ -40,17 +42,20 @@ internal sealed class ClusterFeed(DispatchState dispatch, NodeId node)
 
     private RegistryChanges? CompareRegistry(ClusterState state)
     {
-        if (state.Registry is not { } setup
-            || (ReferenceEquals(setup, registry) && users == state.Users && registryNodes == dispatch.Registry.Current))
+        if (state.Registry is not { } setup)
+            return null;
+        var isCurrent = state.Nodes.TryGetValue(node, out var known) && ClusterCapabilities.Users.IsSupportedBy(known);
+        if (ReferenceEquals(setup, registry) && users == state.Users && registryNodes == dispatch.Registry.Current
+            && knowsExpiry == isCurrent)
             return null;
         var changes = dispatch.Registry.Current.ChangesSince(registryNodes).ToList();
-        (registry, users, registryNodes) = (setup, state.Users, dispatch.Registry.Current);
+        (registry, users, registryNodes, knowsExpiry) = (setup, state.Users, dispatch.Registry.Current, isCurrent);
         return new()
         {
             Removed = [.. changes.Where(change => change.After is null).Select(change => change.Key)],
             Added = new()
             {
-                Spec = setup.Spec, Tokens = [.. setup.Tokens, .. UserRegistryTokens.List(state)],
+                Spec = setup.Spec, Tokens = [.. setup.Tokens, .. UserRegistryTokens.List(state, knowsExpiry)],
                 Nodes = [.. changes.Select(c => c.After).OfType<RegistryNode>()],
             },
         };

@@ -63,6 +63,9 @@ public sealed record RegistryToken
 
     public DateTimeOffset CreatedAt { get; init; }
 
+    /// <summary>The end of the user whose token this is. Null: never.</summary>
+    public DateTimeOffset? ExpiresAt { get; init; }
+
     /// <summary>SHA-256 of the secret, hex. API responses do not contain it.</summary>
     public string Hash { get => field ?? ""; init; } = "";
 

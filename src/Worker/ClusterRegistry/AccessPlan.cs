@@ -58,12 +58,13 @@ internal static class AccessPlan
     internal const string GuestToken = "guest";
 
     /// <returns>Null: there is none, or it is not valid.</returns>
-    internal static RegistryToken? Find(string? authorization, IReadOnlyList<RegistryToken> tokens)
+    internal static RegistryToken? Find(string? authorization, IReadOnlyList<RegistryToken> tokens, DateTimeOffset now)
     {
         if (Secret(authorization) is not { } secret)
             return null;
         var hash = Encoding.ASCII.GetBytes(RegistryTokens.Hash(secret));
-        return tokens.FirstOrDefault(t => CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(t.Hash), hash));
+        return tokens.FirstOrDefault(
+            t => CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(t.Hash), hash) && !(t.ExpiresAt <= now));
     }
 
     /// <summary>The secret in the header; null: there is none.</summary>

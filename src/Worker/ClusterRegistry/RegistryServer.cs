@@ -80,7 +80,7 @@ public sealed class RegistryServer : IDisposable
         var takesGuests = table.Spec.Mirrors.Count > 0;
         var proof = http.Request.Headers.Authorization.ToString();
         RegistryCaller? caller = isNode ? RegistryCaller.Node
-            : AccessPlan.Find(proof, table.Tokens) is { } token ? RegistryCaller.ForToken(token, table.Tokens)
+            : AccessPlan.Find(proof, table.Tokens, parts.Time.GetUtcNow()) is { } token ? RegistryCaller.ForToken(token, table.Tokens)
             : takesGuests && (path == TokenPath ? proof.Length == 0 : AccessPlan.Secret(proof) == AccessPlan.GuestToken)
                 ? RegistryCaller.Guest
             : null;

@@ -61,6 +61,11 @@ public sealed class UserTests
         Refused("was removed", await OrchAsync(ci, "service", "ls"));
         Refused("was removed", await DockerAsync("service", "ls"));
         (await OrchAsync(eve, "service", "ls")).Succeeded();
+
+        (await admin.OrchAsync("user", "update", "eve", "--expires", "2s")).Succeeded();
+        await OrchAsync(eve, "events");
+        Refused("user eve expired at", await OrchAsync(eve, "service", "ls"));
+        Assert.StartsWith("expired ", (await admin.OrchAsync("user", "ls", "--format", "{{.ExpiresAt}}")).Output, StringComparison.Ordinal);
     }
 
     private static void Refused(string reason, ShellResult result)

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Inspection;
+using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Users;
@@ -30,6 +31,27 @@ internal static class UserCommands
             _ => null,
         };
 
+    internal static Option<string?> ExpiryFlag() =>
+        Flags.Text("--expires", "Refuse the user after this time from now, as in 12h or 90d; or never", "duration");
+
+    /// <param name="old">The result if the flag is not given.</param>
+    internal static DateTimeOffset? ReadExpiry(Invocation call, Option<string?> flag, DateTimeOffset? old) =>
+        call.Get(flag) == "never" ? null : FlagValues.Parse(call, flag, GoDurations.Parse) switch
+        {
+            null => old,
+            { Ticks: > 0 } lifetime => call.Now + lifetime,
+            _ => throw new CommandException($"{flag.Name}: write a time above zero, as in 12h or 90d, or never"),
+        };
+
+    private static string DescribeExpiry(UserSpec user, DateTimeOffset now) => user.ExpiresAt switch
+    {
+        null => "never",
+        { } end when end <= now => $"expired {Uncapitalized(Humanized.Ago(end, now))}",
+        { } end => $"in {Uncapitalized(HumanDuration.Format(end - now))}",
+    };
+
+    private static string Uncapitalized(string text) => char.ToLowerInvariant(text[0]) + text[1..];
+
     private static Command List(Shell shell)
     {
         var (format, quiet) = (Flags.Format(), Flags.Quiet("Only show names"));
@@ -54,13 +76,13 @@ internal static class UserCommands
 
     private static Command Update(Shell shell)
     {
-        var (role, name) = (RoleFlag(), Flags.One("USER"));
+        var (role, expiry, name) = (RoleFlag(), ExpiryFlag(), Flags.One("USER"));
         var addStacks = Flags.List("--stack-add", "Add a stack", "stack");
         var removeStacks = Flags.List("--stack-rm", "Remove a stack", "stack");
         var addGrants = Flags.List("--grant-add", UserCredentialCommands.GrantWords, "grant");
         var removeGrants = Flags.List("--grant-rm", "Remove a grant. Services that have used it keep running", "grant");
-        return new Command("update", "Change a user's role, stacks or grants, and end its open connections")
-            .WithAction(shell, [role, addStacks, removeStacks, addGrants, removeGrants, name], async (call, stop) =>
+        return new Command("update", "Change a user's role, stacks, grants or expiry, and end its open connections")
+            .WithAction(shell, [role, expiry, addStacks, removeStacks, addGrants, removeGrants, name], async (call, stop) =>
         {
             var wanted = ReadRole(call, role);
             var path = $"{Route}/{EngineClient.Name(call.Get(name))}";
@@ -70,6 +92,7 @@ internal static class UserCommands
             var spec = old with
             {
                 Role = wanted ?? old.Role,
+                ExpiresAt = ReadExpiry(call, expiry, old.ExpiresAt),
                 Stacks = Edit("stack", isDeployer ? old.Stacks : [], call.Get(removeStacks) ?? [], call.Get(addStacks)),
                 Grants = Edit("grant", isDeployer ? old.Grants : [], revoked, call.Get(addGrants)),
             };
@@ -99,8 +122,9 @@ internal static class UserCommands
                     new("Role", "ROLE", user => user.Role.ToWireName()),
                     new("Stacks", "STACKS", user => string.Join(", ", user.Stacks)),
                     new("Grants", "GRANTS", user => string.Join(", ", user.Grants)),
+                    new("ExpiresAt", "EXPIRES", user => DescribeExpiry(user, call.Now)),
                 ],
-                ["Name", "Role", "Stacks", "Grants"]);
+                ["Name", "Role", "Stacks", "Grants", "ExpiresAt"]);
             await call.WriteAsync(listing, [self], call.FormatOf(null, format));
             return 0;
         });
@@ -114,6 +138,10 @@ internal static class UserCommands
             new("Stacks", "STACKS", user => string.Join(", ", user.Spec.Stacks)),
             new("Grants", "GRANTS", user => string.Join(", ", user.Spec.Grants)),
             new("CreatedAt", "CREATED", user => Humanized.Ago(user.CreatedAt, now)),
+            new("ExpiresAt", "EXPIRES", user => DescribeExpiry(user.Spec, now))
+            {
+                Severity = user => user.Spec.ExpiresAt <= now ? Severity.Bad : Severity.Plain,
+            },
         ],
-        ["Name", "Role", "Stacks", "Grants", "CreatedAt"]);
+        ["Name", "Role", "Stacks", "Grants", "CreatedAt", "ExpiresAt"]);
 }

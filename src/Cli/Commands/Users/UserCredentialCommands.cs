@@ -19,8 +19,9 @@ internal static class UserCredentialCommands
         var (role, hosts, output, name) = (UserCommands.RoleFlag(), Hosts(), Output(), Flags.One("NAME"));
         var stacks = Flags.List("--stack", "A stack of a deployer. It need not exist yet", "stack");
         var grants = Flags.List("--grant", GrantWords, "grant");
+        var expiry = UserCommands.ExpiryFlag();
         return new Command("create", "Create a user and print its token. It is shown only once")
-            .WithAction(shell, [role, stacks, grants, hosts, output, name], (call, stop) =>
+            .WithAction(shell, [role, stacks, grants, expiry, hosts, output, name], (call, stop) =>
         {
             var spec = new UserSpec
             {
@@ -28,6 +29,7 @@ internal static class UserCredentialCommands
                 Role = UserCommands.ReadRole(call, role) ?? throw new CommandException("--role is required: viewer, deployer or admin"),
                 Stacks = call.Get(stacks) ?? [],
                 Grants = call.Get(grants) ?? [],
+                ExpiresAt = UserCommands.ReadExpiry(call, expiry, null),
             };
             var request = new UserRequest { Spec = spec, Hosts = call.Get(hosts) ?? [] };
             return IssueAsync(call, spec.Name, $"{UserCommands.Route}/create", request, call.Get(output), stop);

@@ -9,12 +9,15 @@ namespace Orchestrator.Manager.State.Users;
 /// </summary>
 internal static class UserRegistryTokens
 {
-    internal static IEnumerable<RegistryToken> List(ClusterState state) =>
+    /// <param name="knowsExpiry">False for an older node. It would accept a token for ever, so it gets none that expires.</param>
+    internal static IEnumerable<RegistryToken> List(ClusterState state, bool knowsExpiry = true) =>
         from stored in state.Users.Values
+        where knowsExpiry || stored.User.Spec.ExpiresAt is null
         from right in Rights(state.Registry?.Spec, stored.User.Spec)
         select new RegistryToken
         {
             Id = stored.User.CallerName, Hash = stored.Login.TokenHash, Access = right.Access, Repositories = right.Repositories,
+            ExpiresAt = stored.User.Spec.ExpiresAt,
         };
 
     private static IEnumerable<(RegistryAccess Access, string Repositories)> Rights(RegistrySpec? registry, UserSpec user)

@@ -327,7 +327,7 @@ public static class ClusterCapabilities
         StoredMembers =
         [
             "(kind=user-create)", "(kind=user-update)", "(kind=user-rotate)", "(kind=user-remove)", "snapshot.User",
-            "snapshot.UserAuthority", "UserId", "Refusal.Kind=4",
+            "snapshot.UserAuthority", "UserId", "Refusal.Kind=4", "Token.ExpiresAt", "Tokens[].ExpiresAt",
         ],
     });
 

@@ -30,6 +30,9 @@ public sealed record UserSpec
     /// <summary>The exceptions that an admin has made for a deployer: see <see cref="UserGrants"/>.</summary>
     public IReadOnlyList<string> Grants { get; init => field = value ?? []; } = [];
 
+    /// <summary>From this time on, the user's credentials are refused. Null: never.</summary>
+    public DateTimeOffset? ExpiresAt { get; init; }
+
     /// <summary>Whether the labels put their object into one of the user's stacks.</summary>
     public bool Owns(IReadOnlyDictionary<string, string> labels) =>
         labels.GetValueOrDefault(StackSpec.NamespaceLabel) is { } stack && HasStack(stack);

@@ -36,6 +36,22 @@ public sealed class UserApiTests
         Assert.Equal(["Name", "Stacks", "Grants", "Hosts"], ModelJson.Read<ProblemsReply>(call.Bytes).Problems.Select(p => p.Where));
     }
 
+    [Fact]
+    public async Task A_user_that_expires_has_the_registry_until_then_and_not_at_an_older_node()
+    {
+        var scene = new UserScene();
+        var past = await scene.SendAsync(null, "POST", "/orch/users/create", "{'Spec':{'Name':'ann','ExpiresAt':'1999-01-01T00:00:00Z'}}");
+        Assert.Equal("ExpiresAt", Assert.Single(ModelJson.Read<ProblemsReply>(past.Bytes).Problems).Where);
+
+        var end = new DateTimeOffset(2100, 1, 1, 0, 0, 0, TimeSpan.Zero);
+        var token = Read(await scene.AdminAsync(
+            "POST", "/orch/users/create", "{'Spec':{'Name':'ann','Role':'admin','ExpiresAt':'2100-01-01T00:00:00Z'}}")).Token;
+        var tokens = UserRegistryTokens.List(scene.State).ToList();
+        Assert.NotNull(AccessPlan.Find($"Bearer {token}", tokens, end.AddSeconds(-1)));
+        Assert.Null(AccessPlan.Find($"Bearer {token}", tokens, end));
+        Assert.Empty(UserRegistryTokens.List(scene.State, knowsExpiry: false));
+    }
+
     [Theory]
     [InlineData("bind:/srv/*")]
     [InlineData("bind:srv")]
