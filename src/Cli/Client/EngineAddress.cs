@@ -144,9 +144,12 @@ internal sealed record EngineAddress(string Path, string ChosenBy)
     }
 }
 
-/// <summary>A daemon over TCP, which always uses TLS.</summary>
+/// <summary>A daemon over TCP.</summary>
 internal sealed record EngineTcp(string Host, int Port, TlsFiles Files)
 {
+    /// <summary>Without TLS. Only the Docker of an import can be reached so: orch's daemon always has TLS.</summary>
+    internal bool IsPlain { get; init; }
+
     /// <summary>The digest of the daemon's key, from a user's token. With it the files are not used.</summary>
     internal string? Pin { get; init; }
 }

@@ -27,7 +27,7 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
     /// <exception cref="SocketException">No daemon listens there.</exception>
     internal async Task<DaemonConnection> DialAsync(CancellationToken stop)
     {
-        var ownCertificate = to.Pin is null ? Own() : null;
+        var ownCertificate = to is { Pin: null, IsPlain: false } ? Own() : null;
         using var timeout = new CancellationTokenSource(ConnectTimeout, time);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
@@ -36,6 +36,8 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
         {
             await socket.ConnectAsync(to.Host, to.Port, both.Token);
             TcpKeepAlive.ForClients.Apply(socket);
+            if (to.IsPlain)
+                return new DaemonConnection(socket, new NetworkStream(socket, ownsSocket: true));
             tls = new SslStream(new NetworkStream(socket, ownsSocket: true), leaveInnerStreamOpen: false);
             await tls.AuthenticateAsClientAsync(Options(ownCertificate), both.Token);
             return new DaemonConnection(socket, new HalfCloseTlsStream(tls));

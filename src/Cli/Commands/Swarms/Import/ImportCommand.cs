@@ -75,6 +75,8 @@ internal sealed class ImportCommand(Invocation call, ImportFlags flags, ImportRe
         var (source, steps) = await run.PlanAsync(ImportFlags.Pairs(call, flags.Map), stop);
         foreach (var line in ImportText.Describe(source, steps))
             await call.Shell.Out.WriteLineAsync($"{line}");
+        if (docker.PlainAddresses.ToList() is [_, ..] plain)
+            await call.WarnAsync([$"WARNING: secrets and volumes cross the network without TLS from {ImportText.Join(plain)}"]);
         if (steps.Problems.Count > 0)
             throw new CommandException(
                 $"The import cannot begin:\n{string.Join('\n', steps.Problems.Select(p => $"  - {ControlCharacters.Escape(p)}"))}");

@@ -10,6 +10,9 @@ internal sealed class DockerHosts : IDisposable
     /// <summary>Without a socket's path, a host that has orch would connect an ssh client to orch's daemon.</summary>
     private const string DockerSocket = "/var/run/docker.sock";
 
+    /// <summary>The port that IANA has registered for Docker's API without TLS.</summary>
+    private const int PlainPort = 2375;
+
     private readonly Shell shell;
     private readonly ConcurrentDictionary<string, EngineClient> clients = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, string> addresses;
@@ -19,7 +22,7 @@ internal sealed class DockerHosts : IDisposable
     internal DockerHosts(Shell shell, string from, IReadOnlyDictionary<string, string> known)
     {
         (this.shell, From, addresses) = (shell, from, new(known, StringComparer.Ordinal));
-        Main = Connect(from);
+        Main = Connect(from, null);
     }
 
     internal string From { get; }
@@ -30,7 +33,29 @@ internal sealed class DockerHosts : IDisposable
     /// <summary>The given addresses, and those of the hosts that were read, by their ids.</summary>
     internal IReadOnlyDictionary<string, string> Addresses => addresses;
 
-    internal EngineClient this[string host] => clients.GetOrAdd(addresses[host], Connect);
+    internal EngineClient this[string host] => clients.GetOrAdd(addresses[host], text => Connect(text, Main.Address));
+
+    /// <summary>The addresses that have been reached without TLS.</summary>
+    internal IEnumerable<string> PlainAddresses => clients.Values.Prepend(Main).Select(client => client.Address)
+        .Where(address => address.Tcp is { IsPlain: true }).Select(address => address.Url).Distinct().Order(StringComparer.Ordinal);
+
+    /// <param name="text">An address or the name of a context.</param>
+    /// <param name="manager">The manager's address. The certificates of its context also serve the other hosts.</param>
+    internal static EngineAddress Resolve(string text, EngineAddress? manager, IReadOnlyDictionary<string, string> environment)
+    {
+        var isAddress = text.StartsWith('/') || text.Contains("://", StringComparison.Ordinal);
+        var dockers = environment.Where(v => !v.Key.StartsWith("ORCH_", StringComparison.Ordinal) && v.Key != "DOCKER_HOST")
+            .ToDictionary(StringComparer.Ordinal);
+        var address = EngineAddress.Find(isAddress ? new(text) : new(null) { Context = text }, dockers);
+        return address switch
+        {
+            { Ssh: { Socket: null } ssh } => address with { Ssh = ssh with { Socket = DockerSocket } },
+            { Tcp: { Port: PlainPort } plain } when string.IsNullOrEmpty(dockers.GetValueOrDefault("DOCKER_TLS_VERIFY")) =>
+                address with { Tcp = plain with { IsPlain = true } },
+            { Tcp: { } tcp } when isAddress && manager?.Tcp is { } first => address with { Tcp = tcp with { Files = first.Files } },
+            _ => address,
+        };
+    }
 
     /// <summary>The address of another node's daemon, reached in the same way as the manager's.</summary>
     internal static string Derive(EngineAddress manager, string address)
@@ -87,16 +112,8 @@ internal sealed class DockerHosts : IDisposable
             client.Dispose();
     }
 
-    private EngineClient Connect(string text)
-    {
-        var isAddress = text.StartsWith('/') || text.Contains("://", StringComparison.Ordinal);
-        var dockers = shell.Environment.Where(v => !v.Key.StartsWith("ORCH_", StringComparison.Ordinal) && v.Key != "DOCKER_HOST")
-            .ToDictionary(StringComparer.Ordinal);
-        var address = EngineAddress.Find(isAddress ? new(text) : new(null) { Context = text }, dockers);
-        if (address.Ssh is { Socket: null } ssh)
-            address = address with { Ssh = ssh with { Socket = DockerSocket } };
-        return new(address, shell.Time, shell.PathOf("ssh"));
-    }
+    private EngineClient Connect(string text, EngineAddress? manager) =>
+        new(Resolve(text, manager, shell.Environment), shell.Time, shell.PathOf("ssh"));
 }
 
 /// <summary>The part of a daemon's <c>GET /info</c> that an import needs.</summary>

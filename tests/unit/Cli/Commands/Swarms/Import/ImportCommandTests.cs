@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
+using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Swarms.Import;
 using Orchestrator.Cli.Commands.Swarms.Import.Plans;
+using Orchestrator.Cli.Commands.Swarms.Import.Sources;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Swarms.Import;
 
@@ -128,6 +130,20 @@ public sealed class ImportCommandTests : IAsyncLifetime
         Assert.Equal(0, (await RunAsync("--finish", "--yes")).Code);
         Assert.Equal(["DELETE /services/s1"], Writes(docker));
         Assert.Null(Stored());
+    }
+
+    [Theory]
+    [InlineData("tcp://192.0.2.1:2375", "", true)]
+    [InlineData("tcp://192.0.2.1:2375", "1", false)]
+    [InlineData("tcp://192.0.2.1:2376", "", false)]
+    public void Only_Dockers_plain_port_is_reached_without_TLS(string from, string verify, bool isPlain) => Assert.Equal(
+        isPlain, DockerHosts.Resolve(from, null, new Dictionary<string, string> { ["DOCKER_TLS_VERIFY"] = verify }).Tcp!.IsPlain);
+
+    [Fact]
+    public void The_certificates_of_the_managers_context_serve_the_other_hosts()
+    {
+        var manager = new EngineAddress("", "a context") { Tcp = new("192.0.2.1", 2376, new("/old/ca", "/old/cert", "/old/key")) };
+        Assert.Equal(manager.Tcp.Files, DockerHosts.Resolve("tcp://192.0.2.2:2376", manager, new Dictionary<string, string>()).Tcp!.Files);
     }
 
     private static IEnumerable<string> Writes(FakeEngine engine) =>
