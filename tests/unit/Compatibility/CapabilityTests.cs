@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
@@ -63,6 +64,28 @@ public sealed class CapabilityTests
     {
         var entry = EntryCodec.Write(default, new DeleteServices([]) { At = Scene.Start, Rules = rules });
         Assert.Contains("make a backup", Assert.Throws<UnreleasedEntryException>(() => new Cluster(1).Apply(7, entry)).Message);
+    }
+
+    [Theory]
+    [InlineData(Release.Version, false)]
+    [InlineData("0.10.0", true)]
+    public void An_older_node_becomes_a_manager_only_beside_one_that_is_as_old(string managers, bool isAdmitted)
+    {
+        var scene = new Scene(1);
+        scene.Do(new JoinNode(MakeNode(2, NodeRole.Manager, managers)) { At = scene.Now });
+        var worker = new JoinNode(MakeNode(3, NodeRole.Worker, "0.10.0")) { At = scene.Now };
+        Assert.Null(Preflight.Check(scene.State, worker));
+        scene.Do(worker);
+
+        Command[] requests =
+        [
+            new JoinNode(MakeNode(4, NodeRole.Manager, "0.10.0")) { At = scene.Now },
+            new UpdateNode(worker.Node.Id, scene.State.Nodes[worker.Node.Id].Version.Index, new() { Role = NodeRole.Manager })
+            {
+                At = scene.Now,
+            },
+        ];
+        Assert.All(requests, request => Assert.Equal(isAdmitted, Preflight.Check(scene.State, request) is null));
     }
 
     private static Node MakeNode(int number, NodeRole role, string release)

@@ -33,6 +33,9 @@ internal static class Preflight
                 .. SingleService(state, Kept(state, update), state.Services.GetValueOrDefault(update.Id)),
                 .. FixedAddressAdmission.Check(state, update, update.Id, update.Spec),
             ],
+            JoinNode { Node.Spec.Role: NodeRole.Manager } join => NewManager(state, join.Node),
+            UpdateNode { Spec.Role: NodeRole.Manager } update when state.Nodes.TryGetValue(update.Id, out var node) =>
+                ClusterCapability.CountsAsManager(node) ? [] : NewManager(state, node),
             ControlUpdate => ClusterCapabilities.ResumableUpdates.Check(state.NodeIndex.Outdated.Values),
             VolumeCommand => ClusterCapabilities.OwnedVolumes.Check(state.NodeIndex.Outdated.Values),
             RunJob => ClusterCapabilities.Schedules.Check(state.NodeIndex.Outdated.Values),
@@ -66,6 +69,14 @@ internal static class Preflight
         var also = CommandApplier.DryRun(state, command).Outcome.Refusal;
         return new(also?.Kind == RefusalKind.Denied ? RefusalKind.Denied : RefusalKind.Invalid, [.. problems, .. also?.Problems ?? []]);
     }
+
+    /// <summary>An older manager would stop its daemon at the first entry whose rules it lacks.</summary>
+    private static IReadOnlyList<Problem> NewManager(ClusterState state, Node node) =>
+        node.Description is { } about && Version.TryParse(about.Engine.EngineVersion, out var release)
+        && ApplyRules.GetNumber(release) < ApplyRules.InForce(state)
+            ? [new("", $"{about.Hostname} runs orch {release}, which cannot read the log of this cluster's managers: "
+                + "upgrade it before it becomes a manager. It can be a worker as it is")]
+            : [];
 
     private static IReadOnlyList<Problem> VolumeData(ClusterState state, SwarmSpec spec) =>
         spec.Orchestration.VolumeData is { } wanted && wanted != (state.Swarm?.Spec.Orchestration.VolumeData ?? VolumeDataMode.Local)
