@@ -17,6 +17,8 @@ internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic, 
     /// <summary>Managers call it on the node that can reach the repository.</summary>
     private const string ListRoute = "/orch/snapshots/list";
 
+    private const string SwarmRoute = "/orch/swarm/snapshots";
+
     private RunningManager Manager =>
         membership.Manager ?? throw new ApiException(StatusCodes.Status503ServiceUnavailable, membership.UnavailableReason);
 
@@ -27,7 +29,7 @@ internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic, 
         router.Map("POST", ListRoute, Permission.Admin, async request =>
             await request.ReplyAsync(await ListHereAsync(await request.StrictBodyAsync<SnapshotListRequest>(), request.Stop)));
         router.Map("GET", "/orch/volumes/{name}/snapshots", Permission.Admin, ListAsync);
-        router.Map("POST", "/orch/swarm/snapshots", Permission.Admin, SaveSwarmAsync);
+        router.Map("POST", SwarmRoute, Permission.Admin, SaveSwarmAsync);
         router.Map("POST", "/orch/swarm/snapshots/read", Permission.Admin, async request => await request.ReplyAsync(
             await new SwarmRepository(restic, time).ReadAsync(await request.StrictBodyAsync<SwarmSnapshotRequest>(), request.Stop)));
     }
@@ -38,10 +40,28 @@ internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic, 
         var state = await manager.Cluster.FreshAsync(request.Stop);
         if (state.Swarm?.Spec.Backup is not { } policy || membership.Member is not { } member)
             throw new ApiException(400, "the swarm has no repository: name a file, or set one with \"orch swarm update --backup-to\"");
+        // A success on another manager would leave the leader's fault, and its condition, as they are.
+        if (manager.Managers.View.Leader is { } leader && leader != manager.Self && HasFailingBackups(state, leader))
+        {
+            try
+            {
+                await request.ReplyAsync(await AskAsync<SwarmSnapshotReply>(state, leader, SwarmRoute, null, request.Stop));
+                return;
+            }
+            catch (NodeUnreachableException lost)
+            {
+                throw new ApiException(StatusCodes.Status503ServiceUnavailable, lost.Message, inner: lost);
+            }
+        }
+
         var creation = new RepositoryLock(member.Managers.Dispatcher, manager.Self, time);
         var saved = await new SwarmRepository(restic, time).SaveAsync(state, manager.Self, creation, request.Stop);
+        member.Backups?.NoteRequestedBackup();
         await request.ReplyAsync(new SwarmSnapshotReply { Repository = policy.To, Snapshot = saved.Snapshot!, Warning = saved.Error });
     }
+
+    private static bool HasFailingBackups(ClusterState state, NodeId node) => state.Nodes.TryGetValue(node, out var known)
+        && known.Status.Conditions.Any(c => c is { Type: ConditionTypes.BackupFailing, Subject: SwarmBackupLoop.Subject });
 
     /// <summary>
     /// A folder is on the primary's disk, so the primary is asked. If it is lost, this manager reads the repository itself. No other node
@@ -65,7 +85,7 @@ internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic, 
         {
             snapshots = node == manager.Self
                 ? await ListHereAsync(wanted, request.Stop)
-                : await AskAsync(state, node, wanted, request.Stop);
+                : await AskAsync<IReadOnlyList<BackupSnapshot>>(state, node, ListRoute, ModelJson.Write(wanted), request.Stop);
         }
         catch (NodeUnreachableException lost)
         {
@@ -107,13 +127,12 @@ internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic, 
         return await repository.ListAsync(stop) ?? throw new ApiException(404, ResticRepository.DescribeMissing(wanted.Access.Repository));
     }
 
-    private async Task<IReadOnlyList<BackupSnapshot>> AskAsync(
-        ClusterState state, NodeId node, SnapshotListRequest wanted, CancellationToken stop)
+    private async Task<T> AskAsync<T>(ClusterState state, NodeId node, string route, byte[]? body, CancellationToken stop)
     {
         var proxy = membership.ProxyClient ?? throw new ApiException(StatusCodes.Status503ServiceUnavailable, membership.UnavailableReason);
-        var response = await proxy.Engine.AskAsync(state, node, HttpMethod.Post, ListRoute, ModelJson.Write(wanted), stop);
+        var response = await proxy.Engine.AskAsync(state, node, HttpMethod.Post, route, body, stop);
         return response.Status == StatusCodes.Status200OK
-            ? ModelJson.Read<IReadOnlyList<BackupSnapshot>>(response.Body)
+            ? ModelJson.Read<T>(response.Body)
             : throw new ApiException(response.Status, ModelJson.Read<ErrorReply>(response.Body).Message);
     }
 }

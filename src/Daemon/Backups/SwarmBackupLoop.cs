@@ -15,9 +15,14 @@ namespace Orchestrator.Daemon.Backups;
 /// </summary>
 internal sealed class SwarmBackupLoop(ManagerHost manager, SwarmRepository repository, RepositoryLock creation, NodeConditions conditions)
 {
-    private const string Subject = "repository";
+    internal const string Subject = "repository";
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
+
+    private long requestedBackups;
+
+    /// <summary>A backup on request has succeeded, so the schedule reads the repository again and drops its failure.</summary>
+    internal void NoteRequestedBackup() => Interlocked.Increment(ref requestedBackups);
 
     internal async Task RunAsync(TimeProvider time, ILogger log, CancellationToken stop)
     {
@@ -50,14 +55,16 @@ internal sealed class SwarmBackupLoop(ManagerHost manager, SwarmRepository repos
         return new(policy.Schedule, Request: 0, settings);
     }
 
-    /// <summary>Returns when the leadership or the settings have changed.</summary>
+    /// <summary>Returns when the leadership or the settings have changed, or after a backup on request.</summary>
     private async Task LeadAsync(ClusterState state, BackupOrder order, TimeProvider time, ILogger log, CancellationToken stop)
     {
         using var term = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var requested = Interlocked.Read(ref requestedBackups);
         var scheduling = ScheduleAsync(state, order, time, log, term.Token);
         try
         {
-            while (!scheduling.IsCompleted && FindOrder(manager.Cluster.Current) == order)
+            while (!scheduling.IsCompleted && FindOrder(manager.Cluster.Current) == order
+                && Interlocked.Read(ref requestedBackups) == requested)
                 await Task.Delay(PollInterval, time, stop);
         }
         finally

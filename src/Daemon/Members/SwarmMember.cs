@@ -82,6 +82,9 @@ internal sealed class SwarmMember : IAsyncDisposable
     /// <summary>The cluster's registry on this node.</summary>
     internal NodeRegistry Registry { get; }
 
+    /// <summary>The scheduled backups of the swarm; null until this node has been a manager.</summary>
+    internal SwarmBackupLoop? Backups { get; private set; }
+
     /// <summary>True once the cluster port is open, until the member ends.</summary>
     internal bool Ready => ready;
 
@@ -236,7 +239,7 @@ internal sealed class SwarmMember : IAsyncDisposable
 
         WithManager("cluster events",
             stop => ClusterEvents.RunAsync(manager.Cluster, IsAdmitted, manager.Failures, parts.Worker.Events.Publish, stop));
-        var backups = new SwarmBackupLoop(
+        var backups = Backups = new SwarmBackupLoop(
             manager, new(new(parts.Options.DataRoot, parts.Time), parts.Time), new(manager.Dispatcher, own.NodeId, parts.Time),
             parts.Worker.Conditions);
         WithManager("swarm backups", stop => backups.RunAsync(parts.Time, log, stop));

@@ -79,6 +79,7 @@ public sealed class AccessTableTests
                 "POST /exec/{id}/resize",
                 "POST /exec/{id}/start taken over",
                 "POST /orch/snapshots/list",
+                "POST /orch/swarm/snapshots",
                 "PUT /containers/{id}/archive",
             ],
             table);
