@@ -13,6 +13,7 @@ namespace Orchestrator.Cli.Commands.Swarms.Import;
 internal sealed class ImportReturn(ImportSession session)
 {
     private readonly TargetCluster cluster = new(session);
+    private bool isDockerResumed;
 
     private ImportRecord Record => session.Record;
 
@@ -28,7 +29,8 @@ internal sealed class ImportReturn(ImportSession session)
                 await (Record.DiscardsWrites ? DiscardAsync(stop) : CopyBackAsync(stop));
             await ResumeAsync([HelperOperation.Discard], CancellationToken.None);
         }
-        catch (Exception e) when (Record.Phase == ImportPhase.Returning && (e is OperationCanceledException || ImportSession.IsFailure(e)))
+        catch (Exception e) when (Record.Phase == ImportPhase.Returning && !isDockerResumed
+            && (e is OperationCanceledException || ImportSession.IsFailure(e)))
         {
             session.Warn("the way back is not complete, and the services may be stopped on both sides. Repeat: orch swarm import --back");
             throw;
@@ -116,8 +118,10 @@ internal sealed class ImportReturn(ImportSession session)
         catch (Exception e) when (e is EngineUnreachableException or EngineException { Status: >= 500 })
         {
             await ResumeDockerAsync(stop);
+            isDockerResumed = true;
             throw new CommandException(
-                $"{ImportSession.Describe(e)}\nDocker runs the services again. This cluster may run them too, and hold their ports.");
+                $"{ImportSession.Describe(e)}\nDocker runs the services again. This cluster may run them too, and hold their ports.\n"
+                + "When it responds, remove them here: orch swarm import --back");
         }
     }
 

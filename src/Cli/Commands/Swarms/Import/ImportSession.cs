@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Swarms.Import.Sources;
 using Orchestrator.Cli.Commands.Swarms.Import.Transfer;
@@ -12,6 +13,7 @@ internal sealed class ImportSession(Invocation call, ImportRecordFile file, Impo
     private static readonly TimeSpan RemovalTimeout = TimeSpan.FromSeconds(30), RetryInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock output = new();
+    private readonly ConcurrentDictionary<string, bool> warnings = new(StringComparer.Ordinal);
 
     internal Invocation Call => call;
 
@@ -46,7 +48,12 @@ internal sealed class ImportSession(Invocation call, ImportRecordFile file, Impo
 
     internal void Report(string line) => Write(call.Shell.Out, line);
 
-    internal void Warn(string line) => Write(call.Shell.Error, $"WARNING: {line}");
+    /// <summary>A step that is repeated gives its warning once.</summary>
+    internal void Warn(string line)
+    {
+        if (warnings.TryAdd(line, true))
+            Write(call.Shell.Error, $"WARNING: {line}");
+    }
 
     /// <summary>Deletes an object that the tasks of a removed service may still use.</summary>
     internal async Task DeleteWhenUnusedAsync(EngineClient client, string path, CancellationToken stop)

@@ -98,7 +98,9 @@ public sealed class ImportCommandTests : IAsyncLifetime
         await RunAsync("--back", "--yes");
         Assert.Empty(Writes(docker));
 
-        await RunAsync("--back", "--yes", "--discard-writes");
+        var error = (await RunAsync("--back", "--yes", "--discard-writes")).Error;
+        Assert.DoesNotContain("stopped on both sides", error, StringComparison.Ordinal);
+        Assert.Distinct(error.Split('\n', StringSplitOptions.RemoveEmptyEntries));
         Assert.Contains(("POST /services/s1/update?version=9", """{"Name":"web"}"""), docker.Calls);
         Assert.True(Stored() is { Phase: ImportPhase.Returning, DiscardsWrites: true });
     }
