@@ -45,3 +45,16 @@ require_contents() {
     [ ${#unknown[@]} = 0 ] || say "this host has no apt, so it is not checked for what Debian calls ${unknown[*]}"
     [ -z "$absent" ] || { say "install these with this host's package manager, and try again: ${absent#, }"; exit 1; }
 }
+
+# download_packages SUITE FOLDER NAME…: puts the packages of a Debian release into the folder. This host's lists stay as they are.
+download_packages() {
+    local mirror options
+    # shellcheck disable=SC2016 # apt's own syntax
+    mirror=${ORCH_MIRROR:-$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | head -n 1)}
+    [ -n "$mirror" ] || { say "apt knows no mirror of Debian: run apt-get update, or set ORCH_MIRROR"; return 1; }
+    mkdir -p "$2"/apt/{lists,archives}/partial
+    echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg target=Packages] $mirror $1 main" >"$2/apt/sources.list"
+    options=(-qq -o "Dir::Etc::SourceList=$2/apt/sources.list" -o Dir::Etc::SourceParts=- -o "Dir::State::Lists=$2/apt/lists"
+        -o "Dir::Cache=$2/apt" -o Dir::State::Status=/dev/null -o APT::Sandbox::User=root)
+    apt-get "${options[@]}" update && (cd "$2" && apt-get "${options[@]}" download "${@:3}") && rm -r "$2/apt"
+}

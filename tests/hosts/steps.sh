@@ -56,7 +56,7 @@ swarm_join() { eventually 120 on 13 orch swarm join --token "$(on 12 orch swarm 
 nodes_ready() { [ "$(on 12 orch node ls --format '{{.Status}}' | grep -c Ready)" = "$1" ]; }
 
 # The image serves pages that act inside the container. The client asks for them, which costs an emulator less than an exec.
-image_import() {
+image_archive() {
     local tree=$work/image
     mkdir -p "$tree"/{bin,usr,www/cgi-bin}
     cp /bin/busybox "$tree/bin/"
@@ -68,8 +68,10 @@ image_import() {
     page fetch 'busybox timeout 10 busybox wget -q -O - "http://$QUERY_STRING/"'
     page profile 'busybox cat /proc/self/attr/current'
     page api '/usr/bin/curl -sS --unix-socket /var/run/docker.sock http://orch/services'
-    tar -C "$tree" -c . | on_with_input 12 orch import - web:1
+    tar -C "$tree" -c .
 }
+
+image_import() { image_archive | on_with_input 12 orch import - web:1; }
 
 start_swarm() {
     require "debian12 starts a swarm" swarm_init && require "debian13 joins it" swarm_join && require "an image is imported" image_import

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Sourced by prove: a lab of three hosts, each of which runs Debian's Docker beside orch.
-hosts=(host1 host2 host3)
+# Sourced by prove: a lab of three hosts, each of which runs Debian's Docker beside orch, and of three more with orch alone.
+hosts=(host1 host2 host3) successors=(host4 host5 host6)
 
 lab() { "${daemon:?}" lab "$1" --root "${work:?}" --name "${name:?}" "${@:2}"; } # VERB ARGUMENTS…
 address() { echo "192.168.200.1${1#host}"; }
@@ -10,6 +10,12 @@ on() { "$daemon" -H "$(socket "$1")" "${@:2}"; }                                
 docker_at() { echo "unix://$work/$1/docker.sock"; }
 docker() { timeout 300 "$work/debian/usr/bin/docker" -H "$(docker_at "$1")" "${@:2}"; } # HOST ARGUMENTS…
 
+compose() { # HOST ARGUMENTS…
+    local program=$work/debian/usr/bin/docker-compose
+    [ -e "$program" ] || program=/usr/bin/docker-compose
+    DOCKER_HOST=$(docker_at "$1") "$program" "${@:2}"
+}
+
 until_true() {
     local end=$((SECONDS + 300))
     until "$@" >/dev/null 2>>"$work/errors"; do
@@ -18,11 +24,15 @@ until_true() {
     done
 }
 
-# The packages are unpacked and not installed, so that nothing starts Docker on this machine.
+# The packages are unpacked and not installed, so that nothing starts Docker on this machine. runc has to fit this machine's C library.
 unpack_docker() {
     local package
-    mkdir "$work/debian"
-    (cd "$work/debian" && apt-get download -qq docker.io containerd runc tini 2>>"$work/errors")
+    case ${DEBIAN:-13} in
+    12) download_packages bookworm "$work/debian" docker.io containerd tini ;;
+    13) download_packages trixie "$work/debian" docker.io docker-cli docker-compose containerd tini ;;
+    *) say "DEBIAN is 12 or 13"; return 2 ;;
+    esac
+    (cd "$work/debian" && apt-get download -qq runc 2>>"$work/errors")
     for package in "$work"/debian/*.deb; do dpkg-deb --extract "$package" "$work/debian"; done
     ln -sf tini-static "$work/debian/usr/bin/docker-init"
 }
@@ -30,12 +40,15 @@ unpack_docker() {
 start_docker() { # HOST
     local folder=$work/$1
     mkdir -p "$folder"
-    echo "{\"deprecated-key-path\": \"$folder/key.json\"}" >"$folder/daemon.json"
+    # Docker 20.10 would write its key to /etc/docker.
+    if [ "${DEBIAN-}" = 12 ]; then echo "{\"deprecated-key-path\": \"$folder/key.json\"}"; else echo '{}'; fi >"$folder/daemon.json"
     # containerd would make /opt/containerd. With the variable, Docker asks no registry for an image that it has.
     # shellcheck disable=SC2016 # the arguments of the inner shell
     PATH=$work/debian/usr/bin:$work/debian/usr/sbin:/usr/sbin:$PATH DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1 lab exec "$1" -- \
         setsid --fork unshare --mount sh -c 'mount -t tmpfs none /opt && exec "$@"' - \
         dockerd --config-file "$folder/daemon.json" --data-root "$folder/docker" --host "$(docker_at "$1")" --bip 172.30.0.1/16 \
+        --host unix:///var/run/docker.sock --insecure-registry "${registry:?}" --host tcp://0.0.0.0:2376 --tlsverify \
+        --tlscacert "$work/tls/ca.pem" --tlscert "$work/tls/cert.pem" --tlskey "$work/tls/key.pem" \
         </dev/null >"$folder/docker.log" 2>&1
 }
 
@@ -43,9 +56,10 @@ start_docker() { # HOST
 start_hosts() {
     local host token
     export DOCKER_CONFIG=$work/client
-    unset DOCKER_HOST DOCKER_CONTEXT
+    unset DOCKER_HOST DOCKER_CONTEXT DOCKER_CERT_PATH DOCKER_TLS_VERIFY
     unpack_docker
-    lab up ${#hosts[@]} --apart --no-firewall >/dev/null
+    write_certificates
+    lab up $((${#hosts[@]} + ${#successors[@]})) --apart --no-firewall "--daemon-arg=--insecure-registry=$registry" >/dev/null
     ORCH_HOST=$(socket host1)
     export ORCH_HOST
     for host in "${hosts[@]}"; do start_docker "$host"; done

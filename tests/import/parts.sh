@@ -4,13 +4,13 @@
 # The first argument of these is a slot, such as shop_db.1.
 running=(service ps --filter desired-state=running --format '{{.Name}} {{.Node}}')
 swarm_host() { docker host1 "${running[@]}" "${1%.*}" | sed -n "s/^$1 //p"; }
-orch_host() { on host1 "${running[@]}" "${1%.*}" | sed -n "s/^$1 //p"; }
+orch_host() { on "${2:-host1}" "${running[@]}" "${1%.*}" | sed -n "s/^$1 //p"; } # SLOT [MANAGER]
 swarm_container() { docker "$(swarm_host "$1")" ps --quiet --filter "name=$1." | grep .; }
 in_swarm() { docker "$(swarm_host "$1")" exec "$(swarm_container "$1")" "${@:2}"; }
 in_orch() { on "$(orch_host "$1")" exec "$(on "$(orch_host "$1")" ps --quiet --filter "name=$1.")" "${@:2}"; }
 
 slots() { for slot in shop_db.1 blog_store.1 blog_store.2; do echo "$slot $("$1" $slot)"; done; } # FUNCTION
-swarm_specs() { docker host1 service inspect --format '{{json .Spec}}' shop_db shop_web blog_web blog_store; }
+swarm_specs() { docker host1 service inspect --format '{{json .Spec}}' shop_db shop_web blog_web blog_mesh blog_store; }
 docker_folder() { docker "$1" volume inspect --format '{{.Mountpoint}}' "$2"; } # HOST VOLUME
 orch_folder() { echo "${work:?}/${name:?}/hosts/$1/data/volumes/$2/_data"; }    # HOST VOLUME
 
@@ -55,6 +55,7 @@ part_swarm() {
     diff <(echo "$places") <(slots orch_host)
     diff <(echo "$files") <(describe_files "$(orch_folder "$store" blog_files-1)")
     [ "$(lab exec switch -- curl -fsS --noproxy '*' "http://$(address host3):8081")" = 'the blog' ]
+    until_true lab exec switch -- curl -fsS --noproxy '*' --max-time 3 "http://$(address host2):8082"
     has_no_helpers
     is_unchanged_by_deploy shop
     is_unchanged_by_deploy blog
@@ -91,9 +92,10 @@ part_crash() {
 }
 
 part_compose() {
-    local flags=(swarm import --yes --from "$(docker_at host2)" --project notes) volume
-    /usr/bin/docker-compose --host "$(docker_at host2)" --project-name notes --file notes.yml up --detach 2>>"$work/errors"
-    create_table host2 notes_db_1
+    local flags=(swarm import --yes --from "$(docker_at host2)" --project notes) volume db
+    compose host2 --project-name notes --file notes.yml up --detach 2>>"$work/errors"
+    db=$(compose host2 --project-name notes --file notes.yml ps --quiet db)
+    create_table host2 "$db"
     start_client "http://$(address host2):8090"
     orch "${flags[@]}"
     check_rows "import of the Compose project" in_orch notes_db.1
@@ -103,8 +105,8 @@ part_compose() {
     in_orch notes_db.1 psql -qc 'drop table orders'
     orch swarm import --back --discard-writes --yes
     start_client "http://$(address host2):8090"
-    [ "$(docker host2 exec notes_db_1 psql -qXAt -c 'select count(*) from orders')" = 200000 ]
-    [ "$(docker host2 inspect --format '{{.HostConfig.RestartPolicy.Name}}' notes_db_1)" = always ]
+    [ "$(docker host2 exec "$db" psql -qXAt -c 'select count(*) from orders')" = 200000 ]
+    [ "$(docker host2 inspect --format '{{.HostConfig.RestartPolicy.Name}}' "$db")" = always ]
 
     # The volume with the discarded writes is not overwritten.
     if volume=$(orch "${flags[@]}" 2>&1 >/dev/null); then return 1; fi

@@ -17,7 +17,8 @@ id=$(psql -h db -qXAt -c 'insert into rows default values returning id') || exit
 printf 'Content-Type: text/plain\r\n\r\nrow %s\n' "$id"
 END
     chmod 755 order
-    # Host-mode ports and dnsrr work also on a kernel without IPVS. Only its volume says on which host the database has to start.
+    # Host-mode ports and dnsrr work also on a kernel without IPVS. There only orch serves the port of blog_mesh.
+    # Only its volume says on which host the database has to start.
     cat >shop.yml <<'END'
 version: "3.8"
 services:
@@ -58,6 +59,12 @@ services:
     volumes: ["cache:/cache"]
     networks: [shared]
     deploy: {mode: global, endpoint_mode: dnsrr}
+  mesh:
+    image: site:1
+    command: httpd -f -p 80 -h /www
+    init: true
+    ports: ["8082:80"]
+    configs: [{source: page, target: /www/index.html}]
   store:
     image: site:1
     command: [sh, -c, "echo start >>/files/starts-$$SLOT; exec sleep 1d"]
