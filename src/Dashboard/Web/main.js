@@ -9,9 +9,9 @@
 //
 // Nodes, services and tasks are in lib/live.js, and routes, volumes and problems in lib/status.js. A page asks for anything else with
 // poll() of lib/poll.js or followed() of lib/events.js. parts/ draws what pages share, and actions/ has the dialogs that make changes.
-import { changed, follow, onChange } from './lib/live.js';
+import { changed, follow, live, onChange } from './lib/live.js';
 import { go } from './lib/navigation.js';
-import { loadSession } from './lib/session.js';
+import { loadSession, session } from './lib/session.js';
 import { followTroubles } from './lib/troubles.js';
 import { h } from './lib/view.js';
 import { drawFrame, drawTitle } from './parts/frame.js';
@@ -104,6 +104,8 @@ addEventListener('click', event => {
 if (new URLSearchParams(location.search).has('key'))
     history.replaceState(null, '', location.pathname); // it has been used, and belongs into no bookmark
 onChange(() => drawFrame(current));
+// The session has ended, so the server responds with the login page. A page that never had access would only be loaded again and again.
+onChange(() => live.status === 401 && live.isKnown && session.hasLogin && location.reload());
 setInterval(() => document.hidden && drawTitle(current), hiddenTitleInterval);
 follow();
 followTroubles();

@@ -20,6 +20,9 @@ internal sealed class Journey : IAsyncDisposable
     /// <summary>The timeout of one program.</summary>
     internal TimeSpan Limit { get; set; } = TimeSpan.FromMinutes(10);
 
+    /// <summary>Whether programs run on this machine instead of on the host, as they must to control a lab.</summary>
+    internal bool IsOnMachine { get; set; }
+
     internal static string Script(string name) => Checkout.At($"tests/integration/Clients/Scripts/{name}");
 
     /// <summary>Starts a host that has busybox and is in no cluster.</summary>
@@ -61,7 +64,8 @@ internal sealed class Journey : IAsyncDisposable
         };
         foreach (var (name, value) in environment)
             variables[name] = value;
-        var ran = await Shell.RunAsync(Host.Inside[0], [.. Host.Inside[1..], program, .. arguments], environment: variables, limit: Limit);
+        string[] command = [.. IsOnMachine ? [] : Host.Inside, program, .. arguments];
+        var ran = await Shell.RunAsync(command[0], [.. command[1..]], environment: variables, limit: Limit);
         foreach (var line in ran.Output.Split('\n').Where(l => l.StartsWith("{\"step\"", StringComparison.Ordinal)))
         {
             using var step = JsonDocument.Parse(line);

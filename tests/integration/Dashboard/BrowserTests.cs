@@ -32,6 +32,17 @@ public sealed class BrowserTests
     }
 
     [Fact]
+    public async Task People_log_in_and_repair_nodes_volumes_routes_and_updates()
+    {
+        Assert.SkipUnless(ClientPrograms.Has("restic"), "restic is not on this machine");
+        await using var lab = await LabCluster.UpAsync(3, "--managers", "1");
+        await using var journey = await Journey.BeginAsync();
+        journey.IsOnMachine = true;
+        await TakeAsync(
+            journey, "repair_journey.js", ("LAB_ROOT", lab.Root), ("LAB_NAME", lab.Name), ("ORCH_HOST", $"unix://{lab.Socket("host1")}"));
+    }
+
+    [Fact]
     public async Task Every_page_is_legible_and_without_a_fault_of_accessibility()
     {
         await using var journey = await Journey.BeginAsync();
@@ -55,13 +66,13 @@ public sealed class BrowserTests
         await TakeAsync(journey, "stay_journey.js");
     }
 
-    private static async Task TakeAsync(Journey journey, string script)
+    private static async Task TakeAsync(Journey journey, string script, params IEnumerable<(string Name, string Value)> more)
     {
         Assert.SkipUnless(ClientPrograms.Has("node") && ClientPrograms.Has("chromium"), "node or chromium is not on this machine");
         var packages = await ClientPrograms.NpmAsync("tests/integration/Dashboard/Npm");
         Directory.CreateDirectory(Pictures);
-        await journey.RunAsync("node", [Checkout.At($"tests/integration/Dashboard/Scripts/{script}")], ("NODE_PATH", packages),
-            ("ORCH", OrchBinary.Path), ("SHOTS", Pictures));
+        await journey.RunAsync("node", [Checkout.At($"tests/integration/Dashboard/Scripts/{script}")],
+            [("NODE_PATH", packages), ("ORCH", OrchBinary.Path), ("SHOTS", Pictures), .. more]);
         journey.Finish();
     }
 }

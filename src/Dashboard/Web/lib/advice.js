@@ -3,7 +3,7 @@
 
 /** The first row that matches is used. */
 const taskAdvice = [
-    [/^its node \S+ is down/, ['nodes'], 'Its tasks start on other nodes when their node counts as lost.'],
+    [/^its node \S+ is down/, ['nodes'], 'Its tasks start on other nodes when their node counts as lost, unless their data is there.'],
     [/(unhealthy|health check|readiness).*(not found|no such file|the image lacks)/is, ['healthCheck'],
         'The health check calls a program that the image lacks. Change the check, or add the program to the image.'],
     [/unhealthy|health check/i, ['log', 'healthCheck'], 'The program runs, but its health check fails.'],
@@ -19,7 +19,7 @@ const taskAdvice = [
     [/missing plugin/i, ['file', 'nodes'], 'Install the plugin on the nodes, or use another driver.'],
     [/not available for new tasks/i, ['activate'], 'The nodes are drained, paused or down. Activate one, or add a node.'],
     [/only on localhost/, ['variable', 'command'], 'The program does not accept connections from outside. Make it listen on 0.0.0.0.'],
-    [/listens? on /, ['ports', 'log'], 'The published port does not lead to the port on which the program listens.'],
+    [/listens? on /, ['ports', 'log'], 'A published port or a route leads to a port on which the program does not listen.'],
     [/bind source|bind mount|mount config/i, ['constraints', 'file'], 'A bind mount needs its path on the node that runs the task.'],
     [/non-zero exit \(12[67]\)|executable file|not found|no such file/i, ['command', 'image'],
         'The image lacks the program of the command.'],

@@ -11,6 +11,12 @@ export class Refusal extends Error {
     }
 }
 
+/** The sentences of a failure. A refusal's message mostly repeats its problems, and is then left out. */
+export function sentencesOf({ message, problems = [] }) {
+    const lines = problems.map(one => one.Where ? `${one.Where}: ${one.Message}` : one.Message);
+    return problems.some(one => message.includes(one.Message)) ? lines : [message, ...lines];
+}
+
 function address(path, query = {}) {
     const parameters = Object.entries(query).filter(([, value]) => value !== undefined && value !== null)
         .map(([name, value]) => `${name}=${encodeURIComponent(typeof value === 'object' ? JSON.stringify(value) : value)}`);

@@ -21,7 +21,7 @@ export function diagnose(cluster) {
     const { troubles, services, health } = cluster;
     const withCause = (...causes) => troubles.filter(trouble => causes.includes(trouble.Cause));
     const ofServices = groups(withCause('Task', 'UpdatePaused', 'Rollback'), trouble => trouble.ID)
-        .filter(([{ ID: id }]) => services.has(id)).map(own => serviceProblem(services.get(own[0].ID), own));
+        .filter(([{ ID: id }]) => services.has(id)).map(own => serviceProblem(services.get(own[0].ID), own, cluster.routes));
     const failing = new Set(ofServices.filter(problem => problem.severity !== 'notice').map(problem => problem.owner));
     // The sort is stable, and a cause comes before its effects: managers, nodes, volumes, services, routes.
     return [
@@ -96,7 +96,7 @@ function volumeProblem(troubles) {
     };
 }
 
-function serviceProblem(service, troubles) {
+function serviceProblem(service, troubles, routes) {
     const { ID: id, Spec: { Name: name }, UpdateStatus: update } = service;
     const fix = kind => ({ kind, service: id });
     const failures = troubles.filter(trouble => trouble.Cause === 'Task');
@@ -118,7 +118,9 @@ function serviceProblem(service, troubles) {
             };
     }
     const advices = failures.map(adviseOnTask);
-    const fixes = advices.flatMap(one => one.fixes);
+    // A route to the wrong port has no problem of its own while its service has one.
+    const misled = routes.filter(row => row.ServiceID === id && row.Problems?.some(text => /^the program listens .*, not on /.test(text)));
+    const fixes = [...misled.map(row => ({ ...fix('routePort'), route: row.Route })), ...advices.flatMap(one => one.fixes)];
     const [severity, title] = harmOf(service, failures, isPaused);
     return {
         ...common, severity, title, advice: advices.find(one => one.advice)?.advice,

@@ -99,7 +99,7 @@ function progress(service) {
     const wanted = Math.max(ready, replicasOf([service])[1]);
     return h('section.card.update', { key: 'update', class: isStopped ? 'stopped' : null, 'aria-live': 'polite' },
         h('div',
-            h('h2', `${isRollback ? 'Rollback' : 'Update'} ${isStopped ? 'stopped' : 'in progress'}`),
+            h('h2', `${isRollback ? 'Rollback' : 'Update'} ${!isStopped ? 'in progress' : service.UpdatesPaused ? 'paused' : 'stopped'}`),
             h('span.gauge', h('span', { style: { width: `${100 * ready / (wanted || 1)}%` } })),
             h('p', `The ${isRollback ? 'previous' : 'new'} version runs in ${ready} of ${count(wanted, 'replica')}.`),
             !isStopped && message && !/in progress$/.test(message) && h('p.soft', capitalized(withTaskNames(message)))),

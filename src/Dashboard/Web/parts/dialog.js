@@ -1,4 +1,5 @@
 // Questions before something is changed.
+import { sentencesOf } from '../lib/api.js';
 import { refreshPolls } from '../lib/poll.js';
 import { draw, h } from '../lib/view.js';
 import { command } from './command.js';
@@ -48,8 +49,7 @@ export function ask({ title, text, note, action, same, run, name, fields, done: 
         fields?.(),
         name && field(h('span', 'Type ', h('b', name), ' to confirm'), 'name', ''),
         note && h('p.note', note),
-        problem && h('div.problem', { key: 'problem', role: 'alert' },
-            h('p', problem.message), problem.problems?.map(one => h('p', `${one.Where}: ${one.Message}`))),
+        problem && h('div.problem', { key: 'problem', role: 'alert' }, sentencesOf(problem).map(line => h('p', line))),
         resolved(same) && h('div.same', { key: 'same' }, h('p.note', 'The same on the command line'), command(resolved(same))),
         h('div.buttons', { key: 'buttons' },
             h('button', { type: 'button', onclick: () => dialog.close() }, 'Cancel'),

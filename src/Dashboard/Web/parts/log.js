@@ -136,7 +136,7 @@ class Log {
         const state = this.#state || (shown.length === 0 ? 'No lines.'
             : this.#buffer.isCut ? `These are the newest ${maxLines.toLocaleString('en')} lines. The download has more.` : '');
         const timeField = (name, label) =>
-            h('input', { key: name, type: 'datetime-local', 'aria-label': label, onchange: this.#choose(name) });
+            h('input', { key: name, type: 'datetime-local', max: '9999-12-31T23:59', 'aria-label': label, onchange: this.#choose(name) });
         const toEnd = () => this.#element.querySelector('.lines').scrollTo(0, 1e9);
         draw(this.#element,
             h('div.tools',

@@ -1,4 +1,5 @@
 // Short messages about what was done, with the command that does the same.
+import { sentencesOf } from '../lib/api.js';
 import { changed } from '../lib/live.js';
 import { h } from '../lib/view.js';
 import { command } from './command.js';
@@ -11,13 +12,15 @@ let last = 0;
 export const done = (text, same) => add({ text, same });
 
 /** Tells that something was refused. It stays until the user closes it. */
-export const refused = failure => add({ text: failure.message, problems: failure.problems, isBad: true });
+export function refused(failure) {
+    const [text, ...more] = sentencesOf(failure);
+    add({ text, more, isBad: true });
+}
 
 export const drawMessages = () =>
     messages.map(one => h('div.message', { key: one.id, class: one.isBad ? 'bad' : '', role: one.isBad ? 'alert' : null },
     h('p', one.text),
-    one.problems?.length > 0
-        && h('ul', one.problems.map(problem => h('li', problem.Where ? `${problem.Where}: ${problem.Message}` : problem.Message))),
+    one.more?.length > 0 && h('ul', one.more.map(line => h('li', line))),
     one.same && command(one.same),
     h('button.close', { 'aria-label': 'Close this message', onclick: () => close(one) }, '×')));
 
