@@ -232,7 +232,7 @@ public sealed class DaemonHost
 
     private UsageSampler StartSampling(WorkerHost worker, NodeMembership membership)
     {
-        var counters = new UsageCounterReader(worker.TaskCgroups, options.DataRoot);
+        var counters = new UsageCounterReader(worker.ReadTaskCounters, options.DataRoot);
         var sampler = new UsageSampler(() => membership.Member is not null, counters.Read, time);
         StartLoop("usage", token => sampler.RunAsync(log, token));
         return sampler;

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Proxy.Control;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
 
@@ -47,6 +48,14 @@ public sealed class ProxyClient(string directory, TimeProvider time)
         while ((await CallAsync(new(ControlCall.InFlight) { Address = address }, [], stop)).InFlight > 0)
             await Task.Delay(DrainPollInterval, time, stop);
     }
+
+    /// <summary>The requests of autoscaled services since the last call. A service may be listed twice after a handover.</summary>
+    public async Task<IReadOnlyList<RequestCount>> TakeRequestCountsAsync(CancellationToken stop) =>
+        (await CallAsync(new(ControlCall.RequestCounts), [], stop)).RequestCounts;
+
+    /// <summary>Waits until requests are held for services that scale to zero, and returns these services.</summary>
+    public async Task<IReadOnlyList<ServiceId>> WaitForHeldRequestsAsync(CancellationToken stop) =>
+        (await CallAsync(new(ControlCall.Held), [], stop)).Held;
 
     /// <summary>The entries of the access log, the oldest first.</summary>
     public async IAsyncEnumerable<AccessLogEntry> ReadLogAsync(AccessLogQuery query, [EnumeratorCancellation] CancellationToken stop)

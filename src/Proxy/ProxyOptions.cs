@@ -12,6 +12,7 @@ internal sealed record ProxyOptions(string Directory)
 
     internal static readonly TimeSpan DefaultHandshakeTimeout = TimeSpan.FromSeconds(10);
     internal static readonly TimeSpan DefaultBackendWait = TimeSpan.FromSeconds(15);
+    internal static readonly TimeSpan DefaultStartWait = TimeSpan.FromSeconds(60);
     internal static readonly TimeSpan DefaultConnectTimeout = TimeSpan.FromSeconds(3);
     internal static readonly TimeSpan DefaultIdleTimeout = TimeSpan.FromMinutes(2);
 
@@ -30,6 +31,9 @@ internal sealed record ProxyOptions(string Directory)
 
     /// <summary>The time that a request waits for a task that accepts it.</summary>
     internal TimeSpan BackendWait { get; init; } = DefaultBackendWait;
+
+    /// <summary>The same for a service that scales to zero, whose first task has to start.</summary>
+    internal TimeSpan StartWait { get; init; } = DefaultStartWait;
 
     internal TimeSpan ConnectTimeout { get; init; } = DefaultConnectTimeout;
 

@@ -7,8 +7,8 @@ namespace Orchestrator.Worker;
 
 public sealed partial class WorkerHost
 {
-    /// <summary>The cgroups of the tasks that run.</summary>
-    public IEnumerable<TaskCgroup> TaskCgroups() => Containers.Usage.TaskCgroups();
+    /// <summary>The counters of the tasks that run.</summary>
+    public IReadOnlyDictionary<TaskId, TaskCounters> ReadTaskCounters() => Containers.Usage.ReadTaskCounters(static _ => true);
 
     /// <summary>Writes the metrics of this host's engine.</summary>
     public async Task WriteMetricsAsync(MetricList to, CancellationToken stop)

@@ -246,6 +246,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 CsiPlugins = clusterVolumes.Plugins.DescribeAsync,
                 ClusterVolumes = clusterVolumes.CreateAgent(new(options.Time, log) { Jitter = Jitter }),
                 Proxy = proxy,
+                TaskCounters = Containers.Usage.ReadTaskCounters,
                 RecordsRoot = Path.Combine(agentRoot, "tasks"),
                 Unreadable = Unreadable,
                 Conditions = Conditions,

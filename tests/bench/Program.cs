@@ -1,3 +1,4 @@
+using Orchestrator.Tests.Bench.Autoscaling;
 using Orchestrator.Tests.Bench.Builds;
 using Orchestrator.Tests.Bench.Cluster;
 using Orchestrator.Tests.Bench.Containers;
@@ -21,6 +22,7 @@ return args switch
     ["services", .. var rest] => await ServiceStart.RunAsync(rest),
     ["updates", .. var rest] => await ServiceUpdateRun.RunAsync(rest),
     ["traffic", .. var rest] => await UpdateTraffic.RunAsync(rest),
+    ["autoscale", .. var rest] => await AutoscaleBench.RunAsync(rest),
     ["repair", .. var rest] => await RepairBench.RunAsync(rest),
     ["load", var url] => await RequestLoad.RunAsync(url),
     ["memory", .. var rest] => await IdleMemory.RunAsync(rest),
@@ -59,6 +61,7 @@ static int Usage()
           exec [ROUNDS]       exec true in a running container, beside Docker (package: docker.io)
           updates [ROUNDS [alone]]   rolling update of 30 replicas under requests, beside Docker Swarm (packages: docker.io iproute2 util-linux)
           traffic [UPDATES]   requests that fail while a service is updated on three hosts, by published port, address and name: none may
+          autoscale [chart SVG]  three hosts: from zero to the first response, and a tenfold step of the load; or the chart of a load that rises, falls and stops
           repair [FAULTS]     time until a deleted or changed link, route or rule is right again, on three hosts under requests (packages: iproute2 nftables)
           raft [PROPOSERS…]   entries through three voters of this process: what the log alone costs
           placement [ROUNDS]  100,000 tasks onto 1,000 nodes; beside SwarmKit if SWARMKIT_SCHEDULER_TEST names its scheduler's test binary

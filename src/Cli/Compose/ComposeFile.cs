@@ -67,6 +67,7 @@ internal sealed record ComposeService
     public CanaryConfig? Canary { get; init; }
     public bool StableAddresses { get; init; }
     public JobSchedule? Schedule { get; init; }
+    public AutoscaleConfig? Autoscale { get; init; }
     public IReadOnlyList<ComposeRoute> Routes { get; init; } = [];
 }
 

@@ -24,6 +24,8 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
     /// <summary>After a change, and while the table has a canary.</summary>
     private static readonly TimeSpan ShortStatusInterval = TimeSpan.FromSeconds(1);
 
+    private static readonly TimeSpan ReconnectDelay = TimeSpan.FromMilliseconds(250);
+
     private static readonly Backoff Restarts = new() { First = TimeSpan.FromMilliseconds(20), Max = TimeSpan.FromSeconds(5) };
 
     private readonly Lock guard = new();
@@ -42,7 +44,26 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
     internal ProxyClient Client { get; } = new(launcher.Folder, loop.Time);
 
     /// <summary>Null if no proxy responds soon. The loop finds such a failure too, and raises it as a condition.</summary>
-    internal async Task<ProxyStatus?> TryStatusAsync(CancellationToken stop)
+    internal Task<ProxyStatus?> TryStatusAsync(CancellationToken stop) => TryAsync(Client.StatusAsync, stop);
+
+    public Task<IReadOnlyList<RequestCount>?> TakeRequestCountsAsync(CancellationToken stop) =>
+        TryAsync<IReadOnlyList<RequestCount>>(async limit => await Client.TakeRequestCountsAsync(limit), stop);
+
+    public async Task<IReadOnlyList<ServiceId>> WaitForHeldRequestsAsync(CancellationToken stop)
+    {
+        try
+        {
+            return await Client.WaitForHeldRequestsAsync(stop);
+        }
+        catch (IOException)
+        {
+            // The loop starts the proxy again, and raises a condition if that fails. The proxy keeps the signals until they are taken.
+            await Task.Delay(ReconnectDelay, loop.Time, stop);
+            return [];
+        }
+    }
+
+    private async Task<T?> TryAsync<T>(Func<CancellationToken, Task<T?>> call, CancellationToken stop) where T : class
     {
         if (running is null)
             return null;
@@ -50,7 +71,7 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
         try
         {
-            return await Client.StatusAsync(either.Token);
+            return await call(either.Token);
         }
         catch (Exception failure) when (failure is IOException or OperationCanceledException && !stop.IsCancellationRequested)
         {

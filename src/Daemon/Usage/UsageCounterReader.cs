@@ -7,26 +7,17 @@ using Orchestrator.Worker.Containers.Usage;
 namespace Orchestrator.Daemon.Usage;
 
 /// <summary>
-/// Reads the counters of the host and of its tasks. It reads the cgroups itself and parses on the stack: the shim stays asleep, and the
-/// daemon allocates too little to leave its idle state.
+/// Reads the counters of the host and of its tasks. It parses on the stack, so the daemon allocates too little to leave its idle
+/// state.
 /// </summary>
-internal sealed class UsageCounterReader(Func<IEnumerable<TaskCgroup>> runningTasks, string dataRoot)
+internal sealed class UsageCounterReader(Func<IReadOnlyDictionary<TaskId, TaskCounters>> readTasks, string dataRoot)
 {
     /// <summary>The lines that are needed come first in <c>/proc/stat</c> and <c>/proc/meminfo</c>.</summary>
     private const int HeadBytes = 512;
 
-    private CgroupLayout? layout;
-
     internal UsageCounters Read(TimeSpan at)
     {
-        var tasks = new Dictionary<TaskId, TaskCounters>();
-        foreach (var task in runningTasks())
-        {
-            // A task that has just ended has no cgroup.
-            if (new CgroupReader(layout ??= CgroupLayout.Discover(), task.Path).Totals() is var (cpu, memory))
-                tasks[task.Task] = new(task.Service, cpu, memory);
-        }
-
+        var tasks = readTasks();
         Span<byte> head = stackalloc byte[HeadBytes];
         var ticks = ParseCpuTicks(KernelFile.ReadStart("/proc/stat", head));
         var used = ParseMemory(KernelFile.ReadStart("/proc/meminfo", head));

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Containers.Usage;
 
 namespace Orchestrator.Daemon.Usage;
 
@@ -7,6 +8,3 @@ namespace Orchestrator.Daemon.Usage;
 /// <param name="CpuTicks">The busy and the total time of all CPUs since boot.</param>
 internal sealed record UsageCounters(
     TimeSpan At, int Cpus, UsedAmount CpuTicks, UsedAmount Memory, UsedAmount Disk, IReadOnlyDictionary<TaskId, TaskCounters> Tasks);
-
-/// <summary>The counters of one task's cgroup.</summary>
-internal readonly record struct TaskCounters(ServiceId Service, long CpuNanoseconds, long MemoryBytes);

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Containers.Usage;
 
 namespace Orchestrator.Daemon.Usage;
 

@@ -16,7 +16,10 @@ internal static class ChangedSettings
 
     /// <summary>The members whose numbers are nanoseconds.</summary>
     private static readonly string[] Durations =
-        ["Delay", "Monitor", "Window", "Interval", "Timeout", "StartPeriod", "StartInterval", "StopGracePeriod", "Deadline"];
+    [
+        "Delay", "Monitor", "Window", "Interval", "Timeout", "StartPeriod", "StartInterval", "StopGracePeriod", "Deadline", "Cooldown",
+        "Warmup",
+    ];
 
     internal static IReadOnlyList<ChangedSetting> Between(ServiceSpec before, ServiceSpec after)
     {

@@ -3,6 +3,7 @@ using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Api;
@@ -107,12 +108,18 @@ public static class ClusterEvents
         var attributes = new Dictionary<string, string>(StringComparer.Ordinal);
         if (before.UpdateStatus?.State != after.UpdateStatus?.State && after.UpdateStatus?.State is { } state)
             attributes["updatestate.new"] = state.ToWireName();
-        var (old, now) = (before.Spec.Mode.Replicated, after.Spec.Mode.Replicated);
-        if (old is not null && now is not null && (old.Replicas ?? 1) != (now.Replicas ?? 1))
+        var (old, now) = (ReplicaCount.For(before), ReplicaCount.For(after));
+        if (old != now)
         {
-            attributes["replicas.old"] = $"{old.Replicas ?? 1}";
-            attributes["replicas.new"] = $"{now.Replicas ?? 1}";
+            attributes["replicas.old"] = $"{old}";
+            attributes["replicas.new"] = $"{now}";
+            if (after.AutoscaleStatus?.Decisions is [.., var decision])
+                attributes["autoscale.reason"] = decision.Reason;
         }
+
+        var (ended, begun) = (before.AutoscaleStatus?.Problem, after.AutoscaleStatus?.Problem);
+        if (ended != begun)
+            attributes[begun is null ? "autoscale.problem.cleared" : "autoscale.problem.raised"] = begun ?? ended!;
 
         var image = after.Spec.TaskTemplate.ContainerSpec?.Image;
         if (before.Spec.TaskTemplate.ContainerSpec?.Image is { } oldImage && image is not null && oldImage != image)

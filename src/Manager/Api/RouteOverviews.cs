@@ -33,6 +33,7 @@ internal static class RouteOverviews
     {
         var tasks = ServingTasks(state, service.Id, maxTasks);
         var unreachable = state.Services.TryGetValue(service.Id, out var stored) ? RouteTargets.FindProblem(state, stored) : null;
+        var isIdle = stored?.AutoscaleStatus is { Replicas: 0 };
         foreach (var route in service.Routes)
         {
             if (route.BasicAuth is { } auth && ServedRoutes.UsersOf(state, auth).Count == 0)
@@ -54,7 +55,7 @@ internal static class RouteOverviews
                 .. tasks.Select(task => task.Backend with { Port = own ?? task.Backend.Port }).Where(backend => backend.Port is not null)
                     .Order(TableOrder.Backends).Select(backend => FormattableString.Invariant($"{backend.Address}:{backend.Port}")),
             ],
-            unreachable ?? TaskProblem(tasks, own));
+            unreachable ?? (isIdle ? null : TaskProblem(tasks, own))) with { IsScaledToZero = isIdle };
 
         RouteOverview Row(HttpRoute route, IReadOnlyList<string> backends, string? problem) => new()
         {

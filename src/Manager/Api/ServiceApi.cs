@@ -115,6 +115,9 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         var spec = ReadinessLabels.CopyToTemplate(await request.BodyAsync<ServiceSpec>(), service.Spec);
         var login = access.State.RegistryLogins.GetValueOrDefault(service.Id);
         var warnings = Warnings(spec);
+        if (service.AutoscaleStatus is not null && spec.Mode.Replicated != service.Spec.Mode.Replicated
+            && AutoscaleLabels.Effective(spec with { Orch = spec.Orch ?? service.Spec.Orch }) is not null)
+            warnings.Add($"service {service.Spec.Name} is autoscaled, so the number of replicas in its spec has no effect");
         var credentials = Credentials(request, spec, warnings)
             ?? (isFromPrevious ? login?.PreviousFor(spec.TaskTemplate)?.Credentials : null);
         var update = new UpdateService(service.Id, version, spec, rollback) { At = access.Now, Registry = credentials };

@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Api;
 
@@ -31,7 +32,7 @@ internal sealed class ServiceStatuses(ClusterState state)
             (running, live) = (running - (task.Status.State == TaskState.Running ? 1 : 0), live - (task.IsLive ? 1 : 0));
         var notReady = NotReady(service.Id);
         var mode = service.Spec.Mode;
-        var replicas = mode.Replicated?.Replicas ?? 1;
+        var replicas = ReplicaCount.For(service);
         return new()
         {
             RunningTasks = (ulong)(running - notReady.Count(t => t.Status.State == TaskState.Running)),

@@ -186,6 +186,8 @@ internal sealed class DispatchState
             Delays.SetService(id, service);
             if (!ReferenceEquals(old?.Spec.TaskTemplate, service?.Spec.TaskTemplate) && state.RegistryLogins.ContainsKey(id))
                 logins.Add(id);
+            if (old is not null && !ReferenceEquals(old.Spec, service?.Spec) && NodeFeed.IsSampled(old) != NodeFeed.IsSampled(service))
+                MarkLiveTasks(state, id);
         }
 
         foreach (var task in logins.SelectMany(before.Tasks.OfService))
@@ -200,9 +202,14 @@ internal sealed class DispatchState
             if (old?.Ports == now?.Ports)
                 continue;
             Map.SetService(state, id);
-            foreach (var task in state.Tasks.OfService(id).Where(task => task.IsLive && NodeFeed.IsAssigned(task)))
-                nodes.Find(task.NodeId)?.Feed?.Mark(task.Id, Priority(state, task));
+            MarkLiveTasks(state, id);
         }
+    }
+
+    private void MarkLiveTasks(ClusterState state, ServiceId service)
+    {
+        foreach (var task in state.Tasks.OfService(service).Where(task => task.IsLive && NodeFeed.IsAssigned(task)))
+            nodes.Find(task.NodeId)?.Feed?.Mark(task.Id, Priority(state, task));
     }
 
     /// <param name="stopping">Receives the task if its stop may have to wait.</param>

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Manager.Dispatch.Autoscaling;
 using Orchestrator.Manager.Dispatch.Routes;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
@@ -36,6 +37,9 @@ internal sealed class Dispatcher : IDispatcher
     /// <summary>The loop of the present term, or of the last one. It is set before the term's first session opens.</summary>
     private volatile DispatchLoop? dispatch;
 
+    /// <inheritdoc cref="dispatch"/>
+    private volatile AutoscaleLoop? autoscale;
+
     internal Dispatcher(Cluster cluster, DispatcherOptions options, TimeProvider time, ILogger log)
     {
         this.cluster = cluster;
@@ -61,12 +65,14 @@ internal sealed class Dispatcher : IDispatcher
     {
         using var term = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var loop = dispatch = new(cluster, () => reports.IsBehind, time, log);
+        var scaling = autoscale = new(cluster, () => sessions.Period, time, log);
         sessions.Begin(term.Token);
         Task[] loops =
         [
             reports.RunAsync(term.Token), registration.WriteAsync(term.Token), registration.FollowDescriptionsAsync(term.Token),
             watch.RunAsync(term.Token), loop.WatchStateAsync(term.Token), loop.RunAsync(term.Token),
             volumeReports.RunAsync(term.Token), leases.RunAsync(term.Token), canaries.RunAsync(term.Token),
+            scaling.WatchStateAsync(term.Token), scaling.RunAsync(term.Token),
         ];
         try
         {
@@ -139,6 +145,8 @@ internal sealed class Dispatcher : IDispatcher
         if (session.Confirm(request.Endpoints))
             dispatch!.Confirm(session, request.Endpoints);
         canaries.Add(request.Canaries ?? []);
+        if (request.Load is { } load)
+            autoscale!.Add(request.NodeId, load);
         var (lease, maxPeriod) = leases.Grant(request.NodeId);
         var delay = Heartbeats.NextDelay(sessions.Now, maxPeriod < period ? maxPeriod : period, options.Jitter());
         return Task.FromResult(new HeartbeatReply { Period = delay, Time = time.GetUtcNow(), Spread = Spread, VolumeLease = lease });

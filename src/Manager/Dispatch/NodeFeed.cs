@@ -6,6 +6,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch;
@@ -54,6 +55,10 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
 
     internal static bool IsAssigned([NotNullWhen(true)] ServiceTask? task) =>
         task is { Status.State: >= TaskState.Assigned, NodeId.Value.Length: > 0 };
+
+    /// <summary>See <see cref="TaskAssignment.IsSampled"/>.</summary>
+    internal static bool IsSampled(Service? service) =>
+        service?.AutoscaleStatus is not null && AutoscaleLabels.Effective(service.Spec) is { MeasuresTasks: true };
 
     internal void SetReady()
     {
@@ -179,6 +184,7 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
         StopGracePeriod = task.IsLive ? null
             : SharedAddresses.IsTaken(state, task) ? TimeSpan.Zero // its node was lost, and another task runs with its address
             : ServiceDefaults.ChangedGracePeriod(state.Services.GetValueOrDefault(task.ServiceId), task),
+        IsSampled = task.IsLive && IsSampled(state.ServiceIndex.Autoscaled.GetValueOrDefault(task.ServiceId)),
         HoldsVolumes = VolumeHolders.Includes(state, task),
         RoutePorts = dispatch.Map.FindEndpoints(task.ServiceId)?.Rule?.PortsOf(task),
         ServiceLabels = state.Services.GetValueOrDefault(task.ServiceId)?.Spec.Labels!,

@@ -35,7 +35,7 @@ internal static class SlotPlan
     }
 
     /// <summary>The number of slots of a replicated service or job; 0 for a global one.</summary>
-    internal static int Count(Service service) => (int)ServiceIndex.SlotsOf(service.Spec.Mode);
+    internal static int Count(Service service) => (int)ServiceIndex.SlotsOf(service);
 
     /// <summary>The cluster has as many tasks that have not ended as its managers' memory allows.</summary>
     internal static bool IsAtTaskLimit(ClusterState state) =>

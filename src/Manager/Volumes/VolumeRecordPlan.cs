@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes;
@@ -66,7 +67,7 @@ internal static class VolumeRecordPlan
         if (service.PendingDelete
             || SlotVolumes.For(service, service.Spec.TaskTemplate, user.Slot).FirstOrDefault(m => m.Name == volume.Name) is not { } mounted)
             return tasks.Any(task => !task.IsGone && SlotVolumes.Mounts(task, volume.Name));
-        return (!tasks.IsEmpty || service.Spec.Mode.Replicated is { Replicas: 0 })
+        return (!tasks.IsEmpty || ReplicaCount.For(service) == 0)
             && (volume.IsChanging || VolumeClaims.IsClaimed(state, service, mounted));
     }
 }

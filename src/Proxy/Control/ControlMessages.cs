@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
@@ -27,6 +28,12 @@ internal enum ControlCall
 
     /// <summary>The successor serves, so this proxy can retire.</summary>
     Commit = 8,
+
+    /// <summary>Takes the counts of the requests to autoscaled services.</summary>
+    RequestCounts = 9,
+
+    /// <summary>Waits until requests are held for services that scale to zero.</summary>
+    Held = 10,
 }
 
 internal sealed record ControlRequest(ControlCall Call)
@@ -50,6 +57,8 @@ internal sealed record ControlReply
     public int InFlight { get; init; }
     public IReadOnlyList<AccessLogEntry> Entries { get; init => field = value ?? []; } = [];
     public ProxyChanges? Table { get; init; }
+    public IReadOnlyList<RequestCount> RequestCounts { get; init => field = value ?? []; } = [];
+    public IReadOnlyList<ServiceId> Held { get; init => field = value ?? []; } = [];
 }
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Proxy.Telemetry;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Proxy.Control;
@@ -43,6 +44,8 @@ internal sealed class ControlServer(ProxyController controller, AccessLog access
                     isSuccessor = await controller.HandOverAsync(connection, stop);
                 else if (request.Call == ControlCall.Log)
                     await SendLogAsync(connection, request.Query ?? new(), stop);
+                else if (request.Call == ControlCall.Held)
+                    await SendHeldAsync(connection, stop);
                 else
                     await connection.SendAsync(await ExecuteAsync(request, connection, isSuccessor), stop);
                 if (request.Call == ControlCall.Apply)
@@ -68,6 +71,23 @@ internal sealed class ControlServer(ProxyController controller, AccessLog access
             log.ControlCallFailed(failure);
             return new() { Error = failure.Message };
         }
+    }
+
+    /// <summary>A caller that has left takes no signal away from the next one.</summary>
+    private async Task SendHeldAsync(ControlConnection connection, CancellationToken stop)
+    {
+        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        Task left = connection.ReceiveAsync<ControlRequest>(waiting.Token);
+        Task signalled = controller.Held.WaitToReadAsync(waiting.Token).AsTask();
+        var first = await Task.WhenAny(left, signalled, controller.Retired);
+        await waiting.CancelAsync();
+        await Task.WhenAll(left, signalled).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (first == left)
+            return;
+        var held = new List<ServiceId>();
+        while (controller.Held.TryRead(out var service))
+            held.Add(service);
+        await connection.SendAsync(new ControlReply { Held = held, Moved = held.Count == 0 && controller.Retired.IsCompleted }, stop);
     }
 
     private async Task SendLogAsync(ControlConnection connection, AccessLogQuery query, CancellationToken stop)

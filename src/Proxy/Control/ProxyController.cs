@@ -1,10 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Proxy.Listening;
 using Orchestrator.Proxy.Storage;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;
 
@@ -37,6 +39,9 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
     internal CancellationToken Erased => erased.Token;
 
     internal Predecessor? Predecessor { get; private set; }
+
+    /// <summary>The services whose requests wait for a first task.</summary>
+    internal ChannelReader<ServiceId> Held => parts.Table.Backends.Held.Reader;
 
     /// <summary>The part of the start that needs root: gets the table and the sockets, from a running proxy if there is one.</summary>
     internal async Task OpenAsync(string directory)
@@ -92,6 +97,10 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
                 ControlCall.Status or ControlCall.Listen => await ReportAsync(connection),
                 ControlCall.InFlight when IPAddress.TryParse(request.Address, out var address) =>
                     new() { InFlight = parts.Table.Backends.CountInFlight(address) + ((await PassOnAsync(request))?.InFlight ?? 0) },
+                ControlCall.RequestCounts => new()
+                {
+                    RequestCounts = [.. (await PassOnAsync(request))?.RequestCounts ?? [], .. parts.Table.Backends.TakeRequestCounts()],
+                },
                 ControlCall.Stop => await EraseAsync(request),
                 _ => new() { Error = $"the call is unknown to release {Release.Version}, or lacks its argument" },
             };

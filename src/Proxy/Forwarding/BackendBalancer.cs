@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Proxy.Forwarding;
 
@@ -21,10 +22,21 @@ internal sealed class BackendBalancer(ServiceId serviceId)
     private uint canaryTurn;
     private int requests;
     private int waiting;
+    private long arrivals;
+    private int isHoldSignalled;
 
     internal ServiceId ServiceId => serviceId;
 
     internal string ServiceName { get; set; } = "";
+
+    /// <inheritdoc cref="ServiceRoutes.CountsRequests"/>
+    internal bool CountsRequests { get; set; }
+
+    /// <inheritdoc cref="ServiceRoutes.ScalesToZero"/>
+    internal bool ScalesToZero { get; set; }
+
+    /// <summary>Gets the service's id when a request begins to wait for its first task.</summary>
+    internal Action<ServiceId>? OnHold { get; init; }
 
     internal TaskBackend[] Backends => members.All;
 
@@ -33,6 +45,7 @@ internal sealed class BackendBalancer(ServiceId serviceId)
         members = canaryWeight is null
             ? new(backends, backends, [], null)
             : new(backends, Array.FindAll(backends, b => !b.IsCanary), Array.FindAll(backends, b => b.IsCanary), canaryWeight);
+        Volatile.Write(ref isHoldSignalled, 0);
         if (backends.Length > 0)
             EndOutage();
     }
@@ -40,6 +53,8 @@ internal sealed class BackendBalancer(ServiceId serviceId)
     /// <summary>Counts a request of the service in, unless it has too many.</summary>
     internal bool TryEnter(int maxRequests)
     {
+        if (CountsRequests)
+            Interlocked.Increment(ref arrivals);
         if (Interlocked.Increment(ref requests) <= maxRequests)
             return true;
         Leave();
@@ -47,6 +62,16 @@ internal sealed class BackendBalancer(ServiceId serviceId)
     }
 
     internal void Leave() => Interlocked.Decrement(ref requests);
+
+    /// <summary>The requests since the last call; null if none has arrived and none is open. A WebSocket is an open request.</summary>
+    internal RequestCount? TakeCount()
+    {
+        if (!CountsRequests)
+            return null;
+        Volatile.Write(ref isHoldSignalled, 0); // a signal may have been lost, so one in each interval is repeated
+        var (isOpen, arrived) = (Volatile.Read(ref requests) > 0, Interlocked.Exchange(ref arrivals, 0));
+        return isOpen || arrived > 0 ? new(serviceId, arrived) : null;
+    }
 
     /// <summary>Chooses a target, and counts the request in at its backend. Null: no target can be used now.</summary>
     /// <param name="sticky">The value of the client's cookie.</param>
@@ -78,8 +103,12 @@ internal sealed class BackendBalancer(ServiceId serviceId)
     /// <summary>Waits for a change of the backends or for the next connect to them. False: the request should not wait.</summary>
     internal async Task<bool> WaitAsync(TimeSpan now, TimeProvider time)
     {
+        if (ScalesToZero && Backends.Length == 0 && Interlocked.Exchange(ref isHoldSignalled, 1) == 0)
+            OnHold?.Invoke(serviceId);
+
+        // For a service that scales to zero, a long time without backends is no outage.
         var began = Interlocked.CompareExchange(ref outageBegan, now.Ticks, Available);
-        if (began != Available && now.Ticks - began > MaxOutage.Ticks)
+        if (!ScalesToZero && began != Available && now.Ticks - began > MaxOutage.Ticks)
             return false;
         try
         {

@@ -1,4 +1,5 @@
 using System.Net;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
@@ -16,15 +17,23 @@ internal sealed class BackendTable(ProxyOptions options)
     private readonly Dictionary<IPAddress, TaskBackend[]> byAddress = [];
 
     private readonly Lock guard = new();
+    private Action<ServiceId>? signalHold;
 
     internal ProxyOptions Options => options;
+
+    /// <summary>The services whose requests wait for a first task. Any thread may use it. A dropped signal is repeated.</summary>
+    internal Mailbox<ServiceId> Held { get; } = new(1024, OverflowPolicy.DropNewest);
 
     internal IEnumerable<CanaryTraffic> Canaries =>
         balancers.Values.Where(balancer => Array.Exists(balancer.Backends, backend => backend.IsCanary))
             .SelectMany(balancer => balancer.Backends).Where(backend => backend.IsCanary).Select(backend => backend.Traffic);
 
-    internal BackendBalancer GetBalancer(ServiceId service) =>
-        balancers.TryGetValue(service, out var balancer) ? balancer : balancers[service] = new(service);
+    internal BackendBalancer GetBalancer(ServiceId service) => balancers.TryGetValue(service, out var balancer)
+        ? balancer
+        : balancers[service] = new(service) { OnHold = signalHold ??= id => Held.TrySend(id) };
+
+    internal IEnumerable<RequestCount> TakeRequestCounts() =>
+        balancers.Values.Select(balancer => balancer.TakeCount()).OfType<RequestCount>();
 
     /// <summary>A backend that stays keeps its connections and its health.</summary>
     internal void Apply(RouteBackends change)

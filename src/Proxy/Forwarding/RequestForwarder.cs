@@ -45,7 +45,7 @@ internal sealed class RequestForwarder(ProxyOptions options, MonotonicClock cloc
                     // A task that has only closed a connection is asked again at once.
                     var mustWait = exchange.FailedTargets.Count == 0 || failure?.Kind == FailureKind.Unreachable;
                     exchange.FailedTargets.Clear();
-                    if (mustWait && (now - exchange.Began >= options.BackendWait || !await route.Balancer.WaitAsync(now, clock.Time)))
+                    if (mustWait && (now - exchange.Began >= MaxWait(route) || !await route.Balancer.WaitAsync(now, clock.Time)))
                         return failure ?? DescribeOutage(route);
                     continue;
                 }
@@ -135,9 +135,11 @@ internal sealed class RequestForwarder(ProxyOptions options, MonotonicClock cloc
         return failure;
     }
 
+    private TimeSpan MaxWait(ServedRoute route) => route.Balancer.ScalesToZero ? options.StartWait : options.BackendWait;
+
     private bool MayRepeat(ForwardFailure failure, Exchange exchange, ref int resends) => failure.Kind switch
     {
-        FailureKind.Unreachable => clock.Now - exchange.Began < options.BackendWait,
+        FailureKind.Unreachable => clock.Now - exchange.Began < MaxWait(exchange.Route!),
         FailureKind.Stale => resends++ < MaxResends,
         FailureKind.Dropped => IsIdempotent(exchange.Http.Request.Method) && resends++ < MaxResends,
         _ => false,

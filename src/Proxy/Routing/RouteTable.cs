@@ -70,6 +70,7 @@ internal sealed class RouteTable
     private static ServedRoute[] Compile(ServiceRoutes service, ServedRoute[] before, BackendBalancer balancer)
     {
         balancer.ServiceName = service.ServiceName;
+        (balancer.CountsRequests, balancer.ScalesToZero) = (service.CountsRequests, service.ScalesToZero);
         var counters = new Dictionary<string, RouteCounters>(StringComparer.Ordinal);
         foreach (var route in before)
             counters[route.ToString()] = route.Counters;

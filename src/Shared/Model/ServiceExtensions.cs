@@ -19,6 +19,9 @@ public sealed record ServiceExtension
     /// <summary>Labels can say the same: read it through <see cref="Rules.ScheduleLabels.Effective"/>.</summary>
     public JobSchedule? Schedule { get; init; }
 
+    /// <summary>Labels can say the same: read it through <see cref="Rules.AutoscaleLabels.Effective"/>.</summary>
+    public AutoscaleConfig? Autoscale { get; init; }
+
     /// <summary>Each slot keeps its addresses. A label can say the same: read it through <see cref="Rules.KeptAddresses"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool StableAddresses { get; init; }
 
@@ -27,7 +30,7 @@ public sealed record ServiceExtension
 
     [JsonIgnore]
     public bool IsEmpty =>
-        this is { DependsOn.Count: 0, Canary: null, Schedule: null, StableAddresses: false, Routes.Count: 0 };
+        this is { DependsOn.Count: 0, Canary: null, Schedule: null, Autoscale: null, StableAddresses: false, Routes.Count: 0 };
 }
 
 /// <summary>The canary of a service's updates: the new version runs in some slots first, and the others wait.</summary>

@@ -124,6 +124,9 @@ public sealed record TaskAssignment
     /// <summary>The slot's next task is not prepared yet, perhaps has no node, and will need local volumes of this one.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool HoldsVolumes { get; init; }
 
+    /// <summary>The node reports the task's CPU and memory, for autoscaling. Releases before 0.11.0 do not read it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsSampled { get; init; }
+
     /// <summary>Null unless a route leads to the task. Releases before 0.11.0 do not read it.</summary>
     public RoutePorts? RoutePorts { get; init; }
 
@@ -218,6 +221,8 @@ public sealed record HeartbeatRequest
     public IReadOnlyList<NodeCondition>? Conditions { get; init; }
     /// <summary>Null unless the node's proxy has sent requests to a canary. Releases before 0.11.0 do not read it.</summary>
     public IReadOnlyList<CanarySample>? Canaries { get; init; }
+    /// <summary>Null unless the node has tasks or routes of autoscaled services. Releases before 0.11.0 do not read it.</summary>
+    public LoadReport? Load { get; init; }
 }
 
 /// <summary>The dispatcher's reply to a node's heartbeat, which schedules the next one.</summary>

@@ -37,6 +37,12 @@ public sealed record ServiceRoutes
     /// Routes whose protection is not understood or is missing. Their requests get 503, so that they do not reach a shorter path's route.
     /// </summary>
     public IReadOnlyList<HttpRoute> Withheld { get; init => field = value ?? []; } = [];
+
+    /// <summary>The node reports the service's requests, for autoscaling.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool CountsRequests { get; init; }
+
+    /// <summary>A request that finds no backend starts the service, and waits for that.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool ScalesToZero { get; init; }
 }
 
 /// <summary>The serving tasks of one routed service.</summary>

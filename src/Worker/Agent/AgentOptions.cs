@@ -3,6 +3,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Worker.Agent.ClusterVolumes;
 using Orchestrator.Worker.Agent.Volumes;
+using Orchestrator.Worker.Containers.Usage;
 using Orchestrator.Worker.Network.Overlay;
 
 namespace Orchestrator.Worker.Agent;
@@ -40,6 +41,9 @@ internal sealed record AgentOptions
 
     /// <summary>Null: the node serves no routes (most simulations).</summary>
     public INodeProxy? Proxy { get; init; }
+
+    /// <summary>Reads the counters of the running tasks that the predicate chooses. Null: the node sends no samples of tasks.</summary>
+    public Func<Func<TaskId, bool>, IReadOnlyDictionary<TaskId, TaskCounters>>? TaskCounters { get; init; }
 
     public string Address { get; init; } = "";
 

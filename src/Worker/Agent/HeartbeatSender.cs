@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Agent.Load;
 
 namespace Orchestrator.Worker.Agent;
 
@@ -18,6 +19,8 @@ internal sealed class HeartbeatSender(
     private readonly AsyncSignal signal = new();
     private ulong inForce;
     private bool isDue;
+
+    internal required LoadReporter Load { get; init; }
 
     /// <param name="sequence">The message that brought the endpoints.</param>
     /// <param name="awaited">Other nodes wait for it: the next heartbeat is sent at once.</param>
@@ -39,6 +42,8 @@ internal sealed class HeartbeatSender(
         var watching = Task.WhenAll(
             conditions.WatchAsync(reported, SendNow, session.Token),
             options.TunnelKey?.WatchAsync(known.TunnelKey, SendNow, session.Token) ?? Task.CompletedTask);
+        Load.UseSession(SendNow, first.Spread);
+
         // After a change of leader all nodes begin at the same time.
         var period = (first.Spread > FirstPeriod ? first.Spread : FirstPeriod) * (1 - (options.Jitter() / 2));
         try
@@ -54,11 +59,13 @@ internal sealed class HeartbeatSender(
                 {
                     NodeId = options.Node, SessionId = id, Endpoints = endpoints, Description = ReferenceEquals(now, known) ? null : now,
                     Conditions = ReferenceEquals(current, reported) ? null : current, Canaries = options.Proxy?.TakeCanarySamples(),
+                    Load = Load.Take(),
                 };
                 var leaseBegan = options.Volumes?.Agent.BeginHeartbeat();
                 var reply = await dispatcher.HeartbeatAsync(heartbeat, session.Token);
                 options.Volumes?.Agent.EndHeartbeat(leaseBegan, reply);
                 (known, reported) = (now, current);
+                Load.UseSession(SendNow, reply.Spread);
                 conditions.CompareClocks(sent, reply.Time);
                 period = reply.Period > TimeSpan.Zero ? reply.Period : FirstPeriod;
             }

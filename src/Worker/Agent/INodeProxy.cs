@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Worker.Agent;
@@ -16,4 +17,10 @@ public interface INodeProxy
 
     /// <summary>The requests to canaries since the last call; null if there were none.</summary>
     IReadOnlyList<CanarySample>? TakeCanarySamples();
+
+    /// <summary>The requests of autoscaled services since the last call; null if the proxy does not respond.</summary>
+    Task<IReadOnlyList<RequestCount>?> TakeRequestCountsAsync(CancellationToken stop);
+
+    /// <summary>Waits until requests are held for services that scale to zero, and returns these. It may also end without any.</summary>
+    Task<IReadOnlyList<ServiceId>> WaitForHeldRequestsAsync(CancellationToken stop);
 }

@@ -5,6 +5,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent.Execution;
+using Orchestrator.Worker.Agent.Load;
 using Orchestrator.Worker.Agent.Tasks;
 
 namespace Orchestrator.Worker.Agent;
@@ -27,6 +28,7 @@ internal sealed class NodeAgent(
     private readonly BackendAddresses inUse = new(loop.Time);
     private readonly NodeDescriber describer = new(options, loop.Time, loop.Log);
     private readonly ConditionReporter conditions = new(options.Conditions, loop.Time);
+    private readonly LoadReporter load = new(options, loop.Time, loop.Log);
     private EndpointTable? endpoints;
     private OverlayTable? tunnels;
     private Task repairing = Task.CompletedTask;
@@ -51,6 +53,7 @@ internal sealed class NodeAgent(
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var reporting = work.UntilDoneAsync("reporting tasks", () => reporter.RunAsync(ends.Token), ends.Token);
         var offering = work.UntilDoneAsync("watching the host's address ranges", () => describer.WatchAsync(ends.Token), ends.Token);
+        var sampling = load.RunAsync(ends.Token);
         var unpublishing = options.ClusterVolumes is not { } csi ? Task.CompletedTask
             : work.UntilDoneAsync("releasing cluster volumes", () => csi.RunAsync(dispatcher, options.Node, ends.Token), ends.Token);
         var attaching = attached is null ? Task.CompletedTask
@@ -71,7 +74,8 @@ internal sealed class NodeAgent(
         {
             ends.Cancel();
             var running = runners.Values.Select(r => r.Loop);
-            await Task.WhenAll([reporting, offering, unpublishing, attaching, owning, repairing, services.Routes.Settled, .. running])
+            await Task.WhenAll(
+                    [reporting, offering, sampling, unpublishing, attaching, owning, repairing, services.Routes.Settled, .. running])
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             conditions.Clear();
         }
@@ -106,7 +110,7 @@ internal sealed class NodeAgent(
     private async Task<bool> HoldSessionAsync(TaskRunnerServices services, CancellationToken stop)
     {
         using var session = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var heartbeats = new HeartbeatSender(dispatcher, options, describer, conditions, time);
+        var heartbeats = new HeartbeatSender(dispatcher, options, describer, conditions, time) { Load = load };
         Task? sending = null;
         ulong? last = null;
         try
@@ -183,6 +187,7 @@ internal sealed class NodeAgent(
             heartbeats.SendNow();
         executor.UsePayloads(payloads);
         options.ClusterVolumes?.Use(assignments);
+        load.Follow(assignments);
         if (assignments.Complete)
         {
             foreach (var task in assignments.Tasks.Where(t => runners.ContainsKey(t.Task.Id) && !t.Task.Status.State.IsTerminal()))

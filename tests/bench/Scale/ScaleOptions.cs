@@ -11,6 +11,7 @@ internal sealed record ScaleOptions(int Agents, int Tasks)
           --networked SHARE  the share of services, from 0 to 1, that have an overlay network (0; with --day 0.3)
           --published SHARE  the share of services that have a network and a published port (0; with --day 0.05)
           --schedules N      jobs with a daily schedule, created first; their times lie hours after the run (0)
+          --autoscaled SHARE the share of services that are autoscaled by CPU; their tasks send samples just below the target (0)
           --reports N        reports of a starting task: 1 running; 2 preparing, running; 3 accepted, starting, running (1)
           --start-rate N     tasks that are created each second (as many as the managers accept)
           --churn SECONDS    the time for which tasks end and nodes leave, after all tasks run (0)
@@ -29,6 +30,7 @@ internal sealed record ScaleOptions(int Agents, int Tasks)
     internal double? Networked { get; init; }
     internal double? Published { get; init; }
     internal int Schedules { get; init; }
+    internal double Autoscaled { get; init; }
     internal int Reports { get; init; } = 1;
     internal double StartRate { get; init; } = double.PositiveInfinity;
     internal TimeSpan Churn { get; init; }
@@ -56,6 +58,7 @@ internal sealed record ScaleOptions(int Agents, int Tasks)
                 "--networked" => options with { Networked = Number(value, 0, 1) },
                 "--published" => options with { Published = Number(value, 0, 1) },
                 "--schedules" => options with { Schedules = Count(value, 1_000_000) },
+                "--autoscaled" => options with { Autoscaled = Number(value, 0, 1) },
                 "--reports" => options with { Reports = Count(value, 3) },
                 "--start-rate" => options with { StartRate = Number(value, 1, 1e9) },
                 "--churn" => options with { Churn = Seconds(value) },

@@ -14,7 +14,10 @@ internal sealed class ScaleRun(LoopbackManagers managers, Fleet fleet, ScaleOpti
 
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(12);
 
-    private readonly Workload workload = new(managers, options.Networked ?? 0, options.Published ?? 0);
+    private readonly Workload workload = new(managers, options.Networked ?? 0, options.Published ?? 0)
+    {
+        Autoscaled = options.Autoscaled,
+    };
     private readonly AgentContext agents = fleet.Context;
 
     /// <summary>Runs only while tasks are created and started, not during the measurements in between.</summary>

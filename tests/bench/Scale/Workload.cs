@@ -18,6 +18,9 @@ internal sealed record WantedService(string Name, int? Replicas)
 
     internal int? Port { get; init; }
 
+    /// <summary>Between its replicas and twice as many, with a target of half a CPU.</summary>
+    internal bool IsAutoscaled { get; init; }
+
     internal JsonObject ToSpec() => new()
     {
         [nameof(Name)] = Name,
@@ -37,6 +40,10 @@ internal sealed record WantedService(string Name, int? Replicas)
         ["Mode"] = Replicas is null
             ? new JsonObject { ["Global"] = new JsonObject() }
             : new JsonObject { ["Replicated"] = new JsonObject { [nameof(Replicas)] = Replicas } },
+        ["Orch"] = !IsAutoscaled ? null : new JsonObject
+        {
+            ["Autoscale"] = new JsonObject { ["Min"] = Replicas, ["Max"] = Math.Min(100_000, 2 * (Replicas ?? 1)), ["Cpu"] = 50 },
+        },
         ["UpdateConfig"] = new JsonObject
         {
             ["Parallelism"] = 1 + ((Replicas ?? 500) / 5), ["Order"] = StartsFirst ? "start-first" : "stop-first",
@@ -55,14 +62,19 @@ internal sealed class Workload(LoopbackManagers managers, double networked, doub
     private int services;
     private int networks;
     private int ports;
+    private int scaled;
 
     /// <summary>The first address that no network has, from 10.128.0.0 on.</summary>
     private uint free = 0x0a800000;
+
+    internal double Autoscaled { get; init; }
 
     /// <param name="maxReplicas">The size up to which the service may be scaled later.</param>
     internal async Task<WantedService> CreateAsync(int replicas, int maxReplicas)
     {
         var service = new WantedService($"app{++services}", replicas) { StartsFirst = services % 2 == 0 };
+        if (scaled < services * Autoscaled)
+            (service, scaled) = (service with { IsAutoscaled = true }, scaled + 1);
         if (ports < services * published)
             service = service with { Port = 2000 + ports++ };
         if (service.Port is not null || networks < services * networked)

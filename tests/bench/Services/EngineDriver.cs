@@ -14,6 +14,7 @@ internal sealed class EngineDriver : IDisposable
 
     internal EngineDriver(string socket)
     {
+        SocketPath = socket;
         var handler = new SocketsHttpHandler
         {
             ConnectCallback = async (_, stop) =>
@@ -25,6 +26,8 @@ internal sealed class EngineDriver : IDisposable
         };
         http = new HttpClient(handler) { BaseAddress = new Uri("http://engine/"), Timeout = TimeSpan.FromMinutes(2) };
     }
+
+    internal string SocketPath { get; }
 
     internal async Task WaitReadyAsync()
     {

@@ -8,6 +8,7 @@ using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Simulation.Control;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Containers.Usage;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Network;
 using Network = Orchestrator.Shared.Model.Network;
@@ -27,6 +28,7 @@ internal sealed class FakeHost : ITaskExecutor
     private readonly TaskImages images;
     private readonly Dictionary<TaskId, TaskCompletionSource<int>> running = [];
     private readonly Dictionary<TaskId, int> ended = [];
+    private readonly Dictionary<TaskId, (DateTimeOffset At, long Nanoseconds)> cpuTimes = [];
 
     internal FakeHost(VirtualTime time, SeededRandom random)
     {
@@ -63,9 +65,20 @@ internal sealed class FakeHost : ITaskExecutor
     /// <summary>Called when a container gets its stop signal.</summary>
     internal Action<TaskId> OnStop { get; set; } = _ => { };
 
+    /// <summary>The CPUs that each running task uses now.</summary>
+    internal Func<double> Cpus { get; set; } = () => 0;
+
     internal IReadOnlyCollection<TaskId> Running => running.Keys;
 
     internal int Starts(TaskId task) => History.Count(s => s.What == "start" && s.Task == task);
+
+    internal IReadOnlyDictionary<TaskId, TaskCounters> ReadTaskCounters(Func<TaskId, bool> isWanted) =>
+        running.Keys.Where(isWanted).ToDictionary(task => task, task =>
+        {
+            var (at, spent) = cpuTimes.GetValueOrDefault(task, (time.GetUtcNow(), 0));
+            cpuTimes[task] = (time.GetUtcNow(), spent + (long)((time.GetUtcNow() - at).TotalNanoseconds * Cpus()));
+            return new TaskCounters(default, cpuTimes[task].Nanoseconds, 0);
+        });
 
     internal void Exit(TaskId task, int code)
     {

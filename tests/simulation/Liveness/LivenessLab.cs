@@ -194,7 +194,7 @@ internal sealed class LivenessLab
             new()
             {
                 Node = Id(number), Description = Description(number), Address = $"10.0.0.{number}", Jitter = Jitter,
-                UsedRanges = () => Task.FromResult(host.UsedRanges), Proxy = host.Proxy,
+                UsedRanges = () => Task.FromResult(host.UsedRanges), Proxy = host.Proxy, TaskCounters = host.ReadTaskCounters,
             },
             attached: null, new(world.Time, NullLogger<NodeAgent>.Instance));
     }

@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Simulation.Control;
 using Orchestrator.Worker.Agent;
@@ -9,7 +11,25 @@ internal sealed class SimulatedProxy(VirtualTime time) : INodeProxy
 {
     private readonly ProxyChangeSet table = new();
     private readonly Dictionary<string, DateTimeOffset> busyUntil = new(StringComparer.Ordinal);
+    private readonly Mailbox<ServiceId> held = new(1, OverflowPolicy.DropNewest);
     private Task applied = Task.CompletedTask;
+    private DateTimeOffset countedUntil = time.GetUtcNow();
+    private double arrivals;
+    private bool hasOpenRequest;
+
+    /// <summary>The service that gets <see cref="Rate"/>.</summary>
+    internal ServiceId Loaded { get; set; }
+
+    /// <summary>Requests a second.</summary>
+    internal double Rate
+    {
+        get;
+        set
+        {
+            CountArrivals();
+            field = value;
+        }
+    }
 
     /// <summary>The delay until a change is in force; null: for ever.</summary>
     internal TimeSpan? Lag { get; set; } = TimeSpan.Zero;
@@ -39,6 +59,26 @@ internal sealed class SimulatedProxy(VirtualTime time) : INodeProxy
         (var taken, Samples) = (Samples, null);
         return taken;
     }
+
+    /// <summary>A request arrives that finds no backend, and stays open for ever.</summary>
+    internal void Hold(ServiceId service)
+    {
+        (Loaded, hasOpenRequest) = (service, true);
+        held.TrySend(service);
+    }
+
+    public Task<IReadOnlyList<RequestCount>?> TakeRequestCountsAsync(CancellationToken stop)
+    {
+        CountArrivals();
+        var count = (long)arrivals;
+        arrivals -= count;
+        return Task.FromResult<IReadOnlyList<RequestCount>?>(count > 0 || hasOpenRequest ? [new(Loaded, count)] : []);
+    }
+
+    public async Task<IReadOnlyList<ServiceId>> WaitForHeldRequestsAsync(CancellationToken stop) => [await held.Reader.ReadAsync(stop)];
+
+    private void CountArrivals() =>
+        (arrivals, countedUntil) = (arrivals + ((time.GetUtcNow() - countedUntil).TotalSeconds * Rate), time.GetUtcNow());
 
     private async Task ApplyAfterAsync(Task earlier, ProxyChanges changes, CancellationToken stop)
     {

@@ -6,6 +6,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Tests.Simulation.Planning;
 
@@ -138,8 +139,8 @@ internal sealed class PlanningRun
             var slots = state.Tasks.OfService(service.Id).Where(t => t.DesiredState < TaskState.Remove).ToLookup(SlotId.For);
             if (service.ScheduleStatus is { } runs)
                 Assert.All(slots.SelectMany(s => s).Where(t => t.IsLive), t => Assert.Equal(runs.Running?.JobIteration, t.JobIteration));
-            if (service.Spec.Mode.Replicated?.Replicas is { } replicas)
-                Assert.Equal((int)replicas, slots.Count);
+            if (service.Spec.Mode.Replicated is not null)
+                Assert.Equal((int)ReplicaCount.For(service), slots.Count);
         }
     }
 }

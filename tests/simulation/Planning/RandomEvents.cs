@@ -79,6 +79,8 @@ internal sealed class RandomEvents(SeededRandom random, IdSource ids)
             return new CreateService(new(ids.Next()), specs.Create(name)) { At = at };
         if (service.Spec.Mode.IsJob && random.Chance(25))
             return new RunJob(service.Id) { At = at };
+        if (service.AutoscaleStatus is not null && random.Chance(50))
+            return new SetAutoscaleStatus(service.Id, service.SpecVersion.Index, (ulong)random.Below(7), "load", null) { At = at };
         if (random.Chance(12))
             return new ControlUpdate(service.Id, specs.Pick(Enum.GetValues<UpdateAction>())) { At = at };
         return random.Chance(8)

@@ -29,6 +29,8 @@ internal sealed class RandomSpecs(SeededRandom random)
     internal ServiceSpec Change(ServiceSpec spec) => random.Below(17) switch
     {
         0 or 1 => Scale(spec),
+        7 when spec.Mode.Replicated is not null && random.Chance(60) =>
+            spec with { Orch = (spec.Orch ?? new()) with { Autoscale = random.Chance(80) ? Autoscale() : null } },
         2 => spec with { UpdateConfig = Rollout(), RollbackConfig = random.Chance(50) ? Rollout() : null },
         3 => spec with { EndpointSpec = new() { Mode = random.Chance(20) ? "dnsrr" : null, Ports = random.Chance(75) ? [Port()] : [] } },
         4 => spec with { Orch = (spec.Orch ?? new()) with { DependsOn = random.Chance(85) ? [Dependency()] : [] } },
@@ -98,6 +100,8 @@ internal sealed class RandomSpecs(SeededRandom random)
         Parallelism = (ulong)random.Below(3), Delay = Seconds(3), Monitor = Seconds(8), MaxFailureRatio = Pick(0, 0.4),
         FailureAction = Pick("pause", "continue", "rollback"), Order = Pick(null, "start-first", "start-first", "stop-first"),
     };
+
+    private AutoscaleConfig Autoscale() => new() { Min = (ulong)random.Below(2), Max = 1 + (ulong)random.Below(6), Cpu = 70 };
 
     private CanaryConfig Canary() => new() { Replicas = 1 + (ulong)random.Below(2), For = Seconds(4) };
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
@@ -39,8 +40,10 @@ internal sealed class ServiceText
         if (service.JobStatus is { LastExecution.Ticks: > 0 } run)
             Line(string.Create(CultureInfo.InvariantCulture, $"JobStatus:\n Last Execution:\t{run.LastExecution:yyyy-MM-dd HH:mm:ss} UTC"));
         Schedule(ScheduleLabels.Effective(spec), service.ScheduleStatus);
-        if (spec.Mode.Replicated is { } replicated)
-            Line($" Replicas:\t{replicated.Replicas ?? 1}");
+        if (spec.Mode.Replicated is not null)
+            Line($" Replicas:\t{ReplicaCount.For(service)}");
+        foreach (var line in AutoscaleText.Details(service, now))
+            Line(line);
         if (service.UpdateStatus is { State: { } state } status)
         {
             Line("UpdateStatus:");

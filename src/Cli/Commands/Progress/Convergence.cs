@@ -142,7 +142,16 @@ internal static class Convergence
     internal static ulong DesiredCount(Service service, IReadOnlyList<ServiceTask> tasks) => service.Spec.Mode.IsGlobal
         ? service.ServiceStatus?.DesiredTasks ?? (ulong)tasks.Where(t => t.DesiredState <= TaskState.Running).Select(t => t.NodeId)
             .Distinct().Count()
-        : service.Spec.Mode.ReplicatedJob?.TotalCompletions ?? service.Spec.Mode.Replicated?.Replicas ?? 1;
+        : service.Spec.Mode.ReplicatedJob?.TotalCompletions ?? ReplicaCount.For(service) - UnplacedExtras(service, tasks);
+
+    /// <summary>The replicas that autoscaling has added and no node can take. They are its problem, and not that of a deploy.</summary>
+    private static ulong UnplacedExtras(Service service, IReadOnlyList<ServiceTask> tasks)
+    {
+        if (service.AutoscaleStatus is not { } status || AutoscaleLabels.Effective(service.Spec) is not { } config)
+            return 0;
+        var unplaced = tasks.Count(t => t is { DesiredState: <= TaskState.Running, Status: { State: TaskState.Pending, Err.Length: > 0 } });
+        return Math.Min((ulong)unplaced, status.Replicas - Math.Min(status.Replicas, config.Clamp(1)));
+    }
 
     private static bool IsBetweenRuns(Service service, IEnumerable<ServiceTask> slot, RestartPolicy policy) =>
         policy.Delay > PeriodicDelay && !service.Spec.Mode.IsJob && service.Endpoint.Ports.Count == 0

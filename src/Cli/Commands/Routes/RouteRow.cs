@@ -19,7 +19,7 @@ internal static class RouteRow
             new("Backends", "BACKENDS", row => string.Join(',', row.Backends))
             {
                 InTable = row => Backends(row, noTrunc),
-                Severity = row => row is { Backends.Count: 0, Route.Redirect: null } ? Severity.Bad : Severity.Plain,
+                Severity = row => row is { Backends.Count: 0, Route.Redirect: null, IsScaledToZero: false } ? Severity.Bad : Severity.Plain,
             },
             new("Redirect", "REDIRECT", row => row.Route.Redirect ?? ""),
             new("Certificate", "CERTIFICATE", row => row.Certificate?.Source.ToWireName() ?? "")
@@ -54,6 +54,7 @@ internal static class RouteRow
 
     private static string Backends(RouteOverview row, bool noTrunc) =>
         row.Route.Redirect is { } target ? $"redirect to {target}"
+        : row.IsScaledToZero ? "on demand"
         : row.Backends.Count == 0 ? "none"
         : noTrunc || row.Backends.Count <= MaxBackends ? string.Join(", ", row.Backends)
         : $"{string.Join(", ", row.Backends.Take(MaxBackends))} and {row.Backends.Count - MaxBackends} more";

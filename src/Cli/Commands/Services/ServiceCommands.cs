@@ -6,6 +6,8 @@ using Orchestrator.Cli.Commands.Logs;
 using Orchestrator.Cli.Commands.Names;
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Tasks;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Services;
 
@@ -39,28 +41,30 @@ internal static class ServiceCommands
         return new Command("ps", "List the tasks of one or more services")
             .WithAction(shell, [filter, format, noTrunc, noResolve, quiet, names], async (call, stop) =>
         {
-            var found = new List<string>();
+            var found = new List<Service>();
             var code = await call.EachAsync(call.Get(names), async name =>
             {
                 try
                 {
-                    found.Add((await call.ServiceAsync(name, stop)).Id.Value);
+                    found.Add(await call.ServiceAsync(name, stop));
                 }
                 catch (EngineException e) when (e.Status == 404 && !call.Get(quiet) && !call.Has(format)) // scripts get exact names
                 {
                     if (await call.InterpretAsync(name, stop) is not [_, ..] meant)
                         throw;
-                    found.AddRange(meant.Select(service => service.Id.Value));
+                    found.AddRange(meant);
                 }
             });
             if (found.Count > 0)
             {
-                var filters = Flags.Filters(call.Get(filter), [.. found.Select(id => ("service", id))]);
+                var filters = Flags.Filters(call.Get(filter), [.. found.Select(service => ("service", service.Id.Value))]);
                 var (rows, warnings) = await call.TaskRowsAsync(filters, call.Get(noResolve), stop);
                 await call.WriteAsync(
                     TaskRow.Listing(rows, call.Get(noTrunc) || call.Get(quiet), call.Now), rows,
                     call.FormatOf("tasksFormat", format, quiet));
                 await call.WarnAsync(call.Has(format) || call.Get(quiet) ? [] : warnings);
+                foreach (var line in call.Has(format) || call.Get(quiet) ? [] : found.SelectMany(s => AutoscaleText.Summary(s, call.Now)))
+                    await call.Shell.WriteErrorAsync(ControlCharacters.Escape(line));
                 if (!call.Get(quiet) && !call.Get(noResolve))
                     await AvoidedNodes.WriteAsync(call, rows, stop);
             }
@@ -82,6 +86,8 @@ internal static class ServiceCommands
                 var service = await call.ServiceAsync(name, stop);
                 if (service.Spec.Mode.IsGlobal)
                     throw new EngineException(400, $"{name}: scale can only be used with replicated or replicated-job mode", []);
+                if (service.AutoscaleStatus is not null)
+                    throw new EngineException(400, AutoscaleFlags.DescribeRefusal(service), []);
                 await wait.RecordBaselineAsync(Flags.Filters(null, ("service", service.Id.Value)), stop);
                 var replicas = wants.First(w => w.Name == name).Replicas;
                 var spec = service.Spec with { Mode = ServiceFlags.Scaled(service.Spec.Mode, replicas) };

@@ -36,6 +36,7 @@ internal sealed class ServiceFlags(string add)
     private readonly HealthFlags health = new();
     private readonly MemberFlags members = new();
     private readonly ScheduleFlags schedule = new();
+    private readonly AutoscaleFlags autoscale = new();
     private readonly HostFlags hostOptions = new(add);
     private readonly Option<string?> user = Flags.Text("--user", "Username or UID (format: <name|uid>[:<group|gid>])", "string", "-u");
     private readonly Option<string?> workdir = Flags.Text("--workdir", "Working directory inside the container", "string", "-w");
@@ -97,7 +98,7 @@ internal sealed class ServiceFlags(string add)
     internal IEnumerable<Option> All =>
     [
         replicas, maxConcurrent, maxPerNode, endpointMode, limitCpu, limitMemory, limitPids, reserveCpu, reserveMemory,
-        restartCondition, restartDelay,
+        .. autoscale.All, restartCondition, restartDelay,
         restartMax, restartWindow, .. update.All, .. rollback.All, .. canary.All, .. health.All, .. hostOptions.All, user, workdir,
         hostname, stopSignal, stopGrace, .. members.All, .. schedule.All,
         entrypoint, logDriver, oomScore, logOpt, publish, env, label, containerLabel, constraint, preference, network, mount, host, dns,
@@ -158,8 +159,10 @@ internal sealed class ServiceFlags(string add)
             Orch = canary.Apply(call, spec.Orch),
             EndpointSpec = Endpoint(call, spec.EndpointSpec),
         });
-        return schedule.Apply(call, spec);
+        return autoscale.Apply(call, schedule.Apply(call, spec));
     }
+
+    internal bool StatesReplicas(Invocation call) => call.Has(replicas);
 
     private Privileges? Security(Invocation call, Privileges? old)
     {

@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Services;
 
@@ -48,7 +49,7 @@ internal static class ServiceRow
         service.ServiceStatus is { RunningTasks: 0, CompletedTasks: > 0 and var done } status
         && (service.Spec.Mode.IsJob ? done >= Completions(service) : status.DesiredTasks == 0)
             ? $"{done}/{done} completed"
-            : Replicas(service);
+            : Replicas(service) + AutoscaleText.Range(service);
 
     private static ulong Completions(Service job) =>
         job.Spec.Mode.ReplicatedJob?.TotalCompletions ?? job.ServiceStatus?.DesiredTasks ?? 0;
@@ -73,7 +74,7 @@ internal static class ServiceRow
 
         var done = status?.CompletedTasks is > 0 and var d ? $" ({d} completed)" : "";
         var notReady = status?.NotReadyTasks is > 0 and var n ? $" ({n} not ready)" : "";
-        var desired = status?.DesiredTasks ?? service.Spec.Mode.Replicated?.Replicas ?? 1;
+        var desired = status?.DesiredTasks ?? ReplicaCount.For(service);
         return $"{status?.RunningTasks ?? 0}/{desired}{notReady}{done}{maxPerNode}";
     }
 }

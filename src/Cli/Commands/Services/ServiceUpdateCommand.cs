@@ -60,7 +60,7 @@ internal static class ServiceUpdateCommand
                     },
                 },
             }, []));
-            spec = await routes.ApplyAsync(call, spec, stop);
+            spec = AutoscaleFlags.KeepCount(service, await routes.ApplyAsync(call, spec, stop), flags.StatesReplicas(call));
             if (call.Get(image) is { } wanted && !call.Get(resolve))
                 spec = spec.WithImage(await call.ResolveAsync(wanted, stop));
             var asked = call.Get(auth)

@@ -29,7 +29,7 @@ internal static class RouteTablePlan
     {
         var (route, traffic) = (load.Overview, load.Traffic);
         var problem = RouteRow.Problem(route);
-        var isDown = route.Route.Redirect is null && route.Backends.Count == 0;
+        var isDown = route is { Route.Redirect: null, Backends.Count: 0, IsScaledToZero: false };
         return new(
             $"route {route.ServiceId.Value} {route.Url} {route.Route.Match}",
             new(SubjectKind.Service, route.ServiceId.Value, route.ServiceName),

@@ -59,9 +59,17 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
             .Add("x-orch", new YamlMap()
                 .Add("routes", YamlMap.List((service.Orch?.Routes ?? []).Select(r => RecoveredRoute.Write(r, file))))
                 .Add("canary", Canary()).Add("readiness", Health(own.Readiness))
-                .Add("schedule", Schedule())
+                .Add("schedule", Schedule()).Add("autoscale", Autoscale())
                 .Add("addresses", service.Orch?.StableAddresses == true ? KeptAddresses.Stable : null));
     }
+
+    private YamlMap Autoscale() => service.Orch?.Autoscale is not { } config ? new() : AutoscaleOptions.List(config).Aggregate(
+        new YamlMap(), (map, option) => map.Add(option.Key, option.Key switch
+        {
+            "min" => YamlMap.Number(config.Min ?? 1),
+            "max" => YamlMap.Number(config.Max),
+            _ => YamlMap.Text(option.Value),
+        }));
 
     private YamlMap Canary() => service.Orch?.Canary is not { } canary ? new() : new YamlMap()
         .Add("replicas", canary.Replicas).AddSet("for", canary.For).Add("weight", canary.Weight is { } weight ? $"{weight}%" : null)

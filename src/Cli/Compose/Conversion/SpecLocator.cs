@@ -72,6 +72,7 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
         ("Orch.Schedule.Timeout", ["x-orch.schedule.timeout"]),
         ("Orch.Schedule.History", ["x-orch.schedule.history"]),
         ("Orch.Schedule", ["x-orch.schedule"]),
+        ("Orch.Autoscale", ["x-orch.autoscale"]),
         ("Orch.StableAddresses", ["x-orch.addresses"]),
         ("Labels", ["deploy.labels"]),
     ];

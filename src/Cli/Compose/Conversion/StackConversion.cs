@@ -127,6 +127,7 @@ internal static class StackConversion
                 Canary = service.Canary,
                 StableAddresses = service.StableAddresses,
                 Schedule = service.Schedule,
+                Autoscale = service.Autoscale,
                 DependsOn = [.. service.DependsOn.OrderBy(d => d.Service, StringComparer.Ordinal).Select(d => new ServiceDependency
                 {
                     Service = $"{stack}_{d.Service}",

@@ -19,7 +19,7 @@ internal static class ExtensionParser
         if (body.Map(Key) is not { } map)
             return service;
         service = service with { Canary = map.Map("canary") is { } canary ? Canary(canary) : null, Routes = RouteParser.Read(map) };
-        service = WithMemberSettings(map, service) with { Schedule = ScheduleParser.Read(map) };
+        service = WithMemberSettings(map, service) with { Schedule = ScheduleParser.Read(map), Autoscale = AutoscaleParser.Read(map) };
         map.Close();
         return service;
     }

@@ -21,6 +21,7 @@ const words = [
     ['TaskTemplate.LogDriver', 'logging'], ['TaskTemplate.ForceUpdate', null], ['TaskTemplate', ''],
     ['Mode.Replicated.Replicas', 'replicas'], ['Mode', 'mode'], ['EndpointSpec.Ports', 'ports'], ['EndpointSpec.Mode', 'endpoint_mode'],
     ['UpdateConfig', 'update_config'], ['RollbackConfig', 'rollback_config'], ['Orch.DependsOn', 'depends_on'], ['Orch.Routes', 'routes'],
+    ['Orch.Autoscale', 'autoscale'],
     ['Labels.com.docker.stack.image', null], ['Labels', 'deploy.labels'], ['Data', 'content'], ['Options', 'driver_opts'],
 ];
 

@@ -29,6 +29,8 @@ export function serviceState(service, problem) {
         return { word: update === 'updating' ? 'Updating' : 'Rolling back', tone: 'starts' };
     if (running < wanted)
         return { word: 'Starting', tone: 'starts' };
+    if (wanted === 0 && running === 0 && service.AutoscaleStatus)
+        return { word: 'Idle', tone: 'ended' };
     if (wanted === 0 && running === 0)
         return { word: service.ServiceStatus?.CompletedTasks > 0 ? 'Completed' : 'Stopped', tone: 'ended' };
     return { word: isJob(service) ? 'Running' : 'Healthy', tone: 'runs' };

@@ -17,6 +17,7 @@ import { followUsage } from '../lib/usage.js';
 import { h } from '../lib/view.js';
 import { capitalized, count, short } from '../lib/words.js';
 import { addresses, portAddress, publishedPorts, routesOf } from '../parts/addresses.js';
+import { autoscaling } from '../parts/autoscale.js';
 import { facts } from '../parts/facts.js';
 import { button, card, dotted, head, nodeLink, tabs, tag } from '../parts/layout.js';
 import { log } from '../parts/log.js';
@@ -76,7 +77,7 @@ function top(service, state) {
         parents: stack ? [['Stacks', '/stacks'], [stack, stackPath(stack)]] : [['Services', '/services']], title: name, state,
         about: dotted(imageOf(service), ['updated ', time(service.UpdatedAt)], addresses([service], 2)),
         actions: !mayChange(service) ? [] : [
-            mode.Replicated && button('Scale', () => scale(service)),
+            mode.Replicated && !service.AutoscaleStatus && button('Scale', () => scale(service)),
             button('Change image', () => setImage(service)),
             isJob(service) ? button('Run now', () => runNow(service)) : button('Restart', () => restart(service)),
             hasPrevious && button('Roll back', () => rollBack(service)),
@@ -115,6 +116,7 @@ function overview(service, usage, traffic, networkName) {
             showsNode: true, small: slots.length > maxLargeTiles, label: `Replicas of ${service.Spec.Name}`,
             isOld: slot => isUpdating(service) && !isNew(service, slot),
         }))),
+        autoscaling(service),
         charts.length > 0 && h('div.charts', { key: 'charts' }, charts),
         usageNote(usage, slots.map(slot => slot.task.NodeID)),
         routesOf(service).length > 0 && card('Routes', null, routeTable(routesOf(service), traffic)),

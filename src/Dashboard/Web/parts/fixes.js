@@ -29,7 +29,7 @@ const kinds = {
     resume: onService('Resume', resume),
     promote: onService('Promote', promote),
     restart: onService('Restart', restart),
-    scale: onService('Scale', scale, ({ service }) => service.Spec.Mode.Replicated),
+    scale: onService('Scale', scale, ({ service }) => service.Spec.Mode.Replicated && !service.AutoscaleStatus),
     image: onService('Change image', setImage),
     resources: onService('Change resources', setResources),
     constraints: onService('Change constraints', setConstraints),

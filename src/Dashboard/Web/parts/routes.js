@@ -60,10 +60,11 @@ const address = ({ URL: url, Route: { Host: host, Path: path, Match: match } }) 
     !host.startsWith('*') && h('small', externalLink(url, url)),
 ];
 
-function target({ ServiceID: id, ServiceName: name, Route: route, Backends: backends = [] }) {
+function target({ ServiceID: id, ServiceName: name, Route: route, Backends: backends = [], IsScaledToZero: isOnDemand }) {
     return [
         live.services.has(id) ? serviceLink(name) : name,
         h('small', { title: backends.slice(0, 20).join(', ') }, route.Redirect ? `redirects to ${route.Redirect}`
+            : isOnDemand ? 'starts on demand'
             : backends.length === 0 ? h('span.tag.fails', 'no task') : count(backends.length, 'task')),
     ];
 }

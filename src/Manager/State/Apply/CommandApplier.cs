@@ -113,6 +113,7 @@ internal static class CommandApplier
             case RemoveService remove: ServiceSteps.Remove(draft, remove); break;
             case SetUpdateStatus set: ServiceSteps.SetUpdateStatus(draft, set); break;
             case RollBackService back: ServiceSteps.RollBack(draft, back); break;
+            case SetAutoscaleStatus set: AutoscaleSteps.Set(draft, set); break;
             case SetServicePorts set: ServiceSteps.SetPorts(draft, set); break;
             case SetVirtualAddresses set: ServiceSteps.SetAddresses(draft, set); break;
             case SetSlotAddresses set: ServiceSteps.SetAddresses(draft, set); break;

@@ -119,7 +119,9 @@ internal sealed class Draft(ClusterState start, ulong index, Command command)
     /// </summary>
     internal void Record(Node node) => Put(StoredKinds.Nodes, node with { Version = Kept(node.Version), UpdatedAt = At });
 
-    internal void Put(Service service) => Put(StoredKinds.Services, service with { Version = Version, UpdatedAt = At });
+    /// <summary>Every new spec is stored here, so the status of autoscaling always fits the spec.</summary>
+    internal void Put(Service service) => Put(
+        StoredKinds.Services, service with { Version = Version, UpdatedAt = At, AutoscaleStatus = AutoscaleSteps.Follow(this, service) });
 
     /// <summary>
     /// Writes what the cluster itself did for the service. The version stays: a client that read the service before may still change its

@@ -81,7 +81,10 @@ internal static class UpdateSteps
     /// remove the slot that failed, and the update would take another one.
     /// </summary>
     internal static UpdateStatus? Continue(Service service, ServiceSpec spec) =>
-        service.UpdatesPaused || service.Spec.Mode != spec.Mode ? service.UpdateStatus : Resume(service.UpdateStatus);
+        service.UpdatesPaused || service.Spec.Mode != spec.Mode
+            || AutoscaleLabels.Effective(service.Spec) != AutoscaleLabels.Effective(spec)
+            ? service.UpdateStatus
+            : Resume(service.UpdateStatus);
 
     internal static UpdateStatus ManualRollback(Draft draft) => new()
     {

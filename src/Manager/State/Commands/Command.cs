@@ -73,6 +73,7 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(SetUpdateStatus), "service-update-status")]
 [JsonDerivedType(typeof(FailCanary), "service-fail-canary")]
 [JsonDerivedType(typeof(RollBackService), "service-rollback")]
+[JsonDerivedType(typeof(SetAutoscaleStatus), "service-autoscale")]
 [JsonDerivedType(typeof(SetServicePorts), "service-ports")]
 [JsonDerivedType(typeof(SetVirtualAddresses), "service-addresses")]
 [JsonDerivedType(typeof(SetSlotAddresses), "service-slot-addresses")]

@@ -3,6 +3,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Proposals;
 
@@ -83,6 +84,7 @@ internal sealed class TaskAdmission(Func<ClusterState> current)
         ? state.ServiceIndex.InStack(deploy.Name)
         : deploy.Spec.Services.Select(spec => state.ServiceIndex.Named(spec.Name)).OfType<Service>();
 
-    private static long Tasks(ClusterState state, ServiceSpec spec) =>
-        spec.Mode.IsGlobal ? state.Nodes.Count : ServiceIndex.SlotsOf(spec.Mode);
+    private static long Tasks(ClusterState state, ServiceSpec spec) => spec.Mode.IsGlobal
+        ? state.Nodes.Count
+        : ServiceIndex.SlotsOf(spec.Mode, ReplicaCount.After(state.ServiceIndex.Named(spec.Name), spec));
 }

@@ -22,6 +22,8 @@ internal sealed record RoutedService(
 
     internal bool Forwards => Ports is not null;
 
+    internal AutoscaleConfig? Autoscale { get; init; }
+
     /// <summary>The subject of messages.</summary>
     internal string Owner => Id == RegistryId ? "the cluster's registry" : $"service '{Name}'";
 
@@ -29,6 +31,9 @@ internal sealed record RoutedService(
     internal static RoutedService? From(Service? service, EffectiveRoutes found) =>
         service is not null && found.Routes.Count + found.Withheld.Count > 0
             ? new(service.Id, service.Spec.Name, found.Routes, found.Withheld, found.Problems)
+            {
+                Autoscale = AutoscaleLabels.Effective(service.Spec),
+            }
             : null;
 
     /// <summary>Each proxy forwards the requests to the registry's port on its own node.</summary>
@@ -43,7 +48,11 @@ internal sealed record RoutedService(
     internal bool HasSameContent(RoutedService other) =>
         Problems.SequenceEqual(other.Problems, StringComparer.Ordinal) && Json().AsSpan().SequenceEqual(other.Json());
 
-    internal ServiceRoutes ToTable() => new() { ServiceId = Id, ServiceName = Name, Routes = Routes, Withheld = Withheld };
+    internal ServiceRoutes ToTable() => new()
+    {
+        ServiceId = Id, ServiceName = Name, Routes = Routes, Withheld = Withheld,
+        CountsRequests = Autoscale is { MeasuresRoutes: true }, ScalesToZero = Autoscale is { Min: 0 },
+    };
 
     private byte[] Json() => ModelJson.Write(ToTable());
 }

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Tables;
 
@@ -8,6 +9,8 @@ internal sealed record ServiceIndex
     internal static ServiceIndex Empty { get; } = new();
 
     internal BTreeMap<ServiceId, Service> Global { get; private init; } = BTreeMap<ServiceId, Service>.Empty;
+
+    internal BTreeMap<ServiceId, Service> Autoscaled { get; private init; } = BTreeMap<ServiceId, Service>.Empty;
 
     internal BTreeMap<NameKey, Service> ByName { get; private init; } = BTreeMap<NameKey, Service>.Empty;
 
@@ -21,15 +24,18 @@ internal sealed record ServiceIndex
 
     internal BTreeMap<ServiceId, Service> Removing { get; private init; } = BTreeMap<ServiceId, Service>.Empty;
 
-    /// <summary>The sum of <see cref="SlotsOf"/> over all services.</summary>
+    /// <summary>The sum of <see cref="SlotsOf(Service)"/> over all services.</summary>
     internal long Slots { get; private init; }
 
     /// <summary>The slots of a replicated service or job. A global one has none of its own: it has one for each node.</summary>
-    internal static long SlotsOf(ServiceMode mode) => (long)Math.Min(int.MaxValue, mode switch
+    internal static long SlotsOf(Service service) => SlotsOf(service.Spec.Mode, ReplicaCount.For(service));
+
+    /// <param name="replicas">The count if the mode is replicated.</param>
+    internal static long SlotsOf(ServiceMode mode, ulong replicas) => (long)Math.Min(int.MaxValue, mode switch
     {
         { IsGlobal: true } => 0,
         { ReplicatedJob: { } job } => job.TotalCompletions ?? job.MaxConcurrent ?? 1,
-        _ => mode.Replicated?.Replicas ?? 1,
+        _ => replicas,
     });
 
     internal IEnumerable<Service> WithNamePrefix(string prefix) => ByName.From(new(prefix, default))
@@ -49,7 +55,7 @@ internal sealed record ServiceIndex
         var (byName, byDependency, byStack, slots) = (ByName, ByDependency, ByStack, Slots);
         if (before is { PendingDelete: false })
         {
-            slots -= SlotsOf(before.Spec.Mode);
+            slots -= SlotsOf(before);
             byName = byName.Remove(new(before.Spec.Name, id));
             byDependency = Dependencies(before).Aggregate(byDependency, (map, key) => map.Remove(key));
             byStack = Stack(before) is { } stack ? byStack.Remove(stack) : byStack;
@@ -57,7 +63,7 @@ internal sealed record ServiceIndex
 
         if (after is { PendingDelete: false })
         {
-            slots += SlotsOf(after.Spec.Mode);
+            slots += SlotsOf(after);
             byName = byName.SetItem(new(after.Spec.Name, id), after);
             byDependency = Dependencies(after).Aggregate(byDependency, (map, key) => map.SetItem(key, after));
             byStack = Stack(after) is { } stack ? byStack.SetItem(stack, after) : byStack;
@@ -67,6 +73,7 @@ internal sealed record ServiceIndex
         return new()
         {
             Global = global,
+            Autoscaled = Autoscaled.SetOrRemove(id, after is { PendingDelete: false, AutoscaleStatus: not null } ? after : null),
             ByName = byName,
             ByDependency = byDependency,
             ByStack = byStack,

@@ -26,10 +26,11 @@ internal static class SpecMemberPolicy
         [typeof(EndpointSpec)] = "Mode Ports",
         [typeof(PortConfig)] = "Name Protocol TargetPort PublishedPort? PublishMode HostIp?",
         [typeof(NetworkAttachmentConfig)] = "Target? Aliases? DriverOpts?",
-        [typeof(ServiceExtension)] = "DependsOn Canary Schedule StableAddresses Routes",
+        [typeof(ServiceExtension)] = "DependsOn Canary Schedule Autoscale StableAddresses Routes",
         [typeof(ServiceDependency)] = "Service? Condition Restart Optional",
         [typeof(CanaryConfig)] = "Replicas For Weight MaxErrorShare",
         [typeof(JobSchedule)] = "Cron Zone Overlap Deadline Timeout History",
+        [typeof(AutoscaleConfig)] = "Min Max Cpu Memory MemoryBytes Requests Cooldown Warmup",
         [typeof(HttpRoute)] =
             "Host? Path Match Port Protocol Schemes Certificate? Key? Redirect StripPrefixes RequestHeaders ResponseHeaders BasicAuth "
             + "Allow MaxBody RateLimit StickyCookie",

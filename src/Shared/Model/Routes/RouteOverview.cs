@@ -18,6 +18,9 @@ public sealed record RouteOverview
     /// <summary>The serving tasks, as <c>address:port</c>.</summary>
     public IReadOnlyList<string> Backends { get; init => field = value ?? []; } = [];
 
+    /// <summary>Autoscaling has stopped the service's tasks, and the next request starts one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsScaledToZero { get; init; }
+
     /// <summary>Null for a route without HTTPS.</summary>
     public CertificateOverview? Certificate { get; init; }
 

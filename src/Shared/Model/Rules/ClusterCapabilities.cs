@@ -220,6 +220,16 @@ public static class ClusterCapabilities
         ],
     });
 
+    /// <summary>An older manager takes the labels of autoscaling for plain ones, and counts the replicas of the spec.</summary>
+    public static ClusterCapability Autoscaling { get; } = Add(new("autoscaling", Release11, Managers)
+    {
+        IsUsedBy = spec => AutoscaleLabels.Effective(spec) is not null,
+        StoredMembers = ["Orch.Autoscale", "Service.AutoscaleStatus", "(kind=service-autoscale)"],
+    });
+
+    /// <summary>An older node runs the tasks of autoscaled services, and they count with the mean load of the others.</summary>
+    public static ClusterCapability LoadSamples { get; } = Add(new("samples of a task's load", Release11, OneNode));
+
     /// <summary>A node's description holds the memory that its cgroup allows the daemon.</summary>
     public static ClusterCapability HeapLimits { get; } = Add(new("a daemon's limit of memory", Release11, Managers)
     {

@@ -10,7 +10,7 @@ public static class ServiceSpecValidation
 {
     private const long MinMemory = 4 << 20;
     private const long MinNanoCpus = 1_000_000;
-    private const ulong MaxTasks = 100_000;
+    internal const ulong MaxTasks = 100_000;
 
     public static IReadOnlyList<Problem> Check(ServiceSpec spec)
     {
@@ -34,6 +34,7 @@ public static class ServiceSpecValidation
         ServiceRouteValidation.Check(found, spec);
         ReadinessValidation.Check(found, spec);
         ScheduleValidation.Check(found, spec);
+        AutoscaleValidation.Check(found, spec);
         StableAddressValidation.Check(found, spec);
         Endpoint(found, spec);
         found.When(spec.Labels.ContainsKey(DeregistrationDelay.Label) && DeregistrationDelay.Read(spec) is null, "Labels",

@@ -1,4 +1,6 @@
 using Orchestrator.Runtime;
+using Orchestrator.Runtime.Cgroups;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Containers.Processes;
@@ -44,16 +46,26 @@ internal sealed class UsageReader(ContainerServices services, ContainerIndex ind
         }
     }
 
-    internal IEnumerable<TaskCgroup> TaskCgroups()
+    private CgroupLayout Layout => field ??= CgroupLayout.Discover();
+
+    /// <summary>Reads the cgroups of running tasks directly, so the shim stays asleep.</summary>
+    internal Dictionary<TaskId, TaskCounters> ReadTaskCounters(Func<TaskId, bool> isWanted)
     {
+        var tasks = new Dictionary<TaskId, TaskCounters>();
         foreach (var (container, _, _) in index.All().Select(supervisor => supervisor.Snapshot).Where(snapshot => snapshot.IsRunning))
         {
             var labels = container.Config.Labels;
-            if (!labels.TryGetValue(TaskLabels.TaskId, out var task) || !labels.TryGetValue(TaskLabels.ServiceId, out var service))
+            if (!labels.TryGetValue(TaskLabels.TaskId, out var task) || !labels.TryGetValue(TaskLabels.ServiceId, out var service)
+                || !isWanted(new(task)))
                 continue;
             var path = CgroupParentPlan.PathFor(services.Facts.CgroupParent, container.HostConfig.CgroupParent, container.Id);
-            yield return new(new(task), new(service), path);
+
+            // A task that has just ended has no cgroup.
+            if (new CgroupReader(Layout, path).Totals() is var (cpu, memory))
+                tasks[new(task)] = new(new(service), cpu, memory);
         }
+
+        return tasks;
     }
 
     /// <summary>Lists the container's processes, in the columns that the arguments of ps(1) select.</summary>

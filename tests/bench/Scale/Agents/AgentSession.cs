@@ -86,7 +86,10 @@ internal sealed class AgentSession(SimulatedNode node, ManagerConnections manage
         while (true)
         {
             await heartbeatDue.WaitAsync(period, stop);
-            var request = new HeartbeatRequest { NodeId = node.Id, SessionId = session, Endpoints = Volatile.Read(ref endpointsInForce) };
+            var request = new HeartbeatRequest
+            {
+                NodeId = node.Id, SessionId = session, Endpoints = Volatile.Read(ref endpointsInForce), Load = node.Tasks.Sample(),
+            };
             period = (await dispatcher.HeartbeatAsync(request, stop)).Period;
             context.Heartbeats.Add();
         }

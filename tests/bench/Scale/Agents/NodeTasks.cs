@@ -17,6 +17,20 @@ internal sealed class NodeTasks(NodeId node, AgentContext context) : IDisposable
     private readonly HashSet<SimulatedTask> unreported = [];
     private readonly Queue<(SimulatedTask Task, long Since)> stopping = [];
     private readonly SemaphoreSlim changed = new(0);
+    private bool hasSampledTasks;
+
+    /// <summary>The samples for a heartbeat. Each task wavers between 0.4 and 0.5 CPUs.</summary>
+    internal LoadReport? Sample()
+    {
+        lock (guard)
+        {
+            return !hasSampledTasks ? null : new()
+            {
+                Tasks = [.. tasks.Values.Where(t => t is { IsSampled: true, State: TaskState.Running })
+                    .Select(t => new TaskLoad(t.Id, 400 + (int)(100 * Chance.Fraction()), 64 << 20))],
+            };
+        }
+    }
 
     /// <summary>The tasks that have not ended.</summary>
     internal List<(TaskId Id, TaskState State)> ListLive()
@@ -41,6 +55,7 @@ internal sealed class NodeTasks(NodeId node, AgentContext context) : IDisposable
                 else if (message.Complete)
                     context.Ledger?.CheckStored(assigned, task.Stored);
 
+                hasSampledTasks |= task.IsSampled = assignment.IsSampled;
                 task.Desired = (TaskState)Math.Max((int)task.Desired, (int)assigned.DesiredState);
                 Advance(task);
             }

@@ -18,6 +18,9 @@ internal sealed class SimulatedTask(ServiceTask task)
     /// <summary>The last state that the managers have acknowledged.</summary>
     internal TaskState Stored { get; set; } = task.Status.State;
 
+    /// <inheritdoc cref="Shared.Protocol.TaskAssignment.IsSampled"/>
+    internal bool IsSampled { get; set; }
+
     /// <summary>Whether the container has got its stop signal and has not ended yet.</summary>
     internal bool IsStopping { get; set; }
 

@@ -9,7 +9,7 @@ public sealed class SpecShapeTests
 {
     [Theory]
     [InlineData("Service", typeof(Service),
-        "PreviousSpec SpecVersion ScheduleStatus PendingDelete VolumeLocations UpdatesPaused FormerPorts SlotAddresses")]
+        "PreviousSpec AutoscaleStatus SpecVersion ScheduleStatus PendingDelete VolumeLocations UpdatesPaused FormerPorts SlotAddresses")]
     [InlineData("ServiceSpec", typeof(ServiceSpec), "Orch")]
     [InlineData("TaskSpec", typeof(TaskSpec), "ImageDigest")]
     [InlineData("Task", typeof(ServiceTask),

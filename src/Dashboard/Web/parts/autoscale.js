@@ -1,0 +1,35 @@
+// The range of an autoscaled service, its problem, and the latest decisions with their reasons.
+import { h } from '../lib/view.js';
+import { capitalized, count, memory } from '../lib/words.js';
+import { facts } from './facts.js';
+import { card } from './layout.js';
+import { time } from './time.js';
+
+/** The options as text, from the service's own setting or else from its labels. */
+function optionsOf({ Orch: { Autoscale: own } = {}, Labels: labels = {} }) {
+    const label = key => labels[`orch.autoscale.${key}`];
+    return own ? {
+        min: own.Min, max: own.Max, cpu: own.Cpu && `${own.Cpu}%`, requests: own.Requests,
+        memory: own.MemoryBytes ? memory(own.MemoryBytes) : own.Memory && `${own.Memory}%`,
+    } : {
+        min: label('min'), max: label('max'), cpu: label('cpu'), requests: label('requests')?.replace('/s', ''), memory: label('memory'),
+    };
+}
+
+export function autoscaling({ Spec: spec, AutoscaleStatus: status }) {
+    if (!status)
+        return null;
+    const options = optionsOf(spec);
+    const targets = [
+        options.cpu && `${options.cpu} CPU`, options.memory && `${options.memory} memory`,
+        options.requests && `${options.requests} requests a second`,
+    ];
+    const decisions = [...status.Decisions ?? []].reverse().map(({ At: at, From: from, To: to, Reason: reason }) =>
+        h('div', `From ${from} to ${to} `, time(at), `: ${reason}`));
+    return card('Autoscaling', null, facts([
+        ['Now', `${count(status.Replicas, 'replica')}, between ${options.min ?? 1} and ${options.max}`],
+        ['For each replica', targets.filter(Boolean).join(', ')],
+        ['Problem', status.Problem && capitalized(status.Problem)],
+        ['Decisions', decisions],
+    ]));
+}

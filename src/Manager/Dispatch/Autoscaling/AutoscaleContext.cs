@@ -1,0 +1,35 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Manager.Dispatch.Autoscaling;
+
+/// <summary>One autoscaled service in one state at one time, with the samples: the input of its plans.</summary>
+internal sealed record AutoscaleContext(ClusterState State, Service Service, AutoscaleConfig Config, LoadTable Loads, DateTimeOffset Now)
+{
+    internal required SampleTiming Timing { get; init; }
+
+    /// <summary>See <see cref="LoadTable.FindMissingProxy"/>.</summary>
+    internal string? MissingProxy { get; init; }
+
+    /// <summary>The time of the last report in this term that had a request for the service.</summary>
+    internal DateTimeOffset? LastRequest { get; init; }
+
+    /// <summary>The tasks that services may still ask for, by the cluster's limit.</summary>
+    internal long FreeTasks { get; init; } = long.MaxValue;
+
+    internal ulong Replicas => ReplicaCount.For(Service);
+
+    internal ServiceTasks Index => State.Tasks.IndexFor(Service.Id);
+
+    internal TimeSpan Cooldown => Config.Cooldown ?? AutoscaleConfig.DefaultCooldown;
+
+    /// <summary>The reason why requests may go uncounted; null if all are counted.</summary>
+    internal string? UncountedRequests => State.RouteIndex.Forwards(Service.Id) ? MissingProxy : "no route leads to the service";
+}
+
+/// <summary>The delays of samples, which grow with the cluster.</summary>
+/// <param name="Lag">After this time a change of the load is fully in the leader's samples.</param>
+/// <param name="MaxAge">A report counts for this long.</param>
+internal readonly record struct SampleTiming(TimeSpan Lag, TimeSpan MaxAge);

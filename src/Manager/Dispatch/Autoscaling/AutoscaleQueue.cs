@@ -1,0 +1,107 @@
+using System.Collections.Immutable;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Proposals;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Manager.Dispatch.Autoscaling;
+
+/// <summary>
+/// The autoscaled services of one term, each with its history and the time of its next plan. A service is planned soon after its record or
+/// its load has changed, and otherwise seldom. It has no clock: callers pass the time.
+/// </summary>
+internal sealed class AutoscaleQueue
+{
+    /// <summary>Plans are due at multiples of this time: many reports then cause one plan, and many plans one entry.</summary>
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
+
+    private readonly LoadTable loads = new();
+    private readonly Dictionary<ServiceId, Entry> entries = [];
+    private readonly WakeTimes<Entry> due = new();
+    private BTreeMap<ServiceId, Service> known = BTreeMap<ServiceId, Service>.Empty;
+
+    internal DateTimeOffset? WakeAt => due.Next;
+
+    internal void Add(ClusterState state, NodeId node, LoadReport load, DateTimeOffset now)
+    {
+        Follow(state, now);
+        foreach (var id in loads.Add(state, node, load, now))
+        {
+            if (entries.TryGetValue(id, out var entry))
+                due.Set(entry, NextTick(now));
+        }
+
+        foreach (var route in load.Routes)
+        {
+            if (route is not { ServiceId.Value: not null } || !entries.TryGetValue(route.ServiceId, out var entry))
+                continue;
+            entry.LastRequest = now;
+            if (ReplicaCount.For(known[entry.Id]) == 0)
+                due.Set(entry, now); // a client waits
+        }
+    }
+
+    /// <summary>Plans the services that are due. A command that is lost is planned again at the next tick.</summary>
+    internal ImmutableArray<SetAutoscaleStatus> Plan(ClusterState state, DateTimeOffset now, SampleTiming timing)
+    {
+        Follow(state, now);
+        if (due.Next is not { } next || next > now)
+            return [];
+        loads.RemoveOlderThan(now - timing.MaxAge);
+        var commands = ImmutableArray.CreateBuilder<SetAutoscaleStatus>();
+        var (missingProxy, free) = (loads.FindMissingProxy(state), TaskLimit.Wanted(state) - TaskAdmission.Asked(state));
+        while (due.TakeDue(now) is { } entry)
+        {
+            if (entries.GetValueOrDefault(entry.Id) != entry || entry.Config is not { } config)
+                continue;
+            var context = new AutoscaleContext(state, known[entry.Id], config, loads, now)
+            {
+                Timing = timing, MissingProxy = missingProxy, LastRequest = entry.LastRequest, FreeTasks = free,
+            };
+            due.Set(entry, NextTick(now + AutoscalePlan.Interval)); // also if the plan throws
+            var step = AutoscalePlan.Plan(context, entry.History);
+            entry.History = step.History;
+            due.Set(entry, NextTick(step.Command is null ? step.WakeAt : now));
+            if (step.Command is not { } command)
+                continue;
+            free -= Math.Max(0, (long)command.Replicas - (long)context.Replicas);
+            commands.Add(command);
+        }
+
+        // An older manager that has joined since could not read the entry.
+        return ClusterCapabilities.Autoscaling.IsAvailable(state.NodeIndex.Managers.Values) ? commands.ToImmutable() : [];
+    }
+
+    private void Follow(ClusterState state, DateTimeOffset now)
+    {
+        foreach (var (id, before, service) in state.ServiceIndex.Autoscaled.ChangesSince(known))
+        {
+            if (service is null)
+            {
+                entries.Remove(id);
+                continue;
+            }
+
+            var entry = entries[id] = entries.GetValueOrDefault(id) ?? new(id);
+            if (!ReferenceEquals(before?.Spec, service.Spec))
+                entry.Config = AutoscaleLabels.Effective(service.Spec);
+            due.Set(entry, NextTick(now));
+        }
+
+        known = state.ServiceIndex.Autoscaled;
+    }
+
+    private static DateTimeOffset NextTick(DateTimeOffset time) => time.AddTicks(Tick.Ticks - (time.UtcTicks % Tick.Ticks));
+
+    private sealed class Entry(ServiceId id)
+    {
+        internal ServiceId Id => id;
+        internal AutoscaleConfig? Config { get; set; }
+        internal AutoscaleHistory History { get; set; } = AutoscaleHistory.Empty;
+        internal DateTimeOffset? LastRequest { get; set; }
+    }
+}

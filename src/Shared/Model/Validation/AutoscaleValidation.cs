@@ -1,0 +1,101 @@
+using Orchestrator.Shared.Model.Routes.Traefik;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Shared.Model.Validation;
+
+/// <summary>Checks a service's autoscaling, in its own setting and in its labels.</summary>
+internal static class AutoscaleValidation
+{
+    private const string Setting = "Orch.Autoscale";
+    private const string Labels = "Labels";
+
+    private static readonly TimeSpan MinCooldown = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxTime = TimeSpan.FromHours(24);
+
+    internal static void Check(ProblemCollector found, ServiceSpec spec)
+    {
+        CheckLabels(found, spec.Labels);
+        var (own, labelled) = (spec.Orch?.Autoscale, AutoscaleLabels.Parse(spec.Labels));
+        if ((own ?? labelled) is not { } config)
+            return;
+        var where = own is null ? Labels : Setting;
+        found.When(
+            labelled is not null && labelled != config, where,
+            $"the labels {AutoscaleLabels.Prefix}.* differ from the service's own autoscaling: use only one of the two");
+        if (spec.Mode.IsJob)
+            found.Add(where, "a job cannot be autoscaled: its tasks run until they complete");
+        else if (spec.Mode.IsGlobal)
+            found.Add(where, "a global service cannot be autoscaled: it has one task on each node");
+        else
+            found.Add(OfValues(config).Concat(OfMeasures(config, spec)).Concat(OfData(config, spec)).Select(m => new Problem(where, m)));
+    }
+
+    private static void CheckLabels(ProblemCollector found, IReadOnlyDictionary<string, string> labels)
+    {
+        var isUsed = false;
+        foreach (var (label, value) in labels.Where(label => AutoscaleLabels.IsLabel(label.Key)))
+        {
+            isUsed = true;
+            if (AutoscaleOptions.Keys.FirstOrDefault(key => label == $"{AutoscaleLabels.Prefix}.{key}") is not { } option)
+                found.Add(Labels, $"label '{label}' is unknown: use {AutoscaleLabels.Prefix}.{string.Join(", .", AutoscaleOptions.Keys)}");
+            else if (AutoscaleOptions.Set(new(), option, value ?? "") is null)
+                found.Add(Labels, $"label '{label}' {AutoscaleOptions.DescribeInvalid(option, value ?? "")}");
+        }
+
+        found.When(
+            isUsed && labels.GetValueOrDefault(AutoscaleLabels.Prefix + ".max") is null, Labels,
+            $"autoscaling needs the label '{AutoscaleLabels.Prefix}.max'");
+    }
+
+    private static IEnumerable<string> OfValues(AutoscaleConfig config)
+    {
+        if (config.Max is 0 or > ServiceSpecValidation.MaxTasks)
+            yield return $"autoscaling needs a max from 1 to {ServiceSpecValidation.MaxTasks}";
+        else if (config.Min > config.Max)
+            yield return $"autoscaling's min {config.Min} is above its max {config.Max}";
+        if (config.Cpu is < 1 or > 100)
+            yield return "autoscaling's cpu must be from 1% to 100%";
+        if (config is { Memory: < 1 or > 100 } or { MemoryBytes: < 1 } or { Memory: not null, MemoryBytes: not null })
+            yield return "autoscaling's memory must be either from 1% to 100%, or a size above 0";
+        if (config.Requests < 1)
+            yield return "autoscaling's requests must be at least 1 a second";
+        if (config.Cooldown < MinCooldown || config.Cooldown > MaxTime)
+            yield return "autoscaling's cooldown must be from 1s to 24h";
+        if (config.Warmup < TimeSpan.Zero || config.Warmup > MaxTime)
+            yield return "autoscaling's warmup must be from 0s to 24h";
+    }
+
+    private static IEnumerable<string> OfMeasures(AutoscaleConfig config, ServiceSpec spec)
+    {
+        if (config is { MeasuresTasks: false, Requests: null } && config.Max > Math.Max(1, config.Min ?? 1))
+            yield return "autoscaling needs a measure: cpu, memory or requests";
+        var hasSize = spec.TaskTemplate.Resources is { Reservations.MemoryBytes: > 0 } or { Limits.MemoryBytes: > 0 };
+        if (config.Memory is not null && !hasSize)
+            yield return "autoscaling's memory is a share of the memory reservation or limit: set one of them, or give a size such as 512m";
+        var isRouted = RouteLabels.Effective(spec, null).Routes.Any(route => route is { Redirect: null }) || TraefikLabels.AreUsedBy(spec);
+        if (config.Requests is not null && !isRouted)
+            yield return "autoscaling by requests needs a route to the service: the proxy counts them";
+        if (config.Min == 0 && !isRouted)
+            yield return "autoscaling's min 0 needs a route to the service: only a request through the proxy starts it again";
+        else if (config.Min == 0 && spec.EndpointSpec is { Ports.Count: > 0 })
+            yield return "autoscaling's min 0 cannot be combined with published ports: a connection to them does not start the service";
+    }
+
+    /// <summary>Replicas that come and go must be interchangeable. A single one keeps its data and address while it is stopped.</summary>
+    private static IEnumerable<string> OfData(AutoscaleConfig config, ServiceSpec spec)
+    {
+        if (config.Max <= 1)
+            yield break;
+        if (KeptAddresses.AreUsedBy(spec))
+            yield return "autoscaling above 1 replica cannot be combined with stable or fixed addresses: others rely on each slot";
+        foreach (var mount in VolumeMounts.All(spec.TaskTemplate).Where(VolumeMounts.IsOwnable))
+        {
+            if (VolumeMounts.NeedsOwner(mount) || (!mount.ReadOnly && VolumeMounts.Policy(mount).Data != VolumeDataMode.Local))
+            {
+                yield return $"autoscaling above 1 replica would divide the data of volume {mount.Source} among tasks that come and go: "
+                    + "mount it read-only, or give it the setting \"data: local\" if each node may have its own";
+            }
+        }
+    }
+}

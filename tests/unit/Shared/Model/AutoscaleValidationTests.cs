@@ -1,0 +1,71 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Validation;
+
+namespace Orchestrator.Tests.Unit.Shared.Model;
+
+public sealed class AutoscaleValidationTests
+{
+    [Theory]
+    [InlineData("min=5 max=3 cpu=70%", "autoscaling's min 5 is above its max 3")]
+    [InlineData("cpu=70%", "autoscaling needs the label 'orch.autoscale.max'")]
+    [InlineData("max=3", "autoscaling needs a measure")]
+    [InlineData("max=100001 cpu=70%", "autoscaling needs a max from 1 to 100000")]
+    [InlineData("max=3 cpu=1", "label 'orch.autoscale.cpu' must be a whole percentage")]
+    [InlineData("max=3 memory=80", "label 'orch.autoscale.memory' must be a whole percentage from 1% to 100% or a size")]
+    [InlineData("max=3 memory=80%", "autoscaling's memory is a share of the memory reservation or limit")]
+    [InlineData("max=3 requests=10", "autoscaling by requests needs a route")]
+    [InlineData("min=0 max=1", "autoscaling's min 0 needs a route")]
+    [InlineData("max=3 cpu=70% cooldown=0", "autoscaling's cooldown must be from 1s")]
+    [InlineData("max=3 cpu=70% mem=1g", "label 'orch.autoscale.mem' is unknown")]
+    public void Labels_that_cannot_work_are_refused_with_the_reason(string labels, string reason) => Refused(Labelled(labels), reason);
+
+    [Fact]
+    public void The_options_are_read_as_they_are_listed()
+    {
+        const string Text = "min=0 max=20 cpu=70% memory=512m requests=100/s cooldown=5m warmup=1.5s";
+        var config = AutoscaleLabels.Effective(Labelled(Text))!;
+        Assert.Equal(Text, string.Join(' ', AutoscaleOptions.List(config).Select(option => $"{option.Key}={option.Value}")));
+    }
+
+    [Fact]
+    public void Services_whose_replicas_are_not_interchangeable_are_refused()
+    {
+        var spec = Labelled("max=3 cpu=70%");
+        Assert.Empty(ServiceSpecValidation.Check(spec));
+        Refused(spec with { Mode = new() { Global = new() } }, "a global service cannot be autoscaled");
+        Refused(spec with { Mode = new() { ReplicatedJob = new() } }, "a job cannot be autoscaled");
+        Refused(spec with { Orch = new() { Autoscale = new() { Max = 4, Cpu = 70 } } }, "the labels orch.autoscale.* differ");
+
+        var volume = new Mount { Type = "volume", Source = "data", Target = "/data" };
+        Refused(Mounting(spec, volume), "autoscaling above 1 replica would divide the data of volume data");
+        Assert.Empty(ServiceSpecValidation.Check(Mounting(spec, volume with { ReadOnly = true })));
+        var local = new VolumeOptions { Labels = new Dictionary<string, string> { ["orch.data"] = "local" } };
+        Assert.Empty(ServiceSpecValidation.Check(Mounting(spec, volume with { VolumeOptions = local })));
+    }
+
+    [Fact]
+    public void A_single_replica_with_data_may_scale_to_zero_but_not_with_a_published_port()
+    {
+        var spec = Mounting(Labelled("min=0 max=1"), new() { Type = "volume", Source = "data", Target = "/data" }) with
+        {
+            Orch = new() { Routes = [new() { Host = "wiki.test" }] },
+        };
+        Assert.Empty(ServiceSpecValidation.Check(spec));
+        Refused(spec with { EndpointSpec = new() { Ports = [new() { TargetPort = 80 }] } }, "autoscaling's min 0 cannot be combined");
+    }
+
+    private static void Refused(ServiceSpec spec, string reason) =>
+        Assert.StartsWith(reason, Assert.Single(ServiceSpecValidation.Check(spec)).Message, StringComparison.Ordinal);
+
+    private static ServiceSpec Mounting(ServiceSpec spec, Mount mount) =>
+        spec with { TaskTemplate = new() { ContainerSpec = new() { Image = "web:1", Mounts = [mount] } } };
+
+    private static ServiceSpec Labelled(string options) => new()
+    {
+        Name = "web",
+        TaskTemplate = new() { ContainerSpec = new() { Image = "web:1" } },
+        Labels = options.Split(' ').Select(option => option.Split('='))
+            .ToDictionary(pair => $"orch.autoscale.{pair[0]}", pair => pair[1], StringComparer.Ordinal),
+    };
+}
