@@ -45,6 +45,7 @@ public sealed class DaemonHost
     private readonly LoggedFaults logs;
     private readonly ILogger log;
     private readonly StartedParts parts;
+    private CancellationToken shutdown; // cancels the API's changes that are still in progress when its listeners have stopped
 
     private DaemonHost(DaemonStartup startup, LoadedSettings settings, TimeProvider time, LogFilter filter, LoggedFaults logs)
     {
@@ -208,9 +209,12 @@ public sealed class DaemonHost
         parts.Add("cluster channel", channel);
         var membership = new NodeMembership();
         var monitor = new ConditionMonitor(worker.Conditions, membership, logs, options.DataRoot);
+        var changes = new CancellationTokenSource(); // not disposed, because calls may outlive the listeners
+        shutdown = changes.Token;
         var (node, router, users) = Map(worker, proxy, membership, monitor, DispatcherRpc.Client(channel));
         await listeners.ListenClusterAsync(ClusterSocket, membership, stop);
         parts.Add("cluster node", node.DisposeAsync);
+        parts.Add("changes in progress", async () => await changes.CancelAsync());
         await node.ResumeAsync(stop);
         await listeners.ListenApiAsync(users.ServeTrustedAsync, sockets, worker.Conditions, stop);
         await listeners.ListenMetricsAsync(router, stop);
@@ -277,7 +281,7 @@ public sealed class DaemonHost
     private (SwarmNode Node, ApiRouter Router, UserAuthenticator Users) Map(
         WorkerHost worker, ProxySupervisor proxy, NodeMembership membership, ConditionMonitor monitor, IDispatcher local)
     {
-        var router = new ApiRouter(Release.Version, time, logs.CreateLogger<ApiRouter>());
+        var router = new ApiRouter(Release.Version, time, logs.CreateLogger<ApiRouter>()) { Shutdown = shutdown };
         var networks = new HostNetworkList(worker.Networks, worker.Containers, options.DataRoot, worker.Unreadable, time)
         {
             Events = worker.Events,

@@ -44,6 +44,7 @@ public sealed class ClusterAccess(ISwarmNode node, TimeProvider time)
     /// <summary>Has the cluster carry out a command of the request's client.</summary>
     internal async Task<Outcome> ProposeAsync(Command command, ApiRequest request)
     {
+        request.BeginChange();
         var manager = Manager;
         manager.SpaceGuard?.RequireSpace(command);
         // From three managers on, the others are a majority without this one's journal.

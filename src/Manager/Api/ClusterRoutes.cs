@@ -28,7 +28,7 @@ internal sealed class ClusterRoutes(ApiRouter router, ClusterAccess access, bool
         try
         {
             if (!orStale || access.StateOrNone is not null)
-                await access.FreshAsync(request.Stop);
+                await access.FreshAsync(request.Http.RequestAborted);
         }
         catch (ClusterUnavailableException) when (orStale)
         {

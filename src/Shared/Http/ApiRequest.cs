@@ -24,6 +24,8 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
 
     private static readonly TimeSpan SlowBodyGrace = TimeSpan.FromSeconds(10);
 
+    private bool hasBegun;
+
     /// <summary>The longest JSON body that is read, in bytes.</summary>
     public long BodyLimit { get; set; } = MaxJsonBytes;
 
@@ -32,7 +34,8 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
     /// <summary>The version the client speaks: the path's, or the newest.</summary>
     public ApiVersion Version { get; } = version;
 
-    public CancellationToken Stop => Http.RequestAborted;
+    /// <summary>Cancels the handler's work. For most changes a disconnect does not: see <see cref="ApiRouter.Shutdown"/>.</summary>
+    public CancellationToken Stop { get; init; } = http.RequestAborted;
 
     /// <summary>The user who calls; null for a client that is an admin by its way in.</summary>
     public ApiUser? User => Http.Features.Get<ApiUser>();
@@ -40,12 +43,27 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
     /// <summary>The caller, if it is a deployer. A handler that admits deployers keeps this one to its stacks.</summary>
     public ApiUser? Deployer => User is { Spec.Role: UserRole.Deployer } user ? user : null;
 
+    /// <summary>
+    /// Call it before each change that may follow a long preparation. It drops a call whose client has disconnected before the first one,
+    /// because that client may have sent a newer request since.
+    /// </summary>
+    /// <exception cref="OperationCanceledException">The call is dropped.</exception>
+    public void BeginChange()
+    {
+        if (!hasBegun)
+            Http.RequestAborted.ThrowIfCancellationRequested();
+        hasBegun = true;
+    }
+
     /// <summary>A placeholder of the route's template.</summary>
     public string Argument(string name) => arguments[name];
 
     /// <summary>The same call with another value for a placeholder.</summary>
     public ApiRequest With(string name, string value) =>
-        new(Http, new Dictionary<string, string>(arguments, StringComparer.Ordinal) { [name] = value }, Version) { BodyLimit = BodyLimit };
+        new(Http, new Dictionary<string, string>(arguments, StringComparer.Ordinal) { [name] = value }, Version)
+        {
+            BodyLimit = BodyLimit, Stop = Stop,
+        };
 
     /// <summary>A query parameter's text, or null when it is absent.</summary>
     public string? Query(string name) => Http.Request.Query.TryGetValue(name, out var values) ? values[0] ?? "" : null;
@@ -220,7 +238,7 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
             rate.MinDataRate = new(MinBodyRate, SlowBodyGrace);
         try
         {
-            var json = await JsonDocument.ParseAsync(Http.Request.Body, cancellationToken: Stop);
+            var json = await JsonDocument.ParseAsync(Http.Request.Body, cancellationToken: Http.RequestAborted);
             if (json.RootElement.ValueKind != JsonValueKind.Null)
                 return json;
             json.Dispose();

@@ -5,6 +5,9 @@ internal sealed record ApiRoute(string Method, string[] Template, Permission Per
 {
     private readonly int wildcard = Array.FindIndex(Template, part => part is ['{', .., '*', '}']); // no template has two
 
+    /// <summary>Whether the client cancels a call by disconnecting.</summary>
+    internal bool IsCancellable { get; init; } = Method is "GET" or "HEAD";
+
     /// <summary>Whether the path matches the template. Called for every route at every call, so it has to be fast.</summary>
     internal bool Matches(ReadOnlySpan<string> path)
     {

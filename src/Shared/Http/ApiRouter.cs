@@ -24,8 +24,23 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
     /// <summary>The calls that were answered.</summary>
     public RequestCounts Requests { get; } = new();
 
+    /// <summary>
+    /// If set, only this token cancels a call with another method than GET and HEAD. A change that has begun then runs to its end when its
+    /// client disconnects.
+    /// </summary>
+    public CancellationToken? Shutdown { get; init; }
+
     public void Map(string method, string template, Permission permission, ApiHandler handler) =>
         routes.Add(new ApiRoute(method, template.Split('/', StringSplitOptions.RemoveEmptyEntries), permission, handler));
+
+    /// <summary>
+    /// Maps a route that its client cancels by disconnecting, whatever its method. The handler must leave nothing half done then.
+    /// </summary>
+    public void MapCancellable(string method, string template, Permission permission, ApiHandler handler)
+    {
+        Map(method, template, permission, handler);
+        routes[^1] = routes[^1] with { IsCancellable = true };
+    }
 
     /// <exception cref="ArgumentException">There is no such route.</exception>
     public Permission PermissionOf(string method, string template) => routes[IndexOf(method, template)].Permission;
@@ -42,7 +57,7 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
     /// <exception cref="ArgumentException">One of them is not mapped.</exception>
     public ApiRouter Part(IEnumerable<(string Method, string Template)> routes)
     {
-        var part = new ApiRouter(serverVersion, time, log);
+        var part = new ApiRouter(serverVersion, time, log) { Shutdown = Shutdown };
         part.routes.AddRange(routes.Select(r => this.routes[IndexOf(r.Method, r.Template)]));
         part.faults.AddRange(faults);
         return part;
@@ -119,7 +134,10 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
                 continue;
             }
 
-            var request = new ApiRequest(http, route.Arguments(path), version);
+            var request = new ApiRequest(http, route.Arguments(path), version)
+            {
+                Stop = !route.IsCancellable && Shutdown is { } shutdown ? shutdown : http.RequestAborted,
+            };
             request.User?.Admit(route);
             await route.Handler(request);
             return;
@@ -151,6 +169,10 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
         {
             log.RequestFailed(failure, http.Request.Method, http.Request.Path);
             error = new ApiException(500, failure.Message, inner: failure);
+        }
+        else if (http.RequestAborted.IsCancellationRequested && !http.Response.HasStarted)
+        {
+            log.FailedWithoutClient(http.Request.Method, http.Request.Path, error.Message);
         }
 
         if (http.Response.HasStarted)

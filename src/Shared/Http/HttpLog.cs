@@ -16,4 +16,7 @@ internal static partial class HttpLog
 
     [LoggerMessage(4, LogLevel.Warning, "{Method} {Path}: the stream was cut: {Reason}")]
     public static partial void StreamBroke(this ILogger log, string method, PathString path, string reason);
+
+    [LoggerMessage(5, LogLevel.Warning, "{Method} {Path} failed after its client had disconnected: {Reason}")]
+    public static partial void FailedWithoutClient(this ILogger log, string method, PathString path, string reason);
 }

@@ -24,14 +24,14 @@ internal sealed class BuildApi(EngineDependencies parts)
             Logs = parts.Logs,
         });
         buildKit.Map(router);
-        router.Map("POST", "/build", Permission.Build, r =>
+        router.MapCancellable("POST", "/build", Permission.Build, r =>
         {
             var request = DeployerBuilds.Confine(r, BuildQuery.Read(r, parts.BuildRunner.Check));
             return BuildQuery.HasSession(r)
                 ? buildKit.Builds.RunAsync(r, request)
                 : JsonProgressStream.RunAsync(r, progress => parts.Builds.BuildAsync(request, parts.BuildRunner, progress, r.Stop));
         });
-        router.Map("POST", "/orch/build", Permission.Build, async r =>
+        router.MapCancellable("POST", "/orch/build", Permission.Build, async r =>
         {
             using var kept = parts.Builds.TakeContext(DeployerBuilds.Mark(r, r.Query(BuildExtras.Mark) ?? ""))
                 ?? throw new ApiException(404, "the daemon does not have these files: send them with POST /build");

@@ -29,7 +29,7 @@ internal sealed class ContainerApi(EngineDependencies parts)
         router.Map("POST", "/containers/{id}/restart", Permission.Admin, RestartAsync);
         router.Map("POST", "/containers/{id}/kill", Permission.Admin, KillAsync);
         router.Map("POST", "/containers/{id}/rename", Permission.Admin, RenameAsync);
-        router.Map("POST", "/containers/{id}/wait", Permission.Admin, WaitAsync);
+        router.MapCancellable("POST", "/containers/{id}/wait", Permission.Admin, WaitAsync);
         router.Map("DELETE", "/containers/{id}", Permission.Admin, RemoveAsync);
         router.Map("DELETE", "/containers/{id}/{alias}", Permission.Admin, UnlinkAsync);
     }

@@ -11,9 +11,9 @@ internal sealed class DistributionApi(EngineDependencies parts)
 {
     internal void Map(ApiRouter router)
     {
-        router.Map("POST", "/auth", Permission.Build, LogInAsync);
+        router.MapCancellable("POST", "/auth", Permission.Build, LogInAsync);
         router.Map("GET", "/images/search", Permission.Admin, SearchAsync);
-        router.Map("POST", "/images/{name*}/push", Permission.Build, PushAsync);
+        router.MapCancellable("POST", "/images/{name*}/push", Permission.Build, PushAsync);
         router.Map("GET", "/distribution/{name*}/json", Permission.Build, DistributionAsync);
         router.Map("GET", "/orch/manifests/{name*}", Permission.Admin,
             async r => await r.ReplyAsync(

@@ -11,7 +11,7 @@ internal sealed class ImageArchiveApi(EngineDependencies parts)
     internal void Map(ApiRouter router)
     {
         router.Map("POST", "/images/load", Permission.Admin, LoadAsync);
-        router.Map("POST", "/images/create", Permission.Admin, CreateAsync);
+        router.MapCancellable("POST", "/images/create", Permission.Admin, CreateAsync);
         router.Map("GET", "/images/get", Permission.Admin, r => SaveAsync(r, [.. r.Queries("names")]));
         router.Map("GET", "/images/{name*}/get", Permission.Admin, r => SaveAsync(r, [r.Argument("name")]));
     }

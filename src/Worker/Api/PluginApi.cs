@@ -19,7 +19,7 @@ internal sealed class PluginApi(EngineDependencies parts)
         router.Map("GET", "/plugins", Permission.Admin, ListAsync);
         router.Map("GET", "/plugins/privileges", Permission.Admin,
             async r => await r.ReplyAsync(await Registry(r, NoProgress.Progress).PrivilegesAsync(Remote(r), r.Stop)));
-        router.Map("POST", "/plugins/pull", Permission.Admin, PullAsync);
+        router.MapCancellable("POST", "/plugins/pull", Permission.Admin, PullAsync);
         router.Map("POST", "/plugins/create", Permission.Admin, CreateAsync);
         router.Map("GET", "/plugins/{name*}/json", Permission.Admin, r => r.ReplyAsync(Plugins.Find(r.Argument("name"))));
         router.Map("DELETE", "/plugins/{name*}", Permission.Admin,
@@ -39,7 +39,7 @@ internal sealed class PluginApi(EngineDependencies parts)
             await Plugins.SetAsync(r.Argument("name"), await r.BodyAsync<IReadOnlyList<string>>());
             await r.ReplyAsync(204);
         });
-        router.Map("POST", "/plugins/{name*}/push", Permission.Admin,
+        router.MapCancellable("POST", "/plugins/{name*}/push", Permission.Admin,
             r => JsonProgressStream.RunAsync(r, progress => Plugins.PushAsync(r.Argument("name"), Registry(r, progress), r.Stop)));
         router.Map("POST", "/plugins/{name*}/upgrade", Permission.Admin, async r =>
         {

@@ -41,7 +41,8 @@ internal sealed class BuildKitApi
 
     internal void Map(ApiRouter router)
     {
-        router.Map("POST", "/session", Permission.Admin, sessions.ServeAsync);
-        router.Map("POST", "/grpc", Permission.Admin, async r => await (await server.Value).ServeAsync(await r.UpgradeAsync("h2c")));
+        router.MapCancellable("POST", "/session", Permission.Admin, sessions.ServeAsync);
+        router.MapCancellable("POST", "/grpc", Permission.Admin,
+            async r => await (await server.Value).ServeAsync(await r.UpgradeAsync("h2c")));
     }
 }
