@@ -387,8 +387,11 @@ public sealed partial class WorkerHost : IAsyncDisposable
     }
 
     private static void Publish(EngineEvents events, ImageEvent happened) =>
-        events.Publish(
-            "image", happened.Action, happened.Id, new Dictionary<string, string>(StringComparer.Ordinal) { ["name"] = happened.Name });
+        events.Publish("image", happened.Action, happened.Id,
+            new Dictionary<string, string>(happened.Labels ?? ImmutableDictionary<string, string>.Empty, StringComparer.Ordinal)
+            {
+                ["name"] = happened.Name,
+            });
 
     private static double Jitter() => RandomNumberGenerator.GetInt32(1 << 20) / (double)(1 << 20);
 

@@ -55,13 +55,16 @@ internal sealed class LogApi(ClusterAccess access, LoggedTasks sent, TimeProvide
         {
             if (details)
                 sent.Remember(line.Task);
-            frame.Write(line.Record, details ? Context(line.Task) : "");
+            // The attributes may hold values of the environment.
+            frame.Write(
+                line.Record, details ? Context(line.Task, request.User is { IsRedacted: true } ? null : line.Record.Attributes) : "");
         }
     }
 
     /// <summary>The docker client uses these three labels to find the task that wrote a line.</summary>
-    private static string Context(ServiceTask task) => LogFrames.Details(
+    private static string Context(ServiceTask task, IEnumerable<KeyValuePair<string, string>>? attributes) => LogFrames.Details(
     [
+        .. attributes?.Where(a => !a.Key.StartsWith("com.docker.swarm.", StringComparison.Ordinal)) ?? [],
         new("com.docker.swarm.node.id", task.NodeId.Value),
         new("com.docker.swarm.service.id", task.ServiceId.Value),
         new("com.docker.swarm.task.id", task.Id.Value),

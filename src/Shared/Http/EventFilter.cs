@@ -27,8 +27,7 @@ public sealed class EventFilter(ApiFilters filters)
         if (kind == "image" && attributes.TryGetValue("image", out var image) && (image == wanted || image.Split(':', 2)[0] == wanted))
             return true;
         return message.Type == kind
-            && (message.Actor.Id == wanted
-                || (wanted.Length > 0 && message.Actor.Id.StartsWith(wanted, StringComparison.Ordinal))
+            && (message.Actor.Id.StartsWith(wanted, StringComparison.Ordinal)
                 || (attributes.TryGetValue("name", out var name)
                     && (name == wanted || (kind == "image" && name.Split(':', 2)[0] == wanted))));
     }

@@ -44,8 +44,6 @@ internal sealed class AttachApi(EngineDependencies parts)
         var keys = TerminalQuery.Keys(request.Query("detachKeys"));
         var (wantsIn, wantsOut, wantsError) = (request.Flag("stdin"), request.Flag("stdout"), request.Flag("stderr"));
         var (logs, live) = (request.Flag("logs"), request.Flag("stream"));
-        if (!logs && !live)
-            throw new ApiException(400, "nothing to attach to: ask for logs=1, stream=1 or both");
         // Attach before responding to the client: it starts the container as soon as it has the response.
         await using var attachment = live ? await parts.Containers.AttachAsync(container.Id, request.Stop) : null;
         var client = await take();

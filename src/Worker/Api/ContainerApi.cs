@@ -50,15 +50,24 @@ internal sealed class ContainerApi(EngineDependencies parts)
         });
         if (request.Deployer is { } deployer)
             found = [.. found.Where(container => deployer.OwnsService(container.Labels.GetValueOrDefault(TaskLabels.ServiceId, "")))];
+        found = [.. found.Select(row => OlderClients.Show(WithPresentImage(row), request.Version))];
         await request.ReplyAsync(request.Flag("size") ? await parts.Containers.Content.WithSizesAsync(found, request.Stop) : found);
     }
+
+    /// <summary>
+    /// Shows the image's id if its name has moved to another image or was removed. A reference with a digest cannot move.
+    /// </summary>
+    private ContainerSummary WithPresentImage(ContainerSummary row) =>
+        row.Image.Contains('@', StringComparison.Ordinal) || parts.Images.RefersTo(row.Image, row.ImageId)
+            ? row
+            : row with { Image = row.ImageId };
 
     private async Task InspectAsync(ApiRequest request)
     {
         var inspected = parts.Containers.Inspect(request.Argument("id"));
         if (request.Flag("size") && await parts.Containers.Content.SizeAsync(inspected.Id, request.Stop) is { } size)
             inspected = inspected with { SizeRw = size.Written, SizeRootFs = size.Root };
-        await request.ReplyAsync(inspected);
+        await request.ReplyAsync(OlderClients.Show(inspected, request.Version));
     }
 
     private async Task CreateAsync(ApiRequest request)
@@ -162,7 +171,7 @@ internal sealed class ContainerApi(EngineDependencies parts)
             if (container.State is not (ContainerRunState.Created or ContainerRunState.Exited or ContainerRunState.Dead)
                 || (container.Labels.TryGetValue(TaskLabels.TaskId, out var task) // it, or its slot's next task, is about to start
                     && (container.State == ContainerRunState.Created || parts.Containers.Claims.HasContainer(new(task))))
-                || container.Created > until.ToUnixTimeSeconds()
+                || parts.Containers.TryFind(container.Id)?.Container.Created > until // the row has only seconds
                 || !filters.Labels("label", container.Labels) || filters["label!"].Any(l => ApiFilters.HasLabel(container.Labels, l)))
             {
                 continue;
@@ -181,6 +190,7 @@ internal sealed class ContainerApi(EngineDependencies parts)
             }
         }
 
+        parts.Events.PublishPrune("container", bytes);
         await request.ReplyAsync(new ContainerPruneReply { ContainersDeleted = removed, SpaceReclaimed = bytes });
     }
 

@@ -24,7 +24,7 @@ internal sealed class EventApi(EngineDependencies parts)
         var since = request.Timestamp("since", now);
         var until = request.Timestamp("until", now);
         if (since > until)
-            throw new ApiException(400, $"since ({since:O}) cannot be after until ({until:O})");
+            throw new ApiException(400, $"`since` ({since:O}) cannot be after `until` ({until:O})");
         var filter = new EventFilter(request.Filters(EventFilter.Known));
         bool Matches(EventMessage message) => filter.Matches(message) && (request.Deployer is not { } deployer || IsOwn(deployer, message));
         if (until <= now)

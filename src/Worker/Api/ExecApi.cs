@@ -27,6 +27,8 @@ internal sealed class ExecApi(EngineDependencies parts)
     {
         var wanted = await request.BodyAsync<ExecCreateRequest>();
         TerminalQuery.Keys(wanted.DetachKeys);
+        if (!string.IsNullOrEmpty(wanted.User))
+            await parts.Containers.Execs.CheckUserAsync(request.Argument("id"), wanted.User, request.Stop);
         await request.ReplyAsync(new IdReply { Id = parts.Containers.Execs.Create(request.Argument("id"), wanted) }, 201);
     }
 
@@ -46,7 +48,7 @@ internal sealed class ExecApi(EngineDependencies parts)
 
         // A browser's shell has nobody to come back to. A docker client that leaves does not end its program.
         var hangsUp = request.Flag("hangup");
-        var framing = exec.Request.Tty ? LogFraming.Raw : LogFraming.Multiplexed;
+        var framing = exec.Request.Tty && wanted.Tty != false ? LogFraming.Raw : LogFraming.Multiplexed;
         try
         {
             var client = await request.HijackAsync(framing);

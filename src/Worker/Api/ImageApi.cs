@@ -68,6 +68,8 @@ internal sealed class ImageApi(EngineDependencies parts)
 
     private async Task RemoveAsync(ApiRequest request)
     {
+        if (string.IsNullOrWhiteSpace(request.Argument("name")))
+            throw new ApiException(400, "image name cannot be blank");
         // noprune has no effect: untagged parents belong to the build cache, which no removal touches.
         if (PlatformQuery.All(request, "platforms") is { IsEmpty: false } wanted)
             parts.Images.DemandOnly(request.Argument("name"), wanted);
@@ -94,6 +96,7 @@ internal sealed class ImageApi(EngineDependencies parts)
                     && !filters["label!"].Any(l => ApiFilters.HasLabel(ImageResponses.Labels(image), l)),
             },
             request.Stop);
+        parts.Events.PublishPrune("image", report.SpaceReclaimed);
         await request.ReplyAsync(
             new ImagePruneReply { ImagesDeleted = ImageResponses.Removed(report.Removed), SpaceReclaimed = report.SpaceReclaimed });
     }

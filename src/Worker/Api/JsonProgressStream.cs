@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Json;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Images;
 
 namespace Orchestrator.Worker.Api;
@@ -42,7 +43,7 @@ internal sealed class JsonProgressStream : IProgress<ProgressMessage>
         }
         catch (Exception failure) when (lines is not null && failure is not OperationCanceledException)
         {
-            var code = EngineApi.Translate(failure) is null ? (int?)null : 1;
+            var code = (failure as ImageException)?.ExitCode ?? (EngineApi.Translate(failure) is null ? null : 1);
             await lines.WriteAsync(ProgressMessage.Failed(failure.Message, code), ImageJson.Default.ProgressMessage, request.Stop);
             return;
         }

@@ -32,7 +32,7 @@ internal sealed class LimitApi(EngineDependencies parts)
 
     private async Task UpdateAsync(ApiRequest request)
     {
-        var wanted = await request.BodyAsync<ContainerUpdateRequest>();
+        var wanted = OlderClients.Read(await request.BodyAsync<ContainerUpdateRequest>(), request.Version);
         await request.ReplyAsync(
             new ContainerUpdateReply { Warnings = await parts.Containers.UpdateAsync(request.Argument("id"), wanted, request.Stop) });
     }

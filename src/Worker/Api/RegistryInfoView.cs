@@ -13,17 +13,18 @@ internal static class RegistryInfoView
 
     internal static RegistryServiceConfig Facts(RegistryOptions options)
     {
+        IReadOnlyList<string> mirrors = [.. options.Mirrors.Select(mirror => mirror.TrimEnd('/') + "/")];
         var indexes = options.Insecure.Where(i => !IPNetwork.TryParse(i, out _))
             .ToDictionary(i => i, i => new RegistryIndex { Name = i }, StringComparer.Ordinal);
         indexes[RegistryNames.Hub] = new RegistryIndex
         {
-            Name = RegistryNames.Hub, Mirrors = options.Mirrors, Secure = true, Official = true,
+            Name = RegistryNames.Hub, Mirrors = mirrors, Secure = true, Official = true,
         };
         return new RegistryServiceConfig
         {
             InsecureRanges = [.. LoopbackRanges, .. options.Insecure.Where(i => IPNetwork.TryParse(i, out _))],
             IndexConfigs = indexes,
-            Mirrors = options.Mirrors,
+            Mirrors = mirrors,
         };
     }
 

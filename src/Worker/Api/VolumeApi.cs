@@ -112,7 +112,7 @@ internal sealed class VolumeApi(EngineDependencies parts)
         var (removed, bytes) = await parts.Volumes.PruneAsync(
             filters.Boolean("all") ?? false, new VolumeFilter { Labels = filters["label"], NotLabels = filters["label!"] },
             parts.Containers.Claims.HasVolume, request.Stop);
-        parts.Events.Publish("volume", "prune", "", new Dictionary<string, string>(StringComparer.Ordinal) { ["reclaimed"] = $"{bytes}" });
+        parts.Events.PublishPrune("volume", bytes);
         await request.ReplyAsync(new VolumePruneReply { VolumesDeleted = removed, SpaceReclaimed = bytes });
     }
 }

@@ -70,7 +70,7 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
     private ImageException Failed(Instruction instruction, ImageFault fault, string message, Exception cause)
     {
         log.End(message, instruction);
-        return new(fault, message, cause) { Location = session.LocationOf(instruction) };
+        return new(fault, message, cause) { Location = session.LocationOf(instruction), ExitCode = (cause as ImageException)?.ExitCode };
     }
 
     private async Task FromAsync(CancellationToken stop)

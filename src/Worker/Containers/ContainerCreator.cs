@@ -35,19 +35,26 @@ internal sealed class ContainerCreator(ContainerServices services, ContainerInde
         CapabilityPlan.Build(host.CapAdd, host.CapDrop, problems);
         var mounts = MountPlan.Build(host, problems);
         var id = IdText.Host(RandomNumberGenerator.GetBytes(32));
-        foreach (var (field, reference) in NamespaceModes.From(host).Joined().Where(j => index.TryFind(j.Reference) is null))
-            problems.Add(new Problem(field, $"No such container: {reference}"));
+        var warnings = new List<string>();
+        CheckJoined(host, problems, warnings);
         var inherited = ResolveVolumesFrom(host, problems);
         var links = LinkPlan.Build(host, reference => index.TryFind(reference)?.Snapshot, problems);
-        var networks = await ContainerNetworks.FindAsync(
-            services, config, ContainerNetworks.Requested(host, request.NetworkingConfig), [], stop);
-        var endpoints = ContainerNetworkPlan.Build(PublishAllPlan.Apply(config, host), request.NetworkingConfig,
+        var requested = ContainerNetworks.Requested(host, request.NetworkingConfig).ToList();
+        var networks = await ContainerNetworks.FindAsync(services, config, requested, [], stop);
+        var networking = MacAddressPlan.Apply(request, networks, problems);
+        var endpoints = ContainerNetworkPlan.Build(PublishAllPlan.Apply(config, host), networking,
             ContainerNetworkPlan.NamesOf(name ?? "", id, config.Hostname), networks, problems);
+        foreach (var missing in ContainerNetworks.IsTask(config) ? [] : requested.Select(ContainerNetworkPlan.NotFound))
+        {
+            if (problems.Remove(missing))
+                warnings.Add($"{missing.Message}: create it before the container starts");
+        }
+
         if (problems.Count > 0)
             throw new InvalidContainerException(problems);
         BindSources.Check(host, services.DockerSocket);
         BlockDevices.Find(host);
-        var warnings = new List<string>(endpoints.Warnings);
+        warnings.AddRange(endpoints.Warnings);
         host = LimitPlan.Adapt(services.Facts.Defaults.Fill(host), services.Facts.Limits, warnings);
         var joined = new Dictionary<string, string>(StringComparer.Ordinal);
         host = NamespaceModes.ById(host, reference => index.TryFind(reference)?.Snapshot, joined);
@@ -64,7 +71,7 @@ internal sealed class ContainerCreator(ContainerServices services, ContainerInde
             ImageId = image.Id,
             Config = config,
             HostConfig = host,
-            Networking = request.NetworkingConfig,
+            Networking = networking,
             Remap = services.Facts.RemapOf(NamespaceModes.From(host)),
             Links = links,
             JoinedNames = joined,
@@ -100,6 +107,18 @@ internal sealed class ContainerCreator(ContainerServices services, ContainerInde
         }
     }
 
+    /// <summary>As in Docker, only the container whose network is joined may be created later.</summary>
+    private void CheckJoined(HostConfig host, List<Problem> problems, List<string> warnings)
+    {
+        foreach (var (field, reference) in NamespaceModes.From(host).Joined().Where(j => index.TryFind(j.Reference) is null))
+        {
+            if (field.EndsWith(nameof(host.NetworkMode), StringComparison.Ordinal))
+                warnings.Add($"container {reference} not found: it must run before this container starts");
+            else
+                problems.Add(new Problem(field, $"No such container: {reference}"));
+        }
+    }
+
     private List<InheritedMounts> ResolveVolumesFrom(HostConfig host, List<Problem> problems)
     {
         var inherited = new List<InheritedMounts>();
@@ -107,8 +126,9 @@ internal sealed class ContainerCreator(ContainerServices services, ContainerInde
         {
             var where = $"HostConfig.VolumesFrom[{i}]";
             if (VolumePlan.ParseFrom(host.VolumesFrom[i]) is not { } from)
-                problems.Add(
-                    new Problem(where, $"invalid volumes-from '{host.VolumesFrom[i]}': write CONTAINER, CONTAINER:ro or CONTAINER:rw"));
+                problems.Add(new Problem(where, host.VolumesFrom[i].Split(':', 2) is [{ Length: > 0 }, var mode]
+                    ? $"invalid mode: {mode}: volumes-from takes ro or rw"
+                    : $"invalid volumes-from '{host.VolumesFrom[i]}': write CONTAINER, CONTAINER:ro or CONTAINER:rw"));
             else if (index.TryFind(from.Container) is { } lender)
                 inherited.Add(new InheritedMounts(VolumePlan.Inheritable(lender.Snapshot.Container), from.ReadOnly));
             else

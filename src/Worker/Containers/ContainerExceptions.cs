@@ -22,8 +22,8 @@ internal sealed class ContainerStartException(string message, int exitCode, Exce
 }
 
 /// <summary>No file or directory at the path in the container (404).</summary>
-internal sealed class ContainerPathException(string container, string path)
-    : Exception($"Could not find the file {path} in container {container}");
+internal sealed class ContainerPathException(string container, string path, string detail = "")
+    : Exception($"Could not find the file {path} in container {container}{detail}");
 
 /// <summary>The container's root or one of its volumes is read-only (403).</summary>
 internal sealed class ContainerReadOnlyException(string message, Exception inner) : Exception(message, inner);

@@ -53,13 +53,7 @@ internal sealed partial class ContainerSupervisor
         await inbox.InvokeAsync("stop", async () =>
         {
             if (recorded.State.Status == ContainerStatus.Restarting)
-            {
-                await timer.DropAsync();
-                recorded.Keep(recorded.State with { Status = ContainerStatus.Exited, StoppedByUser = true });
-                if (!isRestarting)
-                    addresses.Release();
-            }
-
+                await CancelRestartAsync();
             if (recorded.State.Status != ContainerStatus.Running)
                 return;
             exited = waiters.Until(WaitCondition.NextExit);
@@ -81,9 +75,18 @@ internal sealed partial class ContainerSupervisor
         Task exited = Task.CompletedTask;
         await inbox.InvokeAsync("kill", async () =>
         {
+            var stops = number == Signals.Kill || number == ParseSignal(recorded.Container.Config.StopSignal ?? "SIGTERM");
+            if (recorded.State.Status == ContainerStatus.Restarting)
+            {
+                // No process gets the signal, but one that would stop the container ends its restarts.
+                if (stops)
+                    await CancelRestartAsync();
+                return;
+            }
+
             if (recorded.State.Status != ContainerStatus.Running)
                 throw new ContainerConflictException($"cannot kill container: {Id}: container {Id} is not running");
-            if (number == Signals.Kill || number == ParseSignal(recorded.Container.Config.StopSignal ?? "SIGTERM"))
+            if (stops)
                 recorded.Keep(recorded.State with { StoppedByUser = true });
             if (number == Signals.Kill)
                 exited = waiters.Until(WaitCondition.NextExit);
@@ -247,6 +250,16 @@ internal sealed partial class ContainerSupervisor
         services.Events.Publish(recorded.Container, "start");
         health.Schedule();
         await host.Moved(Id);
+    }
+
+    /// <summary>Stops a container that waits for its next start.</summary>
+    private async Task CancelRestartAsync()
+    {
+        await timer.DropAsync();
+        recorded.Keep(recorded.State with { Status = ContainerStatus.Exited, StoppedByUser = true });
+        waiters.Release(ExitReply(), WaitCondition.NotRunning);
+        if (!isRestarting)
+            addresses.Release();
     }
 
     private async Task KillAfterAsync(TimeSpan grace)

@@ -28,7 +28,10 @@ internal static class ContainerViews
             State = RunState(state),
             Status = StatusText.Format(state.Status, state.ExitCode, state.StartedAt, state.FinishedAt, now)
                 + (snapshot.IsPaused ? " (Paused)" : state.Status == ContainerStatus.Running ? HealthPlan.Suffix(state.Health) : ""),
-            HostConfig = new HostConfigSummary { NetworkMode = Mode(container) },
+            HostConfig = new HostConfigSummary
+            {
+                NetworkMode = Mode(container), Annotations = container.HostConfig.Annotations is { Count: > 0 } given ? given : null,
+            },
             NetworkSettings = new NetworkSettingsSummary { Networks = Networks(snapshot) },
             Mounts = Mounts(container),
         };
@@ -92,12 +95,16 @@ internal static class ContainerViews
                         Type = LogPlan.Driver, Config = container.HostConfig.LogConfig?.Config ?? new Dictionary<string, string>(),
                     },
                 RestartPolicy = container.HostConfig.RestartPolicy ?? new ContainerRestartPolicy(),
-                PidsLimit = container.HostConfig.PidsLimit is > 0 and var max ? max : null,
+                PidsLimit = container.HostConfig.PidsLimit is { } max ? Math.Max(max, 0) : null,
                 MaskedPaths = container.HostConfig.MaskedPaths ?? (container.HostConfig.Privileged ? null : SpecDefaults.MaskedPaths),
                 ReadonlyPaths = container.HostConfig.ReadonlyPaths ?? (container.HostConfig.Privileged ? null : SpecDefaults.ReadonlyPaths),
             },
             Mounts = Mounts(container),
-            Config = string.IsNullOrEmpty(config.Hostname) ? config with { Hostname = container.Id[..12] } : config,
+            Config = config with
+            {
+                Hostname = string.IsNullOrEmpty(config.Hostname) ? container.Id[..12] : config.Hostname,
+                MacAddress = MacAddressPlan.Requested(container),
+            },
             NetworkSettings = Settings(snapshot),
         };
     }
@@ -125,6 +132,7 @@ internal static class ContainerViews
         return new ContainerNetworkSettings
         {
             SandboxId = snapshot.State.Endpoints.Count > 0 ? snapshot.Id : "",
+            SandboxKey = snapshot is { IsRunning: true, HasAddress: true } ? $"/proc/{snapshot.State.Pid}/ns/net" : "",
             Ports = PortMap(snapshot),
             EndpointId = defaultEndpoint?.EndpointId ?? "",
             Gateway = defaultEndpoint?.Gateway ?? "",

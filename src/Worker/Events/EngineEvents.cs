@@ -49,6 +49,10 @@ public sealed class EngineEvents(TimeProvider time)
         Publish(message);
     }
 
+    /// <summary>Publishes the end of a prune of one type of objects.</summary>
+    internal void PublishPrune(string type, long reclaimedBytes) =>
+        Publish(type, "prune", "", new Dictionary<string, string>(StringComparer.Ordinal) { ["reclaimed"] = $"{reclaimedBytes}" });
+
     /// <summary>Records an event made elsewhere (scope <c>swarm</c>); its time is set when it has none.</summary>
     public void Publish(EventMessage message)
     {

@@ -96,4 +96,8 @@ internal sealed record PruneOptions
 }
 
 /// <summary>An event of an image as <c>docker events</c> names it: load, import, tag, untag, delete, prune.</summary>
-public sealed record ImageEvent(string Action, string Id, string Name, DateTimeOffset At);
+public sealed record ImageEvent(string Action, string Id, string Name, DateTimeOffset At)
+{
+    /// <summary>Null if the image has no labels, or has been deleted.</summary>
+    public IReadOnlyDictionary<string, string>? Labels { get; init; }
+}

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.Images.Archives;
 using Orchestrator.Worker.Images.Content;
@@ -128,7 +129,7 @@ public sealed class ImageStore : IImageLayers, IDisposable
     internal void DemandPlatform(string reference, OciPlatform platform)
     {
         if (content.Find(reference) is not { } image || image.Here.Document.Architecture is ""
-            || image.Here.Document.Architecture == platform.Architecture)
+            || (image.Here.Document.Architecture == platform.Architecture && platform.Os == HostPlatform.Os))
             return;
         throw image.For(platform) is null
             ? new ImageException(
@@ -150,6 +151,19 @@ public sealed class ImageStore : IImageLayers, IDisposable
     /// <summary>Whether this host has an image with this name or ID, with its signature if the operator demands one.</summary>
     internal bool Has(string reference) =>
         content.Catalog.State.ContentOf(reference) is { } found && Registries.Unsigned(found, reference) is null;
+
+    /// <summary>Whether a name or an id's prefix leads to this image now.</summary>
+    internal bool RefersTo(string reference, string imageId)
+    {
+        try
+        {
+            return content.Catalog.State.ContentOf(reference)?.Id == imageId;
+        }
+        catch (ImageException)
+        {
+            return false; // the prefix matches several images now
+        }
+    }
 
     /// <summary>The manifest of one of this host's images, for another node of the cluster; null: this host has no such image.</summary>
     internal Descriptor? ManifestOf(string reference)
@@ -218,6 +232,8 @@ public sealed class ImageStore : IImageLayers, IDisposable
         var name = ImageReference.Parse(target);
         if (name.Digest is not null)
             throw ImageException.Invalid($"refusing to create a tag with a digest reference: {target}");
+        if (name.FamiliarRepository == "sha256")
+            throw ImageException.Invalid($"the name {target} would be read as an image's id: choose another repository than sha256");
         await Task.Run(
             () => content.Catalog.Update(state =>
                 state.ImageOf(source) is { } found
@@ -242,14 +258,16 @@ public sealed class ImageStore : IImageLayers, IDisposable
 
     /// <summary>Writes a docker-archive (with an OCI layout inside) of the named images.</summary>
     /// <param name="platform">Of each image only the one for this platform; null: all.</param>
-    internal Task SaveAsync(ImmutableArray<string> references, Stream archive, CancellationToken stop, OciPlatform? platform = null)
+    internal async Task SaveAsync(ImmutableArray<string> references, Stream archive, CancellationToken stop, OciPlatform? platform = null)
     {
         var state = content.Catalog.State;
         var wanted = references.Select(
             r => (state.Find(r) ?? throw ImageException.NotFound(r)) is var found
                 ? (state.Images[found.Id].Demand(platform, r), found.Name)
                 : default);
-        return new ArchiveSaver(content).SaveAsync([.. wanted], archive, stop);
+        await new ArchiveSaver(content).SaveAsync([.. wanted], archive, stop);
+        foreach (var id in references.Select(r => state.Find(r)!.Value.Id).Distinct(StringComparer.Ordinal))
+            content.PublishEvent("save", id, id);
     }
 
     /// <summary>Creates an image with one layer from a root file system's tar, plain or compressed, and returns its ID.</summary>

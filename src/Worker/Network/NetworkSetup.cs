@@ -73,7 +73,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         var users = state.Sandboxes.Values.Where(file => file.Uses(id)).Select(file => file.Request.Hostname).ToList();
         if (users.Count > 0)
             throw new NetworkException(
-                $"network {existing.Network.Name} has {users.Count} attached endpoint(s): {string.Join(", ", users.Take(5))}");
+                $"network {existing.Network.Name} has active endpoints ({users.Count}): {string.Join(", ", users.Take(5))}");
         state.RemoveNetwork(id);
         if (existing.Network.IsOfPlugin)
         {

@@ -117,7 +117,8 @@ internal sealed class PluginCaller : IDisposable
                 };
             }
 
-            return JsonSerializer.Deserialize(reply, method.Response) ?? throw new JsonException("null");
+            // A plugin with nothing to report may respond with null.
+            return JsonSerializer.Deserialize(reply, method.Response) ?? JsonSerializer.Deserialize("{}"u8, method.Response)!;
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

@@ -9,6 +9,9 @@ internal sealed record Plugin(PluginLocation Location, PluginCaller Caller, Plug
 {
     internal string Name => Location.Name;
 
+    /// <summary>The scope of a volume plugin, which is asked once after each activation; null until then.</summary>
+    internal string? VolumeScope { get; set; }
+
     /// <summary>Calls a method. A response that reports a failure becomes an exception.</summary>
     /// <param name="limit">
     /// The method is called once, and the response has to come within this time; null: the method's own timeout, with retries.

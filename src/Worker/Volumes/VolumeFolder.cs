@@ -134,6 +134,8 @@ internal sealed class VolumeFolder(string root, string name)
         var grave = Path.Combine(root, GonePrefix + name);
         if (Directory.Exists(grave))
             FileTree.Delete(grave);
+        if (!Exists)
+            return; // deleted by hand
         Directory.Move(Folder, grave);
         FileOps.SyncDirectory(root);
         FileTree.Delete(grave);

@@ -185,10 +185,7 @@ public sealed partial class VolumeStore(VolumeStoreOptions options)
     {
         if (entry is not { Volume: { IsLocal: false } volume, Users.Count: 0 })
             return false;
-        VolumeException.Guard($"remove volume {name}", entry.Folder.Delete);
-        lock (guard)
-            entry.Volume = null;
-        Publish("destroy", volume);
+        Forget(entry, volume);
         return await Task.FromResult(true);
     }, stop);
 
@@ -261,6 +258,9 @@ public sealed partial class VolumeStore(VolumeStoreOptions options)
     /// </summary>
     private async Task<bool> EnsureAsync(VolumeEntry entry, VolumeCreateRequest request)
     {
+        // Another host or program may have removed a plugin's volume. Its record must not keep the name or the former options.
+        if (entry is { Volume: { IsLocal: false } known, Users.Count: 0 } && request.Driver.Length > 0 && await plugins.IsGoneAsync(known))
+            Forget(entry, known);
         if (entry.Volume is null && request.Driver.Length == 0 && !request.Labels.ContainsKey(AnonymousLabel)
             && await AdoptAsync(entry, request.Name))
             return false;
@@ -292,6 +292,14 @@ public sealed partial class VolumeStore(VolumeStoreOptions options)
             return false;
         await KeepAsync(entry, volume);
         return true;
+    }
+
+    private void Forget(VolumeEntry entry, StoredVolume volume)
+    {
+        VolumeException.Guard($"remove volume {volume.Name}", entry.Folder.Delete);
+        lock (guard)
+            entry.Volume = null;
+        Publish("destroy", volume);
     }
 
     private async Task KeepAsync(VolumeEntry entry, StoredVolume volume)

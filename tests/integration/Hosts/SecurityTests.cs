@@ -104,7 +104,7 @@ public sealed class SecurityTests
                 Environment.MachineName], host.Take(5));
 
         var alone = await world.RunAsync(HostWorld.Script("sleep 1000"));
-        await RefusedAsync(world, new HostConfig { IpcMode = $"container:{alone}" }, "cannot join IPC of a non-shareable container");
+        await RefusedAsync(world, new HostConfig { IpcMode = $"container:{alone}" }, "has non-shareable IPC");
         await world.Containers.KillAsync(alone, null, HostWorld.Soon);
         await RefusedAsync(world, new HostConfig { NetworkMode = $"container:{alone}" }, "cannot join network of a non running container");
         var nobody = await Assert.ThrowsAsync<InvalidContainerException>(

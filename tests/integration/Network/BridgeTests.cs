@@ -178,7 +178,7 @@ public sealed class BridgeTests
         Assert.Equal("172.17.0.0/16", network.Subnets[0].Prefix.ToString());
         await world.ContainerAsync("a", "n1");
         var error = await Assert.ThrowsAsync<NetworkException>(() => world.Networks.RemoveNetworkAsync("n1", default));
-        Assert.Equal("network web has 1 attached endpoint(s): a", error.Message);
+        Assert.Equal("network web has active endpoints (1): a", error.Message);
         await world.Networks.DetachAsync("a", default);
         await world.Networks.RemoveNetworkAsync("n1", default);
         Assert.Empty(await world.Networks.ListNetworksAsync(default));

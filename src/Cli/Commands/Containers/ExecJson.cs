@@ -32,7 +32,8 @@ internal static class ExecJson
     {
         var text = new StringBuilder(64).Append('{');
         Add(text, "Detach", request.Detach);
-        Add(text, "Tty", request.Tty);
+        if (request.Tty is { } tty)
+            Add(text, "Tty", tty);
         Add(text, "ConsoleSize", request.ConsoleSize);
         return Encoding.UTF8.GetBytes(text.Append('}').ToString());
     }

@@ -35,7 +35,7 @@ internal static class CopyOut
         // The archive of a directory's content ("dir/.") has no top entry to rename, so it is unpacked into a directory of the new name.
         var plan = CopyPlan.Create(
             new CopyEnd(source, true, ContainerPath.IsDirectory(stat)), new CopyEnd(to, Path.Exists(to), Directory.Exists(to)));
-        if (stat.Name == "." && plan.TopName is { } folder)
+        if (stat.Name is "." or "/" && plan.TopName is { } folder)
             plan = new CopyPlan(Directory.CreateDirectory(Path.Combine(plan.Directory, folder)).FullName, null);
         return await Task.Run(() => Unpack(body, options.Progress, plan, rebased, stop), stop);
     }

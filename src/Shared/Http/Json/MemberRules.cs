@@ -13,7 +13,7 @@ namespace Orchestrator.Shared.Http.Json;
 /// A line holds these words: <c>*</c>: a member without a value is written, as "", [], {} or null by its type; lines without it leave such
 /// members out. <c>Name=JSON</c>: this is written instead. <c>-Name</c>: this one is left out. <c>&lt;1.50</c> after a name or a star: only
 /// for clients of older versions. If the model has no member of that name, orch lacks it: responses hold the constant, and a request that
-/// gives it a value is refused.
+/// gives it a value is refused. <c>?Name</c>: this one is left out when it is null, but false is written.
 /// </remarks>
 internal sealed class MemberRules
 {
@@ -41,7 +41,7 @@ internal sealed class MemberRules
             MaskedPaths=null ReadonlyPaths=null
             LogConfig={} RestartPolicy={} Links=null DeviceRequests=null Cgroup="" Isolation="" Runtime="orch"
             CpuCount=0 CpuPercent=0 IOMaximumIOps=0 IOMaximumBandwidth=0
-            -Annotations -StorageOpt -Tmpfs -Sysctls -Mounts -Init -KernelMemoryTCP
+            -Annotations -StorageOpt -Tmpfs -Sysctls -Mounts ?Init -KernelMemoryTCP
             """,
         [typeof(LogConfig)] = "*",
         [typeof(PortBinding)] = "*",
@@ -142,6 +142,8 @@ internal sealed class MemberRules
     /// <summary>By member; null: left out.</summary>
     private readonly Dictionary<string, string?> named = new(StringComparer.OrdinalIgnoreCase);
 
+    private readonly HashSet<string> nullable = new(StringComparer.OrdinalIgnoreCase);
+
     private MemberRules(string line, ApiVersion version)
     {
         foreach (var word in line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))
@@ -156,6 +158,8 @@ internal sealed class MemberRules
 
             if (name == "*")
                 WritesAll = true;
+            else if (name[0] == '?')
+                nullable.Add(name[1..]);
             else
                 named.TryAdd(name.TrimStart('-'), json);
         }
@@ -174,6 +178,9 @@ internal sealed class MemberRules
 
     /// <summary>The members with a rule of their own, each with the JSON that stands for no value; null: the member is left out.</summary>
     internal IReadOnlyDictionary<string, string?> Named => named;
+
+    /// <summary>The members that are left out only when they are null.</summary>
+    internal IReadOnlySet<string> Nullable => nullable;
 
     /// <summary>The rules of a type, or of the type that it extends.</summary>
     internal static MemberRules For(Type type, ApiVersion version)

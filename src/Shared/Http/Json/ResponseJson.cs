@@ -43,7 +43,9 @@ public static class ResponseJson
         {
             if (property.Get is not { } get)
                 continue;
-            if (rules.Named.TryGetValue(property.Name, out var json))
+            if (rules.Nullable.Contains(property.Name))
+                property.ShouldSerialize = (_, value) => value is not null;
+            else if (rules.Named.TryGetValue(property.Name, out var json))
                 Apply(property, get, json);
             else if (rules.WritesAll
                 && (!property.PropertyType.IsValueType || Nullable.GetUnderlyingType(property.PropertyType) is not null))

@@ -26,6 +26,8 @@ public record ContainerConfig
     /// <summary>Null: the image's; empty or one empty string: none.</summary>
     [JsonConverter(typeof(StringOrListConverter))] public IReadOnlyList<string>? Entrypoint { get; init; }
     public bool? NetworkDisabled { get; init; }
+    /// <summary>The address on the network of the network mode. Clients from API 1.44 on give it in the endpoint's settings.</summary>
+    public string? MacAddress { get; init; }
     public IReadOnlyDictionary<string, string> Labels { get; init => field = value ?? Empty.Map; } = Empty.Map;
     public string? StopSignal { get; init; }
     /// <summary>Seconds.</summary>

@@ -35,6 +35,7 @@ public sealed record ContainerSummary
 public sealed record HostConfigSummary
 {
     public string NetworkMode { get => field ?? ""; init; } = "";
+    public IReadOnlyDictionary<string, string>? Annotations { get; init; }
 }
 
 /// <summary>A container's endpoints by network name, as <c>GET /containers/json</c> lists them.</summary>

@@ -23,7 +23,8 @@ public sealed record ExecCreateRequest
 public sealed record ExecStartRequest
 {
     public bool Detach { get; init; }
-    public bool Tty { get; init; }
+    /// <summary>Whether the output comes without frames; null: if the exec has a terminal.</summary>
+    public bool? Tty { get; init; }
     public IReadOnlyList<int> ConsoleSize { get; init => field = value ?? []; } = [];
 }
 

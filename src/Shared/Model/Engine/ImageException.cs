@@ -42,6 +42,9 @@ public sealed class ImageException(ImageFault fault, string message, Exception? 
     /// <summary>The Dockerfile location that the message already names, as in <c>Dockerfile:3</c>; null: none.</summary>
     public string? Location { get; init; }
 
+    /// <summary>The exit code of the build step that has failed; null for other failures.</summary>
+    public int? ExitCode { get; init; }
+
     public static ImageException NotFound(string reference) => new(ImageFault.NotFound, $"No such image: {reference}");
     public static ImageException Invalid(string message, Exception? inner = null) => new(ImageFault.Invalid, message, inner);
     public static ImageException Conflict(string message) => new(ImageFault.Conflict, message);

@@ -5,7 +5,8 @@ public static class HealthValidation
 {
     private static readonly TimeSpan MinDuration = TimeSpan.FromMilliseconds(1);
 
-    public static IEnumerable<Problem> Check(HealthConfig? health, string where)
+    /// <param name="minimum">The shortest time in messages. Managers store the refusals of services, so those keep their text.</param>
+    public static IEnumerable<Problem> Check(HealthConfig? health, string where, string minimum = "one millisecond")
     {
         if (health is null)
             yield break;
@@ -19,7 +20,7 @@ public static class HealthValidation
         foreach (var (name, time) in Times(health))
         {
             if (time != TimeSpan.Zero && time < MinDuration)
-                yield return new($"{where}.{name}", $"{name} in Healthcheck cannot be less than one millisecond");
+                yield return new($"{where}.{name}", $"{name} in Healthcheck cannot be less than {minimum}");
         }
 
         if (health.Retries < 0)

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Hijacking;
 
@@ -6,7 +7,8 @@ namespace Orchestrator.Worker.Api.Streams;
 /// <summary>Reads query parameters for terminals.</summary>
 internal static class TerminalQuery
 {
-    internal static (int Rows, int Columns) Size(ApiRequest request) => (One(request, "h"), One(request, "w"));
+    internal static (int Rows, int Columns) Size(ApiRequest request) =>
+        (One(request.Query("h"), "height"), One(request.Query("w"), "width"));
 
     /// <summary>The keys that detach the client; null or empty text means Docker's default, <c>ctrl-p,ctrl-q</c>.</summary>
     internal static DetachKeys Keys(string? text)
@@ -15,7 +17,10 @@ internal static class TerminalQuery
         return keys ?? throw new ApiException(400, error!);
     }
 
-    private static int One(ApiRequest request, string name) => request.Number(name) is <= ushort.MaxValue and var number
-        ? (int)number
-        : throw new ApiException(400, $"query parameter '{name}' must be a number from 0 to 65535");
+    private static int One(string? text, string name)
+    {
+        var isNumber = long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number);
+        return isNumber && number is >= 0 and <= ushort.MaxValue ? (int)number : throw new ApiException(
+            400, $"invalid resize {name} \"{text}\": {(isNumber ? "value out of range" : "invalid syntax")}: use a number from 0 to 65535");
+    }
 }

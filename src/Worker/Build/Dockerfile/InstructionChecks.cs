@@ -34,7 +34,7 @@ internal static class InstructionChecks
                     Report("ARG names can not be blank", word);
                 break;
             case "SHELL" when instruction.Exec is null or { Length: 0 }:
-                Report("SHELL requires the arguments in JSON form: SHELL [\"/bin/sh\", \"-c\"]");
+                Report("SHELL requires the arguments to be in JSON form: SHELL [\"/bin/sh\", \"-c\"]");
                 break;
             case "EXPOSE":
                 foreach (var port in InstructionWords.Split(instruction.Rest)

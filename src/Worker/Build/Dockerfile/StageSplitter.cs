@@ -21,7 +21,7 @@ internal static class StageSplitter
                 problems.Add(instruction, "FROM requires an image: FROM IMAGE [AS NAME]");
             else if (words.Count == 3 && !IsStageName(words[2]))
                 problems.Add(
-                    instruction, $"invalid name for a build stage: \"{words[2]}\" (a letter first, then letters, digits, _ . -)", words[2]);
+                    instruction, $"invalid name for build stage: \"{words[2]}\" (a letter first, then letters, digits, _ . -)", words[2]);
         }
     }
 

@@ -140,7 +140,7 @@ internal sealed class RunStep(BuildSession session, Stage stage, BuildStages sta
                 ImageFault.Invalid,
                 $"The command '{string.Join(' ', run.Argv)}' returned a non-zero code: {code}\n{session.LocationOf(step)}: {step.Text}{(last.Text.Length > 0 ? $"\nThe last output was:\n{last.Text}" : "")}")
             {
-                Location = session.LocationOf(step),
+                Location = session.LocationOf(step), ExitCode = code,
             };
         }
         log.Write($" ---> Removed intermediate container {ImageIds.Short(run.Id)}\n");

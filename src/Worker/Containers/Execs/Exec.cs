@@ -18,6 +18,9 @@ internal sealed class Exec(string id, string containerId, ExecCreateRequest requ
 
     internal ExecCreateRequest Request { get; } = request;
 
+    /// <summary>The start of the container's run to which the exec belongs.</summary>
+    internal DateTimeOffset? RunStartedAt { get; init; }
+
     /// <summary>The current state, which is immutable.</summary>
     internal ExecState State => state;
 
@@ -47,7 +50,7 @@ internal sealed class Exec(string id, string containerId, ExecCreateRequest requ
 
     internal void Ended(int exitCode, DateTimeOffset at)
     {
-        state = new ExecState(ExecStage.Ended, 0, exitCode, at);
+        state = new ExecState(ExecStage.Ended, state.Pid, exitCode, at);
         startTried.TrySetResult();
         done.TrySetResult();
     }
@@ -91,7 +94,7 @@ internal enum ExecStage
 }
 
 /// <summary>The state of an exec.</summary>
-/// <param name="Pid">The process id on the host; 0 when the program is not running.</param>
+/// <param name="Pid">The process id on the host; 0 until the program has started.</param>
 /// <param name="ExitCode">Null before its end.</param>
 /// <param name="EndedAt">Null before its end.</param>
 internal sealed record ExecState(ExecStage Stage, int Pid = 0, int? ExitCode = null, DateTimeOffset? EndedAt = null);

@@ -50,10 +50,21 @@ internal sealed class ExecService : IAsyncDisposable
         if (problems.Count > 0)
             throw new InvalidContainerException(problems);
         snapshot.RefuseUnlessUsable("exec");
-        var exec = new Exec(IdText.Host(RandomNumberGenerator.GetBytes(32)), snapshot.Id, request);
+        var exec = new Exec(IdText.Host(RandomNumberGenerator.GetBytes(32)), snapshot.Id, request)
+        {
+            RunStartedAt = snapshot.State.StartedAt,
+        };
         registry.Add(exec);
         Publish(exec, $"exec_create: {string.Join(' ', request.Cmd)}");
         return exec.Id;
+    }
+
+    /// <exception cref="InvalidContainerException">The container has no such user or group.</exception>
+    internal async Task CheckUserAsync(string reference, string user, CancellationToken stop)
+    {
+        var snapshot = index.Find(reference).Snapshot;
+        snapshot.RefuseUnlessUsable("exec");
+        await FindUserAsync(snapshot.Container, user, stop);
     }
 
     /// <exception cref="ExecNotFoundException">There is no such exec.</exception>
@@ -67,11 +78,15 @@ internal sealed class ExecService : IAsyncDisposable
     internal void Forget(string containerId) => registry.Forget(containerId);
 
     /// <summary>Reserves the start of an exec, which can be started only once.</summary>
-    /// <exception cref="ContainerConflictException">The exec was started already, or its container is no longer running.</exception>
+    /// <exception cref="ContainerConflictException">The exec was started already, or its container is paused.</exception>
+    /// <exception cref="ExecNotFoundException">There is no such exec, or it belongs to a run of the container that has ended.</exception>
     internal Exec Begin(string id)
     {
         var exec = registry.Find(id);
-        index.Find(exec.ContainerId).Snapshot.RefuseUnlessUsable("exec");
+        var container = index.Find(exec.ContainerId).Snapshot;
+        if (!container.IsRunning || container.State.StartedAt != exec.RunStartedAt)
+            throw new ExecNotFoundException($"{id}: its container has stopped since it was created");
+        container.RefuseUnlessUsable("exec");
         return exec.TryBegin() ? exec : throw new ContainerConflictException($"Exec command {exec.Id} was started already");
     }
 
@@ -172,10 +187,7 @@ internal sealed class ExecService : IAsyncDisposable
     {
         var snapshot = index.Find(exec.ContainerId).Snapshot;
         var (request, container) = (exec.Request, snapshot.Container);
-        var directory = new ContainerDirectory(services.Root, container.Id);
-        var layers = await services.Images.AcquireLayersAsync(container.ImageId, container.Id, stop);
-        var asked = string.IsNullOrEmpty(request.User) ? container.Config.User ?? "" : request.User;
-        var user = ContainerUser.Find([directory.Upper, .. layers.LowerDirs], asked, container.HostConfig.GroupAdd);
+        var user = await FindUserAsync(container, string.IsNullOrEmpty(request.User) ? container.Config.User ?? "" : request.User, stop);
         var process = SpecPlan.Process(container.Config, container.HostConfig, user.Ids, services.Facts) with
         {
             ApparmorProfile = services.AppArmor.ForExec(container.HostConfig, snapshot.State.Pid),
@@ -194,6 +206,13 @@ internal sealed class ExecService : IAsyncDisposable
             Stderr = request.AttachStderr && !detached,
             Console = ConsoleSizes.From(size) ?? ConsoleSizes.From(request.ConsoleSize),
         };
+    }
+
+    private async Task<UserPlan> FindUserAsync(StoredContainer container, string user, CancellationToken stop)
+    {
+        var layers = await services.Images.AcquireLayersAsync(container.ImageId, container.Id, stop);
+        var upper = new ContainerDirectory(services.Root, container.Id).Upper;
+        return ContainerUser.Find([upper, .. layers.LowerDirs], user, container.HostConfig.GroupAdd);
     }
 
     private void Publish(Exec exec, string action, params ReadOnlySpan<(string Name, string Value)> more)

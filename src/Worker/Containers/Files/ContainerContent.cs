@@ -58,10 +58,10 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
     /// <param name="begin">Receives the status of the path and returns the stream to write to. Not called when the path does not
     /// exist.</param>
     /// <exception cref="ContainerPathException">The path does not exist.</exception>
-    internal Task ReadArchiveAsync(string reference, string path, Func<PathStat, Stream> begin, CancellationToken stop)
+    internal async Task ReadArchiveAsync(string reference, string path, Func<PathStat, Stream> begin, CancellationToken stop)
     {
         var supervisor = index.Find(reference);
-        return supervisor.WithRootAsync(write: false, root =>
+        await supervisor.WithRootAsync(write: false, root =>
         {
             var paths = new RootedPaths(root);
             var (stat, resolved) = Stat(paths, reference, path);
@@ -69,18 +69,19 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
                 ? FileOps.OpenDirectory(root, ".")
                 : paths.Parent(resolved, out _) ?? throw new ContainerPathException(reference, path);
             new ArchiveWriter(begin(stat), new OwnerMapper(supervisor.Snapshot.Container.Remap), stop)
-                .Write(parent, resolved.Length == 0 ? "." : Path.GetFileName(resolved), stat.Name == "/" ? "." : stat.Name);
+                .Write(parent, resolved.Length == 0 ? "." : Path.GetFileName(resolved), stat.Name.TrimEnd('/'));
             return true;
         }, stop);
+        services.Events.Publish(supervisor.Snapshot.Container, "archive-path");
     }
 
     /// <summary>Unpacks a tar below a directory of the container.</summary>
     /// <exception cref="ContainerPathException">The directory does not exist.</exception>
     /// <exception cref="ContainerReadOnlyException">The root or the volume is read-only.</exception>
-    internal Task ExtractAsync(string reference, string path, UploadOptions options, Stream archive, CancellationToken stop)
+    internal async Task ExtractAsync(string reference, string path, UploadOptions options, Stream archive, CancellationToken stop)
     {
         var supervisor = index.Find(reference);
-        return supervisor.WithRootAsync(write: true, root =>
+        await supervisor.WithRootAsync(write: true, root =>
         {
             var paths = new RootedPaths(root);
             var into = paths.Resolve(path, FinalSymlink.Followed);
@@ -109,6 +110,7 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
 
             return true;
         }, stop);
+        services.Events.Publish(supervisor.Snapshot.Container, "extract-to-dir");
     }
 
     /// <summary>Lists what the container added, changed and deleted in its image.</summary>
@@ -207,8 +209,10 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
         // A slash or dot at the end means the target of a link, not the link itself.
         var ends = asked.EndsWith('/') || asked.EndsWith("/.", StringComparison.Ordinal);
         var resolved = paths.Resolve(asked, ends ? FinalSymlink.Followed : FinalSymlink.Kept);
-        if (paths.Status(resolved) is not { } status || (ends && status.Kind != FileKind.Directory))
+        if (paths.Status(resolved) is not { } status)
             throw new ContainerPathException(container, path);
+        if (ends && status.Kind != FileKind.Directory)
+            throw new ContainerPathException(container, path, ": not a directory");
         var target = status.Kind == FileKind.Symlink ? "/" + paths.Resolve(asked, FinalSymlink.Followed) : "";
         // As Go's filepath.Base: "/dir/." is ".", the content of dir, while "/dir" and "/dir/" are dir itself.
         var name = asked.TrimEnd('/') is { Length: > 0 } bare ? bare[(bare.LastIndexOf('/') + 1)..] : "/";

@@ -25,9 +25,10 @@ internal static class ContainerRoot
 {
     /// <param name="lowers">Its image's layers, the topmost first.</param>
     /// <param name="mounts">Binds, in the order of their depth.</param>
+    /// <param name="workingDirectory">Created if it is missing, as the first start would do.</param>
     internal static PrivateMounts Mount(
-        ContainerDirectory directory, ImmutableArray<string> lowers, ImmutableArray<OciMount> mounts, RootWriteMode changes) =>
-            PrivateMounts.Make(() =>
+        ContainerDirectory directory, ImmutableArray<string> lowers, ImmutableArray<OciMount> mounts, RootWriteMode changes,
+        string? workingDirectory = null) => PrivateMounts.Make(() =>
     {
         var (root, upper, work) = (directory.Merged, directory.Upper, directory.Work);
         if (changes == RootWriteMode.Lost)
@@ -42,6 +43,8 @@ internal static class ContainerRoot
         new OverlayMount(lowers.IsEmpty ? [directory.MakeEmpty()] : lowers, upper, work).Mount(root);
         var opened = FileOps.OpenDirectory(root);
         var paths = new RootedPaths(opened);
+        if (!string.IsNullOrEmpty(workingDirectory))
+            TryCreate(paths, paths.Resolve(workingDirectory, FinalSymlink.Followed), isDirectory: true); // else the start reports it
         foreach (var mount in mounts)
             Bind(paths, mount);
         if (changes == RootWriteMode.Refused)
@@ -63,21 +66,30 @@ internal static class ContainerRoot
     private static SafeFileHandle OpenMountPoint(RootedPaths paths, string destination, bool isDirectory)
     {
         var path = paths.Resolve(destination, FinalSymlink.Followed);
+        if (!TryCreate(paths, path, isDirectory))
+            throw new IOException($"cannot mount {destination}: its parent is not a directory");
+        return FileOps.FindInRoot(paths.Root, path, FinalSymlink.Kept) ?? throw new IOException(
+            $"cannot mount {destination}: it was just removed");
+    }
+
+    /// <summary>Creates the missing parts of a resolved path. False if one of its parents is not a directory.</summary>
+    private static bool TryCreate(RootedPaths paths, string path, bool isDirectory)
+    {
         var parts = path.Split('/', StringSplitOptions.RemoveEmptyEntries);
         for (var i = 1; i <= parts.Length; i++)
         {
             var at = string.Join('/', parts[..i]);
             if (paths.Status(at) is not null)
                 continue;
-            using var parent = paths.Parent(at, out var leaf) ?? throw new IOException(
-                $"cannot mount {destination}: its parent is not a directory");
+            using var parent = paths.Parent(at, out var leaf);
+            if (parent is null)
+                return false;
             if (i < parts.Length || isDirectory)
                 FileOps.MakeDirectory(parent, leaf, 0x1ed);
             else
                 FileOps.CreateFile(parent, leaf, 0x1a4).Dispose();
         }
 
-        return FileOps.FindInRoot(paths.Root, path, FinalSymlink.Kept) ?? throw new IOException(
-            $"cannot mount {destination}: it was just removed");
+        return true;
     }
 }

@@ -61,7 +61,8 @@ internal sealed class RootAccess(ContainerServices services, RecordedContainer r
             var mounts = await Task.Run(
                 () => ContainerRoot.Mount(
                     recorded.Directory, layers.LowerDirs, binds,
-                    !write ? RootWriteMode.Lost : container.HostConfig.ReadonlyRootfs ? RootWriteMode.Refused : RootWriteMode.Kept));
+                    !write ? RootWriteMode.Lost : container.HostConfig.ReadonlyRootfs ? RootWriteMode.Refused : RootWriteMode.Kept,
+                    recorded.State.Status == ContainerStatus.Created ? container.Config.WorkingDir : null));
             return new OpenedRoot(mounts.Root, mounts, DropAsync);
         }
         catch (VolumeException e)

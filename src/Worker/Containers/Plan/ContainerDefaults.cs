@@ -30,6 +30,7 @@ public sealed record ContainerDefaults
         Dns = host.Dns.Count > 0 ? host.Dns : Dns,
         DnsOptions = host.DnsOptions.Count > 0 ? host.DnsOptions : DnsOptions,
         DnsSearch = host.DnsSearch.Count > 0 ? host.DnsSearch : DnsSearch,
+        PidsLimit = host.PidsLimit > 0 ? host.PidsLimit : null, // stock clients send 0 for no limit
         Init = host.Init ?? (Init ? true : null),
         SecurityOpt = NoNewPrivileges && !host.SecurityOpt.Any(ContainerSecurityPlan.IsAboutPrivileges)
             ? [.. host.SecurityOpt, ContainerSecurityPlan.NoNew]

@@ -18,6 +18,9 @@ internal sealed record ContainerNetworkPlan
 {
     internal const string DefaultNetwork = "bridge";
 
+    /// <summary>A shorter prefix could be the name of a cluster's network that this host does not have yet, such as <c>db</c>.</summary>
+    private const int MinIdPrefix = 8;
+
     private static readonly IPNetwork LinkLocalRange = new(new IPAddress([169, 254, 0, 0]), 16);
 
     /// <summary>The container uses the host's own network and gets no sandbox.</summary>
@@ -88,9 +91,7 @@ internal sealed record ContainerNetworkPlan
 
         var asked = new List<(string Reference, EndpointSettings? Settings)>();
         var given = networking?.EndpointsConfig ?? new Dictionary<string, EndpointSettings?>();
-        var first = Find(mode, networks);
-        var firstKey = given.Keys.FirstOrDefault(
-            k => k == mode || (k == "default" && mode == DefaultNetwork) || (first is not null && (k == first.Id || k == first.Name)));
+        var firstKey = KeyOf(mode, given.Keys, networks);
         var settings = firstKey is null ? null : given[firstKey];
         // SDKs name the links of a container in its host config also on networks where the endpoint has them.
         if (mode != DefaultNetwork && host.Links.Count > 0 && settings is not { Links.Count: > 0 })
@@ -168,7 +169,7 @@ internal sealed record ContainerNetworkPlan
             if (Find(reference, networks) is { } network)
                 endpoints.Add(Endpoint(network, settings, names, problems));
             else
-                problems.Add(new Problem("NetworkingConfig", $"network {reference} not found"));
+                problems.Add(NotFound(reference));
         }
 
         return endpoints.ToImmutable();
@@ -177,7 +178,13 @@ internal sealed record ContainerNetworkPlan
     internal static HostNetwork? Find(string reference, IReadOnlyList<HostNetwork> networks) =>
         networks.FirstOrDefault(n => n.Id == reference)
         ?? networks.FirstOrDefault(n => n.Name == reference)
-        ?? (reference.Length >= 12 ? networks.FirstOrDefault(n => n.Id.StartsWith(reference, StringComparison.Ordinal)) : null);
+        ?? (reference.Length < MinIdPrefix ? null : networks.FirstOrDefault(n => n.Id.StartsWith(reference, StringComparison.Ordinal)));
+
+    /// <summary>The key of a request's endpoints that names the network of the mode; null if no key does.</summary>
+    internal static string? KeyOf(string mode, IEnumerable<string> keys, IReadOnlyList<HostNetwork> networks) =>
+        keys.FirstOrDefault(key => NameOf(key) == mode || (Find(mode, networks) is { } first && Find(key, networks)?.Id == first.Id));
+
+    internal static Problem NotFound(string reference) => new("NetworkingConfig", $"network {reference} not found");
 
     private static IPAddress? Address(EndpointSettings? settings, List<Problem> problems)
     {

@@ -9,6 +9,9 @@ namespace Orchestrator.Worker.Containers.Plan;
 /// <param name="Change">What changes for the running container; null: nothing.</param>
 internal sealed record ContainerUpdatePlan(HostConfig Next, OciResources? Change)
 {
+    /// <summary>The field of the problem that a valid policy conflicts with the container's other settings.</summary>
+    internal const string RestartPolicyField = "RestartPolicy";
+
     /// <param name="request">The requested changes. Values that are 0, null or empty change nothing.</param>
     /// <param name="warnings">Receives a warning for each limit that this host cannot enforce.</param>
     internal static ContainerUpdatePlan Build(
@@ -53,7 +56,7 @@ internal sealed record ContainerUpdatePlan(HostConfig Next, OciResources? Change
         if (request is { Memory: > 0, MemorySwap: 0 } && host.MemorySwap > 0 && request.Memory > host.MemorySwap)
             Refuse("Memory", "Memory limit should be smaller than already set memoryswap limit, update the memoryswap at the same time");
         if (host.AutoRemove && request.RestartPolicy is { Name: not ("" or "no") })
-            Refuse("RestartPolicy", "Restart policy cannot be updated because AutoRemove is enabled for the container");
+            Refuse(RestartPolicyField, "Restart policy cannot be updated because AutoRemove is enabled for the container");
     }
 
     /// <summary>Values that depend on each other are sent together: quota and period, memory and swap.</summary>

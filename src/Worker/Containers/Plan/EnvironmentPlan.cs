@@ -21,6 +21,7 @@ internal static class EnvironmentPlan
         if (terminal)
             own.Add("TERM=xterm");
         var merged = Replace(own, configured);
+        merged.Remove("HOME="); // as with runc, an empty value counts as none
         if (!merged.Exists(v => NameOf(v) == "HOME"))
             merged.Add("HOME=" + home);
         return [.. merged];

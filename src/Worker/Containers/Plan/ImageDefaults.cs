@@ -40,7 +40,7 @@ internal static class ImageDefaults
             Image = asked.Image,
             Volumes = asked.Volumes.Keys.Concat(image.Volumes?.Keys ?? []).Distinct(StringComparer.Ordinal)
                 .ToDictionary(v => v, _ => new EmptyObject(), StringComparer.Ordinal),
-            WorkingDir = string.IsNullOrEmpty(asked.WorkingDir) ? image.WorkingDir : asked.WorkingDir,
+            WorkingDir = WithoutFinalSlash(string.IsNullOrEmpty(asked.WorkingDir) ? image.WorkingDir : asked.WorkingDir),
             Entrypoint = entrypoint,
             NetworkDisabled = asked.NetworkDisabled,
             Labels = MergeLabels(asked.Labels, image.Labels),
@@ -49,6 +49,8 @@ internal static class ImageDefaults
             Shell = asked.Shell ?? Read(image.Shell),
         };
     }
+
+    private static string? WithoutFinalSlash(string? path) => path?.TrimEnd('/') is { Length: > 0 } trimmed ? trimmed : path;
 
     /// <summary>The request's variables first, then the image's that it does not name: the order Docker shows.</summary>
     private static List<string> MergeEnv(IReadOnlyList<string> asked, IReadOnlyList<string> image)

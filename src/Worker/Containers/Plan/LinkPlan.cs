@@ -46,7 +46,8 @@ internal static class LinkPlan
         var mode = ContainerNetworkPlan.NameOf(host.NetworkMode);
         if (host.Links.Count > 0 && (mode == NamespaceModes.Host || NamespaceModes.ContainerOf(mode) is not null))
         {
-            problems.Add(new Problem(Field, $"conflicting options: {(mode == NamespaceModes.Host ? "host" : "container")} type networking can't be used with links. This would result in undefined behavior"));
+            var kind = mode == NamespaceModes.Host ? "host type networking" : "container type network";
+            problems.Add(new(Field, $"conflicting options: {kind} can't be used with links. This would result in undefined behavior"));
             return [];
         }
 
@@ -61,9 +62,7 @@ internal static class LinkPlan
                 Refuse(i, $"could not get container for {name}: No such container: {name}");
             else if (target.Container.HostConfig.NetworkMode == NamespaceModes.Host)
                 Refuse(i, "conflicting options: host type networking can't be used with links. This would result in undefined behavior");
-            else if (links.Any(l => l.Alias == alias))
-                Refuse(i, $"the alias '{alias}' is used for two links");
-            else
+            else if (!links.Exists(l => l.Alias == alias)) // as in Docker, the first link keeps an alias
                 links.Add(new StoredLink(target.Id, alias));
         }
 

@@ -133,7 +133,7 @@ internal sealed record MountPlan
         VolumeRequestPlan.CheckName(parts[0], where, problems);
         var options = parts.Length == 3 ? parts[2].Split(',') : [];
         if (options.Any(o => o is not ("ro" or "readonly" or "rw" or "z" or "Z" or "nocopy")))
-            problems.Add(new Problem(where, $"invalid mode: {parts[2]}"));
+            problems.Add(new Problem(where, $"invalid mount config for type \"volume\": invalid mode: {parts[2]}"));
         volumes.Add(new VolumeMountRequest
         {
             Name = parts[0],
@@ -156,7 +156,7 @@ internal sealed record MountPlan
         if (options?.Subpath is { Length: > 0 } subpath && (subpath.StartsWith('/') || subpath.Split('/').Contains("..")))
             problems.Add(
                 new Problem(
-                    where, $"invalid mount config for type \"volume\": subpath '{subpath}' must be a relative path within the volume"));
+                    where, $"invalid mount config for type \"volume\": '{subpath}': subpath must be a relative path within the volume"));
         volumes.Add(new VolumeMountRequest
         {
             Name = mount.Source ?? "",
@@ -175,7 +175,10 @@ internal sealed record MountPlan
         Mount mount, string where, List<(OciMount, BindSource?, MountPoint)> found, List<VolumeMountRequest> volumes,
         List<Problem> problems)
     {
-        if (!CheckTarget(mount.Target, where, problems))
+        var missing = mount.Target.Length == 0 ? "Target" : mount.Type == "bind" && string.IsNullOrEmpty(mount.Source) ? "Source" : null;
+        if (missing is not null)
+            problems.Add(new Problem(where, $"invalid mount config for type \"{mount.Type}\": field {missing} must not be empty"));
+        if (missing is not null || !CheckTarget(mount.Target, where, problems))
             return;
         switch (mount.Type)
         {
@@ -218,7 +221,7 @@ internal sealed record MountPlan
                 AddVolume(mount, where, volumes, problems);
                 break;
             default:
-                problems.Add(new Problem(where, $"invalid mount type '{mount.Type}' for {mount.Target}: use bind, volume or tmpfs"));
+                problems.Add(new Problem(where, $"mount type unknown: '{mount.Type}' for {mount.Target}: use bind, volume or tmpfs"));
                 break;
         }
     }

@@ -26,7 +26,7 @@ internal sealed record NamespaceJoinPlan
         var ipcMode = ipc is null ? "" : NamespaceModes.From(ipc.Container.HostConfig).Ipc;
         if (ipc is not null && ipcMode is not (NamespaceModes.Shareable or NamespaceModes.Host))
             throw new InvalidContainerException(
-                "HostConfig.IpcMode", $"cannot join IPC of a non-shareable container {ipc.Id[..12]}: make that one with --ipc=shareable");
+                "HostConfig.IpcMode", $"container {ipc.Id[..12]} has non-shareable IPC: create it with --ipc=shareable");
         return new NamespaceJoinPlan
         {
             NetnsPath = network is null ? null : $"/proc/{network.State.Pid}/ns/net",
@@ -43,6 +43,8 @@ internal sealed record NamespaceJoinPlan
             var other = NamespaceModes.Find(container, reference, find) ?? throw Refused(field, $"No such container: {reference}");
             if (other.Id == container.Id)
                 throw Refused(field, $"cannot join own {what}");
+            if (!other.IsRunning && field == "PidMode")
+                throw Refused(field, $"failed to join {what}: container {reference} is not running");
             if (!other.IsRunning)
                 throw Refused(field, $"cannot join {what} of a non running container: {reference}");
             if (other.Container.Remap != container.Remap)

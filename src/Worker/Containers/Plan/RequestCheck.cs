@@ -27,10 +27,12 @@ internal static partial class RequestCheck
             Refuse("StopSignal", $"Invalid signal: {config.StopSignal}");
         foreach (var volume in config.Volumes.Keys.Where(v => !v.StartsWith('/') || MountPlan.Clean(v) == "/"))
             Refuse("Volumes", $"invalid volume '{volume}': it must be an absolute path of the container, and not /");
-        problems.AddRange(HealthValidation.Check(config.Healthcheck, "Healthcheck"));
+        problems.AddRange(HealthValidation.Check(config.Healthcheck, "Healthcheck", minimum: "1ms"));
         if (config.NetworkDisabled == true && host.PortBindings.Count > 0)
             Refuse("NetworkDisabled", "a container without network cannot publish ports");
 
+        if (host.ShmSize < 0)
+            Refuse("HostConfig.ShmSize", "SHM size can not be less than 0");
         ConsoleSizes.Check(host.ConsoleSize, "HostConfig.ConsoleSize", problems);
         ResourcePlan.Check(host, facts, problems);
         ContainerRestartPlan.Check(host.RestartPolicy, host.AutoRemove, problems);

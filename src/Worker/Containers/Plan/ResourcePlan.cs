@@ -42,7 +42,7 @@ public static class ResourcePlan
         if (host.Memory > 0 && host.MemoryReservation > host.Memory)
             Refuse("MemoryReservation", "Minimum memory limit can not be less than memory reservation limit, see usage");
         if (host.NanoCpus > 0 && (host.CpuQuota > 0 || host.CpuPeriod > 0))
-            Refuse("NanoCpus", "Conflicting options: Nano CPUs and CPU Period/Quota cannot both be set");
+            Refuse("NanoCpus", $"Conflicting options: Nano CPUs and CPU {(host.CpuPeriod > 0 ? "Period" : "Quota")} cannot both be set");
         if (host.NanoCpus < 0 || host.NanoCpus > facts.Cpus * 1_000_000_000L || host.NanoCpus is > 0 and < 10_000_000)
             Refuse("NanoCpus", $"range of CPUs is from 0.01 to {facts.Cpus}.00, as there are only {facts.Cpus} CPUs available");
         if (host.CpuPeriod != 0 && host.CpuPeriod is < 1000 or > 1_000_000)

@@ -25,7 +25,7 @@ internal sealed record UserPlan(OciUser Ids, string Home)
                 "User", $"the image's /etc/passwd gives user {entry[0]} the id '{entry[2]}'");
         else if (userPart.Length > 0)
             uid = Number(userPart) ?? throw new InvalidContainerException(
-                "User", $"unable to find user {userPart}: no matching entries in passwd file");
+                "User", OutOfRange(userPart) ?? $"unable to find user {userPart}: no matching entries in passwd file");
 
         var gid = groupPart.Length > 0 ? Group(groupPart, group) : entry is null ? 0 : Number(entry[3]) ?? 0;
         // If a group is given, the user's other groups are ignored.
@@ -43,7 +43,8 @@ internal sealed record UserPlan(OciUser Ids, string Home)
     {
         var entry = Entries(group, 4).FirstOrDefault(e => e[0] == text);
         return (entry is null ? Number(text) : Number(entry[2]))
-            ?? throw new InvalidContainerException("User", $"unable to find group {text}: no matching entries in group file");
+            ?? throw new InvalidContainerException(
+                "User", OutOfRange(text) ?? $"unable to find group {text}: no matching entries in group file");
     }
 
     /// <summary>Lines with too few fields are accepted, as in runc; the missing fields are empty.</summary>
@@ -53,6 +54,12 @@ internal sealed record UserPlan(OciUser Ids, string Home)
         where trimmed.Length > 0 && trimmed[0] != '#'
         let parts = trimmed.Split(':')
         select parts.Length >= fields ? parts : [.. parts, .. Enumerable.Repeat("", fields - parts.Length)];
+
+    /// <summary>The error for a text that is a number, but no id.</summary>
+    private static string? OutOfRange(string text) =>
+        long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _)
+            ? $"invalid id {text}: uids and gids must be in range 0-{int.MaxValue}"
+            : null;
 
     private static uint? Number(string text) =>
         uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number <= int.MaxValue ? number : null;

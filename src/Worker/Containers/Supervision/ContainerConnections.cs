@@ -23,7 +23,8 @@ internal sealed class ContainerConnections(
         if (problems.Count > 0 || joined is not var (next, endpoint))
             throw new InvalidContainerException(problems);
         if (CurrentEndpoint(e => e.NetworkId == endpoint.NetworkId) is not null)
-            throw new ContainerConflictException($"endpoint with name {container.Name} already exists in network {network}");
+            throw new ContainerConflictException(
+                $"endpoint with name {container.Name} already exists in network {network}: it is already attached to network {network}");
         await RewireAsync(next, () => JoinAsync(endpoint));
     }
 

@@ -58,6 +58,8 @@ internal sealed class ContainerProcesses(ContainerServices services, RecordedCon
         var problems = new List<Problem>();
         var warnings = new List<string>();
         var plan = ContainerUpdatePlan.Build(recorded.Container.HostConfig, request, services.Facts, problems, warnings);
+        if (problems is [{ Where: ContainerUpdatePlan.RestartPolicyField } conflict])
+            throw new ContainerConflictException(conflict.Message);
         if (problems.Count > 0)
             throw new InvalidContainerException(problems);
         // The kernel first: a recorded limit that the kernel refuses would prevent the next start.

@@ -67,9 +67,9 @@ internal sealed class ArchiveLoader(ImageStorage content, IProgress<ProgressMess
         if (Digests.IsValid(promised) && promised != id)
             throw ImageException.Bad($"the archive's config {listed.Config} does not match its name: its digest is {id}");
         var document = ArchiveIndex.Parse(config, listed.Config, ImageJson.Default.ImageDocument);
-        if (document.Rootfs.DiffIds.Length != listed.Layers.Length)
+        if (document.Rootfs.DiffIds.Length != listed.Layers.Count)
             throw ImageException.Bad(
-                $"the archive lists {listed.Layers.Length} layers for {listed.Config}, which has {document.Rootfs.DiffIds.Length}");
+                $"the archive lists {listed.Layers.Count} layers for {listed.Config}, which has {document.Rootfs.DiffIds.Length}");
         var layers = listed.Layers.Select((file, i) => TakeLayer(archive, file, document.Rootfs.DiffIds[i]));
         return (content.Write(config, document, [.. layers], scope), names);
     }

@@ -28,13 +28,10 @@ internal sealed class RootfsImporter(ImageStorage content, OciPlatform platform)
     {
         using var file = spool.Open();
         var tar = new TarScanner(file);
-        var entries = 0;
         while (tar.Next() is not null)
-            entries++;
+            continue; // only the end matters
         if (!tar.SawEnd)
             throw ImageException.Bad("the root file system is truncated: the tar's end marker is missing");
-        if (entries == 0)
-            throw ImageException.Bad("the root file system's tar is empty");
         file.Position = 0;
         var layer = content.Blobs.Put(file, null, scope);
         var document = new ImageDocument

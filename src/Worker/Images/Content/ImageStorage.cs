@@ -124,7 +124,8 @@ internal sealed class ImageStorage(
             return names == state.Names && all == state.Images ? state : new(names, all);
         });
 
-    internal void PublishEvent(string action, string id, string name) => onEvent(new(action, id, name, Now));
+    internal void PublishEvent(string action, string id, string name) =>
+        onEvent(new(action, id, name, Now) { Labels = Catalog.State.Images.GetValueOrDefault(id)?.Here.Document.Config?.Labels });
 
     /// <summary>Every image, newest first.</summary>
     internal ImmutableArray<ImageRecord> List()

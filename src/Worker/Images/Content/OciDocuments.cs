@@ -87,7 +87,7 @@ internal sealed record DockerArchiveImage
 {
     public string Config { get; init => field = value ?? ""; } = "";
     public ImmutableArray<string>? RepoTags { get; init; }
-    public ImmutableArray<string> Layers { get => field.IsDefault ? [] : field; init; } = [];
+    public IReadOnlyList<string> Layers { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>JSON of the documents in archives and in the content store.</summary>

@@ -21,7 +21,7 @@ internal static class PortChoice
                 throw new NetworkException(
                     $"container {request.Hostname}: host address {port.HostIp}: publishing on an IPv6 address is not supported yet");
             if (!port.IsRange && publishedBy(port.Protocol, port.HostIp, port.HostPort) is { } reason)
-                throw new NetworkException(reason);
+                throw new NetworkException(request.IsTask ? reason : $"{reason}: port is already allocated"); // clients match these words
         }
     }
 

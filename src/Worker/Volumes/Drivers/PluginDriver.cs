@@ -37,6 +37,20 @@ internal sealed class PluginDriver(PluginHost plugins, ILogger log) : IVolumeDri
         });
     }
 
+    /// <summary>Whether the plugin responds, and does not have the volume.</summary>
+    internal async Task<bool> IsGoneAsync(StoredVolume volume)
+    {
+        try
+        {
+            var plugin = new VolumePlugin(await plugins.GetNowAsync(volume.Driver, VolumePlugin.Kind, CancellationToken.None));
+            return await plugin.FindAsync(volume.Name) is null;
+        }
+        catch (PluginException)
+        {
+            return false; // a plugin that is down may still have it
+        }
+    }
+
     public async Task RemoveAsync(VolumeEntry entry)
     {
         var name = entry.Volume!.Name;

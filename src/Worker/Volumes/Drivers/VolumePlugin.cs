@@ -69,7 +69,9 @@ internal sealed class VolumePlugin(Plugin plugin, TimeSpan? limit = null)
     internal async Task<ImmutableArray<PluginVolume>> ListAsync() =>
         [.. ((await CallAsync(List, NoRequest.Value)).Volumes ?? []).OfType<PluginVolume>().Where(volume => volume.Name.Length > 0)];
 
-    internal async Task<string> ScopeAsync()
+    internal async Task<string> ScopeAsync() => plugin.VolumeScope ??= await AskScopeAsync();
+
+    private async Task<string> AskScopeAsync()
     {
         try
         {

@@ -57,7 +57,7 @@ public sealed class DockerfileTests
         Assert.Equal(
             [
                 "1:1: RUN before the first FROM (only ARG is allowed there)",
-                "2:11: invalid name for a build stage: \"1x\" (a letter first, then letters, digits, _ . -)",
+                "2:11: invalid name for build stage: \"1x\" (a letter first, then letters, digits, _ . -)",
                 "3:1: unknown instruction: COPPY (did you mean COPY?)",
                 "4:1: COPY requires at least two arguments, but only one was provided. Destination could not be determined",
                 "5:10: syntax error: bad substitution in ${c",
@@ -70,7 +70,7 @@ public sealed class DockerfileTests
                 "12:1: unknown type \"MAYBE\" in HEALTHCHECK (try CMD or NONE)",
                 "13:8: invalid port: 0 (a number from 1 to 65535 or a range, with /tcp, /udp or /sctp)",
                 "13:10: invalid port: 80/icmp (a number from 1 to 65535 or a range, with /tcp, /udp or /sctp)",
-                "14:1: SHELL requires the arguments in JSON form: SHELL [\"/bin/sh\", \"-c\"]",
+                "14:1: SHELL requires the arguments to be in JSON form: SHELL [\"/bin/sh\", \"-c\"]",
                 "15:5: RUN --mount=type=cach,target=/x: unsupported mount type \"cach\" (did you mean cache?)",
                 "16:5: invalid network mode \"lan\" in RUN --network (default, none or host)",
                 "17:6: unknown flag: COPY --frm (did you mean --from?)",

@@ -251,10 +251,9 @@ public sealed class ContainerHostTests
             Request(new HostConfig
             {
                 Memory = 1000, NanoCpus = 99_000_000_000, Binds = ["da/ta:/x"], CapAdd = ["FLY"], PidMode = "nobody",
-                NetworkMode = "nowhere",
             }),
             null, None));
-        Assert.Equal(6, refused.Problems.Count);
+        Assert.Equal(5, refused.Problems.Count);
         await Assert.ThrowsAsync<ImageException>(
             () => host.Containers.CreateAsync(new ContainerCreateRequest { Image = "missing:1" }, null, None));
         Assert.Empty(host.Containers.Snapshots());

@@ -46,7 +46,7 @@ public sealed class ExecHostTests
                 .Inspect() is { Running: true, Pid: 4000, ProcessConfig: { Entrypoint: "sh", Arguments: ["-c", "exit 3"] } });
         execs[0].End(3);
         await exec.Done;
-        Assert.True(host.Containers.Execs.Find(made).Inspect() is { Running: false, ExitCode: 3, Pid: 0, CanRemove: true });
+        Assert.True(host.Containers.Execs.Find(made).Inspect() is { Running: false, ExitCode: 3, Pid: 4000, CanRemove: true });
         Assert.Null(host.Containers.Inspect("web").ExecIds);
         Assert.False(execs[0].Disposed); // the reader of its output has not finished
         exec.Release();
@@ -135,7 +135,9 @@ public sealed class ExecHostTests
         host.Runtime.Exit(id, 0);
         await host.Containers.WaitAsync("web", WaitCondition.NotRunning, None);
         Assert.Throws<ContainerConflictException>(() => host.Containers.Execs.Create("web", Request("ls")));
-        Assert.Throws<ContainerConflictException>(() => host.Containers.Execs.Begin(late));
+        Assert.Throws<ExecNotFoundException>(() => host.Containers.Execs.Begin(late));
+        await host.Containers.StartAsync("web", None);
+        Assert.Throws<ExecNotFoundException>(() => host.Containers.Execs.Begin(late));
         await host.Containers.RemoveAsync("web", new(), None);
         Assert.Throws<ExecNotFoundException>(() => host.Containers.Execs.Find(late).Inspect());
     }

@@ -57,7 +57,7 @@ public sealed class NamespaceJoinPlanTests
     [Theory]
     [InlineData("container:nobody", "No such container: nobody")]
     [InlineData("container:self", "cannot join own PID namespace")]
-    [InlineData("container:ended", "cannot join PID namespace of a non running container: ended")]
+    [InlineData("container:ended", "failed to join PID namespace: container ended is not running")]
     public void A_container_that_cannot_be_joined_is_refused_with_the_reason(string mode, string reason)
     {
         Add("self", 10, new HostConfig());

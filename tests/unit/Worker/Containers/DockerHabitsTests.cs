@@ -1,0 +1,140 @@
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Worker.Api;
+using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Network;
+
+namespace Orchestrator.Tests.Unit.Worker.Containers;
+
+/// <summary>Requests that programs written for Docker make, and the results that they expect.</summary>
+public sealed class DockerHabitsTests
+{
+    private const string Mac = "02:00:00:aa:bb:cc";
+    private static readonly CancellationToken None = CancellationToken.None;
+    private static readonly HostNetwork Lan = new() { Id = "0123456789abcdef", Name = "lan" };
+
+    private static ContainerCreateRequest Request(HostConfig? host = null) => new() { Image = "app:1", HostConfig = host };
+
+    [Fact]
+    public async Task A_kill_ends_a_crash_loop_and_the_wait_for_it()
+    {
+        await using var host = await new FakeHost().StartAsync();
+        var made = await host.Containers.CreateAsync(Request(new() { RestartPolicy = new() { Name = "always" } }), "web", None);
+        await host.Containers.StartAsync("web", None);
+        host.Runtime.Refusal = new("the program is gone"); // so that it never runs when the kill comes
+        host.Runtime.Exit(made.Id, 1);
+        await FakeHost.UntilAsync(() => host.Containers.Inspect("web").State.Restarting, "it waits for its restart");
+        var ended = host.Containers.WaitAsync("web", WaitCondition.NotRunning, None);
+
+        await host.Containers.KillAsync("web", "HUP", None);
+        Assert.False(host.Containers.TryFind("web")!.State.StoppedByUser);
+        await host.Containers.KillAsync("web", null, None);
+
+        await ended;
+        Assert.Equal(ContainerRunState.Exited, host.Containers.Inspect("web").State.Status);
+    }
+
+    [Theory]
+    [InlineData("default")]
+    [InlineData("lan")]
+    [InlineData("0123456789")]
+    public async Task The_container_wide_MAC_address_goes_to_the_network_of_the_mode(string mode)
+    {
+        await using var host = await new FakeHost().StartAsync();
+        await host.Networks.EnsureNetworkAsync(Lan, None);
+        var made = await host.Containers.CreateAsync(Request(new() { NetworkMode = mode }) with { MacAddress = Mac }, "web", None);
+
+        await host.Containers.StartAsync("web", None);
+
+        Assert.Equal("020000AABBCC", host.Networks.Attached[made.Id].Endpoints.Single().Mac?.ToString());
+    }
+
+    [Fact]
+    public async Task Two_MAC_addresses_for_one_interface_are_refused()
+    {
+        await using var host = await new FakeHost().StartAsync();
+        var endpoints = new Dictionary<string, EndpointSettings?>(StringComparer.Ordinal) { ["bridge"] = new() { MacAddress = Mac } };
+        var request = Request() with { NetworkingConfig = new() { EndpointsConfig = endpoints } };
+
+        await Assert.ThrowsAsync<InvalidContainerException>(
+            () => host.Containers.CreateAsync(request with { MacAddress = "02:00:00:00:00:01" }, "web", None));
+        await host.Containers.CreateAsync(request with { MacAddress = Mac }, "web", None);
+
+        Assert.Equal(Mac, host.Containers.Inspect("web").Config.MacAddress);
+    }
+
+    [Fact]
+    public async Task A_network_may_be_created_after_its_container()
+    {
+        await using var host = await new FakeHost().StartAsync();
+        var made = await host.Containers.CreateAsync(Request(new() { NetworkMode = "lan" }), "web", None);
+
+        Assert.Equal(["network lan not found: create it before the container starts"], made.Warnings);
+        var refused = await Assert.ThrowsAsync<ContainerStartException>(() => host.Containers.StartAsync("web", None));
+        Assert.Equal("network lan not found", refused.Message);
+        await host.Networks.EnsureNetworkAsync(Lan, None);
+        Assert.True(await host.Containers.StartAsync("web", None));
+    }
+
+    [Fact]
+    public async Task The_owner_of_a_joined_network_may_be_created_later_but_not_that_of_joined_processes()
+    {
+        await using var host = await new FakeHost().StartAsync();
+        await Assert.ThrowsAsync<InvalidContainerException>(
+            () => host.Containers.CreateAsync(Request(new() { PidMode = "container:vpn" }), "web", None));
+        await host.Containers.CreateAsync(Request(new() { NetworkMode = "container:vpn" }), "web", None);
+        await host.Containers.CreateAsync(Request(), "vpn", None);
+
+        await host.Containers.StartAsync("vpn", None);
+
+        Assert.True(await host.Containers.StartAsync("web", None));
+    }
+
+    [Fact]
+    public async Task A_removed_limit_of_processes_is_shown_as_zero_and_older_clients_remove_none()
+    {
+        await using var host = await new FakeHost().StartAsync();
+        await host.Containers.CreateAsync(Request(new() { PidsLimit = 20 }), "web", None);
+
+        await host.Containers.UpdateAsync("web", OlderClients.Read(new() { PidsLimit = 0 }, new(1, 39)), None);
+        Assert.Equal(20, host.Containers.Inspect("web").HostConfig.PidsLimit);
+        await host.Containers.UpdateAsync("web", OlderClients.Read(new() { PidsLimit = -1 }, new(1, 40)), None);
+        Assert.Equal(0, host.Containers.Inspect("web").HostConfig.PidsLimit);
+    }
+
+    [Fact]
+    public async Task Older_clients_find_the_short_id_among_the_aliases()
+    {
+        await using var host = await new FakeHost().StartAsync();
+        await host.Networks.EnsureNetworkAsync(Lan, None);
+        var made = await host.Containers.CreateAsync(Request(), "web", None);
+        await host.Containers.ConnectAsync("web", "lan", new() { Aliases = ["api"] }, None);
+
+        IReadOnlyList<string> Aliases(int minor, string network) =>
+            OlderClients.Show(host.Containers.Inspect("web"), new(1, minor)).NetworkSettings.Networks[network].Aliases;
+
+        Assert.Equal(["api", made.Id[..12]], Aliases(44, "lan"));
+        Assert.Equal(["api"], Aliases(45, "lan"));
+        Assert.Empty(Aliases(44, "bridge"));
+    }
+
+    [Fact]
+    public async Task A_restart_policy_for_a_container_that_removes_itself_is_a_conflict()
+    {
+        await using var host = await new FakeHost().StartAsync();
+        await host.Containers.CreateAsync(Request(new() { AutoRemove = true }), "web", None);
+
+        await Assert.ThrowsAsync<ContainerConflictException>(
+            () => host.Containers.UpdateAsync("web", new() { RestartPolicy = new() { Name = "always" } }, None));
+    }
+
+    [Fact]
+    public async Task A_negative_size_of_shared_memory_is_refused()
+    {
+        await using var host = await new FakeHost().StartAsync();
+
+        var refused = await Assert.ThrowsAsync<InvalidContainerException>(
+            () => host.Containers.CreateAsync(Request(new() { ShmSize = -1 }), "web", None));
+
+        Assert.Equal("HostConfig.ShmSize", refused.Problems.Single().Where);
+    }
+}
