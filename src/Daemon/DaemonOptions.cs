@@ -75,6 +75,8 @@ public sealed record DaemonOptions
     /// <summary>The settings of the default network's bridge.</summary>
     public BridgeSettings DefaultBridge { get; init; } = new();
 
+    public DefaultNetworkOptions DefaultNetwork { get; init; } = new();
+
     /// <summary><c>debug</c>, <c>info</c>, <c>warn</c>, <c>error</c> or <c>fatal</c>.</summary>
     public string LogLevel { get; init; } = "info";
 
@@ -103,6 +105,8 @@ public sealed record DaemonOptions
 
     /// <summary>Further settings of containers that do not have their own.</summary>
     public ContainerDefaults Defaults { get; init; } = new();
+
+    public ContainerOptions Containers { get; init; } = new();
 
     /// <summary>
     /// Registries that need no valid certificate and may use plain HTTP, each <c>HOST[:PORT]</c> or a range of addresses.

@@ -363,7 +363,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
             logs.CreateLogger<WorkerHost>().NotRecovered(failure);
         if (epoch.TryRead() is null)
             epoch.MoveTo(await VersionInForceAsync(stop) + 1);
-        await DefaultNetwork.EnsureAsync(networks, options, stop);
+        Conditions.Set(ConditionTypes.SettingsNotApplied, "default network", await DefaultNetwork.EnsureAsync(networks, options, stop));
         await Plugins.RecoverAsync(); // before the containers, which may need their volumes
         loops.Start("container exits", WatchAsync, LoopFailurePolicy.Restart);
         loops.Start("managed plugins", Plugins.WatchAsync, LoopFailurePolicy.Restart);

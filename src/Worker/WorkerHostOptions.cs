@@ -35,6 +35,12 @@ public sealed record WorkerHostOptions
     /// <summary>The settings of the default network's bridge.</summary>
     public BridgeSettings DefaultBridge { get; init; } = new();
 
+    /// <summary>The addresses of the default network; null: a free range of <see cref="AddressPools"/>.</summary>
+    public Subnet? DefaultSubnet { get; init; }
+
+    /// <summary>The MTU of the default network; null: the uplink's.</summary>
+    public int? DefaultMtu { get; init; }
+
     /// <summary>The engine version that the node reports to the cluster.</summary>
     public required string EngineVersion { get; init; }
 

@@ -67,6 +67,7 @@ public static class DaemonSettings
         {
             HelpName = "ip",
         },
+        .. DefaultNetworkOptions.Settings,
         new("--icc", "icc", SettingKind.Switch, "Let the containers of the default network reach each other (default true)",
             (o, v) => o with { DefaultBridge = o.DefaultBridge with { Isolated = !IsOn(v) } }),
         new("--ip-masq", "ip-masq", SettingKind.Switch, "Enable IP masquerading for the default network (default true)",
@@ -109,6 +110,7 @@ public static class DaemonSettings
         {
             HelpName = "list",
         },
+        .. ContainerOptions.Settings,
         new("--init", "init", SettingKind.Switch, "Run an init in the container to forward signals and reap processes",
             (o, v) => o with { Defaults = o.Defaults with { Init = IsOn(v) } }),
         new("--no-new-privileges", "no-new-privileges", SettingKind.Switch, "Set no-new-privileges by default for new containers",

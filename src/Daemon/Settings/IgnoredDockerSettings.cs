@@ -23,13 +23,12 @@ internal static class IgnoredDockerSettings
 {
     private const string OwnRuntime = "orch runs every container with its own runtime";
     private const string NoContainerd = "orch does not use containerd";
-    private const string DefaultBridge = "choose the default network's addresses with default-address-pools";
+    private const string NoIpv6 = "networks of containers have IPv4 addresses";
     private const string OwnRules = "orch always sets its own packet rules";
 
     private static readonly ImmutableDictionary<string, DockerKey> all = new DockerKey[]
     {
         new("authorization-plugins", "orch has no authorization plugins, so nothing would check the requests", [], Always),
-        new("bridge", "orch always creates the default network, with a bridge of its own", [], value => value.Text == "none"),
         new("builder", "of the builder's settings, orch has the entitlements, gc.enabled and the default sizes of gc", []),
         new("default-network-opts", "set them for each network with --opt", [],
             value => value.Members.SelectMany(driver => driver.Value.Members).Any(Restricts)),
@@ -41,13 +40,11 @@ internal static class IgnoredDockerSettings
             value => value.Members.Any(m => m is { Key: "enable", Value.Kind: JsonTokenType.True })),
         new("storage-opts", "orch always uses overlay file systems, without a limit for a container's size",
             ["overlay2.override_kernel_check=true"], value => value.Items.Any(i => i.Text.Contains("size=", StringComparison.Ordinal))),
-        new("seccomp-profile", "set it for each container with --security-opt seccomp=FILE", ["builtin", "default"], Always),
         new("selinux-enabled", "orch does not label containers for SELinux", ["false"], Always),
         new("allow-direct-routing", "the host's routes decide which other machines reach a container's address", ["false"]),
         new("allow-nondistributable-artifacts", "orch pushes all layers of an image", []),
         new("api-cors-header", "Docker no longer has it either", []),
-        new("bip", DefaultBridge, []),
-        new("bip6", DefaultBridge, []),
+        new("bip6", NoIpv6, []),
         new("bridge-accept-fwmark", OwnRules, []),
         new("containerd", NoContainerd, []),
         new("containerd-namespace", NoContainerd, []),
@@ -55,27 +52,20 @@ internal static class IgnoredDockerSettings
         new("cpu-rt-period", "orch does not set real-time limits of the CPU", ["0"]),
         new("cpu-rt-runtime", "orch does not set real-time limits of the CPU", ["0"]),
         new("cri-containerd", NoContainerd, ["false"]),
-        new("default-cgroupns-mode", "set it for each container with --cgroupns", ["private"]),
-        new("default-gateway", DefaultBridge, []),
-        new("default-gateway-v6", DefaultBridge, []),
-        new("default-ipc-mode", "set it for each container with --ipc", ["private"]),
-        new("default-shm-size", "set it for each container with --shm-size", ["64M", "64m", "67108864"]),
-        new("default-stop-timeout", "set it for each container with --stop-timeout", ["10"]),
+        new("default-gateway", "the gateway of the default network is its bridge, whose address is bip", []),
+        new("default-gateway-v6", NoIpv6, []),
         new("deprecated-key-path", "Docker no longer has it either", []),
         new("exec-opts", "orch manages cgroups by itself, without systemd", ["native.cgroupdriver=cgroupfs"]),
         new("experimental", "orch has no experimental features to switch on", ["false"]),
         new("features", "orch has no features to switch on or off", []),
         new("firewall-backend", "orch sets its packet rules with nf_tables", ["nftables"]),
-        new("fixed-cidr", DefaultBridge, []),
-        new("fixed-cidr-v6", DefaultBridge, []),
-        new("host-gateway-ip", "host-gateway is the gateway of the container's network", []),
-        new("host-gateway-ips", "host-gateway is the gateway of the container's network", []),
+        new("fixed-cidr-v6", NoIpv6, []),
+        new("host-gateway-ips", "give one address with host-gateway-ip", []),
         new("init-path", "orch has its own init", []),
         new("ip-forward-no-drop", OwnRules, []),
         new("ip6tables", OwnRules, ["true"]),
-        new("ipv6", "networks of containers have IPv4 addresses", ["false"]),
+        new("ipv6", NoIpv6, ["false"]),
         new("live-restore", "containers always keep running while the daemon is down", ["true"]),
-        new("mtu", "a network takes its MTU from the host; set another one with --opt com.docker.network.driver.mtu", ["0", "1500"]),
         new("network-control-plane-mtu", "nodes find their MTU by themselves", ["0", "1500"]),
         new("network-diagnostic-port", "orch has no diagnostic server", ["0"]),
         new("node-generic-resources", "orch does not schedule by generic resources", []),

@@ -40,6 +40,8 @@ internal sealed class OptionsCheck(DaemonOptions options)
         if (options.LogFormat is not ("text" or "json"))
             Add("--log-format", $"'{options.LogFormat}' is not one of text, json");
         CheckDefaults();
+        problems.AddRange(options.DefaultNetwork.Check(options.DefaultBridge.Name));
+        problems.AddRange(options.Containers.Check());
         problems.AddRange(BackupOptions.Check(options));
         problems.AddRange(options.BuildCache.Check());
         CheckTransfers();

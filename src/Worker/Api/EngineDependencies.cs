@@ -58,6 +58,9 @@ public sealed record EngineDependencies
     /// <summary>Whether containers have their own range of user ids (<c>--userns-remap</c>).</summary>
     public bool Remapped { get; init; }
 
+    /// <summary>The seccomp profile of containers that do not name one: <c>builtin</c>, <c>unconfined</c> or a path.</summary>
+    public string SeccompProfile { get; init; } = "builtin";
+
     public AppArmorHost AppArmor { get; init; } = AppArmorHost.Disabled;
 
     public TimeProvider Time { get; init; } = TimeProvider.System;

@@ -130,7 +130,7 @@ internal sealed class SystemApi(EngineDependencies parts)
             SecurityOptions =
             [
                 .. parts.AppArmor.Confines ? ["name=apparmor"] : Array.Empty<string>(),
-                "name=seccomp,profile=builtin",
+                $"name=seccomp,profile={parts.SeccompProfile}",
                 .. parts.Remapped ? ["name=userns"] : Array.Empty<string>(),
             ],
             Warnings =

@@ -84,7 +84,8 @@ internal sealed class BuildStepRunner(ContainerServices services, string scratch
 
     private async Task<LaunchRequest> RequestAsync(BuildStep step, Sandbox? sandbox, string directory, string log, CancellationToken stop)
     {
-        var (host, hostname) = (step.Host, Hostname(step));
+        var defaults = services.Facts.Defaults;
+        var (host, hostname) = (defaults.ForStart(step.Host with { CgroupnsMode = defaults.CgroupnsMode }), Hostname(step));
         var config = new ContainerConfig { Hostname = hostname, Cmd = step.Argv, Env = step.Env, WorkingDir = step.Cwd, User = step.User };
         IPAddress[] addresses = sandbox is null ? [] : [.. sandbox.Endpoints.Select(e => e.Address)];
         var gateway = sandbox is { Endpoints: [var first, ..] } ? first.Gateway : null;

@@ -28,8 +28,9 @@ internal sealed class ContainerCreator(ContainerServices services, ContainerInde
             RequestCheck.CheckName(name);
         var image = await services.Images.ResolveAsync(request.Image, stop) ?? throw ImageException.NotFound(request.Image);
         services.Images.DemandSignature(image, request.Image);
-        var host = LogPlan.Fill(request.HostConfig ?? new HostConfig(), services.Facts.DefaultLog);
-        var config = ImageDefaults.Merge(request, image.Config);
+        var defaults = services.Facts.Defaults;
+        var host = defaults.FillModes(LogPlan.Fill(request.HostConfig ?? new HostConfig(), services.Facts.DefaultLog));
+        var config = ImageDefaults.Merge(request, image.Config) with { StopTimeout = request.StopTimeout ?? defaults.StopTimeout };
         var problems = new List<Problem>();
         RequestCheck.Check(config, host, services.Facts, problems);
         CapabilityPlan.Build(host.CapAdd, host.CapDrop, problems);
@@ -55,7 +56,7 @@ internal sealed class ContainerCreator(ContainerServices services, ContainerInde
         BindSources.Check(host, services.DockerSocket);
         BlockDevices.Find(host);
         warnings.AddRange(endpoints.Warnings);
-        host = LimitPlan.Adapt(services.Facts.Defaults.Fill(host), services.Facts.Limits, warnings);
+        host = LimitPlan.Adapt(defaults.Fill(host), services.Facts.Limits, warnings);
         var joined = new Dictionary<string, string>(StringComparer.Ordinal);
         host = NamespaceModes.ById(host, reference => index.TryFind(reference)?.Snapshot, joined);
 

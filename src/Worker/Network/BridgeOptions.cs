@@ -47,7 +47,7 @@ internal static class BridgeOptions
         string? Given(string option) => options.GetValueOrDefault(option) is { Length: > 0 } value ? value : null;
     }
 
-    private static string? Validate(string option, string value) => option switch
+    internal static string? Validate(string option, string value) => option switch
     {
         NetworkMtu.Option => NetworkMtu.Problem(value),
         Name => value.Length == 0 || IsLinkName(value, MaxNameLength)

@@ -25,4 +25,7 @@ public sealed record BridgeSettings
     /// follows.
     /// </summary>
     public string? InterfacePrefix { get; init; }
+
+    /// <summary>The reason why the text cannot be a <see cref="Name"/>; null if it can.</summary>
+    public static string? CheckName(string name) => BridgeOptions.Validate(BridgeOptions.Name, name);
 }

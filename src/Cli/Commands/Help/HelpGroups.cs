@@ -87,10 +87,10 @@ internal static class HelpGroups
     private static (string Title, string Prefixes)[] OptionHeadings(string command) => command == "daemon"
         ?
         [
+            ("Networks", "bip bridge default-addr default-address dns fixed host-gateway icc ip mtu"),
             ("API", "host group tlscacert tlscert tlskey tlsverify"),
-            ("Networks", "default-addr default-address dns"),
             ("Images and builds", "builder insecure registry max http https no-proxy"),
-            ("Containers", "cgroup default-ulimit init log-driver log-opt no-new userns"),
+            ("Containers", "cgroup default init log-driver log-opt no-new seccomp userns"),
             ("Monitoring", "debug log metrics otlp"),
             ("Backups", "backup"),
         ]

@@ -1,4 +1,5 @@
 using System.Net;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Containers.Plan;
@@ -25,11 +26,55 @@ public sealed record ContainerDefaults
     /// <summary>The host's address for published ports if neither they nor their network name one; null: every address.</summary>
     public IPAddress? HostAddress { get; init; }
 
+    /// <summary>The address that <c>host-gateway</c> stands for; null: the gateway of the container's network.</summary>
+    public string? HostGateway { get; init; }
+
+    /// <summary><c>private</c> or <c>shareable</c>; null: private.</summary>
+    public string? IpcMode { get; init; }
+
+    /// <summary><c>private</c> or <c>host</c>; null: private.</summary>
+    public string? CgroupnsMode { get; init; }
+
+    /// <summary>Bytes of /dev/shm; 0: 64 MiB.</summary>
+    public long ShmSize { get; init; }
+
+    /// <summary>The grace period of a stop in seconds; null: ten.</summary>
+    public int? StopTimeout { get; init; }
+
+    /// <summary>The text of a seccomp profile, or <c>unconfined</c>; null: the built-in profile.</summary>
+    public string? Seccomp { get; init; }
+
+    /// <summary>Finds the problems of a value for <see cref="Seccomp"/>.</summary>
+    public static IEnumerable<string> CheckSeccomp(string profile)
+    {
+        var problems = new List<Problem>();
+        ContainerSecurityPlan.Build(new ContainerDefaults { Seccomp = profile }.ForStart(new()), problems);
+        return problems.Select(problem => problem.Message);
+    }
+
+    /// <summary>Fills in the modes of namespaces, which the checks of a request depend on.</summary>
+    internal HostConfig FillModes(HostConfig host) => host with
+    {
+        IpcMode = string.IsNullOrEmpty(host.IpcMode) ? IpcMode : host.IpcMode,
+        CgroupnsMode = string.IsNullOrEmpty(host.CgroupnsMode) ? CgroupnsMode : host.CgroupnsMode,
+    };
+
+    /// <summary>Adds the settings that are not recorded with a container, so that each start gets the present ones.</summary>
+    internal HostConfig ForStart(HostConfig host) => host with
+    {
+        ExtraHosts = HostGateway is null ? host.ExtraHosts : HostsFile.WithGateway(host.ExtraHosts, HostGateway),
+        SecurityOpt = Seccomp is null || host.Privileged || host.SecurityOpt.Any(ContainerSecurityPlan.IsAboutSeccomp)
+            ? host.SecurityOpt
+            : [.. host.SecurityOpt, $"seccomp={Seccomp}"],
+    };
+
+    /// <summary>Fills in the settings that are recorded with a new container.</summary>
     internal HostConfig Fill(HostConfig host) => host with
     {
         Dns = host.Dns.Count > 0 ? host.Dns : Dns,
         DnsOptions = host.DnsOptions.Count > 0 ? host.DnsOptions : DnsOptions,
         DnsSearch = host.DnsSearch.Count > 0 ? host.DnsSearch : DnsSearch,
+        ShmSize = host.ShmSize > 0 ? host.ShmSize : ShmSize,
         PidsLimit = host.PidsLimit > 0 ? host.PidsLimit : null, // stock clients send 0 for no limit
         Init = host.Init ?? (Init ? true : null),
         SecurityOpt = NoNewPrivileges && !host.SecurityOpt.Any(ContainerSecurityPlan.IsAboutPrivileges)

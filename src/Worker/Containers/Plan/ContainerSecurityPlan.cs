@@ -87,10 +87,10 @@ internal sealed record ContainerSecurityPlan(
 
     /// <summary>Whether system calls are not filtered.</summary>
     internal static bool AllowsAllCalls(HostConfig host) =>
-        host.SecurityOpt.LastOrDefault(o => o.StartsWith(Seccomp + "=", StringComparison.Ordinal)
-            || o.StartsWith(Seccomp + ":", StringComparison.Ordinal)) is { } last
-            ? last[(Seccomp.Length + 1)..] == Unconfined
-            : host.Privileged;
+        host.SecurityOpt.LastOrDefault(IsAboutSeccomp) is { } last ? last[(Seccomp.Length + 1)..] == Unconfined : host.Privileged;
+
+    internal static bool IsAboutSeccomp(string option) =>
+        option.StartsWith(Seccomp + "=", StringComparison.Ordinal) || option.StartsWith(Seccomp + ":", StringComparison.Ordinal);
 
     /// <summary>
     /// The user's own filter for a container with these capabilities; null: there is none. The runtime makes the default filter itself.

@@ -26,6 +26,10 @@ internal static class HostsFile
             ? text + Extra(extraHosts, gateway: null)
             : text + "\n" + Extra(extraHosts, gateway: null);
 
+    /// <summary>Replaces <c>host-gateway</c> by an address.</summary>
+    internal static IReadOnlyList<string> WithGateway(IReadOnlyList<string> extraHosts, string address) =>
+        [.. extraHosts.Select(extra => Split(extra) is (var name, ContainerSpec.HostGateway) ? $"{name}:{address}" : extra)];
+
     private static string Extra(IReadOnlyList<string> extraHosts, IPAddress? gateway) => string.Concat(extraHosts.Select(Split).Select(
         extra => $"{(extra.Address == ContainerSpec.HostGateway ? gateway?.ToString() ?? "127.0.0.1" : extra.Address)}\t{extra.Name}\n"));
 

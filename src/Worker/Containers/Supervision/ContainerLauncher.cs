@@ -64,7 +64,8 @@ internal sealed class ContainerLauncher(
 
     private LaunchRequest Request(LayerStack layers, Sandbox? sandbox, MountedVolumes mounted, string? appArmorProfile)
     {
-        var (container, directory) = (recorded.Container, recorded.Directory);
+        var directory = recorded.Directory;
+        var container = recorded.Container with { HostConfig = services.Facts.Defaults.ForStart(recorded.Container.HostConfig) };
         var (host, modes) = (container.HostConfig, NamespaceModes.From(container.HostConfig));
         BindSources.Check(host, services.DockerSocket);
         if (LinkPlan.StartError(container, find) is { } linkError)

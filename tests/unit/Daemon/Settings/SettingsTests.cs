@@ -101,7 +101,6 @@ public sealed class SettingsTests
         Assert.Contains($": {key}", Assert.Single(Load($"{{\"{key}\": {value}}}").Problems).Where, StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("bridge", "\"br0\"")]
     [InlineData("default-network-opts", """{"bridge": {"com.docker.network.driver.mtu": "1400"}}""")]
     [InlineData("default-runtime", "\"nvidia\"")]
     public void Other_values_of_those_keys_only_get_a_warning(string key, string value)
@@ -119,6 +118,33 @@ public sealed class SettingsTests
         Assert.Equal(System.Net.IPAddress.Loopback, loaded.Options.HostAddress);
         Assert.Equal(new() { Isolated = true, KeepsSources = true }, loaded.Options.DefaultBridge);
         Assert.Null(Load("""{"ip": "0.0.0.0"}""").Options.HostAddress);
+    }
+
+    [Theory]
+    [InlineData("""{"bip": "10.9.0.254/16"}""", "10.9.0.0/16 10.9.0.254 ")]
+    [InlineData("""{"bip": "10.9.0.1/16", "fixed-cidr": "10.9.4.0/24"}""", "10.9.0.0/16 10.9.0.1 10.9.4.0/24")]
+    [InlineData("""{"fixed-cidr": "10.9.4.0/24"}""", "10.9.4.0/24 10.9.4.1 ")]
+    [InlineData("""{"bip": "", "bridge": "", "mtu": 0}""", "  ")]
+    public void The_default_network_gets_the_operators_addresses(string json, string expected)
+    {
+        var loaded = Load(json);
+        var subnet = loaded.Options.DefaultNetwork.Subnet;
+
+        Assert.Empty(loaded.Problems);
+        Assert.Equal(expected, $"{subnet?.Prefix} {subnet?.Gateway} {subnet?.Range}");
+    }
+
+    [Fact]
+    public void Wrong_defaults_of_networks_and_containers_are_all_named()
+    {
+        var loaded = Load("""
+            {"bip": "10.9.0.0/16", "fixed-cidr": "10.8.0.0/24", "mtu": 5, "bridge": "a/b", "default-ipc-mode": "host",
+             "default-cgroupns-mode": "none", "default-shm-size": "much", "host-gateway-ip": "gate", "default-stop-timeout": -2}
+            """);
+
+        Assert.Equal(
+            "bip fixed-cidr mtu bridge default-ipc-mode default-cgroupns-mode default-shm-size host-gateway-ip default-stop-timeout",
+            string.Join(' ', loaded.Problems.Select(p => p.Where.Split(' ')[^1])));
     }
 
     [Fact]

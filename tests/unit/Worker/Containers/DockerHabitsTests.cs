@@ -1,6 +1,7 @@
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Api;
 using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Tests.Unit.Worker.Containers;
@@ -136,5 +137,33 @@ public sealed class DockerHabitsTests
             () => host.Containers.CreateAsync(Request(new() { ShmSize = -1 }), "web", None));
 
         Assert.Equal("HostConfig.ShmSize", refused.Problems.Single().Where);
+    }
+
+    [Fact]
+    public async Task The_daemons_defaults_reach_a_container_that_has_no_settings_of_its_own()
+    {
+        var defaults = new ContainerDefaults
+        {
+            CgroupnsMode = "host", ShmSize = 1 << 20, StopTimeout = 3, HostGateway = "192.0.2.9", Seccomp = "unconfined",
+        };
+        await using var host = await new FakeHost(wrap: s => s with { Facts = s.Facts with { Defaults = defaults } }).StartAsync();
+        var plain = await host.Containers.CreateAsync(Request(new() { ExtraHosts = ["gate:host-gateway"] }), "plain", None);
+        var own = await host.Containers.CreateAsync(
+            Request(new() { CgroupnsMode = "private", ShmSize = 4096, SecurityOpt = ["seccomp=builtin"] }) with { StopTimeout = 0 },
+            "own", None);
+
+        await host.Containers.StartAsync("plain", None);
+        await host.Containers.StartAsync("own", None);
+
+        string Settings(string id)
+        {
+            var (shown, request) = (host.Containers.Inspect(id), host.Runtime.Requests[id]);
+            return $"{shown.HostConfig.CgroupnsMode} {shown.HostConfig.ShmSize} {shown.Config.StopTimeout} {request.SeccompUnconfined}";
+        }
+
+        Assert.Equal("host 1048576 3 True", Settings(plain.Id));
+        Assert.Equal("private 4096 0 False", Settings(own.Id));
+        var hosts = await File.ReadAllTextAsync(host.Containers.Inspect("plain").HostsPath, None);
+        Assert.Contains("192.0.2.9\tgate\n", hosts, StringComparison.Ordinal);
     }
 }

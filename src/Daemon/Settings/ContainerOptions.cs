@@ -1,0 +1,84 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Streams;
+using Orchestrator.Worker.Containers.Plan;
+
+namespace Orchestrator.Daemon.Settings;
+
+/// <summary>The defaults of containers' namespaces, shared memory, stops and system calls, as the operator wrote them.</summary>
+public sealed record ContainerOptions
+{
+    private const string Builtin = "builtin";
+    private const string Unconfined = "unconfined";
+
+    internal static ImmutableArray<DaemonSetting> Settings { get; } =
+    [
+        Text("default-ipc-mode", "Default IPC mode of containers: private or shareable (default private)", (o, v) => o with { Ipc = v }),
+        Text("default-cgroupns-mode", "Default cgroup namespace of containers: private or host (default private)",
+            (o, v) => o with { Cgroupns = v }),
+        Text("default-shm-size", "Default size of /dev/shm in containers (default 64MiB)", (o, v) => o with { ShmSize = v }),
+        Text("seccomp-profile", "Seccomp profile of containers and build steps: builtin, unconfined or a file (default builtin)",
+            (o, v) => o with { SeccompProfile = v is "" or "default" ? Builtin : v }),
+        Text("host-gateway-ip", "Address for host-gateway in --add-host (default: the gateway of the container's network)",
+            (o, v) => o with { HostGateway = v }),
+        new("--default-stop-timeout", "default-stop-timeout", SettingKind.Integer,
+            "Default seconds that a container has to stop before it is killed (default 10)",
+            (o, v) => o with { Containers = o.Containers with { StopTimeout = int.Parse(v[0], CultureInfo.InvariantCulture) } })
+        {
+            HelpName = "int",
+        },
+    ];
+
+    public string Ipc { get; init; } = "";
+    public string Cgroupns { get; init; } = "";
+    public string ShmSize { get; init; } = "";
+    public string HostGateway { get; init; } = "";
+    public int? StopTimeout { get; init; }
+
+    /// <summary><c>builtin</c>, <c>unconfined</c> or the path of a file.</summary>
+    public string SeccompProfile { get; init; } = Builtin;
+
+    /// <summary>Adds these settings to the other defaults. Reads the file of the seccomp profile.</summary>
+    internal ContainerDefaults AddTo(ContainerDefaults others) => others with
+    {
+        IpcMode = Ipc.Length > 0 ? Ipc : null,
+        CgroupnsMode = Cgroupns.Length > 0 ? Cgroupns : null,
+        HostGateway = HostGateway.Length > 0 ? HostGateway : null,
+        ShmSize = ShmSize.Length > 0 ? ByteSize.Parse(ShmSize, "a size", out _) ?? 0 : 0,
+        StopTimeout = StopTimeout,
+        Seccomp = SeccompProfile switch { Builtin => null, Unconfined => Unconfined, var path => InputFile.ReadText(path) },
+    };
+
+    internal IEnumerable<Problem> Check()
+    {
+        if (Ipc is not ("" or "private" or "shareable"))
+            yield return new("--default-ipc-mode", $"'{Ipc}' is not one of private, shareable");
+        if (Cgroupns is not ("" or "private" or "host"))
+            yield return new("--default-cgroupns-mode", $"'{Cgroupns}' is not one of private, host");
+        if (ShmSize.Length > 0 && ByteSize.Parse(ShmSize, "a size", out _) is not >= 0)
+            yield return new("--default-shm-size", $"'{ShmSize}' is not a size such as 256MB");
+        if (HostGateway.Length > 0 && !AddressText.TryRead(HostGateway, out _))
+            yield return new("--host-gateway-ip", $"'{HostGateway}' is not an IP address");
+        if (StopTimeout < 0)
+            yield return new("--default-stop-timeout", $"'{StopTimeout}' must not be negative");
+        foreach (var problem in SeccompProfile is Builtin or Unconfined ? [] : CheckProfile())
+            yield return new("--seccomp-profile", problem);
+    }
+
+    private IEnumerable<string> CheckProfile()
+    {
+        try
+        {
+            return ContainerDefaults.CheckSeccomp(InputFile.ReadText(SeccompProfile));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return [$"'{SeccompProfile}' cannot be read: {e.Message}"];
+        }
+    }
+
+    private static DaemonSetting Text(string key, string help, Func<ContainerOptions, string, ContainerOptions> set) =>
+        new($"--{key}", key, SettingKind.Text, help, (o, v) => o with { Containers = set(o.Containers, v[0]) });
+}
