@@ -351,6 +351,8 @@ public sealed partial class WorkerHost : IAsyncDisposable
     {
         var scratch = Path.Combine(options.ExecRoot, "build");
         var running = await Containers.RecoverAsync(stop);
+        await new LoopWork("start", options.Time, logs.CreateLogger<WorkerHost>()).TryAsync(
+            "linking the containers' layers for cAdvisor", () => Task.Run(() => DockerLayerIds.LinkMounts(options.DataRoot), stop), stop);
         OwnedVolumes.Recover(Unreadable);
         var sockets = new SocketMounts(Containers, options.ApiSockets, Conditions, logs.CreateLogger<WorkerHost>());
         if (sockets.ReplaceAll() is { IsEmpty: false } lost)

@@ -23,14 +23,14 @@ internal sealed record RootLayout
         Marker = "orch-data-root",
         Names =
         [
-            "agent", "build", "build-cache", "build-history", "cache-mounts", "containers", "content", "engine-id", "layers", "manager",
-            "network", "plugins", "proxy", "registry", "restic", "swarm", "unreadable", "volumes", "cgroup-root", "daemon.lock",
+            "agent", "build", "build-cache", "build-history", "cache-mounts", "containers", "content", "engine-id", "image", "layers",
+            "manager", "network", "plugins", "proxy", "registry", "restic", "swarm", "unreadable", "volumes", "cgroup-root", "daemon.lock",
         ],
         LegacyMarkers = ["cgroup-root"],
         LegacyFirstFiles = ["daemon.lock"],
         DockerPaths =
         [
-            "overlay2", "image/overlay2", "image/vfs", "image/btrfs", "image/zfs", "image/identity-cache.db", "rootfs/overlayfs",
+            "overlay2", "image/overlay2/imagedb", "image/vfs", "image/btrfs", "image/zfs", "image/identity-cache.db", "rootfs/overlayfs",
             "buildkit", "containerd/daemon", "network/files", "swarm/docker-state.json", "swarm/state.json", "swarm/raft",
         ],
         DockerNames = ["image", "runtimes", "containerd", "vfs", "engine-id", "volumes/metadata.db"],

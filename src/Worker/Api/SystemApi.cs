@@ -14,14 +14,17 @@ namespace Orchestrator.Worker.Api;
 /// <summary><c>/_ping</c>, <c>/version</c> and <c>/info</c>: facts about this host.</summary>
 internal sealed class SystemApi(EngineDependencies parts)
 {
+    /// <summary>The last release of Docker with this API version. cAdvisor refuses a text with a second version in it.</summary>
+    private const string DockerVersion = "28.2.2+orch";
+
     private static readonly ContainerQuery EveryContainer = new() { All = true };
 
     internal void Map(ApiRouter router)
     {
         router.Map("GET", "/_ping", Permission.Basic, PingAsync);
         router.Map("HEAD", "/_ping", Permission.Basic, PingAsync);
-        router.Map("GET", "/version", Permission.Basic, r => r.ReplyAsync(Version()));
-        router.Map("GET", "/info", Permission.Basic, async r => await r.ReplyAsync(await InfoAsync(r.Stop)));
+        router.Map("GET", "/version", Permission.Basic, r => r.ReplyAsync(Version(ShownVersion(r))));
+        router.Map("GET", "/info", Permission.Basic, async r => await r.ReplyAsync(await InfoAsync(ShownVersion(r), r.Stop)));
     }
 
     private async Task PingAsync(ApiRequest request)
@@ -42,7 +45,13 @@ internal sealed class SystemApi(EngineDependencies parts)
             await request.Http.Response.Body.WriteAsync("OK"u8.ToArray(), request.Stop);
     }
 
-    private VersionReply Version()
+    /// <summary>
+    /// Programs refuse an engine whose version is below Docker's oldest, so they get <see cref="DockerVersion"/>. The command line of every
+    /// release names no user agent, and shows orch's own version. The component <c>Engine</c> has it for all clients.
+    /// </summary>
+    private string ShownVersion(ApiRequest request) => request.Http.Request.Headers.UserAgent.Count == 0 ? parts.Version : DockerVersion;
+
+    private VersionReply Version(string shown)
     {
         var facts = MachineFacts.Read();
         var runtime = RuntimeInformation.FrameworkDescription;
@@ -59,7 +68,7 @@ internal sealed class SystemApi(EngineDependencies parts)
         return new VersionReply
         {
             Components = [new VersionComponent { Name = "Engine", Version = parts.Version, Details = details }],
-            Version = parts.Version,
+            Version = shown,
             ApiVersion = ApiVersion.Newest.ToString(),
             MinApiVersion = ApiVersion.Oldest.ToString(),
             GoVersion = runtime,
@@ -69,7 +78,7 @@ internal sealed class SystemApi(EngineDependencies parts)
         };
     }
 
-    private async Task<InfoReply> InfoAsync(CancellationToken stop)
+    private async Task<InfoReply> InfoAsync(string version, CancellationToken stop)
     {
         var facts = MachineFacts.Read();
         var containers = parts.Containers.List(EveryContainer);
@@ -121,7 +130,7 @@ internal sealed class SystemApi(EngineDependencies parts)
             EventWatchers = parts.Events.Watchers,
             Name = facts.Hostname,
             Labels = settings.Labels,
-            ServerVersion = parts.Version,
+            ServerVersion = version,
             Runtimes = new Dictionary<string, InfoRuntime>(StringComparer.Ordinal)
             {
                 ["orch"] = new() { Path = Environment.ProcessPath ?? "orch" },

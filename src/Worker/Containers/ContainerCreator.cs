@@ -94,6 +94,7 @@ internal sealed class ContainerCreator(ContainerServices services, ContainerInde
             // Claim the image now, so that it cannot be removed before the container starts.
             var layers = await services.Images.AcquireLayersAsync(container.ImageId, container.Id, stop);
             directory.Create();
+            DockerLayerIds.Write(directory, container.Id);
             DockerEnvFile.Put(directory.Upper, layers.LowerDirs, container.Remap);
             directory.Write(container); // before its volumes, so that a crash in between leaves no volume without an owner
             await volumes.HoldAsync(container, layers.LowerDirs, stop);

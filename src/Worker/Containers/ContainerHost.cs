@@ -357,6 +357,7 @@ public sealed class ContainerHost : IAsyncDisposable
             services.Log.ContainerWarning(taken.Container.Id, $"another container uses its name '{name}'; refer to it by its id");
         var supervisor = Begin(taken.Container, taken.State, files: null);
         forwarding.Resume(taken.Container, supervisor.Snapshot.LogEnded);
+        DockerLayerIds.Write(new(services.Root, supervisor.Id), supervisor.Id); // earlier releases wrote none
     }
 
     private async Task HoldImageAsync(StoredContainer container, CancellationToken stop)

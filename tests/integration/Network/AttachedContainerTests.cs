@@ -57,7 +57,7 @@ public sealed class AttachedContainerTests
         foreach (var (network, why) in new[] { ("closed", "not manually attachable: create it with --attachable"),
             ("ingress", "published ports"), ("nowhere", "network nowhere not found") })
             Assert.Contains(
-                why, await RefusedAsync(lab, "host2", "run", "--network", network, "busybox", "true"), StringComparison.Ordinal);
+                why, await RefusedAsync(lab, "host2", "run", "--rm", "--network", network, "busybox", "true"), StringComparison.Ordinal);
         Assert.Equal("", await DoAsync(lab, "host2", "ps", "-aq"));
         Assert.Contains(
             "address 10.0.1.9 of network net is in use by container first on node host1",

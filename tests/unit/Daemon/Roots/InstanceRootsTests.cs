@@ -42,7 +42,7 @@ public sealed class InstanceRootsTests : IDisposable
     [InlineData("data/containers/abc/config.v2.json", "--data-root", Dockers)]
     [InlineData("data/daemon.lock data/overlay2/l/", "--data-root", Dockers)]
     [InlineData("data/daemon.lock data/swarm/state.json", "--data-root", Mixed)]
-    [InlineData("data/daemon.lock data/cgroup-root data/image/overlay2/", "--data-root", Mixed)]
+    [InlineData("data/daemon.lock data/cgroup-root data/image/overlay2/imagedb/", "--data-root", Mixed)]
     [InlineData("exec/netns/blue", "--exec-root", Foreign)]
     [InlineData("exec/containerd/ exec/netns/", "--exec-root", Dockers)]
     [InlineData("exec/shim.lock exec/libnetwork/", "--exec-root", Mixed)]
