@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Api;
 using Orchestrator.Worker.Containers;

@@ -17,6 +17,9 @@ internal abstract class FakePlugin : IAsyncDisposable
     /// <summary>The error of each method that fails.</summary>
     internal Dictionary<string, string> Errors { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>Whether it responds with <c>null</c> instead of an empty object.</summary>
+    internal bool RespondsWithNull { get; set; }
+
     /// <param name="socket">Where it listens.</param>
     internal async Task ListenAsync(string socket)
     {
@@ -50,6 +53,6 @@ internal abstract class FakePlugin : IAsyncDisposable
         lock (Done)
             response = Errors.TryGetValue(method, out var error) ? new() { ["Err"] = error } : Respond(method, request);
         http.Response.StatusCode = response is null ? 404 : response.ContainsKey("Err") ? 500 : 200;
-        await http.Response.WriteAsync(response?.ToJsonString() ?? "");
+        await http.Response.WriteAsync(RespondsWithNull && response is { Count: 0 } ? "null" : response?.ToJsonString() ?? "");
     }
 }

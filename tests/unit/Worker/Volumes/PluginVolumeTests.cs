@@ -158,6 +158,42 @@ public sealed class PluginVolumeTests : IAsyncLifetime
             new(new StoredVolume { Name = name, Driver = driver, Created = default }, "", []);
     }
 
+    [Fact]
+    public async Task A_plugin_may_respond_with_null()
+    {
+        plugin.RespondsWithNull = true;
+        var store = Start();
+
+        await store.CreateAsync(Named("data"), None);
+        await store.RemoveAsync("data", None);
+
+        Assert.Equal(["Create data", "Remove data"], plugin.Done);
+    }
+
+    [Fact]
+    public async Task The_name_of_a_plugins_volume_is_free_when_another_program_has_removed_the_volume()
+    {
+        var store = Start();
+        await store.CreateAsync(Named("data"), None);
+        await Assert.ThrowsAsync<VolumeException>(() => store.CreateAsync(new() { Name = "data", Driver = "local" }, None));
+
+        Directory.Delete(Path.Combine(Shares, "data"));
+
+        Assert.True((await store.CreateAsync(new() { Name = "data", Driver = "local" }, None)).Volume.IsLocal);
+    }
+
+    [Fact]
+    public async Task A_local_volume_whose_folder_was_deleted_by_hand_can_be_removed()
+    {
+        var store = Start();
+        await store.CreateAsync(new() { Name = "data" }, None);
+        Directory.Delete(Path.Combine(root, "volumes", "data"), recursive: true);
+
+        await store.RemoveAsync("data", None);
+
+        Assert.Null(store.Find("data"));
+    }
+
     private static VolumeCreateRequest Named(string name) => new() { Name = name, Driver = "nas" };
 
     private VolumeStore Start(params RecoveredVolumeUser[] found)
