@@ -214,7 +214,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         if (!member.Manager.Locked)
             throw new ApiException(409, "swarm is not locked");
         if (UnlockKeyText.Parse(key) is not { } bytes)
-            throw new ApiException(400, "swarm could not be unlocked: invalid unlock key: expected SWMKEY-1- and 43 letters, as \"orch swarm unlock-key\" prints it on a manager that is not locked");
+            throw new ApiException(400, "swarm could not be unlocked: invalid key: expected SWMKEY-1- and 43 letters, as \"orch swarm unlock-key\" prints it on a manager that is not locked");
         try
         {
             await member.Manager.StartAsync(bytes, stop);

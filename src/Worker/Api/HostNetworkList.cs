@@ -66,8 +66,16 @@ public sealed class HostNetworkList(
         var network = HostNetworkRequest.Plan(IdText.Host(RandomNumberGenerator.GetBytes(32)), request, problems);
         if (problems.Count > 0)
             throw new ApiException(400, string.Join("; ", problems), problems);
-        if (!request.ConfigOnly)
-            await networks.EnsureNetworkAsync(network, stop);
+        try
+        {
+            if (!request.ConfigOnly)
+                await networks.EnsureNetworkAsync(network, stop);
+        }
+        catch (NetworkException overlap) when (overlap.RangeTaken)
+        {
+            throw new ApiException(403, overlap.Message, inner: overlap); // clients read 409 as a name that exists
+        }
+
         metadataStore.Set(network.Id, new HostNetworkMetadata
         {
             Created = time.GetUtcNow(),

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Shared.Http;
 using Orchestrator.Worker.Build.Dockerfile;
+using Orchestrator.Worker.Build.Remote;
 using Orchestrator.Worker.Images;
 
 namespace Orchestrator.Worker.Api;
@@ -37,9 +38,9 @@ internal sealed class ImageArchiveApi(EngineDependencies parts)
     {
         if (request.Query("fromImage") is { Length: > 0 })
             return DistributionApi.PullAsync(parts, request);
-        if (request.Query("fromSrc") is not "-")
-            throw new ApiException(
-                400, "an import needs fromSrc=- and the archive as the request's body; importing from a URL is not supported yet");
+        var source = request.Query("fromSrc") ?? "";
+        if (source != "-" && !(Uri.TryCreate(source, UriKind.Absolute, out var url) && url.Scheme is "http" or "https"))
+            throw new ApiException(400, "an import needs fromSrc=- and the archive as the request's body, or an HTTP URL in fromSrc");
         var platform = PlatformQuery.One(request, "platform");
         var repository = request.Query("repo");
         var reference = string.IsNullOrEmpty(repository) ? null
@@ -47,11 +48,30 @@ internal sealed class ImageArchiveApi(EngineDependencies parts)
             : repository;
         return JsonProgressStream.RunAsync(request, async progress =>
         {
+            await using var download = source == "-" ? null : await DownloadAsync(source, request.Stop);
+            var message = download is null || request.Query("message") is { Length: > 0 }
+                ? request.Query("message")
+                : $"Imported from {RemoteSource.Shown(source)}";
             var id = await parts.Images.ImportAsync(
-                request.Http.Request.Body, reference, () => ConfigChanges.Parse([.. request.Queries("changes")]), request.Query("message"),
+                download ?? request.Http.Request.Body, reference, () => ConfigChanges.Parse([.. request.Queries("changes")]), message,
                 request.Stop, platform);
             progress.Report(ProgressMessage.State(id));
         });
+    }
+
+    /// <summary>Returns the open file, which has no name any more.</summary>
+    private async Task<FileStream> DownloadAsync(string url, CancellationToken stop)
+    {
+        var path = parts.Images.Content.Blobs.TemporaryPath("import");
+        try
+        {
+            await HttpDownload.FetchAsync(url, path, checksum: null, stop);
+            return File.OpenRead(path);
+        }
+        finally
+        {
+            File.Delete(path);
+        }
     }
 
     private async Task SaveAsync(ApiRequest request, ImmutableArray<string> names)
@@ -59,6 +79,7 @@ internal sealed class ImageArchiveApi(EngineDependencies parts)
         var platform = PlatformQuery.One(request, "platform");
         if (names.IsEmpty)
             throw new ApiException(400, "query parameter 'names' is required");
+        names = [.. names.SelectMany(parts.Images.AllTagsOf).Distinct(StringComparer.Ordinal)];
         foreach (var name in names)
             await parts.Images.InspectAsync(name, request.Stop, platform); // reports a missing image before the archive begins
         request.Http.Response.ContentType = "application/x-tar";

@@ -55,6 +55,7 @@ internal sealed class BuildExporter(ImageStorage content, IBuildClient client, I
     internal static void Publish(ImageStorage content, StoredImage image, ImmutableArray<ImageReference> tags)
     {
         content.Publish([(image, tags)], content.Now);
+        content.PublishEvent("create", image.Id, image.Id);
         content.PublishEvent("build", image.Id, tags.IsEmpty ? image.Id : tags[0].Familiar);
         foreach (var tag in tags)
             content.PublishEvent("tag", image.Id, tag.Familiar);

@@ -26,11 +26,12 @@ public sealed record ContainerSnapshot(StoredContainer Container, StoredState St
 
     /// <summary>Refuses work that needs the container's processes to run.</summary>
     /// <param name="work">As in "unpause the container before exec".</param>
+    /// <param name="reference">The name by which the client knows the container; null: its id.</param>
     /// <exception cref="ContainerConflictException">The container is not running, or is paused.</exception>
-    internal void RefuseUnlessUsable(string work)
+    internal void RefuseUnlessUsable(string work, string? reference = null)
     {
         if (IsPaused)
-            throw new ContainerConflictException($"Container {Id} is paused, unpause the container before {work}");
+            throw new ContainerConflictException($"Container {reference ?? Id} is paused, unpause the container before {work}");
         if (State.Status == ContainerStatus.Restarting)
             throw new ContainerConflictException($"Container {Id} is restarting, wait until the container is running");
         if (!IsRunning)

@@ -22,6 +22,7 @@ internal sealed class ContainerCommit(ImageStorage content)
         var image = await Task.Run(() => Write(request, config, below, scope, stop), stop);
         await content.UnpackAsync(image, scope, stop);
         await Task.Run(() => content.Publish([(image with { NotBuiltHere = true }, names)], content.Now), stop);
+        content.PublishEvent("create", image.Id, image.Id);
         content.PublishEvent("commit", image.Id, names.IsEmpty ? image.Id : names[0].Familiar);
         return image.Id;
     }

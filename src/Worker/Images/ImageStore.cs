@@ -233,7 +233,7 @@ public sealed class ImageStore : IImageLayers, IDisposable
         if (name.Digest is not null)
             throw ImageException.Invalid($"refusing to create a tag with a digest reference: {target}");
         if (name.FamiliarRepository == "sha256")
-            throw ImageException.Invalid($"the name {target} would be read as an image's id: choose another repository than sha256");
+            throw ImageException.Invalid($"refusing to create an ambiguous tag using digest algorithm as name: {target} reads as an id");
         await Task.Run(
             () => content.Catalog.Update(state =>
                 state.ImageOf(source) is { } found
@@ -255,6 +255,17 @@ public sealed class ImageStore : IImageLayers, IDisposable
         Metrics.Actions.MeasureAsync(
             ImageMetrics.Load,
             () => content.CollectOnFailureAsync(() => new ArchiveLoader(content, progress, platform).LoadAsync(archive, stop)));
+
+    /// <summary>The tagged names of a repository, if the text is one without a tag and has any; else the text itself.</summary>
+    internal IEnumerable<string> AllTagsOf(string written)
+    {
+        if (!ImageReference.TryParse(written, out var asked, out _) || asked!.Digest is not null
+            || written.EndsWith($":{asked.Tag}", StringComparison.Ordinal))
+            return [written];
+        return content.Catalog.State.Names.Keys.Select(ImageReference.Parse)
+            .Where(name => name.Repository == asked.Repository && name.Digest is null).Select(name => name.Familiar)
+            .DefaultIfEmpty(written);
+    }
 
     /// <summary>Writes a docker-archive (with an OCI layout inside) of the named images.</summary>
     /// <param name="platform">Of each image only the one for this platform; null: all.</param>

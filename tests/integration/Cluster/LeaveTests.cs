@@ -53,7 +53,7 @@ public sealed class LeaveTests
             Assert.Contains(sentence, refused.Error, StringComparison.Ordinal);
         }
 
-        await AssertPrintsAsync("a join token is needed", $"{one}:4377");
+        await AssertPrintsAsync("a join token is necessary", $"{one}:4377");
         await AssertPrintsAsync("invalid join token", "--token", "SWMTKN-1-nonsense", $"{one}:4377");
         await AssertPrintsAsync(
             "'nowhere9' is neither an address nor an interface", "--token", token, "--advertise-addr", "nowhere9", $"{one}:4377");

@@ -174,18 +174,17 @@ internal static class ImageCommands
         var change = Flags.List("--change", "Apply Dockerfile instruction to the created image", "list", "-c");
         var message = Flags.Text("--message", "Set commit message for imported image", "string", "-m");
         var platform = Flags.Text("--platform", "Set platform if server is multi-platform capable");
-        var source = Flags.One("file|-");
+        var source = Flags.One("file|URL|-");
         var name = new Argument<string?>("REPOSITORY[:TAG]") { Arity = ArgumentArity.ZeroOrOne };
         return new Command("import", "Import the contents from a tarball to create a filesystem image")
             .WithAction(shell, [change, message, platform, source, name], async (call, stop) =>
         {
-            if (call.Get(source).Contains("://", StringComparison.Ordinal))
-                throw new CommandException($"'{call.Get(source)}' is a URL: only files and '-' can be imported");
-            await using var archive = Open(call, call.Get(source));
+            var url = call.Get(source).Contains("://", StringComparison.Ordinal) ? call.Get(source) : null; // the daemon downloads it
+            await using var archive = url is null ? Open(call, call.Get(source)) : Stream.Null;
             var (repository, tag) = call.Get(name) is { } given ? Split(given) : (null, null);
             var path = EngineClient.Query("/images/create",
-                [("fromSrc", "-"), ("repo", repository), ("tag", tag), ("message", call.Get(message)), ("platform", call.Get(platform)),
-                    .. (call.Get(change) ?? []).Select(c => ("changes", (string?)c))]);
+                [("fromSrc", url ?? "-"), ("repo", repository), ("tag", tag), ("message", call.Get(message)),
+                    ("platform", call.Get(platform)), .. (call.Get(change) ?? []).Select(c => ("changes", (string?)c))]);
             using var response = await UploadAsync(call, path, archive, stop);
             await ProgressStream.WriteAsync(response, call.Shell.Out, stop, call.Shell.Redraws);
             return 0;

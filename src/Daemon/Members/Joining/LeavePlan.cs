@@ -11,7 +11,7 @@ internal static class LeavePlan
     internal static string Refusal(NodeId self, bool locked, ManagersView? view)
     {
         if (locked)
-            return "This node's manager is locked. Unlock it first, or use the \"--force\" option to leave the swarm anyway.";
+            return "Swarm is encrypted and locked. Unlock it first, or use the \"--force\" option to leave the swarm anyway.";
         var voters = view?.Members.Count(m => m.Votes) ?? 0;
         if (voters <= 1)
             return "This node is the last manager of its swarm: leaving erases the swarm's state and its services. Use the \"--force\" option to leave anyway.";

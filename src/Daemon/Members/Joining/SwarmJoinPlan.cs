@@ -40,7 +40,7 @@ internal sealed record SwarmJoinPlan(
         var remotes = ReadRemotes(request, out var problems);
         JoinToken? token = null;
         if (request.JoinToken is null or "")
-            problems.Add(new("JoinToken", "a join token is needed: run \"orch swarm join-token worker\" on a manager to get it"));
+            problems.Add(new("JoinToken", "a join token is necessary: run \"orch swarm join-token worker\" on a manager to get it"));
         else if (!JoinToken.TryParse(request.JoinToken, out token))
             problems.Add(new("JoinToken", "invalid join token: expected the form SWMTKN-1-DIGEST-SECRET, as \"orch swarm join-token worker\" prints it on a manager"));
         var availability = SwarmInitPlan.ReadAvailability(request.Availability, problems);

@@ -37,7 +37,8 @@ internal sealed record UnpackedContext
         string main, string path, string? dockerfile, IEnumerable<KeyValuePair<string, string>> named, CancellationToken stop)
     {
         var view = new LayeredView([main]);
-        var text = dockerfile ?? Read(view, path) ?? throw ImageException.Invalid($"Cannot locate specified Dockerfile: {path}");
+        var text = dockerfile ?? Read(view, path) ?? (path == "Dockerfile" ? Read(view, "dockerfile") : null)
+            ?? throw ImageException.Invalid($"Cannot locate specified Dockerfile: {path}");
         IgnoredFiles.Remove(main, DockerIgnore.Parse(Read(view, path + ".dockerignore") ?? Read(view, ".dockerignore") ?? ""), stop);
         return new() { Files = new([main], null), Dockerfile = text, Named = FoldersOf(named) };
     }

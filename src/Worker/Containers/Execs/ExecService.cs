@@ -49,7 +49,7 @@ internal sealed class ExecService : IAsyncDisposable
         ExecProcessPlan.Check(request, problems);
         if (problems.Count > 0)
             throw new InvalidContainerException(problems);
-        snapshot.RefuseUnlessUsable("exec");
+        snapshot.RefuseUnlessUsable("exec", reference);
         var exec = new Exec(IdText.Host(RandomNumberGenerator.GetBytes(32)), snapshot.Id, request)
         {
             RunStartedAt = snapshot.State.StartedAt,
@@ -63,7 +63,7 @@ internal sealed class ExecService : IAsyncDisposable
     internal async Task CheckUserAsync(string reference, string user, CancellationToken stop)
     {
         var snapshot = index.Find(reference).Snapshot;
-        snapshot.RefuseUnlessUsable("exec");
+        snapshot.RefuseUnlessUsable("exec", reference);
         await FindUserAsync(snapshot.Container, user, stop);
     }
 

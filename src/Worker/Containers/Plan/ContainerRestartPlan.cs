@@ -54,7 +54,7 @@ internal static class ContainerRestartPlan
         if (policy.MaximumRetryCount < 0)
             problems.Add(new Problem(where, "maximum retry count cannot be negative"));
         if (policy.MaximumRetryCount > 0 && policy.Name != "on-failure")
-            problems.Add(new Problem(where, "maximum retry count can only be used with 'on-failure'"));
+            problems.Add(new Problem(where, "invalid restart policy: maximum retry count can only be used with 'on-failure'"));
         if (autoRemove && policy.Name is not ("" or "no"))
             problems.Add(new Problem(where, "can't create 'AutoRemove' container with restart policy"));
     }

@@ -9,6 +9,8 @@ namespace Orchestrator.Worker.Images.Registry;
 /// <summary>Authenticates the calls: by name and password, or by a token that they are exchanged for.</summary>
 internal sealed partial class RegistrySession
 {
+    private bool lacksBasicLogin; // the registry has asked for a password, and the client gave none
+
     /// <summary>Adds scopes to the following calls. They are left out if the token service refuses them.</summary>
     internal void AddScopes(IEnumerable<string> scopes)
     {
@@ -36,6 +38,7 @@ internal sealed partial class RegistrySession
                 authorization = new("Bearer", await TokenAsync(challenge, stop));
                 return true;
             }
+            lacksBasicLogin = credentials.Login is null;
             if (credentials.Login is not { } login || shown is { Scheme: "Basic" })
                 return false;
             authorization = Basic(login);

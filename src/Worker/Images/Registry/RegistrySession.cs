@@ -222,6 +222,7 @@ internal sealed partial class RegistrySession : IDisposable
         ImageFault.Denied,
         credentials.IsEmpty
             ? $"{subject}: access denied, it does not exist or may require 'login' ({Endpoint.Name} answered {detail})"
+                + (lacksBasicLogin ? ": no basic auth credentials" : "") // scripts match these words
             : $"{subject}: access denied to {credentials.Login?.Name ?? "the bearer of this token"} ({Endpoint.Name} answered {detail})");
 
     private async Task<HttpResponseMessage> GetResponseAsync(HttpRequestMessage request, CancellationToken stop)
