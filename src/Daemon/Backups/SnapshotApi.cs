@@ -26,11 +26,11 @@ internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic, 
     {
         router.MapFault(
             failure => failure is ResticException ? new(StatusCodes.Status502BadGateway, failure.Message, inner: failure) : null);
-        router.Map("POST", ListRoute, Permission.Admin, async request =>
+        router.MapCancellable("POST", ListRoute, Permission.Admin, async request =>
             await request.ReplyAsync(await ListHereAsync(await request.StrictBodyAsync<SnapshotListRequest>(), request.Stop)));
         router.Map("GET", "/orch/volumes/{name}/snapshots", Permission.Admin, ListAsync);
         router.Map("POST", SwarmRoute, Permission.Admin, SaveSwarmAsync);
-        router.Map("POST", "/orch/swarm/snapshots/read", Permission.Admin, async request => await request.ReplyAsync(
+        router.MapCancellable("POST", "/orch/swarm/snapshots/read", Permission.Admin, async request => await request.ReplyAsync(
             await new SwarmRepository(restic, time).ReadAsync(await request.StrictBodyAsync<SwarmSnapshotRequest>(), request.Stop)));
     }
 
