@@ -164,7 +164,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
             {
                 buildStorage.Trimming.Wake(); // a new image takes free space, and a removed one leaves its layers to the cache
                 backoff.Forget(e.Name);
-                Publish(events, e);
+                events.Publish("image", e.Action, e.Id, e.Attributes());
             },
             Unreadable = new CorruptRecordStore(CorruptRecordStore.FolderOf(options.DataRoot), logs.CreateLogger<CorruptRecordStore>()),
             Registries = new()
@@ -387,13 +387,6 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 log.BuildCacheTrimmed(freed);
         }, stop);
     }
-
-    private static void Publish(EngineEvents events, ImageEvent happened) =>
-        events.Publish("image", happened.Action, happened.Id,
-            new Dictionary<string, string>(happened.Labels ?? ImmutableDictionary<string, string>.Empty, StringComparer.Ordinal)
-            {
-                ["name"] = happened.Name,
-            });
 
     private static double Jitter() => RandomNumberGenerator.GetInt32(1 << 20) / (double)(1 << 20);
 

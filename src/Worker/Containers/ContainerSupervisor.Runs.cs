@@ -393,18 +393,6 @@ internal sealed partial class ContainerSupervisor
         waiters.Release(ExitReply(), WaitCondition.NotRunning, WaitCondition.NextExit, WaitCondition.Removed);
     }
 
-    private void ReleaseAddressesUnlessNeeded()
-    {
-        if (recorded.State.Status is not (ContainerStatus.Running or ContainerStatus.Restarting))
-            addresses.Release();
-    }
-
-    private ContainerWaitReply ExitReply() => new()
-    {
-        StatusCode = recorded.State.ExitCode,
-        Error = !recorded.State.ExitUnknown ? null : new ContainerWaitError { Message = recorded.State.Error },
-    };
-
     private static int ParseSignal(string text) =>
         Signals.Parse(text) ?? throw new InvalidContainerException("signal", $"Invalid signal: {text}");
 }

@@ -142,4 +142,16 @@ internal sealed partial class ContainerSupervisor
         await using (opened)
             return await Task.Run(() => work(opened.Root), stop);
     }
+
+    private void ReleaseAddressesUnlessNeeded()
+    {
+        if (recorded.State.Status is not (ContainerStatus.Running or ContainerStatus.Restarting))
+            addresses.Release();
+    }
+
+    private ContainerWaitReply ExitReply() => new()
+    {
+        StatusCode = recorded.State.ExitCode,
+        Error = !recorded.State.ExitUnknown ? null : new ContainerWaitError { Message = recorded.State.Error },
+    };
 }

@@ -100,4 +100,8 @@ public sealed record ImageEvent(string Action, string Id, string Name, DateTimeO
 {
     /// <summary>Null if the image has no labels, or has been deleted.</summary>
     public IReadOnlyDictionary<string, string>? Labels { get; init; }
+
+    /// <summary>The attributes that <c>docker events</c> shows: the labels and the name.</summary>
+    internal Dictionary<string, string> Attributes() =>
+        new(Labels ?? Enumerable.Empty<KeyValuePair<string, string>>(), StringComparer.Ordinal) { ["name"] = Name };
 }

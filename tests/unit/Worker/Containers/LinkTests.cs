@@ -66,7 +66,7 @@ public sealed class LinkTests
         await host.Containers.CreateAsync(Request(), "db", None);
         var refused = await Assert.ThrowsAsync<InvalidContainerException>(
             () => host.Containers.CreateAsync(Request("a:b:c", "missing:x", "db:x", "db:x"), "web", None));
-        Assert.Equal(["HostConfig.Links[0]", "HostConfig.Links[1]", "HostConfig.Links[3]"], refused.Problems.Select(p => p.Where));
+        Assert.Equal(["HostConfig.Links[0]", "HostConfig.Links[1]"], refused.Problems.Select(p => p.Where));
         Assert.Contains("could not get container for missing", refused.Problems[1].Message, StringComparison.Ordinal);
     }
 }

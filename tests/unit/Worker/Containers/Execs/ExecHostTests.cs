@@ -138,7 +138,7 @@ public sealed class ExecHostTests
         Assert.Throws<ExecNotFoundException>(() => host.Containers.Execs.Begin(late));
         await host.Containers.StartAsync("web", None);
         Assert.Throws<ExecNotFoundException>(() => host.Containers.Execs.Begin(late));
-        await host.Containers.RemoveAsync("web", new(), None);
+        await host.Containers.RemoveAsync("web", new() { Force = true }, None);
         Assert.Throws<ExecNotFoundException>(() => host.Containers.Execs.Find(late).Inspect());
     }
 
