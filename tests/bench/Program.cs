@@ -40,6 +40,7 @@ return args switch
     ["proxy", .. var rest] => await ProxyBench.RunAsync(rest),
     ["rpc", .. var rest] => await RpcBench.RunAsync(rest),
     ["exec", .. var rest] => await ExecBench.RunAsync(rest),
+    ["commands", .. var rest] => await CommandBench.RunAsync(rest),
     ["registry", .. var rest] => await RegistryBench.RunAsync(rest),
     ["transfers", .. var rest] => await TransferBench.RunAsync(rest),
     ["idle", .. var rest] => await IdleBench.RunAsync(rest),
@@ -59,6 +60,7 @@ static int Usage()
           logs [MEGABYTES]    one container's output into its log: rate, loss, the shim's memory
           services [ROUNDS [alone]]  service create → replicas running, beside Docker Swarm (packages: docker.io iproute2)
           exec [ROUNDS]       exec true in a running container, beside Docker (package: docker.io)
+          commands [ROUNDS]   service ls, ps, exec and run --rm as whole commands, beside Docker's client and daemon (packages: docker.io iproute2)
           updates [ROUNDS [alone]]   rolling update of 30 replicas under requests, beside Docker Swarm (packages: docker.io iproute2 util-linux)
           traffic [UPDATES]   requests that fail while a service is updated on three hosts, by published port, address and name: none may
           autoscale [chart SVG]  three hosts: from zero to the first response, and a tenfold step of the load; or the chart of a load that rises, falls and stops

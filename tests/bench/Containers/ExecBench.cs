@@ -12,6 +12,7 @@ namespace Orchestrator.Tests.Bench.Containers;
 internal static class ExecBench
 {
     private const string Words = "\"/bin/busybox\",\"true\"";
+    private const string Command = "exec idle /bin/busybox true";
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     internal static async Task<int> RunAsync(string[] arguments)
@@ -34,8 +35,8 @@ internal static class ExecBench
         {
             var first = await TimeAsync(() => orch.Exec("idle", Words));
             var second = await TimeAsync(() => docker.Exec("idle", Words));
-            var third = await TimeAsync(() => CommandAsync(OrchBinary.Path, ours.Socket));
-            var fourth = await TimeAsync(() => CommandAsync("docker", theirs.Socket));
+            var third = await TimeAsync(() => CommandBench.RunClientAsync(OrchBinary.Path, ours.Socket, Command));
+            var fourth = await TimeAsync(() => CommandBench.RunClientAsync("docker", theirs.Socket, Command));
             if (round < 0)
                 continue; // warm-up
             a.Add(first);
@@ -57,19 +58,11 @@ internal static class ExecBench
         return Task.CompletedTask;
     });
 
-    private static async Task<double> TimeAsync(Func<Task> act)
+    internal static async Task<double> TimeAsync(Func<Task> act)
     {
         await Task.Delay(Pause, TimeProvider.System);
         var began = Stopwatch.GetTimestamp();
         await act();
         return Stopwatch.GetElapsedTime(began).TotalMilliseconds;
-    }
-
-    private static async Task CommandAsync(string program, string socket)
-    {
-        using var process = Process.Start(program, ["-H", $"unix://{socket}", "exec", "idle", "/bin/busybox", "true"]);
-        await process.WaitForExitAsync();
-        if (process.ExitCode != 0)
-            throw new InvalidOperationException($"{program} exec: exit code {process.ExitCode}");
     }
 }
