@@ -48,6 +48,36 @@ public sealed class LogRotation(LogTarget target, Action<Exception> failed) : ID
         }
     }
 
+    /// <summary>Starts a new file and keeps the current one, even in a log of one file. Call it only without older files.</summary>
+    public SafeFileHandle Split()
+    {
+        lock (gate)
+        {
+            File.Move(target.Path, NameOf(target.Path, 1), overwrite: true);
+            return Open(FileMode.OpenOrCreate);
+        }
+    }
+
+    /// <summary>The size of all files but the newest.</summary>
+    public long OlderBytes()
+    {
+        lock (gate)
+            return Older().Sum(file => file.Length);
+    }
+
+    /// <summary>Deletes all files but the newest. They are emptied first, because a slow reader would keep their space.</summary>
+    public void DropOlder()
+    {
+        lock (gate)
+        {
+            foreach (var older in Older())
+            {
+                File.OpenHandle(older.FullName, FileMode.Truncate, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete).Dispose();
+                older.Delete();
+            }
+        }
+    }
+
     /// <summary>Frees space on a full disk by deleting the oldest rotated file. False when there is only the newest file.</summary>
     public bool DropOldest()
     {
@@ -79,6 +109,13 @@ public sealed class LogRotation(LogTarget target, Action<Exception> failed) : ID
 
     public static string NameOf(string path, int number) =>
         number == 0 ? path : string.Create(CultureInfo.InvariantCulture, $"{path}.{number}");
+
+    private List<FileInfo> Older() =>
+    [
+        .. new DirectoryInfo(Path.GetDirectoryName(target.Path)!).EnumerateFiles(Path.GetFileName(target.Path) + ".?*")
+            .Where(file => file.Name.Length > Path.GetFileName(target.Path).Length
+                && !file.Name.EndsWith(Unfinished, StringComparison.Ordinal)),
+    ];
 
     private void CompressAll()
     {

@@ -47,7 +47,7 @@ internal sealed class ContainerOutput : IDisposable
     internal ContainerOutput(
         LogTarget target, OutputEnds ends, OutputSpool spool, TimeProvider time, Action<Exception> failed)
     {
-        log = new LogFile(target, failed);
+        log = new LogFile(target, failed) { Space = new(target, time) };
         this.spool = spool;
         this.time = time;
         this.failed = failed;

@@ -34,6 +34,9 @@ internal sealed class LogFile : IDisposable
             buffer = new LogBuffer(maxBytes, Write);
     }
 
+    /// <summary>Null: the log may fill its disk.</summary>
+    internal LogSpaceGuard? Space { get; init; }
+
     /// <summary>Appends complete lines. A line is never split over two files.</summary>
     internal void Append(ReadOnlySpan<byte> lines)
     {
@@ -64,7 +67,7 @@ internal sealed class LogFile : IDisposable
                 if (target.MaxSizeBytes is { } limit)
                 {
                     if (size >= limit)
-                        Rotate();
+                        Replace(rotation.Rotate);
                     fit = UpTo(lines, limit - size);
                 }
                 RandomAccess.Write(file, lines[..fit], size);
@@ -80,6 +83,38 @@ internal sealed class LogFile : IDisposable
                     failed(error);
             }
             lines = lines[fit..];
+            LimitGrowth(fit);
+        }
+    }
+
+    /// <summary>
+    /// Cuts a log that fills its disk in two steps: first the current file becomes an older one, and after the next share the older files
+    /// are deleted. So the newest lines stay, nothing is copied, and readers follow as through any rotation.
+    /// </summary>
+    private void LimitGrowth(int written)
+    {
+        try
+        {
+            if (Space?.Count(written) is not { } share)
+                return;
+            var older = rotation.OlderBytes();
+            if (older + size < share)
+                return; // its own limit keeps it small
+            if (older == 0)
+            {
+                Replace(rotation.Split);
+                return;
+            }
+
+            rotation.DropOlder();
+            var notice = Space.Notice(older);
+            RandomAccess.Write(file ??= Reopen(), notice, size);
+            size += notice.Length;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            CutOff();
+            failed(error);
         }
     }
 
@@ -120,11 +155,11 @@ internal sealed class LogFile : IDisposable
             failed(new IOException($"{lost} bytes could not be written to {target.Path} and were dropped"));
     }
 
-    private void Rotate()
+    private void Replace(Func<SafeFileHandle> rotate)
     {
         file?.Dispose();
         file = null; // until the new file is open
-        file = rotation.Rotate();
+        file = rotate();
         inode = FileOps.Status(target.Path)?.Inode ?? 0;
         size = 0;
     }
