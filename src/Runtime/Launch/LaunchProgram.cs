@@ -30,6 +30,7 @@ public sealed unsafe class LaunchProgram : IDisposable
     private readonly long* status;
     private readonly SharedPages? outputs;
     private int* innerPid;
+    private int* outerPid;
     private byte* processors;
     private byte* free;
     private int remaining;
@@ -67,8 +68,11 @@ public sealed unsafe class LaunchProgram : IDisposable
         var arguments = (ulong*)Allocate(CloneArgsSize);
         var pidFd = (int*)Allocate(sizeof(int));
         *pidFd = -1;
-        arguments[0] = namespaces | ClonePidFd | CloneVm | CloneVfork | CloneClearHandlers | (cgroup is null ? 0 : CloneIntoCgroup);
+        outerPid = (int*)Allocate(sizeof(int));
+        arguments[0] = namespaces | ClonePidFd | CloneParentSetTid | CloneVm | CloneVfork | CloneClearHandlers
+            | (cgroup is null ? 0 : CloneIntoCgroup);
         arguments[1] = (ulong)pidFd;
+        arguments[3] = (ulong)outerPid;
         arguments[4] = 0; // no exit signal: the pidfd reports the end
         arguments[10] = (ulong)(cgroup ?? 0);
         var context = (Context*)Allocate(sizeof(Context));
@@ -95,6 +99,9 @@ public sealed unsafe class LaunchProgram : IDisposable
         }
         throw failure;
     }
+
+    /// <summary>The process that runs the steps, for another thread that the process has woken while <see cref="Run"/> waits.</summary>
+    public int RunningPid => innerPid is null ? *outerPid : *innerPid;
 
     /// <summary>The step that failed, if one has failed so far.</summary>
     public LaunchFailedException? Failure => status[0] == 0

@@ -10,6 +10,7 @@ public enum SystemCall
 {
     capset,
     chdir,
+    chroot,
     clone,
     clone3,
     close,

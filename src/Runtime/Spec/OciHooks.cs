@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Runtime.Spec;
 
-/// <summary>OCI hooks: programs that run at certain points of a container's lifecycle. Only <c>orch runtime</c> runs them.</summary>
+/// <summary>OCI hooks: programs that run at certain points of a container's lifecycle.</summary>
 public sealed record OciHooks
 {
     public ImmutableArray<OciHook> Prestart { get; init => field = value.IsDefault ? [] : value; } = [];

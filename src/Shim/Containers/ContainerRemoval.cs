@@ -8,7 +8,9 @@ namespace Orchestrator.Shim.Containers;
 
 /// <summary>Ends and removes containers. Repeated requests for the same container wait for the same removal.</summary>
 /// <param name="broken">Completes when the end of a container can no longer be noticed.</param>
-internal sealed class ContainerRemoval(ContainerTable containers, WorkThreads threads, Task<Exception> broken, ILogger log)
+/// <param name="afterStop">Runs the hooks of a container that has ended.</param>
+internal sealed class ContainerRemoval(
+    ContainerTable containers, WorkThreads threads, Task<Exception> broken, Action<Container> afterStop, ILogger log)
 {
     private readonly ConcurrentDictionary<string, Lazy<Task>> underWay = new();
 
@@ -38,6 +40,7 @@ internal sealed class ContainerRemoval(ContainerTable containers, WorkThreads th
             await threads.RunAsync(() =>
             {
                 container.Cgroup.Remove();
+                afterStop(container);
                 container.StateFiles.Delete();
                 container.PidFd.Dispose();
                 return true;

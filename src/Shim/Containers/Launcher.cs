@@ -71,7 +71,11 @@ internal sealed partial class Launcher : IDisposable
             undo.Push(output.Dispose);
 
             var warnings = plan.Warnings.Concat(cgroup.DroppedLimits()).ToList();
-            var process = Run(request, plan, cgroup, files, warnings);
+            PlannedFiles.Open(request, plan, cgroup, files, warnings);
+            undo.Push(() => ContainerHooks.AfterStop(own, warning => logFailed(new RuntimeException(warning))));
+            var process = HookPausePlan.IsNeeded(request)
+                ? new ContainerHooks(own, request, new(request.Id, [], settings), host).Launch(plan, cgroup, files, warnings)
+                : Run(plan, cgroup, files);
             undo.Push(() => End(process));
             var started = new StartedRecord(process.Pid, ProcessStat.Read(process.Pid)?.StartTime ?? 0, time.GetUtcNow());
             stateFiles.Write(started);
@@ -117,9 +121,8 @@ internal sealed partial class Launcher : IDisposable
         Gid = IdMap.ToHost(spec.Linux.GidMappings, spec.Process.User.Gid, "group"),
     };
 
-    private static LaunchedProcess Run(LaunchRequest request, LaunchPlan plan, Cgroup cgroup, OpenFiles files, List<string> warnings)
+    private static LaunchedProcess Run(LaunchPlan plan, Cgroup cgroup, OpenFiles files)
     {
-        PlannedFiles.Open(request, plan, cgroup, files, warnings);
         using var unified = cgroup.OpenUnified();
         using var program = new LaunchProgram(plan.Steps, files.Numbers);
         return program.Run(plan.Namespaces, unified is null ? null : (int)unified.DangerousGetHandle());

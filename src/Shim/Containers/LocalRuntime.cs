@@ -54,7 +54,7 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
         oomWatch = new OomWatcher(loop, container => oomFeed.Publish(container.Id));
         orphans = new OrphanReaper(pid => containers.Started.Any(c => c.Pid == pid) || Execs!.Has(pid));
         limits = new ContainerResources(containers, threads, launcher.Layout, log);
-        removal = new ContainerRemoval(containers, threads, Broken, log);
+        removal = new ContainerRemoval(containers, threads, Broken, RunStopHooks, log);
         ends = new ContainerExitHandler(loop, work, exits, time, log);
         Sessions = new AttachedSessions(containers, loop, directory, log);
         Execs = new ExecLauncher(containers, launcher, loop, orphans, new(time, log));
@@ -225,6 +225,13 @@ internal sealed class LocalRuntime : IRuntime, IDisposable
             throw;
         }
     }
+
+    /// <summary>The hooks are children of this process, which must not be collected as orphans.</summary>
+    private void RunStopHooks(Container container) => orphans.Launch(() =>
+    {
+        ContainerHooks.AfterStop($"{directory}/{container.Id}", warning => log.Warned(container.Id, warning));
+        return true;
+    });
 
     /// <summary>Continues with a container that an earlier shim started.</summary>
     private void Continue(Container container)

@@ -34,7 +34,7 @@ internal static class HookRunner
     internal static void OnHost(string name, ImmutableArray<OciHook> hooks, ContainerState state)
     {
         foreach (var hook in hooks)
-            Run(name, hook, state, new(null, 0, state.Bundle));
+            Run(name, hook, state, new HookTarget(null, 0, state.Bundle));
     }
 
     /// <summary>Runs hooks in a container.</summary>
@@ -45,23 +45,29 @@ internal static class HookRunner
             Run(name, hook, state, target);
     }
 
-    private static void Run(string name, OciHook hook, ContainerState state, HookTarget target)
+    private static void Run(string name, OciHook hook, ContainerState state, HookTarget target) => Run(name, hook, state, (files, _, _) =>
     {
-        var container = target.Process;
+        if (target.Process is { } container)
+            files.Borrow(OciHookPlan.Container, container);
+        using var program = new LaunchProgram(OciHookPlan.For(hook, target.Namespaces, target.Folder, OwnEnvironment()), files.Numbers);
+        return program.Run(0, cgroup: null, target.Process);
+    });
+
+    /// <param name="start">Starts the hook's process. It gets the descriptors of the launch, the hook's input and its output.</param>
+    /// <exception cref="RuntimeException">The hook failed.</exception>
+    internal static void Run(
+        string name, OciHook hook, ContainerState state, Func<OpenFiles, SafeFileHandle, SafeFileHandle, LaunchedProcess> start)
+    {
         using var files = new OpenFiles();
         // Files, not pipes: no end has to be read or written while the hook runs.
         var (input, output) = (UnnamedFile.Create(Temporary), UnnamedFile.Create(Temporary));
         files.Own(OciHookPlan.Input, input);
         files.Own(OciHookPlan.Output, output);
         RandomAccess.Write(input, JsonSerializer.SerializeToUtf8Bytes(state, SavedJson.Default.ContainerState), 0);
-        if (container is not null)
-            files.Borrow(OciHookPlan.Container, container);
-        var steps = OciHookPlan.For(hook, target.Namespaces, target.Folder, OwnEnvironment());
         LaunchedProcess process;
         try
         {
-            using var program = new LaunchProgram(steps, files.Numbers);
-            process = program.Run(0, cgroup: null, container);
+            process = start(files, input, output);
         }
         catch (Exception error) when (error is LaunchFailedException or LinuxException)
         {

@@ -65,7 +65,7 @@ internal static class HeldPlan
         ];
     }
 
-    private static ImmutableArray<LaunchStep> Wait(char stage, SyscallArgument progress, SyscallArgument gate) =>
+    internal static ImmutableArray<LaunchStep> Wait(char stage, SyscallArgument progress, SyscallArgument gate) =>
     [
         new LaunchStep("tell how far the launch is", SystemCall.write, progress, $"{stage}", 1),
         new LaunchStep("wait", SystemCall.read, gate, SyscallArgument.Bytes([.. new byte[8]]), 1),

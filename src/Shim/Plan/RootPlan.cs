@@ -58,13 +58,12 @@ internal sealed class RootPlan(
             .. namespaces.UserPath is null
                 ? [new LaunchStep($"chdir {request.Root.Merged}", SystemCall.chdir, request.Root.Merged)]
                 : Step.None,
-            new LaunchStep($"pivot_root into {request.Root.Merged}", SystemCall.pivot_root, ".", "."),
-            new LaunchStep("unmount the host's root", SystemCall.umount2, ".", LazyUnmount),
-            new LaunchStep("chdir /", SystemCall.chdir, "/"),
+            .. HasHooks ? HookPausePlan.EnterRoot() : Pivot(),
             .. spec.Mounts.Except(late).SelectMany(Mount),
             .. new DevicePlan(spec, pathKind).Steps(OwnDevices),
             .. spec.Process.Cwd != "/" ? Step.MakeDirectories(spec.Process.Cwd.TrimEnd('/')) : [],
             .. Names(),
+            .. HasHooks ? HookPausePlan.BeforePivot().AddRange(Pivot()) : Step.None,
             .. late.Where(m => m.Type == "proc").SelectMany(Mount),
             .. late.Where(m => m.Type != "proc").SelectMany(Mount),
             .. new MaskPlan(spec, pathKind, FreshDev, Detach).Steps(),
@@ -77,8 +76,18 @@ internal sealed class RootPlan(
             .. MountOptions.ParsePropagation(spec.Linux.RootfsPropagation) is { } propagation
                 ? [Step.Mount(null, "/", null, propagation)]
                 : Step.None,
+            .. HasHooks ? HookPausePlan.BeforeStart() : Step.None,
         ];
     }
+
+    private bool HasHooks => HookPausePlan.IsNeeded(request);
+
+    private ImmutableArray<LaunchStep> Pivot() =>
+    [
+        new LaunchStep($"pivot_root into {request.Root.Merged}", SystemCall.pivot_root, ".", "."),
+        new LaunchStep("unmount the host's root", SystemCall.umount2, ".", LazyUnmount),
+        new LaunchStep("chdir /", SystemCall.chdir, "/"),
+    ];
 
     /// <summary>Whether /dev is a new file system, so that only we have created what is in it.</summary>
     private bool FreshDev => spec.Mounts.Any(m => m is { Destination: "/dev", Type: "tmpfs" });
@@ -317,9 +326,13 @@ internal sealed class RootPlan(
         ?
         [
             new LaunchStep("keep the init", SystemCall.dup3, SyscallArgument.File(LaunchPlan.Init), InitDescriptor, CloseOnExec),
-            new LaunchStep("close descriptors", SystemCall.close_range, InitDescriptor + 1, uint.MaxValue, 0),
+            .. CloseFrom(InitDescriptor + 1),
         ]
-        : [new LaunchStep("close descriptors", SystemCall.close_range, InitDescriptor, uint.MaxValue, 0)];
+        : CloseFrom(InitDescriptor);
+
+    private ImmutableArray<LaunchStep> CloseFrom(int first) => HasHooks
+        ? HookPausePlan.CloseDescriptors(first)
+        : [new LaunchStep("close descriptors", SystemCall.close_range, first, uint.MaxValue, 0)];
 
     private static LaunchStep Attach(string name, string subject, string target, int flags = 0) =>
         new($"mount {subject} on {target}", SystemCall.move_mount, SyscallArgument.File(name), "", AtCwd, target, MoveEmptyPath | flags);
