@@ -25,6 +25,7 @@ using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker;
 using Orchestrator.Worker.Api;
+using Orchestrator.Worker.Cleanup;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Volumes;
@@ -189,6 +190,7 @@ public sealed class DaemonHost
                 AddressPools = [.. options.LocalAddressPools.Select(AddressPoolParser.Parse).OfType<AddressRange>()
                     .Select(p => new SubnetRange(IPNetwork.Parse(p.Base), (int)p.Size))],
                 Remap = Remap(),
+                CdiDirectories = options.Devices.CdiDirectories,
                 DefaultLog = options.DefaultLog,
                 DefaultUlimits = options.Ulimits,
                 Defaults = options.Containers.AddTo(options.Defaults) with { HostAddress = options.HostAddress },
@@ -222,6 +224,7 @@ public sealed class DaemonHost
         await listeners.ListenMetricsAsync(router, stop);
         StartBackups(membership);
         StartExport(new(worker, proxy, membership, router.Requests), worker.Conditions);
+        StartLoop("clean-up", new CleanupLoop(worker, options.DataRoot, new ClusterImageSource(membership, log).AskAsync, time, log).RunAsync);
         StartLoop("conditions", token => monitor.RunAsync(time, log, token));
         parts.Add("leadership", node.TransferLeadershipAsync);
         return (Task.WhenAny(worker.Failed, node.Failed).Unwrap(), worker);
@@ -300,6 +303,7 @@ public sealed class DaemonHost
             Plugins = worker.Plugins,
             Events = worker.Events,
             BuildRunner = worker.BuildRunner,
+            Cdi = worker.Cdi,
             Swarm = membership.Info,
             Warnings = monitor.Warnings,
             ServiceImages = () => membership.Manager is { } manager ? ServiceImages.Collect(manager.Cluster.Current) : [],
@@ -338,6 +342,7 @@ public sealed class DaemonHost
         new NodeProxyApi(node, () => membership.ProxyClient, worker.Containers, time, log).Wrap(router);
         new ContainerGuard(node).Wrap(router);
         new StorageApi(node, () => membership.ProxyClient, time).Map(router);
+        new ClusterPruneApi(node, () => membership.ProxyClient, time).Map(router);
         new RouteTrafficApi(node, () => membership.ProxyClient, time).Map(router);
         new RegistryNodesApi(membership, time).Map(router);
         new MonitoringRoutes(new(worker, proxy, membership, router.Requests), membership).Map(router);

@@ -4,6 +4,9 @@ namespace Orchestrator.Daemon;
 
 internal static partial class DaemonLog
 {
+    [LoggerMessage(390, LogLevel.Warning, "The clean-up keeps all images, because no manager has listed those of services: {Reason}")]
+    public static partial void ServiceImagesUnknown(this ILogger log, string reason);
+
     [LoggerMessage(1, LogLevel.Information, "orch {Version} is ready after {Milliseconds:0} ms: API on {Sockets}")]
     public static partial void Ready(this ILogger log, string version, double milliseconds, string sockets);
 

@@ -120,6 +120,8 @@ public sealed record DaemonOptions
     public int MaxDownloads { get; init; }
 
     public BuildCacheOptions BuildCache { get; init; } = new();
+    public CleanupOptions Cleanup { get; init; } = new();
+    public DeviceOptions Devices { get; init; } = new();
 
     /// <summary>The maximum number of concurrent layer uploads of a push; 0: Docker's default.</summary>
     public int MaxUploads { get; init; }
@@ -193,6 +195,8 @@ public sealed record DaemonOptions
                 Debug = Level <= Microsoft.Extensions.Logging.LogLevel.Debug,
                 Labels = [.. Labels.Distinct(StringComparer.Ordinal)],
                 BuildCache = BuildCache.Limits,
+                Cleanup = Cleanup.Marks,
+                GenericResources = Devices.Resources,
                 Registries = transfers with
                 {
                     Insecure = [.. InsecureRegistries],

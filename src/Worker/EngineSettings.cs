@@ -1,4 +1,6 @@
+using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Build.Caches;
+using Orchestrator.Worker.Cleanup;
 using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Worker;
@@ -17,6 +19,12 @@ public sealed record EngineSettings
 
     /// <summary>The limits of the build cache. All 0: they follow the size of the disk. Null: only a prune removes entries.</summary>
     public CacheLimits? BuildCache { get; init; } = new CacheLimits();
+
+    /// <summary>Null: the host removes nothing when its disk fills.</summary>
+    public CleanupMarks? Cleanup { get; init; } = new();
+
+    /// <summary>The resources that the node offers beside the devices of its CDI files.</summary>
+    public IReadOnlyList<GenericResource> GenericResources { get; init; } = [];
 
     internal IReadOnlyDictionary<string, string> LabelValues =>
         Labels.Select(l => l.Split('=', 2)).ToDictionary(l => l[0], l => l.Length > 1 ? l[1] : "", StringComparer.Ordinal);

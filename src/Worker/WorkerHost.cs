@@ -13,6 +13,7 @@ using Orchestrator.Worker.Build;
 using Orchestrator.Worker.Build.Steps;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Containers.AppArmor;
+using Orchestrator.Worker.Containers.Cdi;
 using Orchestrator.Worker.Events;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Registry;
@@ -69,8 +70,10 @@ public sealed partial class WorkerHost : IAsyncDisposable
             Conditions = conditions,
         };
         AppArmor = AppArmorHost.Open(conditions);
+        Cdi = new(options.CdiDirectories, conditions);
         var services = options.Wrap(new ContainerServices
         {
+            Cdi = Cdi,
             AppArmor = AppArmor,
             Volumes = Volumes,
             Runtime = runtime,
@@ -121,6 +124,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     public INetworks Networks => networks;
     public IBuildRunner BuildRunner { get; }
     public AppArmorHost AppArmor { get; }
+    public CdiRegistry Cdi { get; }
 
     /// <summary>The proxy's ports on this host.</summary>
     public ProxyPortAccess ProxyPorts => new(networks.Firewall);
@@ -218,7 +222,9 @@ public sealed partial class WorkerHost : IAsyncDisposable
 
     /// <summary>The description of this host that its agent sends to the managers.</summary>
     public async Task<NodeDescription> DescribeAsync() => NodeFacts.WithVolumeDrivers(
-        NodeFacts.Describe(options.EngineVersion, settings.LabelValues, MachineFacts.Read().Memory), await VolumeDriversAsync()) with
+        NodeFacts.WithGenericResources(
+            NodeFacts.Describe(options.EngineVersion, settings.LabelValues, MachineFacts.Read().Memory), GenericResources()),
+        await VolumeDriversAsync()) with
     {
         UsedRanges = await UsedRangesAsync(),
         TunnelKey = await networks.TunnelKeyAsync(),
@@ -241,6 +247,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 UsedRanges = UsedRangesAsync,
                 TunnelKey = networks.TunnelKey,
                 Labels = () => settings.LabelValues,
+                GenericResources = GenericResources,
                 VolumeDrivers = VolumeDriversAsync,
                 Volumes = (OwnedVolumes, peers),
                 CsiPlugins = clusterVolumes.Plugins.DescribeAsync,
@@ -317,6 +324,8 @@ public sealed partial class WorkerHost : IAsyncDisposable
             await shimLink.DisposeAsync();
     }
 
+    private IReadOnlyList<GenericResource> GenericResources() => [.. settings.GenericResources, .. Cdi.Read().Units];
+
     private Task<IReadOnlyList<string>> VolumeDriversAsync() => Volumes.DriversAsync(CancellationToken.None);
 
     /// <summary>The user of a managed plugin, which keeps it from being disabled.</summary>
@@ -389,9 +398,4 @@ public sealed partial class WorkerHost : IAsyncDisposable
     }
 
     private static double Jitter() => RandomNumberGenerator.GetInt32(1 << 20) / (double)(1 << 20);
-
-    /// <summary>The resources that are opened before a host is constructed.</summary>
-    private sealed record OpenedResources(
-        HostNetworks Networks, PluginHost Plugins, ImageStore Images, BuildService Builds, PullBackoff Pulls, EngineEvents Events,
-        IRuntime Runtime, IShimCaller Shim, IAsyncDisposable? ShimLink, NodeConditions Conditions);
 }

@@ -50,6 +50,9 @@ public sealed record WorkerHostOptions
     /// <summary>The directories in which plugins are found.</summary>
     internal PluginDiscovery Plugins { get; init; } = PluginDiscovery.DockerDefaults;
 
+    /// <summary>The directories of CDI files, in ascending priority.</summary>
+    public IReadOnlyList<string> CdiDirectories { get; init; } = [];
+
     /// <summary>The id ranges of containers (<c>--userns-remap</c>); null: containers use the host's ids.</summary>
     public UserRemap? Remap { get; init; }
 

@@ -2,6 +2,7 @@ using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Csi;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Compose;
 
@@ -57,6 +58,7 @@ internal sealed record ComposeService
     public IReadOnlyList<ComposeReference> Configs { get; init; } = [];
     public ServiceMode Mode { get; init; } = new();
     public ResourceRequirements? Resources { get; init; }
+    public IReadOnlyList<DeviceRequest> DeviceRequests { get; init; } = [];
     public RestartPolicy? RestartPolicy { get; init; }
     public Placement? Placement { get; init; }
     public UpdateConfig? UpdateConfig { get; init; }

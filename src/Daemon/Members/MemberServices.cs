@@ -35,6 +35,7 @@ internal sealed class MemberServices
         DispatcherRpc.Map(Rpc, () => manager.Host?.Dispatcher);
         CertificatesRpc.Map(Rpc, () => manager.Host?.Certificates);
         RegistryRpc.Map(Rpc, () => manager.Host?.Registry);
+        ServiceImagesRpc.Map(Rpc, () => manager.Host is { } host ? ClusterImageSource.Serve(host) : null);
         ControlRpc.Map(Rpc, call => call.Peer is { } peer ? manager.Host?.ControlFor(peer.NodeId) : null);
         RpcPeerNetwork.Map(Rpc, () => manager.Host?.Peers);
         manager.Health.Map(Rpc);

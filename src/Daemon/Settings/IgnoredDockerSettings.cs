@@ -68,7 +68,6 @@ internal static class IgnoredDockerSettings
         new("live-restore", "containers always keep running while the daemon is down", ["true"]),
         new("network-control-plane-mtu", "nodes find their MTU by themselves", ["0", "1500"]),
         new("network-diagnostic-port", "orch has no diagnostic server", ["0"]),
-        new("node-generic-resources", "orch does not schedule by generic resources", []),
         new("oom-score-adjust", "set it in the daemon's systemd unit", ["0"]),
         new("pidfile", "the daemon's pid is in orch.pid, in the exec root", []),
         new("raw-logs", "the daemon's log has no colours", ["true", "false"]),

@@ -31,6 +31,17 @@ internal sealed class Candidate(CandidateSet set, int number, Node node, NodeUsa
 
     private PortSet HostPorts => field ??= set.ReadHostPorts(Node.Id);
 
+    /// <summary>By task, because during a handover the old task and the prepared one hold the same units.</summary>
+    private Dictionary<TaskId, IReadOnlyList<GenericResource>> Resources => field ??= set.ReadResources(Node.Id);
+
+    /// <summary>The free units that meet the demands; null if there are too few.</summary>
+    internal IReadOnlyList<GenericResource>? ChooseResources(IReadOnlyList<ResourceDemand> demands) => GenericResourcePlan.Assign(
+        demands, Node.Description?.Resources.GenericResources ?? [], Resources.Values.SelectMany(units => units));
+
+    /// <summary>The units that <see cref="Add"/> has chosen for the task; null if it needs none.</summary>
+    internal IReadOnlyList<GenericResource>? ResourcesOf(ServiceTask task) =>
+        ResourceDemand.AreIn(task.Spec) && Resources.GetValueOrDefault(task.Id) is [_, ..] units ? units : null;
+
     internal bool HasAnyHostPort(IReadOnlyList<PortConfig> ports) => usesHostPorts && ports.Any(HostPorts.ConflictsWith);
 
     internal bool Passes(ServiceTask task) => set.FilterFor(task).FindRefusal(this, set.CountsOf(task.ServiceId).On(this)) is null;
@@ -46,6 +57,16 @@ internal sealed class Candidate(CandidateSet set, int number, Node node, NodeUsa
         return passes;
     }
 
+    /// <summary>As <see cref="Add"/>, for a task that starts after these have ended, and so may get their generic resources.</summary>
+    internal void AddInsteadOf(ServiceTask task, IReadOnlyList<ServiceTask> old)
+    {
+        foreach (var other in old)
+            Remove(other);
+        Add(task);
+        foreach (var other in old)
+            Add(other);
+    }
+
     /// <summary>Leaves tasks that are about to be replaced out of <see cref="Tasks"/>. They keep their resources.</summary>
     internal void Discount(int leaving) => Tasks -= leaving;
 
@@ -56,6 +77,11 @@ internal sealed class Candidate(CandidateSet set, int number, Node node, NodeUsa
         for (var i = 0; i < task.HostPorts.Count; i++)
             HostPorts.Add(task.HostPorts[i]);
         usesHostPorts |= task.HostPorts.Count > 0;
+        if (ResourceDemand.AreIn(task.Spec))
+        {
+            var isHere = task.OccupiesNode && task.NodeId == Node.Id;
+            Resources[task.Id] = (isHere ? task.AssignedGenericResources : ChooseResources(ResourceDemand.From(task.Spec))) ?? [];
+        }
     }
 
     /// <summary>The opposite of <see cref="Add"/>. It also takes a live task that occupies the node in the state.</summary>
@@ -64,6 +90,8 @@ internal sealed class Candidate(CandidateSet set, int number, Node node, NodeUsa
         Count(task, -1);
         foreach (var port in task.HostPorts)
             HostPorts.Remove(port);
+        if (ResourceDemand.AreIn(task.Spec))
+            Resources.Remove(task.Id);
     }
 
     private void Count(ServiceTask task, int sign)

@@ -79,6 +79,10 @@ internal sealed class CandidateSet
         return ports;
     }
 
+    /// <summary>The generic resources that the state's tasks hold on the node.</summary>
+    internal Dictionary<TaskId, IReadOnlyList<GenericResource>> ReadResources(NodeId node) =>
+        State.Tasks.WithResourcesOn(node).Where(IsCounted).ToDictionary(task => task.Id, task => task.AssignedGenericResources!);
+
     /// <summary>
     /// The last position in <see cref="All"/> whose id is not above this one, or <paramref name="from"/> if no later one is. The search
     /// gallops, so a pass over ascending ids is cheap whether they are few or many.

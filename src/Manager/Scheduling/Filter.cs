@@ -29,6 +29,7 @@ internal sealed record Filter(
         new((_, _) => [(node, _) => node.IsAvailable], (_, n) => $"{Nodes(n)} not available for new tasks"),
         new(KnowsFeatures, (task, n) => $"an older release on {Nodes(n)}, which lacks a feature that the service needs: {Lacked(task, n)}"),
         new(HasResources, (task, n) => $"insufficient resources on {Nodes(n)}{Wanted(task, n)}"),
+        new(HasGenericResources, (task, n) => $"insufficient resources on {Nodes(n)}: {WantedUnits(task, n)}"),
         new(MeetsConstraints, (task, n) => $"scheduling constraints not satisfied on {Nodes(n)}: {Unmet(task, n)}"),
         new(HasPlugins, (task, n) => $"missing plugin on {Nodes(n)}: {string.Join(", ", VolumeDrivers.PluginsOf(task.Spec))}"),
         new((task, set) => set.ClusterVolumes.Tests(task), (_, n) => $"cluster volume not available on {Nodes(n)}")
@@ -78,6 +79,17 @@ internal sealed record Filter(
         }
     }
 
+    private static string WantedUnits(ServiceTask task, IReadOnlyList<Node> nodes)
+    {
+        var demands = ResourceDemand.From(task.Spec);
+        var held = nodes.Count(
+            node => GenericResourcePlan.Assign(demands, node.Description?.Resources.GenericResources ?? [], []) is not null);
+        var reason = held == 0 ? nodes.Count == 1 ? "it does not have that" : "they do not have that"
+            : held == nodes.Count ? "other tasks hold too many"
+            : $"other tasks hold too many on {held} of them, and the rest do not have that";
+        return $"{string.Join(", ", demands)} wanted by each task, but {reason}";
+    }
+
     /// <summary>
     /// A service that needs a newer release is refused while there is an older node. An older node that joins later gets none of its tasks.
     /// </summary>
@@ -98,6 +110,11 @@ internal sealed record Filter(
         if (task.Spec.Resources?.Reservations is { MemoryBytes: not 0 and var memory })
             yield return (node, _) => memory <= node.FreeMemory;
     }
+
+    private static IEnumerable<NodeTest> HasGenericResources(ServiceTask task, CandidateSet set) =>
+        ResourceDemand.AreIn(task.Spec) && ResourceDemand.From(task.Spec) is var demands
+            ? [(node, _) => node.ChooseResources(demands) is not null]
+            : [];
 
     /// <summary>No node satisfies a constraint that cannot be parsed.</summary>
     private static IEnumerable<NodeTest> MeetsConstraints(ServiceTask task, CandidateSet set) =>

@@ -120,16 +120,23 @@ internal sealed class GroupScheduler(ClusterState state)
     private void PlaceOnPredecessors(List<ServiceTask> left, VolumePin? pin, Func<Candidate, bool> isInTier, List<TaskPlacement> placed) =>
         left.RemoveAll(task =>
         {
-            var (node, _) = candidates.Predecessors(task, pin).FirstOrDefault(p => isInTier(p.Node) && p.Node.PassesInsteadOf(task, p.Old));
+            var (node, old) = candidates.Predecessors(task, pin)
+                .FirstOrDefault(p => isInTier(p.Node) && p.Node.PassesInsteadOf(task, p.Old));
             if (node is not null)
-                Assign(task, node, placed);
+                Assign(task, node, placed, old);
             return node is not null;
         });
 
-    private void Assign(ServiceTask task, Candidate node, List<TaskPlacement> placed)
+    private void Assign(ServiceTask task, Candidate node, List<TaskPlacement> placed, IReadOnlyList<ServiceTask>? insteadOf = null)
     {
-        node.Add(task);
-        placed.Add(new(task.Id, node.Node.Id) { ClusterVolumeIds = candidates.ClusterVolumes.Attach(task, node.Node) });
+        if (insteadOf is null)
+            node.Add(task);
+        else
+            node.AddInsteadOf(task, insteadOf);
+        placed.Add(new(task.Id, node.Node.Id)
+        {
+            ClusterVolumeIds = candidates.ClusterVolumes.Attach(task, node.Node), AssignedGenericResources = node.ResourcesOf(task),
+        });
     }
 
     /// <summary>Records the refusal if the node does not pass.</summary>

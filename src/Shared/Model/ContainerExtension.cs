@@ -19,6 +19,9 @@ public sealed record ContainerExtension
     /// <summary>Devices of the host that runs the task.</summary>
     public IReadOnlyList<DeviceMapping> Devices { get; init => field = value ?? []; } = [];
     public IReadOnlyList<string> DeviceCgroupRules { get; init => field = value ?? []; } = [];
+
+    /// <summary>CDI devices that the scheduler counts: each task gets its own.</summary>
+    public IReadOnlyList<DeviceRequest> DeviceRequests { get; init => field = value ?? []; } = [];
     public long ShmSize { get; init; }
     public string? IpcMode { get; init; }
     public string? PidMode { get; init; }
@@ -34,6 +37,6 @@ public sealed record ContainerExtension
     public HealthConfig? Readiness { get; init; }
 
     [JsonIgnore]
-    public bool IsEmpty => Devices.Count + DeviceCgroupRules.Count == 0
-        && this with { Devices = None.Devices, DeviceCgroupRules = None.DeviceCgroupRules } == None;
+    public bool IsEmpty => Devices.Count + DeviceCgroupRules.Count + DeviceRequests.Count == 0
+        && this with { Devices = None.Devices, DeviceCgroupRules = None.DeviceCgroupRules, DeviceRequests = None.DeviceRequests } == None;
 }

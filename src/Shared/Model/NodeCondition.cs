@@ -34,6 +34,12 @@ public static class ConditionTypes
     /// <summary>A file system that the node writes to is nearly full.</summary>
     public const string DiskPressure = "DiskPressure";
 
+    /// <summary>The data root's disk is above the high mark, and the clean-up may remove nothing more.</summary>
+    public const string CleanupBlocked = "CleanupBlocked";
+
+    /// <summary>A CDI file cannot be used, so its devices are missing.</summary>
+    public const string CdiSpecInvalid = "CdiSpecInvalid";
+
     /// <summary>The node's clock differs from the leader's.</summary>
     public const string ClockSkew = "ClockSkew";
 
@@ -107,6 +113,7 @@ public static class ConditionTypes
     public static IReadOnlyList<string> All { get; } =
     [
         TunnelDown, NetworkBroken, SocketLost, PortConflict, DiskPressure, ClockSkew, AppArmorFailed, FirewallBlocks, AddressNotLocal,
+        CleanupBlocked, CdiSpecInvalid,
         AddressConflict, ManagerUnreachable, ManagerDegraded, CertificateStale, BackupFailing, RegistryDown, SettingsNotApplied,
         RecordsUnreadable, RecoveryIncomplete, PluginDown, CsiPluginDown, VolumeStillMounted, ExportFailing, VolumeStuck, ProxyFailing,
         NotificationFailing, UserPortClosed, RepeatedFailure,

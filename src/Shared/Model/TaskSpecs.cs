@@ -236,7 +236,7 @@ public sealed record ResourceAmounts
     public IReadOnlyList<GenericResource> GenericResources { get; init => field = value ?? []; } = [];
 }
 
-/// <summary>A user-defined node resource such as a GPU, which Docker's API has and orch refuses in a service's spec.</summary>
+/// <summary>A user-defined node resource such as a GPU, which the scheduler counts.</summary>
 public sealed record GenericResource
 {
     public NamedGenericResource? NamedResourceSpec { get; init; }

@@ -58,6 +58,9 @@ public sealed record ServiceTask
     /// <summary>The <see cref="JobRun.Number"/> of its run, if that was scheduled or requested; else 0.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public int Run { get; init; }
 
+    /// <summary>The generic resources and CDI devices of its node that the scheduler gave it; null instead of an empty list.</summary>
+    public IReadOnlyList<GenericResource>? AssignedGenericResources { get; init; }
+
     /// <summary>The service's spec version this task was made from.</summary>
     public ObjectVersion? SpecVersion { get; init; }
 

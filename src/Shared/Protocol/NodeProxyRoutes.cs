@@ -2,7 +2,7 @@ namespace Orchestrator.Shared.Protocol;
 
 /// <summary>
 /// The routes of the Engine API that a node offers to managers over the cluster port, for its own objects only. Client and server both
-/// use this list. No route here creates or removes a container, and none changes images, volumes or the cluster.
+/// use this list. No route here creates anything or changes the cluster, and only the prunes remove anything.
 /// </summary>
 public static class NodeProxyRoutes
 {
@@ -42,6 +42,11 @@ public static class NodeProxyRoutes
         new("POST", "/orch/swarm/snapshots"), // only a leader whose backups fail is asked
         new("GET", "/orch/proxy/traffic"), // only nodes that run a proxy are asked
         new("GET", "/orch/proxy/logs"),
+        new("POST", "/containers/prune"), // nodes before release 0.11.0 respond to all prunes with 404
+        new("POST", "/volumes/prune"),
+        new("POST", "/build/prune"),
+        new("POST", "/orch/images/prune"),
+        new("POST", "/orch/networks/prune"),
         new("GET", "/orch/usage/node"), // nodes before release 0.11.0 respond with 404
     ];
 

@@ -36,6 +36,9 @@ internal sealed record AgentOptions
     /// <summary>Lists the CSI plugins that this host has now. Null: those of the description (the simulation).</summary>
     public Func<Task<IReadOnlyList<NodeCsiInfo>>>? CsiPlugins { get; init; }
 
+    /// <summary>Lists the generic resources and CDI devices that this host has now. Null: those of the description.</summary>
+    public Func<IReadOnlyList<GenericResource>>? GenericResources { get; init; }
+
     /// <summary>Null: the host mounts no cluster volumes (the simulation).</summary>
     public ClusterVolumeAgent? ClusterVolumes { get; init; }
 

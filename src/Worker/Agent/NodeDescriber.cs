@@ -40,6 +40,8 @@ internal sealed class NodeDescriber(AgentOptions options, TimeProvider time, ILo
                 var found = await usedRanges();
                 if (!found.SequenceEqual(known.UsedRanges))
                     known = known with { UsedRanges = found };
+                if (options.GenericResources?.Invoke() is { } units && !units.SequenceEqual(known.Resources.GenericResources))
+                    known = NodeFacts.WithGenericResources(known, units);
                 if (options.VolumeDrivers is { } drivers)
                     SetVolumeDrivers(await drivers());
                 if (options.CsiPlugins is { } plugins)

@@ -38,6 +38,9 @@ internal static class NodeFacts
     /// <summary>The runtime reads the limit of the daemon's cgroup at its start. Without one it reports the machine's memory.</summary>
     internal static long? HeapLimit(long available, long memory) => available < memory / 4 * 3 ? available : null;
 
+    internal static NodeDescription WithGenericResources(NodeDescription node, IReadOnlyList<GenericResource> units) =>
+        node with { Resources = node.Resources with { GenericResources = units } };
+
     /// <summary>The same description with these drivers for volumes.</summary>
     internal static NodeDescription WithVolumeDrivers(NodeDescription node, IEnumerable<string> drivers) => node with
     {

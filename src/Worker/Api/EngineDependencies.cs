@@ -7,6 +7,7 @@ using Orchestrator.Worker.Build;
 using Orchestrator.Worker.Build.Steps;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Containers.AppArmor;
+using Orchestrator.Worker.Containers.Cdi;
 using Orchestrator.Worker.Events;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.ManagedPlugins;
@@ -34,6 +35,9 @@ public sealed record EngineDependencies
 
     /// <summary>The cluster's part of the routes for volumes; null: this engine is in no cluster.</summary>
     public Func<IClusterVolumes?> ClusterVolumes { get; init; } = () => null;
+
+    /// <summary>Null: the host reads no CDI files.</summary>
+    public CdiRegistry? Cdi { get; init; }
 
     /// <summary>Further warnings for <c>info</c>.</summary>
     public Func<IReadOnlyList<string>> Warnings { get; init; } = () => [];

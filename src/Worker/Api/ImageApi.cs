@@ -10,7 +10,8 @@ internal sealed class ImageApi(EngineDependencies parts)
     internal void Map(ApiRouter router)
     {
         router.Map("GET", "/images/json", Permission.ReadStack, ListAsync);
-        router.Map("POST", "/images/prune", Permission.Admin, PruneAsync);
+        router.Map("POST", "/images/prune", Permission.Admin, r => PruneAsync(r, parts.ServiceImages()));
+        router.Map("POST", "/orch/images/prune", Permission.Admin, async r => await PruneAsync(r, await r.BodyAsync<IReadOnlyList<string>>()));
         router.Map("GET", "/images/{name*}/json", Permission.ReadStack, async r =>
         {
             // Not 403: "docker inspect" tries images before services, and goes on only after 404.
@@ -79,14 +80,15 @@ internal sealed class ImageApi(EngineDependencies parts)
         await request.ReplyAsync(ImageResponses.Removed(removed));
     }
 
-    private async Task PruneAsync(ApiRequest request)
+    /// <param name="needed">The images of services. In a prune of the cluster the manager sends them, because a worker knows none.</param>
+    private async Task PruneAsync(ApiRequest request, IReadOnlyCollection<string> needed)
     {
         var now = parts.Time.GetUtcNow();
         var filters = request.Filters("dangling", "label", "label!", "until");
         var report = await parts.Images.PruneAsync(
             new PruneOptions
             {
-                Needed = parts.ServiceImages(),
+                Needed = needed,
                 Claimed = () => parts.Containers.Claims.Images,
                 All = filters.Boolean("dangling") is false,
                 Until = filters["until"] is [var text]

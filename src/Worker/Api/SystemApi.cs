@@ -101,6 +101,10 @@ internal sealed class SystemApi(EngineDependencies parts)
                 Network = ["bridge", "host", "none", "overlay", .. await parts.NetworkPlugins(stop)],
                 Log = LogOptions.Drivers,
             },
+            GenericResources = settings.GenericResources,
+            CdiSpecDirs = parts.Cdi?.Directories ?? [],
+            DiscoveredDevices =
+                [.. (parts.Cdi?.Read().Names ?? []).Select(name => new DiscoveredDevice { Source = DeviceRequest.CdiDriver, Id = $"{name}" })],
             LoggingDriver = parts.LogDriver,
             MemoryLimit = limits.Memory,
             SwapLimit = limits.Swap,

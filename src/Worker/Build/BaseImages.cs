@@ -20,6 +20,7 @@ internal sealed class BaseImages(ImageStorage content, Registries registries, He
             throw ImageException.Invalid(refusal);
         if (heldImages.Find(reference) is { } held)
             return Demand(held, platform, reference);
+        content.MarkUsed(reference);
         var state = content.Catalog.State;
         var known = state.Find(reference);
         var here = known is { } found ? state.Images[found.Id] : null;

@@ -26,6 +26,7 @@ internal sealed class ContainerCreator(ContainerServices services, ContainerInde
         name = name?.TrimStart('/');
         if (!string.IsNullOrEmpty(name))
             RequestCheck.CheckName(name);
+        services.Images.MarkUsed(request.Image);
         var image = await services.Images.ResolveAsync(request.Image, stop) ?? throw ImageException.NotFound(request.Image);
         services.Images.DemandSignature(image, request.Image);
         var defaults = services.Facts.Defaults;
@@ -55,6 +56,7 @@ internal sealed class ContainerCreator(ContainerServices services, ContainerInde
             throw new InvalidContainerException(problems);
         BindSources.Check(host, services.DockerSocket);
         BlockDevices.Find(host);
+        services.Cdi.Resolve(host);
         warnings.AddRange(endpoints.Warnings);
         host = LimitPlan.Adapt(defaults.Fill(host), services.Facts.Limits, warnings);
         var joined = new Dictionary<string, string>(StringComparer.Ordinal);

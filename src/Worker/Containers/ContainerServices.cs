@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Containers.AppArmor;
+using Orchestrator.Worker.Containers.Cdi;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Events;
 using Orchestrator.Worker.Images;
@@ -38,6 +39,8 @@ public sealed record ContainerServices
 
     /// <summary>Receives records that cannot be read.</summary>
     public required CorruptRecordStore Unreadable { get; init; }
+
+    public CdiRegistry Cdi { get; init; } = new([], new(TimeProvider.System));
 
     public AppArmorHost AppArmor { get; init; } = AppArmorHost.Disabled;
 

@@ -3,17 +3,20 @@ using Orchestrator.Linux;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Worker.Containers.Cdi;
 
 namespace Orchestrator.Worker.Containers;
 
-/// <summary>A device that a container gets, and how it may use it.</summary>
+/// <summary>A device that a container gets, and how it may use it. Empty access adds no rule to its cgroup.</summary>
 internal sealed record GrantedDevice(OciDevice Node, string Access);
 
 /// <summary>Looks devices up on the host when a container starts.</summary>
 internal static class HostDevices
 {
     private const string Root = "/dev";
+    private const uint PermissionBits = 0xfff;
 
     /// <summary>Directories of /dev that are skipped: every container has its own, or they are other programs' records.</summary>
     private static readonly string[] OwnDirectories = ["pts", "shm", "fd", "mqueue", ".lxc", ".lxd-mounts", ".udev"];
@@ -33,7 +36,7 @@ internal static class HostDevices
         }
 
         var problems = new List<Problem>();
-        foreach (var asked in host.Devices)
+        foreach (var asked in host.Devices.Where(device => CdiName.Parse(device.PathOnHost) is null))
         {
             foreach (var (path, status) in Find(asked.PathOnHost, asked.PathInContainer, problems))
                 devices[path] = new GrantedDevice(
@@ -41,6 +44,40 @@ internal static class HostDevices
         }
 
         return problems.Count == 0 ? [.. devices.Values] : throw new InvalidContainerException(problems);
+    }
+
+    /// <summary>Adds the device nodes of CDI edits. One without an owner belongs to the container's user.</summary>
+    /// <exception cref="InvalidContainerException">A device does not exist.</exception>
+    internal static ImmutableArray<GrantedDevice> For(HostConfig host, IReadOnlyList<CdiEdits> edits, OciUser user) =>
+    [
+        .. edits.SelectMany(edit => edit.DeviceNodes).Select(node => Grant(node, user)).Concat(For(host))
+            .DistinctBy(device => device.Node.Path, StringComparer.Ordinal),
+    ];
+
+    private static GrantedDevice Grant(CdiDeviceNode wanted, OciUser user)
+    {
+        var onHost = string.IsNullOrEmpty(wanted.HostPath) ? wanted.Path : wanted.HostPath;
+        var node = wanted switch
+        {
+            { Type: "p" } or { Type.Length: > 0, Major: not 0 } => new OciDevice
+            {
+                Type = wanted.Type == "u" ? "c" : wanted.Type!, Path = wanted.Path, Major = wanted.Major, Minor = wanted.Minor,
+            },
+            _ when FileOps.Status(Resolve(onHost)) is { Kind: FileKind.Character or FileKind.Block } status => Node(wanted.Path, status),
+            _ => throw new InvalidContainerException("HostConfig.DeviceRequests", $"{onHost}, which a CDI file names, is not a device node"),
+        };
+        return new(
+            node with
+            {
+                FileMode = (wanted.FileMode & PermissionBits) ?? node.FileMode, Uid = wanted.Uid ?? user.Uid, Gid = wanted.Gid ?? user.Gid,
+            },
+            wanted.Permissions switch
+            {
+                _ when node.Type == "p" => "",
+                null or "" => DeviceValidation.AllAccess,
+                "none" => "",
+                var access => access,
+            });
     }
 
     private static IEnumerable<(string Path, FileStatus Status)> Find(string onHost, string inContainer, List<Problem> problems)

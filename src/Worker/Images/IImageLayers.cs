@@ -9,6 +9,9 @@ public interface IImageLayers
     /// <exception cref="ImageException">The reference is not well formed, or a prefix matches several images.</exception>
     ValueTask<ImageRecord?> ResolveAsync(string reference, CancellationToken stop);
 
+    /// <summary>Keeps the clean-up from an image that is about to be used. Call it before <see cref="ResolveAsync"/>.</summary>
+    void MarkUsed(string reference);
+
     /// <exception cref="ImageException">The operator demands a signature for the image, and none was checked when it was
     /// pulled.</exception>
     void DemandSignature(ImageRecord image, string reference);

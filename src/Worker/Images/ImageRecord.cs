@@ -101,7 +101,18 @@ public sealed record ImageEvent(string Action, string Id, string Name, DateTimeO
     /// <summary>Null if the image has no labels, or has been deleted.</summary>
     public IReadOnlyDictionary<string, string>? Labels { get; init; }
 
-    /// <summary>The attributes that <c>docker events</c> shows: the labels and the name.</summary>
-    internal Dictionary<string, string> Attributes() =>
-        new(Labels ?? Enumerable.Empty<KeyValuePair<string, string>>(), StringComparer.Ordinal) { ["name"] = Name };
+    /// <summary>Set if no user has asked for the action.</summary>
+    public string? Reason { get; init; }
+
+    /// <summary>The attributes that <c>docker events</c> shows: the labels, the name and the reason.</summary>
+    internal Dictionary<string, string> Attributes()
+    {
+        var attributes = new Dictionary<string, string>(Labels ?? Enumerable.Empty<KeyValuePair<string, string>>(), StringComparer.Ordinal)
+        {
+            ["name"] = Name,
+        };
+        if (Reason is not null)
+            attributes["reason"] = Reason;
+        return attributes;
+    }
 }

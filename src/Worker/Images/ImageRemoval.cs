@@ -5,6 +5,10 @@ using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images;
 
+/// <summary>An image as the clean-up has seen it.</summary>
+/// <param name="Names">Canonical, in ordinal order.</param>
+internal sealed record ImageSnapshot(string Id, ImmutableArray<string> Names, DateTimeOffset LastUsed);
+
 /// <summary>Removes images and the content that only they used.</summary>
 internal sealed class ImageRemoval(ImageStorage content)
 {
@@ -32,6 +36,24 @@ internal sealed class ImageRemoval(ImageStorage content)
         return new(removed.ToImmutable(), await Task.Run(content.Collect, stop));
     }
 
+    /// <summary>Removes an image for the clean-up, unless it has been used or named since it was chosen. Returns whether it did.</summary>
+    /// <param name="claimed">As <see cref="PruneOptions.Claimed"/>.</param>
+    internal bool RemoveUnchanged(ImageSnapshot chosen, Func<IEnumerable<string>> claimed, string reason)
+    {
+        lock (content.Use.Gate)
+        {
+            if (content.Use.LastOf(chosen.Id) != chosen.LastUsed || Carry(Decide, reason).IsEmpty)
+                return false;
+        }
+
+        content.Collect();
+        return true;
+
+        RemovalPlan? Decide(CatalogState state) => state.NamesOf(chosen.Id).SequenceEqual(chosen.Names, StringComparer.Ordinal)
+            ? PlanPrune(state, chosen.Id, new() { Claimed = claimed })
+            : null;
+    }
+
     // A container may have been created, or the image removed, since the list was read. Claims are read first: a claim ends after its
     // container has become a holder.
     private RemovalPlan? PlanPrune(CatalogState state, string id, PruneOptions which) =>
@@ -46,7 +68,7 @@ internal sealed class ImageRemoval(ImageStorage content)
         return RemovalPlan.For(state, found, content.HoldersOf(id), how);
     }
 
-    private ImmutableArray<RemovedItem> Carry(Func<CatalogState, RemovalPlan?> decide)
+    private ImmutableArray<RemovedItem> Carry(Func<CatalogState, RemovalPlan?> decide, string? reason = null)
     {
         RemovalPlan? plan = null;
         content.Catalog.Update(state =>
@@ -60,10 +82,10 @@ internal sealed class ImageRemoval(ImageStorage content)
             return [];
         var removed = plan.Untag.Select(n => new RemovedItem(ImageReference.Parse(n).Familiar, null)).ToImmutableArray();
         foreach (var item in removed)
-            content.PublishEvent("untag", plan.ImageId, item.Untagged!);
+            content.PublishEvent("untag", plan.ImageId, item.Untagged!, reason);
         if (!plan.Delete)
             return removed;
-        content.PublishEvent("delete", plan.ImageId, plan.ImageId);
+        content.PublishEvent("delete", plan.ImageId, plan.ImageId, reason);
         return removed.Add(new(null, plan.ImageId));
     }
 }

@@ -69,6 +69,8 @@ public sealed class ImageStore : IImageLayers, IDisposable
         return new(state.ContentOf(reference) is { } found ? content.ToRecord(state, found) : null);
     }
 
+    public void MarkUsed(string reference) => content.MarkUsed(reference);
+
     public void DemandSignature(ImageRecord image, string reference)
     {
         if (content.Catalog.State.Images.TryGetValue(image.Id, out var stored) && Registries.Unsigned(stored, reference) is { } refusal)
@@ -91,10 +93,13 @@ public sealed class ImageStore : IImageLayers, IDisposable
 
     public ValueTask ReleaseAsync(string holderId, CancellationToken stop)
     {
+        if (content.Holders.Find(holderId) is not { } held || !content.Holders.Remove(holderId))
+            return ValueTask.CompletedTask;
+
         // If the image was removed by force, its layers may be unused now.
-        if (content.Holders.Find(holderId) is { } held && content.Holders.Remove(holderId)
-            && !content.Catalog.State.Images.ContainsKey(held.ImageId))
+        if (!content.Catalog.State.Images.ContainsKey(held.ImageId))
             return new(Task.Run(content.Collect, stop));
+        content.Use.Mark(held.ImageId);
         return ValueTask.CompletedTask;
     }
 

@@ -135,6 +135,8 @@ internal sealed class SteppedImages(IImageLayers real, StepGate gate) : IImageLa
 {
     public ValueTask<ImageRecord?> ResolveAsync(string reference, CancellationToken stop) => real.ResolveAsync(reference, stop);
 
+    public void MarkUsed(string reference) => real.MarkUsed(reference);
+
     public void DemandSignature(ImageRecord image, string reference) => real.DemandSignature(image, reference);
 
     public async ValueTask<LayerStack> AcquireLayersAsync(string imageId, string holderId, CancellationToken stop)

@@ -47,6 +47,8 @@ public sealed partial class LimitTableTests
         ["VolumeReports.MaxCopiesOfNode"],
         ["OwnedVolumeApi.MaxNameLength"],
         ["MemberSets.MaxMembers"],
+        ["GenericResourceValidation.MaxEntries"],
+        ["CdiRegistry.MaxFileBytes"],
         ["ClusterVolumeValidation.MaxNameLength"],
         ["NotificationConfig.MaxReceivers", "AlertPlan.MaxAlerts", "Notification.MaxPending"],
         ["SpecLimit.MaxBytes"],

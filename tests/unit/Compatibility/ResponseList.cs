@@ -49,6 +49,7 @@ internal static class ResponseList
         ["PUT /orch/secrets/{name}/data"] = typeof(StackReply),
         ["PUT /orch/configs/{name}/data"] = typeof(StackReply),
         ["GET /orch/volumes/{name}/snapshots"] = typeof(Orchestrator.Shared.Model.Volumes.BackupSnapshotList),
+        ["POST /orch/prune"] = typeof(IReadOnlyList<NodePruneReport>),
         ["GET /orch/storage"] = typeof(IReadOnlyList<NodeStorage>),
         ["POST /orch/swarm/restore"] = typeof(SwarmRestoreReply),
         ["GET /orch/usage"] = typeof(UsageReport),

@@ -21,6 +21,7 @@ public sealed class AccessTableTests
         RpcPeerNetwork.Map(server, () => null);
         GossipCalls.Map(server, () => null);
         TaskLogsRpc.Map(server, new NoLogs(), _ => null);
+        ServiceImagesRpc.Map(server, () => null);
         new MemberHealth().Map(server);
 
         var table = server.Methods.OrderBy(m => m.Key, StringComparer.Ordinal).Select(m => $"{m.Key} {m.Value}");
@@ -42,6 +43,7 @@ public sealed class AccessTableTests
                 "/orch.Dispatcher/LockRepositories Member",
                 "/orch.Dispatcher/Report Member",
                 "/orch.Dispatcher/Session Member",
+                "/orch.ServiceImages/List Member",
                 "/orch.TaskLogs/Read Manager",
                 "/orch.presence.v1.Presence/Frames Manager",
                 "/orch.raft.v1.Raft/Messages Manager",
@@ -71,6 +73,8 @@ public sealed class AccessTableTests
                 "GET /orch/usage/node",
                 "GET /system/df",
                 "HEAD /containers/{id}/archive",
+                "POST /build/prune",
+                "POST /containers/prune",
                 "POST /containers/{id}/attach taken over",
                 "POST /containers/{id}/exec",
                 "POST /containers/{id}/kill",
@@ -78,8 +82,11 @@ public sealed class AccessTableTests
                 "POST /containers/{id}/wait",
                 "POST /exec/{id}/resize",
                 "POST /exec/{id}/start taken over",
+                "POST /orch/images/prune",
+                "POST /orch/networks/prune",
                 "POST /orch/snapshots/list",
                 "POST /orch/swarm/snapshots",
+                "POST /volumes/prune",
                 "PUT /containers/{id}/archive",
             ],
             table);

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Inspection;
 
@@ -47,6 +48,8 @@ internal static class NodeText
         Line("Resources:");
         Line(string.Create(CultureInfo.InvariantCulture, $" CPUs:\t\t\t{description.Resources.NanoCpus / 1_000_000_000}"));
         Line($" Memory:\t\t{Humanized.BinarySize(description.Resources.MemoryBytes)}");
+        foreach (var kind in description.Resources.GenericResources.GroupBy(resource => resource.Kind, StringComparer.Ordinal))
+            Line($" {kind.Key}:\t\t{string.Join(", ", kind.Select(resource => resource.ValueText))}");
         if (description.Engine.Plugins.Count > 0)
             Line("Plugins:");
         foreach (var kind in description.Engine.Plugins.GroupBy(p => p.Type).OrderBy(p => p.Key, StringComparer.Ordinal))

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Orchestrator.Cli.Commands.Services;
+using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
@@ -191,7 +192,9 @@ internal sealed class ServiceText
         if (own.Privileged)
             Line(" Privileged:\ttrue");
         if (own.Devices.Count > 0)
-            Line($" Devices:\t{string.Join(' ', own.Devices.Select(d => $"{d.PathOnHost}:{d.PathInContainer}:{d.CgroupPermissions}"))}");
+            Line($" Devices:\t{string.Join(' ', own.Devices.Select(DeviceSpecs.Format))}");
+        if (own.DeviceRequests.Count > 0)
+            Line($" Device Requests:\t{string.Join(", ", own.DeviceRequests.SelectMany(ResourceDemand.From))}");
         if (own.ShmSize > 0)
             Line($" Shm Size:\t{Humanized.BinarySize(own.ShmSize)}");
         foreach (var (name, mode) in new[] { ("IPC", own.IpcMode), ("PID", own.PidMode), ("UTS", own.UtsMode),
@@ -202,7 +205,7 @@ internal sealed class ServiceText
 
     private void Amounts(string title, ResourceAmounts? amounts)
     {
-        if (amounts is null or { NanoCpus: 0, MemoryBytes: 0, Pids: 0 })
+        if (amounts is null or { NanoCpus: 0, MemoryBytes: 0, Pids: 0, GenericResources.Count: 0 })
             return;
         Line($" {title}:");
         if (amounts.NanoCpus != 0)
@@ -211,6 +214,8 @@ internal sealed class ServiceText
             Line($"  Memory:\t{Humanized.BinarySize(amounts.MemoryBytes)}");
         if (amounts.Pids != 0)
             Line($"  PIDs:\t\t{amounts.Pids}");
+        if (amounts.GenericResources.Count > 0)
+            Line($"  Generic:\t{string.Join(' ', amounts.GenericResources.Select(GenericResourceText.Format))}");
     }
 
     private void Pairs(string title, IReadOnlyDictionary<string, string> pairs)

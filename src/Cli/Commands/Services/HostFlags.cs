@@ -13,6 +13,8 @@ internal sealed class HostFlags(string add)
     private readonly Option<string[]> device = Flags.List("--device" + add, "Add a host device to the service's containers", "list");
     private readonly Option<string[]> deviceRule = Flags.List(
         "--device-cgroup-rule" + add, "Add a rule to the cgroup allowed devices list", "list");
+    private readonly Option<string[]> gpus = Flags.List(
+        "--gpus", "GPUs that each task gets for itself (a number, all, or device=ID; 0 for none)", "gpu-request");
     private readonly Option<string?> shmSize = Flags.Text("--shm-size", "Size of /dev/shm", "bytes");
     private readonly Option<string?> ipc = Flags.Text("--ipc", "IPC mode to use (private, shareable, host, none)");
     private readonly Option<string?> pid = Flags.Text("--pid", "PID namespace to use (host)");
@@ -27,7 +29,10 @@ internal sealed class HostFlags(string add)
     private readonly Option<bool> oomKillDisable = Flags.Switch("--oom-kill-disable", "Disable OOM Killer");
 
     internal IEnumerable<Option> All =>
-        [privileged, device, deviceRule, shmSize, ipc, pid, uts, cgroupns, cpusetCpus, cpuShares, memorySwap, swappiness, oomKillDisable];
+    [
+        privileged, device, deviceRule, gpus, shmSize, ipc, pid, uts, cgroupns, cpusetCpus, cpuShares, memorySwap, swappiness,
+        oomKillDisable,
+    ];
 
     internal ContainerExtension? Apply(Invocation call, ContainerExtension? old)
     {
@@ -39,6 +44,9 @@ internal sealed class HostFlags(string add)
             Privileged = call.Has(privileged) ? call.Get(privileged) : old.Privileged,
             Devices = ServiceFlags.Replaced(old.Devices, (call.Get(device) ?? []).Select(DeviceFlag.Parse), d => d.PathInContainer),
             DeviceCgroupRules = [.. old.DeviceCgroupRules.Union(call.Get(deviceRule) ?? [], StringComparer.Ordinal)],
+            DeviceRequests = call.Has(gpus)
+                ? [.. (call.Get(gpus) ?? []).Select(GpuFlag.Parse).Where(request => request is not { Count: 0, DeviceIds.Count: 0 })]
+                : old.DeviceRequests,
             ShmSize = FlagValues.Parse(call, shmSize, ByteSizes.Parse) ?? old.ShmSize,
             IpcMode = call.Get(ipc) ?? old.IpcMode,
             PidMode = call.Get(pid) ?? old.PidMode,

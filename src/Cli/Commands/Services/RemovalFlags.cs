@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Services;
 
@@ -24,6 +25,7 @@ internal sealed class RemovalFlags
         "--group-rm", "Remove a previously added supplementary user group from the container", "list");
     private readonly Option<string[]> sysctl = Flags.List("--sysctl-rm", "Remove a Sysctl option", "list");
     private readonly Option<string[]> ulimit = Flags.List("--ulimit-rm", "Remove a ulimit option", "list");
+    private readonly Option<string[]> genericResource = Flags.List("--generic-resource-rm", "Remove a generic resource by its kind", "list");
     private readonly Option<string[]> device = Flags.List("--device-rm", "Remove a device by its path in the container", "list");
     private readonly Option<string[]> deviceRule = Flags.List(
         "--device-cgroup-rule-rm", "Remove a rule from the cgroup allowed devices list", "list");
@@ -32,7 +34,7 @@ internal sealed class RemovalFlags
     [
         env, label, containerLabel, constraint, preference, publish, mount, network, host, dns, dnsSearch, dnsOption,
         group, sysctl, ulimit, device,
-        deviceRule,
+        deviceRule, genericResource,
     ];
 
     internal async Task<ServiceSpec> ApplyAsync(Invocation call, ServiceSpec spec, CancellationToken stop)
@@ -54,6 +56,7 @@ internal sealed class RemovalFlags
                             p => !Given(call, preference).Contains("spread=" + p.Spread?.SpreadDescriptor))],
                     }
                     : null,
+                Resources = Resources(task.Resources, Given(call, genericResource)),
                 ContainerSpec = Container(call, task.ContainerSpec ?? new ContainerSpec()),
             },
         };
@@ -97,6 +100,16 @@ internal sealed class RemovalFlags
 
         return found;
     }
+
+    private static ResourceRequirements? Resources(ResourceRequirements? resources, string[] kinds) =>
+        resources?.Reservations is not { } reserved || kinds.Length == 0 ? resources : resources with
+        {
+            Reservations = reserved with
+            {
+                GenericResources =
+                    [.. reserved.GenericResources.Where(one => !Array.Exists(kinds, kind => kind.Split('=')[0] == one.Kind))],
+            },
+        };
 
     private static EndpointSpec? Endpoint(EndpointSpec? endpoint, string[]? ports)
     {

@@ -10,12 +10,9 @@ namespace Orchestrator.Cli.Commands.Services;
 /// <summary><c>orch service create</c></summary>
 internal static class ServiceCreateCommand
 {
-    internal const string NoGenericResources = "orch has no generic resources: label the nodes, and place the service with --constraint";
-
     internal static Command Create(Shell shell)
     {
         var flags = new ServiceFlags(add: "");
-        var refused = new RefusedFlags(("--generic-resource", NoGenericResources));
         var payloads = PayloadFlags.ForCreate();
         var routes = RouteFlags.ForCreate();
         var name = Flags.Text("--name", "Service name");
@@ -28,10 +25,9 @@ internal static class ServiceCreateCommand
         var image = Flags.One("IMAGE");
         var words = new Argument<string[]>("COMMAND") { Arity = ArgumentArity.ZeroOrMore };
         return new Command("create", "Create a new service").WithAction(
-            shell, [name, mode, envFile, detach, quiet, resolve, auth, .. flags.All, .. payloads.All, .. refused.All,
+            shell, [name, mode, envFile, detach, quiet, resolve, auth, .. flags.All, .. payloads.All,
                 .. routes.All, .. NoOpFlags.ForServices, image, words], async (call, stop) =>
         {
-            refused.Refuse(call);
             var spec = new ServiceSpec
             {
                 Name = call.Get(name) ?? "",

@@ -22,6 +22,8 @@ internal sealed class ServiceFlags(string add)
     private readonly Option<string?> limitPids = Flags.Text("--limit-pids", "Limit maximum number of processes (0 = unlimited)", "int");
     private readonly Option<string?> reserveCpu = Flags.Text("--reserve-cpu", "Reserve CPUs", "decimal");
     private readonly Option<string?> reserveMemory = Flags.Text("--reserve-memory", "Reserve memory", "bytes");
+    private readonly Option<string[]> genericResource = Flags.List(
+        "--generic-resource" + add, "Reserve a user-defined resource (KIND=NUMBER or KIND=NAME)", "list");
     private readonly Option<string?> restartCondition = Flags.Text(
         "--restart-condition", "Restart when condition is met (none, on-failure, any)");
     private readonly Option<string?> restartDelay = Flags.Text(
@@ -98,7 +100,7 @@ internal sealed class ServiceFlags(string add)
     internal IEnumerable<Option> All =>
     [
         replicas, maxConcurrent, maxPerNode, endpointMode, limitCpu, limitMemory, limitPids, reserveCpu, reserveMemory,
-        .. autoscale.All, restartCondition, restartDelay,
+        .. autoscale.All, genericResource, restartCondition, restartDelay,
         restartMax, restartWindow, .. update.All, .. rollback.All, .. canary.All, .. health.All, .. hostOptions.All, user, workdir,
         hostname, stopSignal, stopGrace, .. members.All, .. schedule.All,
         entrypoint, logDriver, oomScore, logOpt, publish, env, label, containerLabel, constraint, preference, network, mount, host, dns,
@@ -241,10 +243,19 @@ internal sealed class ServiceFlags(string add)
             NanoCpus = FlagValues.Parse(call, reserveCpu, CpuAmounts.Parse) ?? reservations.NanoCpus,
             MemoryBytes = FlagValues.Parse(call, reserveMemory, ByteSizes.Parse) ?? reservations.MemoryBytes,
         };
+        if ((call.Get(genericResource) ?? []).Select(ParseResource).ToList() is [_, ..] added)
+        {
+            var kept = reservations.GenericResources.Where(resource => !added.Exists(other => other.Kind == resource.Kind));
+            reservations = reservations with { GenericResources = [.. kept, .. added] };
+        }
+
         return old is null && limits == new ResourceAmounts() && reservations == new ResourceAmounts()
             ? null
             : new ResourceRequirements { Limits = limits, Reservations = reservations };
     }
+
+    private static GenericResource ParseResource(string text) => GenericResourceText.Parse(text)
+        ?? throw new CommandException($"invalid generic-resource request '{text}': write KIND=NUMBER or KIND=NAME, as in gpu=1");
 
     private RestartPolicy? Restart(Invocation call, RestartPolicy? old)
     {

@@ -14,9 +14,6 @@ internal static class ServiceUpdateCommand
     {
         var flags = new ServiceFlags(add: "-add");
         var removals = new RemovalFlags();
-        var refused = new RefusedFlags(
-            ("--generic-resource-add", ServiceCreateCommand.NoGenericResources),
-            ("--generic-resource-rm", ServiceCreateCommand.NoGenericResources));
         var payloads = PayloadFlags.ForUpdate();
         var routes = RouteFlags.ForUpdate();
         var image = Flags.Text("--image", "Service image tag");
@@ -30,9 +27,8 @@ internal static class ServiceUpdateCommand
         var name = Flags.One("SERVICE");
         Option[] changes = [image, args, force, resolve, auth, .. removals.All, .. flags.All, .. payloads.All, .. routes.All];
         return new Command("update", "Update a service")
-            .WithAction(shell, [rollback, detach, quiet, .. changes, .. refused.All, .. NoOpFlags.ForServices, name], async (call, stop) =>
+            .WithAction(shell, [rollback, detach, quiet, .. changes, .. NoOpFlags.ForServices, name], async (call, stop) =>
         {
-            refused.Refuse(call);
             if (call.Get(rollback))
             {
                 return changes.Any(call.Has)

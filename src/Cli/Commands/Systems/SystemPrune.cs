@@ -12,15 +12,19 @@ internal static class SystemPrune
     {
         var all = Flags.Switch("--all", "Remove all unused images not just dangling ones", "-a");
         var volumes = Flags.Switch("--volumes", "Prune anonymous volumes");
+        var cluster = Flags.Switch("--cluster", "Prune every node of the cluster; the images of services and their rollbacks stay");
         var (filter, force) = (Flags.List("--filter", "Provide filter values (e.g. \"label=<key>=<value>\")", "filter"),
             Flags.Switch("--force", "Do not prompt for confirmation", "-f"));
-        return new Command("prune", "Remove unused data").WithAction(shell, [all, volumes, filter, force], async (call, stop) =>
+        return new Command("prune", "Remove unused data").WithAction(shell, [all, volumes, cluster, filter, force], async (call, stop) =>
         {
             var filters = Flags.Filters(call.Get(filter));
             if (call.Get(volumes) && filters.ContainsKey("until"))
                 throw new CommandException("ERROR: The \"until\" filter is not supported with \"--volumes\"");
-            if (!call.Get(force) && !await Confirmation.ConfirmAsync(call, Warning(new(call.Get(all), call.Get(volumes)), filters), stop))
+            var scope = new PruneScope(call.Get(all), call.Get(volumes), call.Get(cluster));
+            if (!call.Get(force) && !await Confirmation.ConfirmAsync(call, Warning(scope, filters), stop))
                 return 0;
+            if (scope.Cluster)
+                return await ClusterPrune.RunAsync(call, scope, filters, stop);
             var images = new Dictionary<string, IReadOnlyList<string>>(filters, StringComparer.Ordinal)
             {
                 ["dangling"] = [call.Get(all) ? "false" : "true"],
@@ -48,9 +52,10 @@ internal static class SystemPrune
 
     private static string Warning(PruneScope scope, Dictionary<string, IReadOnlyList<string>> filters)
     {
-        var (all, volumes) = scope;
+        var (all, volumes, cluster) = scope;
         var text = new StringBuilder(
-            "WARNING! This will remove:\n  - all stopped containers\n  - all networks not used by at least one container\n");
+            $"WARNING! This will remove{(cluster ? " on every node of the cluster" : "")}:\n"
+            + "  - all stopped containers\n  - all networks not used by at least one container\n");
         if (volumes)
             text.Append("  - all anonymous volumes not used by at least one container\n");
         text.Append(all ? "  - all images without at least one container associated to them\n" : "  - all dangling images\n");
@@ -67,5 +72,6 @@ internal static class SystemPrune
 
     /// <param name="All">All unused images and the whole build cache, not only what nothing names.</param>
     /// <param name="Volumes">Anonymous volumes, too.</param>
-    private readonly record struct PruneScope(bool All, bool Volumes);
+    /// <param name="Cluster">On every node.</param>
+    internal readonly record struct PruneScope(bool All, bool Volumes, bool Cluster);
 }

@@ -1,7 +1,9 @@
 using System.Globalization;
 using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Csi;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 
@@ -45,7 +47,7 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
             .Add("extra_hosts", container.Hosts.SelectMany(Host))
             .Add("dns", container.DnsConfig?.Nameservers).Add("dns_search", container.DnsConfig?.Search)
                 .Add("dns_opt", container.DnsConfig?.Options)
-            .Add("devices", own.Devices.Select(d => $"{d.PathOnHost}:{d.PathInContainer}:{d.CgroupPermissions}"))
+            .Add("devices", own.Devices.Select(DeviceSpecs.Format))
                 .Add("device_cgroup_rules", own.DeviceCgroupRules)
             .Add("shm_size", own.ShmSize).Add("ipc", own.IpcMode).Add("pid", own.PidMode).Add("uts", own.UtsMode)
                 .Add("cgroup", own.CgroupnsMode)
@@ -99,7 +101,7 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
             .Add("endpoint_mode", service.EndpointSpec?.Mode is "dnsrr" ? "dnsrr" : null)
             .Add("labels", RecoveredFile.Own(service.Labels))
             .Add("resources",
-                new YamlMap().Add("limits", Amounts(task.Resources?.Limits)).Add("reservations", Amounts(task.Resources?.Reservations)))
+                new YamlMap().Add("limits", Amounts(task.Resources?.Limits)).Add("reservations", Reservations()))
             .Add("placement", new YamlMap().Add("constraints", placement.Constraints)
                 .Add("preferences",
                     YamlMap.List(placement.Preferences.Select(p => new YamlMap().Add("spread", p.Spread?.SpreadDescriptor).Node)))
@@ -107,6 +109,19 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
             .Add("restart_policy", Restart())
             .Add("update_config", Update(service.UpdateConfig)).Add("rollback_config", Update(service.RollbackConfig));
     }
+
+    private YamlMap Reservations() => Amounts(task.Resources?.Reservations)
+        .Add("generic_resources", YamlMap.List((task.Resources?.Reservations?.GenericResources ?? []).Select(Resource)))
+        .Add("devices", YamlMap.List((task.ContainerSpec?.Orch?.DeviceRequests ?? []).Select(Request)));
+
+    private static ComposeNode Resource(GenericResource resource) => (resource.DiscreteResourceSpec is { } discrete
+        ? new YamlMap().Add("discrete_resource_spec", new YamlMap().Add("kind", discrete.Kind).Add("value", discrete.Value))
+        : new YamlMap().Add("named_resource_spec", new YamlMap().Add("kind", resource.Kind).Add("value", resource.ValueText))).Node;
+
+    /// <summary>A stack file has no alternatives of capabilities, so it gets the first.</summary>
+    private static ComposeNode Request(DeviceRequest request) => new YamlMap().Add("driver", request.Driver)
+        .Add("count", request.DeviceIds.Count > 0 || request.Count == DeviceRequest.All ? null : YamlMap.Number(request.Count))
+        .Add("device_ids", request.DeviceIds).Add("capabilities", request.Capabilities is [var first, ..] ? first : null).Node;
 
     private YamlMap Restart() => task.RestartPolicy is not { } policy ? new() : new YamlMap()
         .Add("condition",

@@ -42,6 +42,7 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
         ("TaskTemplate.ContainerSpec.Orch.CpusetCpus", ["cpuset"]),
         ("TaskTemplate.ContainerSpec.Orch.CpuShares", ["cpu_shares"]),
         ("TaskTemplate.ContainerSpec.Orch.MemorySwappiness", ["mem_swappiness"]),
+        ("TaskTemplate.ContainerSpec.Orch.DeviceRequests", ["deploy.resources.reservations.devices", "gpus"]),
         ("TaskTemplate.ContainerSpec.Orch.MemorySwap", ["memswap_limit"]),
         ("TaskTemplate.ContainerSpec.Orch.Readiness.Test", ["x-orch.readiness.test"]),
         ("TaskTemplate.ContainerSpec.Orch.Readiness", ["x-orch.readiness"]),

@@ -36,7 +36,6 @@ internal static class IgnoredKeys
         new("cpu_rt_period", "does not work: real-time scheduling cannot be given to a service"),
         new("cpu_rt_runtime", "does not work: real-time scheduling cannot be given to a service"),
         new("credential_spec", "does not work: it is for Windows containers"),
-        new("gpus", "does not work yet: name the paths of the devices under 'devices'"),
         new("isolation", "does not work: it is for Windows containers"),
         new("pre_start",
             "does not work yet: make it a separate service, and wait for that service with depends_on (service_completed_successfully)"),

@@ -1,12 +1,15 @@
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Compose.Values;
 
-/// <summary>A device in the short form: <c>HOST[:CONTAINER][:rwm]</c>.</summary>
+/// <summary>A device in the short form: <c>HOST[:CONTAINER][:rwm]</c>, or the name of a CDI device.</summary>
 internal static class DeviceSpecs
 {
     internal static Parsed<DeviceMapping> Parse(string text)
     {
+        if (CdiName.Parse(text) is not null)
+            return new DeviceMapping { PathOnHost = text, PathInContainer = text, CgroupPermissions = "rwm" };
         var parts = text.Split(':');
         (string Host, string Inside, string Access)? device = parts switch
         {
@@ -20,6 +23,10 @@ internal static class DeviceSpecs
             ? new DeviceMapping { PathOnHost = path, PathInContainer = target, CgroupPermissions = permissions }
             : Parsed<DeviceMapping>.Not($"'{text}' is not a device: write HOST[:CONTAINER][:rwm] with absolute paths");
     }
+
+    internal static string Format(DeviceMapping device) => CdiName.Parse(device.PathOnHost) is not null
+        ? device.PathOnHost
+        : $"{device.PathOnHost}:{device.PathInContainer}:{device.CgroupPermissions}";
 
     private static bool IsAccess(string text) => text.Length is > 0 and <= 3 && text.All(c => c is 'r' or 'w' or 'm');
 }

@@ -85,6 +85,7 @@ internal static class TaskSteps
                 {
                     NodeId = node.Id,
                     Volumes = PublicationSteps.Attach(task, plan),
+                    AssignedGenericResources = plan.AssignedGenericResources is [_, ..] units ? units : null,
                     Status = new() { Timestamp = draft.At, State = TaskState.Assigned, Message = "scheduler assigned task to node" },
                 });
             }

@@ -71,6 +71,9 @@ internal sealed record TaskPlacement(TaskId Id, NodeId NodeId)
 {
     /// <summary>The id of a volume for each of the task's mounts of type <c>cluster</c>; null if it has none.</summary>
     public IReadOnlyList<string>? ClusterVolumeIds { get; init; }
+
+    /// <summary>Null if the task needs none.</summary>
+    public IReadOnlyList<GenericResource>? AssignedGenericResources { get; init; }
 }
 
 /// <summary>Records why tasks wait.</summary>

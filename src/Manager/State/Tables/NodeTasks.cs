@@ -7,14 +7,16 @@ namespace Orchestrator.Manager.State.Tables;
 /// <summary>The sums over the tasks that occupy a node.</summary>
 /// <param name="LiveTasks">A task that has to stop keeps its resources until it has ended, but is not counted here.</param>
 /// <param name="HostPorts">The number of ports that the tasks publish in host mode.</param>
-internal readonly record struct NodeUsage(long NanoCpus, long MemoryBytes, int LiveTasks, int HostPorts)
+/// <param name="ResourceHolders">The number of tasks that hold generic resources.</param>
+internal readonly record struct NodeUsage(long NanoCpus, long MemoryBytes, int LiveTasks, int HostPorts, int ResourceHolders)
 {
     /// <param name="sign">1 to add the task, -1 to take it out.</param>
     internal NodeUsage Add(ServiceTask? task, int sign) => task is null || !task.OccupiesNode ? this : new(
         NanoCpus + (sign * (task.Spec.Resources?.Reservations?.NanoCpus ?? 0)),
         MemoryBytes + (sign * (task.Spec.Resources?.Reservations?.MemoryBytes ?? 0)),
         LiveTasks + (task.IsLive ? sign : 0),
-        HostPorts + (sign * task.HostPorts.Count));
+        HostPorts + (sign * task.HostPorts.Count),
+        ResourceHolders + (task.AssignedGenericResources is null ? 0 : sign));
 }
 
 /// <summary>The index of the tasks that name one node, in whatever state. The node may have been removed.</summary>
@@ -28,6 +30,9 @@ internal sealed record NodeTasks(BTreeMap<TaskId, ServiceTask> Tasks, NodeUsage 
     /// <summary>The tasks that occupy the node and publish ports in host mode.</summary>
     internal BTreeMap<TaskId, ServiceTask> WithHostPorts { get; private init; } = BTreeMap<TaskId, ServiceTask>.Empty;
 
+    /// <summary>The tasks that occupy the node and hold generic resources.</summary>
+    internal BTreeMap<TaskId, ServiceTask> WithResources { get; private init; } = BTreeMap<TaskId, ServiceTask>.Empty;
+
     /// <summary>Returns the index with one task added, changed or removed; null if no task is left.</summary>
     internal NodeTasks? With(ServiceTask? before, ServiceTask? after, EditBatch batch)
     {
@@ -36,6 +41,8 @@ internal sealed record NodeTasks(BTreeMap<TaskId, ServiceTask> Tasks, NodeUsage 
         {
             LiveUsage = LiveUsage.Add(before is { IsLive: true } ? before : null, -1).Add(after is { IsLive: true } ? after : null, 1),
             WithHostPorts = WithHostPorts.SetOrRemove(id, after is { OccupiesNode: true, HostPorts.Count: > 0 } ? after : null, batch),
+            WithResources = WithResources.SetOrRemove(
+                id, after is { OccupiesNode: true, AssignedGenericResources: not null } ? after : null, batch),
         };
         Invariant.Assert(next.Usage.LiveTasks >= 0 && next.Usage.LiveTasks <= next.Tasks.Count, "a node's live tasks are among its tasks");
         Invariant.Assert(next.Tasks.Count > 0 || next.Usage == default, "a node without tasks has no usage");

@@ -69,6 +69,8 @@ public sealed record TaskTable
 
     internal IEnumerable<ServiceTask> WithHostPortsOn(NodeId node) => Counted(IndexFor(node).WithHostPorts.Values);
 
+    internal IEnumerable<ServiceTask> WithResourcesOn(NodeId node) => Counted(IndexFor(node).WithResources.Values);
+
     internal IEnumerable<ServiceTask> UsersOf(string clusterVolume) => Counted(
         ByVolume.From(new(clusterVolume, new(""))).TakeWhile(entry => entry.Key.Volume == clusterVolume).Select(entry => entry.Value));
 

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Model.Validation;
@@ -33,7 +34,14 @@ internal static class HostAccessPolicy
         foreach (var name in container.Sysctls.Keys)
             yield return ($"{Container}.Sysctls", $"the sysctl {name}", $"{UserGrants.Sysctl}:{name}");
         foreach (var device in own.Devices)
-            yield return ($"{Container}.Orch.Devices", $"the device {device.PathOnHost}", $"{UserGrants.Device}:{device.PathOnHost}");
+        {
+            yield return ($"{Container}.Orch.Devices", $"the device {device.PathOnHost}", CdiName.Parse(device.PathOnHost) is not null
+                ? $"{UserGrants.Resource}:{device.PathOnHost}"
+                : $"{UserGrants.Device}:{device.PathOnHost}");
+        }
+
+        foreach (var kind in ResourceDemand.From(task).Select(demand => demand.Kind).Distinct(StringComparer.Ordinal))
+            yield return ("TaskTemplate.Resources.Reservations", $"the resource {kind}", $"{UserGrants.Resource}:{kind}");
         foreach (var limit in container.Ulimits.Where(limit => !PlainLimits.Contains(limit.Name, StringComparer.Ordinal)))
             yield return ($"{Container}.Ulimits", $"the limit {limit.Name}", UserGrants.HostResources);
         if (container.OomScoreAdj < 0)

@@ -61,10 +61,15 @@ internal static class SpecMemberPolicy
         [typeof(LifecycleHook)] = $"Command User Privileged={UserGrants.Privileged} Dir Env",
         [typeof(ContainerExtension)] =
             $"Privileged={UserGrants.Privileged} Devices DeviceCgroupRules={UserGrants.Privileged} ShmSize IpcMode? PidMode? UTSMode? "
+            + "DeviceRequests "
             + $"CgroupnsMode? CpusetCpus CpuShares MemorySwap MemorySwappiness OomKillDisable={UserGrants.HostResources} Readiness",
         [typeof(Shared.Model.Engine.DeviceMapping)] = "PathOnHost? PathInContainer CgroupPermissions",
         [typeof(ResourceRequirements)] = "Limits Reservations",
-        [typeof(ResourceAmounts)] = "NanoCPUs MemoryBytes Pids GenericResources!",
+        [typeof(ResourceAmounts)] = "NanoCPUs MemoryBytes Pids GenericResources",
+        [typeof(GenericResource)] = "NamedResourceSpec DiscreteResourceSpec",
+        [typeof(NamedGenericResource)] = "Kind? Value",
+        [typeof(DiscreteGenericResource)] = "Kind? Value",
+        [typeof(Shared.Model.Engine.DeviceRequest)] = "Driver? Count DeviceIDs? Capabilities? Options!",
         [typeof(RestartPolicy)] = "Condition Delay MaxAttempts Window",
         [typeof(Placement)] = "Constraints Preferences MaxReplicas Platforms",
         [typeof(PlacementPreference)] = "Spread",

@@ -43,6 +43,7 @@ internal sealed class MemberRules
             CpuCount=0 CpuPercent=0 IOMaximumIOps=0 IOMaximumBandwidth=0
             -Annotations -StorageOpt -Tmpfs -Sysctls -Mounts ?Init -KernelMemoryTCP
             """,
+        [typeof(DeviceRequest)] = "* DeviceIDs=null Capabilities=null Options=null",
         [typeof(LogConfig)] = "*",
         [typeof(PortBinding)] = "*",
         [typeof(EndpointSettings)] = """* Aliases=null DNSNames=null Links=null DriverOpts=null IPv6Gateway="" GlobalIPv6Address="" GlobalIPv6PrefixLen=0""",
@@ -105,7 +106,7 @@ internal sealed class MemberRules
 
         [typeof(InfoReply)] =
             """
-            * Warnings=null GenericResources=null CDISpecDirs=null ExperimentalBuild=false
+            * Warnings=null GenericResources=null CDISpecDirs=null -DiscoveredDevices ExperimentalBuild=false
             ContainerdCommit={"ID":""} RuncCommit={"ID":""} InitCommit={"ID":""} BridgeNfIptables<1.50=false BridgeNfIp6tables<1.50=false
             """,
         [typeof(InfoPlugins)] = "* Authorization=null",

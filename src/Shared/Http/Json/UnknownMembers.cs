@@ -17,7 +17,6 @@ public static class UnknownMembers
     private static readonly Dictionary<string, string> Reasons = new(StringComparer.OrdinalIgnoreCase)
     {
         ["AccessibilityRequirements"] = BesideAccessMode, ["Availability"] = BesideAccessMode, ["CapacityRange"] = BesideAccessMode,
-        ["DeviceRequests"] = "orch has no GPU support: give the device files in Devices (docker run --device)",
     };
 
     /// <summary>Every such member: how orch's own routes read their bodies.</summary>

@@ -94,6 +94,7 @@ public sealed record HostConfig
     /// <summary>The terminal's rows and columns at the start.</summary>
     public IReadOnlyList<int> ConsoleSize { get; init => field = value ?? []; } = [];
     public IReadOnlyList<DeviceMapping> Devices { get; init => field = value ?? []; } = [];
+    public IReadOnlyList<DeviceRequest> DeviceRequests { get; init => field = value ?? []; } = [];
     /// <summary>Each <c>TYPE MAJOR:MINOR ACCESS</c>, as in the kernel's devices controller.</summary>
     public IReadOnlyList<string> DeviceCgroupRules { get; init => field = value ?? []; } = [];
     /// <summary>10 to 1000; 0 means the kernel's default.</summary>

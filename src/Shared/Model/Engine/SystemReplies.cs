@@ -45,6 +45,9 @@ public sealed record InfoReply
     public IReadOnlyList<IReadOnlyList<string>> DriverStatus { get; init => field = value ?? []; } = [];
     public string DockerRootDir { get => field ?? ""; init; } = "";
     public InfoPlugins Plugins { get => field ?? new(); init; } = new();
+    public IReadOnlyList<GenericResource> GenericResources { get; init => field = value ?? []; } = [];
+    [JsonPropertyName("CDISpecDirs")] public IReadOnlyList<string> CdiSpecDirs { get; init => field = value ?? []; } = [];
+    public IReadOnlyList<DiscoveredDevice> DiscoveredDevices { get; init => field = value ?? []; } = [];
     public bool MemoryLimit { get; init; }
     public bool SwapLimit { get; init; }
     public bool CpuCfsPeriod { get; init; }

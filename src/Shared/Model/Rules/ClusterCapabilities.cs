@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model.Csi;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Shared.Model.Rules;
@@ -280,6 +281,16 @@ public static class ClusterCapabilities
             "ClusterVolumes", "ClusterVolumeIds",
         ],
     });
+
+    /// <summary>An older node offers no generic resources and reads no CDI files, and so gets no task that needs them.</summary>
+    public static ClusterCapability GenericResources { get; } = Add(new("a generic resource or a CDI device", Release11, Managers)
+    {
+        IsUsedBy = spec => ResourceDemand.AreIn(spec.TaskTemplate)
+            || Extension(spec).Devices.Any(device => CdiName.Parse(device.PathOnHost) is not null),
+        StoredMembers = ["AssignedGenericResources", "Orch.DeviceRequests"],
+    });
+
+    public static ClusterCapability ClusterPrune { get; } = Add(new("a prune that a manager starts", Release11, OneNode));
 
     public static ClusterCapability TunnelProbes { get; } = Add(new("a response to tunnel probes", Release11, OneNode));
 

@@ -23,6 +23,7 @@ public static class UserGrants
     public const string Port = "port";
     public const string Privileged = "privileged";
     public const string RemoteSources = "remote-sources";
+    public const string Resource = "resource";
     public const string Route = "route";
     public const string Secret = "secret";
     public const string SecurityOptions = "security-options";
@@ -37,8 +38,8 @@ public static class UserGrants
     [
         $"{Alias}:NAME", Backups, $"{Bind}:PATH", $"{ReadOnlyBind}:PATH", $"{Build}:REPOSITORY", $"{Capability}:NAME", $"{Config}:NAME",
         $"{Device}:PATH", HostNamespaces, HostResources, $"{Image}:REPOSITORY", $"{LogDriver}:NAME", $"{Network}:NAME", $"{Port}:NUMBER",
-        Privileged, RemoteSources, $"{Route}:HOST", $"{Secret}:NAME", SecurityOptions, Subnets, $"{Sysctl}:NAME", Traefik,
-        $"{Volume}:NAME", VolumeDrivers,
+        Privileged, RemoteSources, $"{Resource}:KIND", $"{Route}:HOST", $"{Secret}:NAME", SecurityOptions, Subnets, $"{Sysctl}:NAME",
+        Traefik, $"{Volume}:NAME", VolumeDrivers,
     ];
 
     /// <param name="needed">A grant without a wildcard.</param>

@@ -11,6 +11,8 @@ public static class ContainerExtensionValidation
             return found.Problems;
         foreach (var problem in own.Devices.SelectMany(DeviceValidation.Problems))
             found.Add(nameof(own.Devices), problem);
+        foreach (var problem in GenericResourceValidation.Problems(own.DeviceRequests))
+            found.Add(nameof(own.DeviceRequests), problem);
         foreach (var rule in own.DeviceCgroupRules)
             found.When(DeviceValidation.Rule(rule, out var problem) is null, nameof(own.DeviceCgroupRules), problem);
         found.When(own.ShmSize < 0, nameof(own.ShmSize), "the size of /dev/shm must not be negative");

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Shared.Model.Validation;
 
@@ -16,6 +17,14 @@ public static partial class DeviceValidation
     /// <summary>Every error in a device.</summary>
     public static IEnumerable<string> Problems(DeviceMapping device)
     {
+        if (CdiName.Parse(device.PathOnHost) is not null)
+        {
+            if ((device.PathInContainer.Length > 0 && device.PathInContainer != device.PathOnHost)
+                || device.CgroupPermissions is not ("" or AllAccess))
+                yield return $"'{device.PathOnHost}' gets its paths and its mode from its CDI file";
+            yield break;
+        }
+
         if (!device.PathOnHost.StartsWith('/'))
             yield return $"'{device.PathOnHost}' is not a path of a device on the host";
         if (device.PathInContainer.Length > 0

@@ -131,8 +131,11 @@ public static class ServiceSpecValidation
             limits.MemoryBytes > 0 && reserved.MemoryBytes > limits.MemoryBytes, "TaskTemplate.Resources.Reservations.MemoryBytes",
             $"a reservation of {reserved.MemoryBytes} bytes is more than the limit of {limits.MemoryBytes}");
         found.When(reserved.Pids != 0, "TaskTemplate.Resources.Reservations.Pids", "processes can be limited, not reserved");
-        found.Unsupported(reserved.GenericResources.Count > 0 || limits.GenericResources.Count > 0,
-            "TaskTemplate.Resources.Reservations.GenericResources", "generic resources");
+        found.When(
+            limits.GenericResources.Count > 0, "TaskTemplate.Resources.Limits.GenericResources",
+            "generic resources can be reserved, not limited");
+        foreach (var problem in GenericResourceValidation.Problems(reserved.GenericResources))
+            found.Add("TaskTemplate.Resources.Reservations.GenericResources", problem);
     }
 
     private static void Amounts(ProblemCollector found, ResourceAmounts amounts, string where)

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Containers;
@@ -43,7 +44,7 @@ internal static class TaskContainerPlan
             Image = spec.Image,
             Hostname = spec.Hostname is { Length: > 0 } hostname ? Expand(hostname) : null,
             User = spec.User,
-            Env = [.. spec.Env.Select(Expand)],
+            Env = [.. spec.Env.Select(Expand), .. GenericResourceText.Variables(task.AssignedGenericResources ?? [])],
             // A command replaces the image's entrypoint and command; arguments alone replace only its command.
             Entrypoint = spec.Command.Count > 0 ? spec.Command : null,
             Cmd = spec.Args.Count > 0 ? spec.Args : null,
@@ -82,6 +83,7 @@ internal static class TaskContainerPlan
             StringComparer.Ordinal),
         LogConfig = task.Spec.LogDriver is { } driver ? new LogConfig { Type = driver.Name, Config = driver.Options } : null,
         Mounts = [.. spec.Mounts.Select(m => Mount(m, expand))],
+        DeviceRequests = AssignedDevices(task),
         CapAdd = spec.CapabilityAdd,
         CapDrop = spec.CapabilityDrop,
         Dns = spec.DnsConfig?.Nameservers ?? [],
@@ -102,6 +104,12 @@ internal static class TaskContainerPlan
         // A smaller reservation only counts for placement, as with Docker, and is not given to the kernel.
         MemoryReservation = task.Spec.Resources?.Reservations?.MemoryBytes is >= ResourcePlan.MinMemory and var reserved ? reserved : 0,
     };
+
+    /// <summary>The container gets the devices that the scheduler has chosen, and does not choose by the service's requests.</summary>
+    private static IReadOnlyList<DeviceRequest> AssignedDevices(ServiceTask task) =>
+        task.AssignedGenericResources?.Where(unit => CdiName.IsKind(unit.Kind)).Select(GenericResourceText.Format).ToList() is [_, ..] names
+            ? [new DeviceRequest { Driver = DeviceRequest.CdiDriver, DeviceIds = names }]
+            : [];
 
     private static HostConfig FromExtension(ContainerExtension own) => new()
     {

@@ -4,6 +4,7 @@ using Orchestrator.Runtime;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Worker.Containers.Cdi;
 using Orchestrator.Worker.Containers.Health;
 using Orchestrator.Worker.Containers.Plan;
 
@@ -193,14 +194,19 @@ internal sealed class ExecService : IAsyncDisposable
             ApparmorProfile = services.AppArmor.ForExec(container.HostConfig, snapshot.State.Pid),
         };
         var hostname = SpecPlan.Hostname(container.Id, container.Config, container.HostConfig, services.Facts);
+        var edits = services.Cdi.ResolveIfPresent(container.HostConfig);
         var config = container.Config with
         {
-            Env = [.. LinkPlan.Variables(container, reference => index.TryFind(reference)?.Snapshot), .. container.Config.Env],
+            Env =
+            [
+                .. LinkPlan.Variables(container, reference => index.TryFind(reference)?.Snapshot), .. container.Config.Env,
+                .. edits.SelectMany(edit => edit.Env),
+            ],
         };
         return new ExecLaunch
         {
             ExecId = exec.Id,
-            Process = ExecProcessPlan.Build(request, process, config, hostname, user.Home),
+            Process = ExecProcessPlan.Build(request, CdiPlan.Apply(process, edits), config, hostname, user.Home),
             Stdin = request.AttachStdin && !detached,
             Stdout = (request.AttachStdout || request.Tty) && !detached,
             Stderr = request.AttachStderr && !detached,

@@ -27,7 +27,7 @@ internal static class EnvironmentPlan
         return [.. merged];
     }
 
-    private static List<string> Replace(List<string> before, IReadOnlyList<string> changes)
+    internal static List<string> Replace(List<string> before, IReadOnlyList<string> changes)
     {
         foreach (var change in changes)
         {

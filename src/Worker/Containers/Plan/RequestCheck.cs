@@ -47,7 +47,7 @@ internal static partial class RequestCheck
         foreach (var conflict in host.Mounts.Select(BindRecursion.Conflict).OfType<string>())
             Refuse("HostConfig.Mounts", conflict);
         NamespaceModes.Check(config, host, facts, problems);
-        DeviceRequest.Check(host, problems);
+        DeviceCheck.Check(host, problems);
         foreach (var server in host.Dns.Where(d => !AddressText.TryRead(d, out _)))
             Refuse("HostConfig.Dns", $"invalid DNS server '{server}': it must be an IP address");
         if (config.Labels.ContainsKey(""))

@@ -181,9 +181,9 @@ internal static class SpecPlan
         :
         [
             .. SpecDefaults.DeviceRules,
-            .. start.Devices.Select(
+            .. start.Devices.Where(d => d.Access.Length > 0).Select(
                 d => new OciDeviceRule { Allow = true, Type = d.Node.Type, Major = d.Node.Major, Minor = d.Node.Minor, Access = d.Access }),
-            .. host.DeviceCgroupRules.Select(r => DeviceRequest.Rule(r)!),
+            .. host.DeviceCgroupRules.Select(r => DeviceCheck.Rule(r)!),
         ];
 
     private static ImmutableArray<OciNamespace> Namespaces(StartFacts start, NamespaceModes modes)

@@ -4,6 +4,7 @@ using Orchestrator.Runtime;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Worker.Containers.Cdi;
 using Orchestrator.Worker.Containers.Payloads;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Images;
@@ -59,7 +60,8 @@ internal sealed class ContainerLauncher(
             LinkVariables = LinkPlan.Variables(
                 container, find),
         };
-        return SpecPlan.Build(container.Id, container.Config, container.HostConfig, facts, services.Facts).Process;
+        var process = SpecPlan.Build(container.Id, container.Config, container.HostConfig, facts, services.Facts).Process;
+        return CdiPlan.Apply(process, services.Cdi.ResolveIfPresent(container.HostConfig));
     }
 
     private LaunchRequest Request(LayerStack layers, Sandbox? sandbox, MountedVolumes mounted, string? appArmorProfile)
@@ -74,6 +76,7 @@ internal sealed class ContainerLauncher(
         var joined = NamespaceJoinPlan.Build(container, find, services.Root);
         var shm = modes.Ipc == NamespaceModes.Shareable ? memory.Make(SpecDefaults.ShmBytes(host.ShmSize)) : joined.ShmDirectory;
         var user = User(container, layers);
+        var edits = services.Cdi.Resolve(host);
         var spec = SpecPlan.Build(
             container.Id, container.Config, host,
             new StartFacts
@@ -87,7 +90,7 @@ internal sealed class ContainerLauncher(
                 PidPath = joined.PidPath,
                 IpcPath = joined.IpcPath,
                 ShmDirectory = shm,
-                Devices = HostDevices.For(host),
+                Devices = HostDevices.For(host, edits, user.Ids),
                 Blocks = BlockDevices.Find(host),
                 Volumes = mounted.Volumes,
                 Inherited = mounted.Inherited,
@@ -98,7 +101,7 @@ internal sealed class ContainerLauncher(
         return new LaunchRequest
         {
             Id = container.Id,
-            Spec = WithDockerSocket(spec, layers),
+            Spec = WithDockerSocket(CdiPlan.Apply(spec, edits), layers),
             Root = new OverlayRoot
             {
                 LowerLayers = layers.LowerDirs is []

@@ -27,6 +27,7 @@ internal sealed class ImageStorage(
     internal LayerStore Layers => field ??= new(Path.Combine(dataRoot, "layers"), Pins);
     internal ImageCatalog Catalog => field ??= new(Blobs, unreadable);
     internal LayerLeaseStore Holders => field ??= new(Path.Combine(dataRoot, "layers", "holders.log"));
+    internal ImageUse Use => LazyInitializer.EnsureInitialized(ref field, () => new(Blobs, time));
     internal SignedDigests Signed => field ??= new(Path.Combine(dataRoot, "content", "signed"));
     internal LayerShares Shares => field ??= new(Blobs, time);
     internal DateTimeOffset Now => time.GetUtcNow();
@@ -109,11 +110,15 @@ internal sealed class ImageStorage(
     /// <summary>Adds images and names to the catalog in one step. A name that another image has moves to the new one.</summary>
     /// <param name="tagged">The time, if this host gives the names; null if they come with the images.</param>
     internal (CatalogState Before, CatalogState After) Publish(
-        IEnumerable<(StoredImage Image, ImmutableArray<ImageReference> Names)> images, DateTimeOffset? tagged = null) =>
-        Catalog.Update(state =>
+        IEnumerable<(StoredImage Image, ImmutableArray<ImageReference> Names)> images, DateTimeOffset? tagged = null)
+    {
+        var published = images.ToList();
+        foreach (var (image, _) in published)
+            Use.Mark(image.Id);
+        return Catalog.Update(state =>
         {
             var (names, all) = (state.Names, state.Images);
-            foreach (var (image, references) in images)
+            foreach (var (image, references) in published)
             {
                 var known = all.GetValueOrDefault(image.Id);
                 if (known is null || (tagged is not null && !references.IsEmpty))
@@ -123,9 +128,12 @@ internal sealed class ImageStorage(
             }
             return names == state.Names && all == state.Images ? state : new(names, all);
         });
+    }
 
-    internal void PublishEvent(string action, string id, string name) =>
-        onEvent(new(action, id, name, Now) { Labels = Catalog.State.Images.GetValueOrDefault(id)?.Here.Document.Config?.Labels });
+    internal void PublishEvent(string action, string id, string name, string? reason = null) => onEvent(new(action, id, name, Now)
+    {
+        Labels = Catalog.State.Images.GetValueOrDefault(id)?.Here.Document.Config?.Labels, Reason = reason,
+    });
 
     /// <summary>Every image, newest first.</summary>
     internal ImmutableArray<ImageRecord> List()
@@ -151,6 +159,13 @@ internal sealed class ImageStorage(
         {
             return null;
         }
+    }
+
+    /// <inheritdoc cref="IImageLayers.MarkUsed"/>
+    internal void MarkUsed(string reference)
+    {
+        if (Find(reference) is { } image)
+            Use.Mark(image.Id);
     }
 
     /// <summary>The holders (container ids) that use an image.</summary>

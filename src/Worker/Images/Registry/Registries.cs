@@ -199,6 +199,21 @@ internal sealed class Registries(ImageStorage content, RegistryClientSettings at
         }, stop);
     }
 
+    /// <summary>Asks whether a name with a digest can be pulled, from one of the managers or else from its registry.</summary>
+    /// <exception cref="ImageException">It cannot.</exception>
+    internal Task DemandAvailableAsync(ImageReference name, ImmutableArray<RegistryEndpoint> managers, CancellationToken stop)
+    {
+        var call = ForPull(name, RegistryAuth.Anonymous) with
+        {
+            Endpoints = [.. managers, .. host.ForPull(name.Domain)], Host = host with { MaxRetryAfter = MaxTaskRetryAfter },
+        };
+        return call.RunAsync(async session =>
+        {
+            var manifests = new Manifests(session, name);
+            return await manifests.DigestAsync(stop) ?? (await manifests.HeadAsync(stop)).Descriptor.Digest;
+        }, stop);
+    }
+
     /// <summary>Sends the credentials to a registry; throws if they are refused.</summary>
     internal Task LogInAsync(RegistryAuth credentials, CancellationToken stop)
     {

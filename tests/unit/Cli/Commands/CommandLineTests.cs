@@ -175,17 +175,11 @@ public sealed class CommandLineTests
     }
 
     [Fact]
-    public async Task Unsupported_flags_are_refused_together_with_their_reasons()
+    public async Task Unsupported_flags_are_refused_with_their_reasons()
     {
-        var update = await Run.OrchAsync(
-            ["service", "update", "--generic-resource-rm", "s", "--credential-spec", "s", "--generic-resource-add", "s", "web"]);
-        Assert.Equal(
-            (1, """
-            --generic-resource-add cannot be used: orch has no generic resources: label the nodes, and place the service with --constraint
-            --generic-resource-rm cannot be used: orch has no generic resources: label the nodes, and place the service with --constraint
-
-            """),
-            (update.Code, update.Error));
+        var create = await Run.OrchAsync(["create", "--use-api-socket", "busybox"]);
+        Assert.NotEqual(0, create.Code);
+        Assert.Contains("--use-api-socket cannot be used: orch does not mount", create.Error, StringComparison.Ordinal);
         Assert.Equal(
             "max-concurrent can only be used with replicated-job mode\n",
             (await Run.OrchAsync(["service", "create", "--max-concurrent", "2", "busybox"])).Error);
@@ -218,7 +212,7 @@ public sealed class CommandLineTests
         var help = await Run.OrchAsync(["run", "--help"]);
         Assert.Contains("Usage:\n  orch run [OPTIONS] IMAGE [COMMAND]\n", help.Out, StringComparison.Ordinal);
         Assert.Contains("--isolation", help.Out, StringComparison.Ordinal);
-        Assert.DoesNotContain("--gpus", help.Out, StringComparison.Ordinal);
+        Assert.DoesNotContain("--use-api-socket", help.Out, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -16,6 +16,25 @@ public sealed class SettingsTests
     }
 
     [Fact]
+    public void The_clean_up_has_marks_and_can_be_switched_off()
+    {
+        var marks = Load("""{"cleanup": {"high-mark": "70%", "low-mark": "50%", "min-age": "1h"}}""").Options.Engine.Cleanup!;
+        Assert.Equal((70, 50, TimeSpan.FromHours(1)), (marks.High!.Value, marks.Low!.Value, marks.MinAge));
+        Assert.Null(Load("""{"cleanup": {"enabled": false}}""").Options.Engine.Cleanup);
+        Assert.Equal(3, Load("""{"cleanup": {"high-mark": "0%", "low-mark": "50%", "min-age": "1s"}}""").Options.Check().Count);
+    }
+
+    [Fact]
+    public void A_node_offers_numbers_and_names_of_generic_resources()
+    {
+        var options = Load("""{"node-generic-resources": ["ssd=3", "gpu=0", "gpu=1", "fpga=a"]}""").Options;
+        Assert.Empty(options.Check());
+        Assert.Equal(["-", "0", "1", "a"], options.Engine.GenericResources.Select(one => one.NamedResourceSpec?.Value ?? "-"));
+        Assert.Equal(
+            4, Load("""{"node-generic-resources": ["gpu", "ssd=0", "a.example/gpu=1"], "cdi-spec-dirs": ["cdi"]}""").Options.Check().Count);
+    }
+
+    [Fact]
     public void The_build_cache_has_the_limits_of_dockers_keys()
     {
         var loaded = Load("""{"builder": {"gc": {"defaultKeepStorage": "20GB", "defaultMinFreeSpace": "1 GiB", "policy": [{}]}}}""");

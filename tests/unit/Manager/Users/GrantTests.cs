@@ -30,6 +30,14 @@ public sealed class GrantTests
         "device:/dev/sda", Service("'Orch':{'Devices':[{'PathOnHost':'/dev/sda','PathInContainer':'/dev/sda','CgroupPermissions':'rw'}]}"));
 
     [Fact]
+    public Task A_deployer_cannot_request_a_gpu() => NeedsAsync(
+        "resource:gpu", Service("'Orch':{'DeviceRequests':[{'Count':1,'Capabilities':[['gpu']]}]}"));
+
+    [Fact]
+    public Task A_deployer_cannot_share_a_cdi_device() => NeedsAsync(
+        "resource:a.example/gpu=0", Service("'Orch':{'Devices':[{'PathOnHost':'a.example/gpu=0'}]}"));
+
+    [Fact]
     public Task A_deployer_cannot_open_devices_by_a_cgroup_rule() => NeedsAsync(
         "privileged", Service("'Orch':{'DeviceCgroupRules':['b 8:* rwm']}"));
 

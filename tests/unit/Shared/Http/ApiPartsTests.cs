@@ -135,12 +135,11 @@ public sealed class ApiPartsTests
     public void A_member_that_only_orch_lacks_is_refused_and_one_that_no_engine_has_is_ignored()
     {
         using var body = JsonDocument.Parse("""
-            {"Image":"i","Shiny":"x","OnBuild":[],"HostConfig":{"SomethingNew":-1,"Links":["a:b"],"Isolation":"default","Runtime":"orch","CpuCount":2,"DeviceRequests":[{"Count":1}]}}
+            {"Image":"i","Shiny":"x","OnBuild":[],"HostConfig":{"SomethingNew":-1,"Links":["a:b"],"Isolation":"default","Runtime":"orch","CpuCount":2,"IOMaximumIOps":1}}
             """);
         var found = UnknownMembers.FindLacking(
             body.RootElement, ModelJson.TypeInfo<ContainerCreateRequest>(), "HostConfig.Isolation=\"default\"", "HostConfig.CpuCount");
-        Assert.Equal(
-            [new("HostConfig.DeviceRequests", "orch has no GPU support: give the device files in Devices (docker run --device)")], found);
+        Assert.Equal([new("HostConfig.IOMaximumIOps", "orch does not support this yet; leave it out")], found);
     }
 
     [Fact]

@@ -106,9 +106,9 @@ public sealed class SpecMembersTests
         "ImageSummary.Descriptor", "InfoReply.Containerd", // the image store of containerd
         "DistributionDescriptor.annotations", "DistributionDescriptor.artifactType", "DistributionDescriptor.data",
         "DistributionDescriptor.urls", "BuildCacheRow.Parents", "CpuTimes.percpu_usage", "HostConfigSummary.Annotations", "Network.Peers",
-        "InfoReply.DefaultAddressPools", "InfoReply.DiscoveredDevices", "InfoReply.FirewallBackend", "InfoReply.KernelMemoryTCP",
+        "InfoReply.DefaultAddressPools", "InfoReply.FirewallBackend", "InfoReply.KernelMemoryTCP",
         "InfoReply.ProductLicense",
-        "InfoRuntime.runtimeArgs", "InfoRuntime.status", "ServiceTask.AssignedGenericResources", "VersionReply.Experimental",
+        "InfoRuntime.runtimeArgs", "InfoRuntime.status", "VersionReply.Experimental",
         "Volume.Status",
         "ContainerSpec.HealthCheck", // Docker writes Healthcheck
     ];

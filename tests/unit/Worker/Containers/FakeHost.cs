@@ -254,6 +254,8 @@ internal sealed class FakeImages : IImageLayers
             ? new ImageRecord { Id = "sha256:" + new string('a', 64), ManifestDigest = "sha256:" + new string('b', 64), Config = Config }
             : null);
 
+    public void MarkUsed(string reference) { }
+
     public void DemandSignature(ImageRecord image, string reference)
     {
         // No image needs one here.

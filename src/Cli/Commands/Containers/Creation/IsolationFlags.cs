@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Containers.Creation;
 
@@ -12,6 +13,7 @@ internal sealed class IsolationFlags
     private readonly Option<string[]> securityOpt = Flags.List("--security-opt", "Security options", "list");
     private readonly Option<string[]> groupAdd = Flags.List("--group-add", "Add additional groups to join", "list");
     private readonly Option<string[]> device = Flags.List("--device", "Add a host device to the container", "list");
+    private readonly Option<string[]> gpus = Flags.List("--gpus", "GPU devices to add to the container ('all' to pass all GPUs)", "gpu-request");
     private readonly Option<string[]> deviceRule = Flags.List(
         "--device-cgroup-rule", "Add a rule to the cgroup allowed devices list", "list");
     private readonly Option<string[]> sysctl = Flags.List("--sysctl", "Sysctl options", "list");
@@ -29,7 +31,7 @@ internal sealed class IsolationFlags
     internal IEnumerable<Option> All =>
     [
         capAdd, capDrop, privileged, securityOpt, groupAdd, device, deviceRule, sysctl, init, pid, ipc, uts, userns, cgroupns, cgroupParent,
-        annotation,
+        annotation, gpus,
     ];
 
     internal HostConfig Apply(Invocation call, HostConfig host) => host with
@@ -39,7 +41,8 @@ internal sealed class IsolationFlags
         Privileged = call.Get(privileged),
         SecurityOpt = [.. (call.Get(securityOpt) ?? []).Select(o => SecurityFlag.Read(call.Shell.Folder, o))],
         GroupAdd = call.Get(groupAdd) ?? [],
-        Devices = [.. (call.Get(device) ?? []).Select(DeviceFlag.Parse)],
+        Devices = [.. (call.Get(device) ?? []).Where(text => !IsCdi(text)).Select(DeviceFlag.Parse)],
+        DeviceRequests = [.. (call.Get(gpus) ?? []).Select(GpuFlag.Parse), .. CdiRequest([.. (call.Get(device) ?? []).Where(IsCdi)])],
         DeviceCgroupRules = call.Get(deviceRule) ?? [],
         Sysctls = FlagValues.Pairs(new Dictionary<string, string>(), call.Get(sysctl)),
         Init = call.Has(init) ? call.Get(init) : null,
@@ -51,4 +54,9 @@ internal sealed class IsolationFlags
         CgroupParent = call.Get(cgroupParent),
         Annotations = FlagValues.Pairs(new Dictionary<string, string>(), call.Get(annotation)),
     };
+
+    private static bool IsCdi(string device) => CdiName.Parse(device) is not null;
+
+    private static DeviceRequest[] CdiRequest(string[] names) =>
+        names.Length == 0 ? [] : [new() { Driver = DeviceRequest.CdiDriver, DeviceIds = names }];
 }

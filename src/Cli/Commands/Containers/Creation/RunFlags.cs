@@ -31,7 +31,6 @@ internal sealed class RunFlags
     private readonly LimitFlags limits = new();
     private readonly NetworkFlags network = new();
     private readonly RefusedFlags refused = new(
-        ("--gpus", "orch has no GPU support: add the device files with --device"),
         ("--use-api-socket!", "orch does not mount the daemon's socket: bind-mount it yourself, if you trust the container with the host"));
 
     internal IEnumerable<Symbol> All =>

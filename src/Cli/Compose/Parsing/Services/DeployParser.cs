@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Compose.Parsing.Services;
 
@@ -15,12 +16,14 @@ internal static class DeployParser
             body.Integer("pids_limit"));
         var scale = body.Count("scale");
         var map = body.Map("deploy");
-        var (limits, reservations) = map?.Map("resources") is { } resources ? Resources(resources) : (null, null);
+        var devices = ReservationParser.Gpus(body).ToList();
+        var (limits, reservations) = map?.Map("resources") is { } resources ? Resources(resources, devices) : (null, null);
         limits = Fill(limits, new ResourceAmounts { MemoryBytes = memory ?? 0, NanoCpus = cpus ?? 0, Pids = pids is > 0 ? pids.Value : 0 });
         reservations = Fill(reservations, new ResourceAmounts { MemoryBytes = reservation ?? 0 });
         service = service with
         {
             Mode = Mode(map, scale),
+            DeviceRequests = devices,
             ServiceLabels = map?.Labels("labels") ?? [],
             Resources = limits is null && reservations is null
                 ? null
@@ -57,7 +60,8 @@ internal static class DeployParser
         };
     }
 
-    private static (ResourceAmounts? Limits, ResourceAmounts? Reservations) Resources(MapReader map)
+    /// <param name="devices">Receives the reserved devices.</param>
+    private static (ResourceAmounts? Limits, ResourceAmounts? Reservations) Resources(MapReader map, List<DeviceRequest> devices)
     {
         ResourceAmounts? limits = null, reservations = null;
         if (map.Map("limits") is { } max)
@@ -70,9 +74,12 @@ internal static class DeployParser
         }
         if (map.Map("reservations") is { } min)
         {
-            reservations = new ResourceAmounts { NanoCpus = min.Cpus("cpus") ?? 0, MemoryBytes = min.Bytes("memory") ?? 0 };
-            min.Refuse("devices", "does not work yet: name the paths of the devices under the service's 'devices'");
-            min.Refuse("generic_resources", "does not work yet");
+            reservations = new ResourceAmounts
+            {
+                NanoCpus = min.Cpus("cpus") ?? 0, MemoryBytes = min.Bytes("memory") ?? 0,
+                GenericResources = ReservationParser.GenericResources(min),
+            };
+            devices.AddRange(ReservationParser.Devices(min));
             min.Close();
         }
         map.Close();
@@ -87,8 +94,9 @@ internal static class DeployParser
             NanoCpus = given is { NanoCpus: > 0 } ? given.NanoCpus : older.NanoCpus,
             MemoryBytes = given is { MemoryBytes: > 0 } ? given.MemoryBytes : older.MemoryBytes,
             Pids = given is { Pids: > 0 } ? given.Pids : older.Pids,
+            GenericResources = given?.GenericResources ?? [],
         };
-        return filled is { NanoCpus: 0, MemoryBytes: 0, Pids: 0 } ? null : filled;
+        return filled is { NanoCpus: 0, MemoryBytes: 0, Pids: 0, GenericResources.Count: 0 } ? null : filled;
     }
 
     private static UpdateConfig Update(MapReader map)

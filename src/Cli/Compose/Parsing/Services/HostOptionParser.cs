@@ -37,8 +37,9 @@ internal static class HostOptionParser
     ];
 
     /// <returns>The container with these options.</returns>
-    internal static ContainerSpec Read(MapReader body, ContainerSpec container, ResourceRequirements? resources)
+    internal static ContainerSpec Read(MapReader body, ContainerSpec container, ComposeService service)
     {
+        var resources = service.Resources;
         var own = new ContainerExtension
         {
             Privileged = body.Flag("privileged") ?? false,
@@ -68,6 +69,7 @@ internal static class HostOptionParser
                 body.Problems.Ignore(key);
         }
 
+        own = own with { DeviceRequests = service.DeviceRequests };
         return own.IsEmpty ? container : container with { Orch = own };
     }
 

@@ -26,6 +26,21 @@ public sealed class RunFlagsTests
         Assert.Equal(["A=1"], body.Env);
     }
 
+    [Theory]
+    [InlineData("--gpus", "all", " -1  gpu")]
+    [InlineData("--gpus", "2,driver=nvidia", "nvidia 2  gpu")]
+    [InlineData("--gpus", "\"device=0,2\",\"capabilities=compute,utility\"", " 0 0,2 compute,utility,gpu")]
+    [InlineData("--gpus", "device=0,2", " 0 0,2 gpu")]
+    [InlineData("--device", "vendor.com/gpu=0:1", "cdi 0 vendor.com/gpu=0:1 ")]
+    public async Task Gpus_and_cdi_names_become_device_requests(string flag, string value, string expected)
+    {
+        var host = (await CreateAsync(flag, value, "busybox")).Body!.HostConfig!;
+        var request = Assert.Single(host.DeviceRequests);
+        var (ids, capabilities) = (string.Join(',', request.DeviceIds), string.Join(',', request.Capabilities.SelectMany(all => all)));
+        Assert.Equal(expected, $"{request.Driver} {request.Count} {ids} {capabilities}");
+        Assert.Empty(host.Devices);
+    }
+
     [Fact]
     public async Task Every_flag_lands_in_its_field()
     {
@@ -81,7 +96,8 @@ public sealed class RunFlagsTests
     }
 
     [Theory]
-    [InlineData("--gpus cannot be used", "--gpus", "all", "busybox")]
+    [InlineData("the count 'many' is neither a number nor all", "--gpus", "many", "busybox")]
+    [InlineData("'colour' is not one of count", "--gpus", "colour=red", "busybox")]
     [InlineData("--runtime runsc cannot be used", "--runtime", "runsc", "busybox")]
     [InlineData("already sets what --ip and --mac-address sets", "--network", "name=a,ip=10.0.0.2,mac-address=2:2:2:2:2:2", "--ip",
         "10.0.0.3", "--mac-address", "x", "busybox")]

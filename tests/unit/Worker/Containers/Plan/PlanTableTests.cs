@@ -310,7 +310,7 @@ public sealed class PlanTableTests
     [InlineData("c 1:99999999999 r", null)]
     public void Device_rules_are_read_as_the_kernel_reads_them(string text, string? read)
     {
-        var rule = DeviceRequest.Rule(text);
+        var rule = DeviceCheck.Rule(text);
         Assert.Equal(read, rule is null ? null : $"{rule.Type} {rule.Major} {rule.Minor} {rule.Access}");
     }
 

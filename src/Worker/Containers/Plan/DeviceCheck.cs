@@ -5,12 +5,13 @@ using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Worker.Containers.Plan;
 
-/// <summary>Checks <c>Devices</c> and <c>DeviceCgroupRules</c>.</summary>
-internal static class DeviceRequest
+/// <summary>Checks <c>Devices</c>, <c>DeviceRequests</c> and <c>DeviceCgroupRules</c>.</summary>
+internal static class DeviceCheck
 {
     internal static void Check(HostConfig host, List<Problem> problems)
     {
         problems.AddRange(host.Devices.SelectMany(DeviceValidation.Problems).Select(p => new Problem("HostConfig.Devices", p)));
+        problems.AddRange(GenericResourceValidation.Problems(host.DeviceRequests).Select(p => new Problem("HostConfig.DeviceRequests", p)));
         foreach (var rule in host.DeviceCgroupRules)
         {
             if (DeviceValidation.Rule(rule, out var problem) is null)

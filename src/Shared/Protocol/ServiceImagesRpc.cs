@@ -1,0 +1,34 @@
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Rpc;
+
+namespace Orchestrator.Shared.Protocol;
+
+/// <summary>The empty request for a <see cref="ServiceImagesReply"/>.</summary>
+public sealed record ServiceImagesQuery;
+
+/// <summary>The images that the cluster's services and their rollbacks need, which a node must not remove.</summary>
+public sealed record ServiceImagesReply
+{
+    public IReadOnlyList<string> Images { get; init => field = value ?? []; } = [];
+}
+
+/// <summary>Lists the images from the newest state of the cluster.</summary>
+/// <exception cref="RpcException">There is no leader, or the manager is of a release before 0.11.0.</exception>
+public delegate Task<ServiceImagesReply> ServiceImagesCall(CancellationToken stop);
+
+/// <summary>Client and server of the gRPC service that a node asks before its clean-up.</summary>
+public static class ServiceImagesRpc
+{
+    private static readonly RpcMethod<ServiceImagesQuery, ServiceImagesReply> List = new(
+        RpcKind.Unary, "orch.ServiceImages", "List", new JsonCodec<ServiceImagesQuery>(ModelJson.TypeInfo<ServiceImagesQuery>()),
+        new JsonCodec<ServiceImagesReply>(ModelJson.TypeInfo<ServiceImagesReply>())) { MaxMessageBytes = 64 << 20 };
+
+    private static readonly RpcCallOptions Short = new() { Timeout = TimeSpan.FromSeconds(15) };
+
+    /// <param name="current">Returns null on a node that is not a manager.</param>
+    public static void Map(RpcServer server, Func<ServiceImagesCall?> current) => server.MapUnary(
+        List, RpcAccess.Member,
+        (_, call) => (current() ?? throw new RpcException(RpcStatus.Unavailable, "this node is not a manager"))(call.Stop));
+
+    public static ServiceImagesCall Client(RpcChannel channel) => stop => channel.CallAsync(List, new ServiceImagesQuery(), Short, stop);
+}

@@ -1,0 +1,126 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Microsoft.Extensions.Logging;
+using Orchestrator.Linux;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Images;
+using Orchestrator.Worker.Images.Registry;
+
+namespace Orchestrator.Worker.Cleanup;
+
+/// <summary>The cluster's part in a host's clean-up.</summary>
+/// <param name="Needed">The images of services and their rollbacks; null: no manager has listed them, so all images stay.</param>
+/// <param name="Managers">The other managers, which give their images to nodes.</param>
+public sealed record ClusterImages(IReadOnlyCollection<string>? Needed, ImmutableArray<RegistryEndpoint> Managers);
+
+/// <summary>Watches the data root's disk, and from its high mark on removes images and build cache until it is at its low mark.</summary>
+/// <param name="askCluster">Called only when the disk is above the high mark.</param>
+public sealed class CleanupLoop(
+    WorkerHost host, string dataRoot, Func<CancellationToken, Task<ClusterImages>> askCluster, TimeProvider time, ILogger log)
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
+
+    /// <summary>The time between two attempts on a disk that stays full.</summary>
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMinutes(1);
+
+    private readonly CleanupInventory inventory = new(host, dataRoot, time);
+    private readonly SourceCheck sources = new(host.Images.Registries, time);
+    private long? blockedAt;
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        var work = new LoopWork("clean-up", time, log);
+        while (true)
+        {
+            await Task.Delay(PollInterval, time, stop);
+            await work.TryAsync("freeing disk space", () => StepAsync(stop), stop);
+        }
+    }
+
+    private async Task StepAsync(CancellationToken stop)
+    {
+        // The layers of a damaged image would look unused.
+        if (host.Settings.Cleanup is not { } marks || !host.Images.Damaged.IsEmpty || !IsHigh(marks))
+        {
+            Report(null);
+            return;
+        }
+
+        if (blockedAt is { } at && time.GetElapsedTime(at) < TimeSpan.FromTicks(Math.Min(RetryInterval.Ticks, marks.MinAge.Ticks)))
+            return;
+        blockedAt = time.GetTimestamp();
+        var (cluster, found) = (await askCluster(stop), FileSystemUsage.Read(dataRoot));
+        var cause = string.Create(CultureInfo.InvariantCulture, $"the disk was {100 - (found.AvailableBytes * 100 / found.Bytes)}% full");
+
+        // A removed image leaves the layers that it shared to the build cache, so another round may find more.
+        List<CleanupItem> items;
+        do
+        {
+            items = inventory.List(cluster.Needed, marks.MinAge);
+        }
+        while (await RemoveAsync(items, marks, cluster, cause, stop));
+
+        var disk = FileSystemUsage.Read(dataRoot);
+        Report(IsHigh(marks) ? CleanupPlan.Explain(items, await inventory.OthersAsync(stop), disk.Bytes, disk.AvailableBytes) : null);
+    }
+
+    /// <summary>Returns whether it has removed something and has not reached the low mark. Items that stay get their reason.</summary>
+    private async Task<bool> RemoveAsync(
+        List<CleanupItem> items, CleanupMarks marks, ClusterImages cluster, string cause, CancellationToken stop)
+    {
+        var hasRemoved = false;
+        foreach (var item in CleanupPlan.Order(items))
+        {
+            // Measured and not computed, because images share layers and containers write at the same time.
+            if (FileSystemUsage.Read(dataRoot) is var disk && disk.AvailableBytes >= marks.StopAt(disk.Bytes))
+                return false;
+            var reason = string.Create(
+                CultureInfo.InvariantCulture, $"clean-up: {cause}, and this was last used at {item.LastUsed.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC");
+            var kept = item.Image is { } image
+                ? await RemoveImageAsync(image, cluster, reason, stop)
+                : await RemoveCacheAsync(item, reason, stop);
+            hasRemoved |= kept is null;
+            items[items.IndexOf(item)] = item with { Kept = kept };
+        }
+
+        return hasRemoved;
+    }
+
+    private async Task<KeepReason?> RemoveImageAsync(ImageSnapshot image, ClusterImages cluster, string reason, CancellationToken stop)
+    {
+        if (await sources.ConfirmAsync(image, cluster.Managers, stop) is { } kept)
+            return kept;
+        var removal = new ImageRemoval(host.Images.Content);
+        if (!await Task.Run(() => removal.RemoveUnchanged(image, () => host.Containers.Claims.Images, reason), stop))
+            return KeepReason.Recent;
+        log.ImageCleanedUp(image.Names[0], reason);
+        return null;
+    }
+
+    private async Task<KeepReason?> RemoveCacheAsync(CleanupItem entry, string reason, CancellationToken stop)
+    {
+        // With limits, a prune keeps the reserved size and the steps that images have.
+        var limits = new Build.Caches.CacheLimits(host.Settings.BuildCache?.Reserved ?? 0, MaxUsed: 1, Free: 0);
+        var freed = (await host.Builds.PruneBuildCacheAsync(entry.LastUsed, stop, limits)).SpaceReclaimed;
+        if (freed == 0)
+            return KeepReason.CacheSettings;
+        host.Events.Publish("builder", "prune", "", new Dictionary<string, string>(StringComparer.Ordinal)
+        {
+            ["reclaimed"] = freed.ToString(CultureInfo.InvariantCulture), ["reason"] = reason,
+        });
+        return null;
+    }
+
+    /// <summary>False for a file system that reports no size.</summary>
+    private bool IsHigh(CleanupMarks marks) =>
+        FileSystemUsage.Read(dataRoot) is var disk && disk.AvailableBytes < marks.StartBelow(disk.Bytes);
+
+    private void Report(string? blocked)
+    {
+        if (blocked is null && blockedAt is null)
+            return;
+        blockedAt = blocked is null ? null : time.GetTimestamp();
+        host.Conditions.Set(ConditionTypes.CleanupBlocked, dataRoot, blocked);
+    }
+}
