@@ -66,7 +66,7 @@ public sealed class GenericResourceTests
     [InlineData("start-first", 0, 4, 1)]
     [InlineData("stop-first", 1, 2, 2)]
     [InlineData("start-first", 1, 2, 2)]
-    public void An_update_never_lets_two_tasks_run_with_one_unit(string order, ulong parallelism, ulong replicas, int unitsAfter)
+    public void An_update_never_lets_two_tasks_run_with_one_unit(string order, int parallelism, int replicas, int unitsAfter)
     {
         var scene = Offering(["gpu=a", "gpu=b"], ["gpu=c", "gpu=d"]);
         scene.Observe = _ =>
@@ -74,13 +74,13 @@ public sealed class GenericResourceTests
             var used = scene.Tasks.Where(task => task.MayRun).SelectMany(task => task.AssignedGenericResources!).ToList();
             Assert.Equal(used.Distinct().Count(), used.Count);
         };
-        var update = new UpdateConfig { Order = order, Parallelism = parallelism };
+        var update = new UpdateConfig { Order = order, Parallelism = (ulong)parallelism };
         var id = scene.Create(Reserving("train", replicas, "gpu=1") with { UpdateConfig = update });
         Run(scene);
         scene.Update(id, _ => Scene.WithImage(Reserving("train", replicas, $"gpu={unitsAfter}"), "web:2") with { UpdateConfig = update });
         Run(scene);
         var running = scene.Tasks.Where(task => task.Status.State == TaskState.Running).ToList();
-        Assert.Equal((int)replicas, running.Count);
+        Assert.Equal(replicas, running.Count);
         Assert.All(running, task => Assert.Equal(("web:2", unitsAfter), (task.Spec.ContainerSpec!.Image, task.AssignedGenericResources!.Count)));
     }
 
@@ -102,9 +102,9 @@ public sealed class GenericResourceTests
         scene.Do(new RegisterNode(node.Id, node.Description with { Resources = amounts }, "") { At = scene.Now });
     }
 
-    private static ServiceSpec Reserving(string name, ulong replicas, string resource)
+    private static ServiceSpec Reserving(string name, int replicas, string resource)
     {
-        var spec = Scene.Spec(name, replicas);
+        var spec = Scene.Spec(name, (ulong)replicas);
         var reserved = new ResourceAmounts { GenericResources = [GenericResourceText.Parse(resource)!] };
         return spec with { TaskTemplate = spec.TaskTemplate with { Resources = new() { Reservations = reserved } } };
     }

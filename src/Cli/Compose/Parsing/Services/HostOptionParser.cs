@@ -36,10 +36,11 @@ internal static class HostOptionParser
         ("cgroupns_mode", (own, text) => own with { CgroupnsMode = text }),
     ];
 
+    /// <param name="requests">The reserved devices, which have been checked.</param>
     /// <returns>The container with these options.</returns>
-    internal static ContainerSpec Read(MapReader body, ContainerSpec container, ComposeService service)
+    internal static ContainerSpec Read(
+        MapReader body, ContainerSpec container, ResourceRequirements? resources, IReadOnlyList<DeviceRequest>? requests = null)
     {
-        var resources = service.Resources;
         var own = new ContainerExtension
         {
             Privileged = body.Flag("privileged") ?? false,
@@ -69,7 +70,7 @@ internal static class HostOptionParser
                 body.Problems.Ignore(key);
         }
 
-        own = own with { DeviceRequests = service.DeviceRequests };
+        own = own with { DeviceRequests = requests ?? [] };
         return own.IsEmpty ? container : container with { Orch = own };
     }
 

@@ -27,7 +27,7 @@ internal sealed class ServiceParser(ParserContext context, HashSet<string> decla
             Image = image,
             Build = build,
             Pull = pull,
-            Container = HostOptionParser.Read(body, container, service),
+            Container = HostOptionParser.Read(body, container, service.Resources, service.DeviceRequests),
             NetworkMode = AttachmentParser.Mode(body, container),
             Environment = environment.Variables(),
             Labels = environment.Labels(),
