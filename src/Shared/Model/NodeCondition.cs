@@ -34,12 +34,6 @@ public static class ConditionTypes
     /// <summary>A file system that the node writes to is nearly full.</summary>
     public const string DiskPressure = "DiskPressure";
 
-    /// <summary>The data root's disk is above the high mark, and the clean-up may remove nothing more.</summary>
-    public const string CleanupBlocked = "CleanupBlocked";
-
-    /// <summary>A CDI file cannot be used, so its devices are missing.</summary>
-    public const string CdiSpecInvalid = "CdiSpecInvalid";
-
     /// <summary>The node's clock differs from the leader's.</summary>
     public const string ClockSkew = "ClockSkew";
 
@@ -51,6 +45,12 @@ public static class ConditionTypes
 
     /// <summary>The address of the node's tunnels is on none of its interfaces, as behind NAT.</summary>
     public const string AddressNotLocal = "AddressNotLocal";
+
+    /// <summary>The data root's disk is above the high mark, and the clean-up may remove nothing more.</summary>
+    public const string CleanupBlocked = "CleanupBlocked";
+
+    /// <summary>A CDI file cannot be used, so its devices are missing.</summary>
+    public const string CdiSpecInvalid = "CdiSpecInvalid";
 
     /// <summary>A container uses an address of a cluster's network that the managers have not assigned to it.</summary>
     public const string AddressConflict = "AddressConflict";

@@ -126,7 +126,10 @@ internal sealed class ContainerHooks(string bundle, LaunchRequest request, Enter
         var state = State(bundle, request.Spec, OciStatus.Creating, pid);
         HookRunner.OnHost("prestart", hooks.Prestart, state);
         HookRunner.OnHost("createRuntime", hooks.CreateRuntime, state);
-        HookRunner.InContainer("createContainer", hooks.CreateContainer, state, HookTarget.In(process, request.Spec, bundle));
+
+        // A container's init expects the program as process 2.
+        var target = HookTarget.In(process, request.Spec, bundle) with { KeepsHostPids = true };
+        HookRunner.InContainer("createContainer", hooks.CreateContainer, state, target);
     }
 
     /// <summary>Such a hook is a program of the image, so it gets the container's rights and no others, like an exec.</summary>
@@ -155,5 +158,12 @@ internal sealed class ContainerHooks(string bundle, LaunchRequest request, Enter
                 return cgroup.CloneInto(pid, group => program.Run(0, group, process));
             });
         }
+
+        if (!request.Init || hooks.StartContainer.IsEmpty)
+            return;
+        using var none = new OpenFiles();
+        using var reset = new LaunchProgram(HookPausePlan.ResetPids(), none.Numbers);
+        using var ended = reset.Run(0, cgroup: null, process).PidFd;
+        PidFd.Wait(ended);
     }
 }

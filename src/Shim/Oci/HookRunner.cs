@@ -17,6 +17,9 @@ namespace Orchestrator.Shim.Oci;
 /// <param name="Folder">The hook's working directory, as the container's process sees it.</param>
 internal sealed record HookTarget(SafeFileHandle? Process, ulong Namespaces, string Folder)
 {
+    /// <summary>The hook is created in the host's pid namespace, and so takes no number in the container's.</summary>
+    internal bool KeepsHostPids { get; init; }
+
     /// <summary>All namespaces of the container but the one for processes, which a process enters only when it is created.</summary>
     internal static HookTarget In(SafeFileHandle process, OciSpec spec, string folder) => new(
         process, spec.Linux.Namespaces.Where(ns => ns.Type != "pid").Aggregate(0UL, (flags, ns) => flags | NamespacePlan.Flags[ns.Type]),
@@ -50,7 +53,7 @@ internal static class HookRunner
         if (target.Process is { } container)
             files.Borrow(OciHookPlan.Container, container);
         using var program = new LaunchProgram(OciHookPlan.For(hook, target.Namespaces, target.Folder, OwnEnvironment()), files.Numbers);
-        return program.Run(0, cgroup: null, target.Process);
+        return program.Run(0, cgroup: null, target.KeepsHostPids ? null : target.Process);
     });
 
     /// <param name="start">Starts the hook's process. It gets the descriptors of the launch, the hook's input and its output.</param>

@@ -18,7 +18,7 @@ internal static class HookPausePlan
     /// <summary>After the init's descriptor.</summary>
     private const int KeptProgress = 4, KeptGate = 5;
     private const int AtCwd = -100;
-    private const int PathOnly = 0x200000, CloseOnExec = 0x80000;
+    private const int WriteOnly = 1, PathOnly = 0x200000, CloseOnExec = 0x80000;
     private const string HostRoot = "host root", OwnRoot = "own root";
 
     /// <summary>The hooks of a bundle, whose root is ready, are run by <c>orch runtime</c> (<see cref="HeldPlan"/>).</summary>
@@ -53,6 +53,16 @@ internal static class HookPausePlan
     [
         .. HeldPlan.Wait(HeldPlan.Ready, KeptProgress, KeptGate),
         new("close the pipe and the gate", SystemCall.close_range, KeptProgress, KeptGate, 0),
+    ];
+
+    /// <summary>
+    /// The steps of a process in the container's pid namespace, after which the next process there is number 2 again, as the init expects.
+    /// </summary>
+    internal static ImmutableArray<LaunchStep> ResetPids() =>
+    [
+        new("open ns_last_pid", SystemCall.openat, AtCwd, "/proc/sys/kernel/ns_last_pid", WriteOnly, 0) { Keep = "last pid" },
+        new("reset the container's pids", SystemCall.write, SyscallArgument.Result("last pid"), "1", 1),
+        new("exit", SystemCall.exit_group, 0),
     ];
 
     private static LaunchStep OpenRoot(string name) =>

@@ -12,10 +12,10 @@ namespace Orchestrator.Tests.Unit.Shim;
 /// <summary>The disk is a folder whose files count against a size.</summary>
 public sealed class LogSpaceGuardTests : IDisposable
 {
-    private const long DiskBytes = 16 << 20;
+    private const long DiskBytes = 64 << 20;
 
     private readonly string folder = Directory.CreateTempSubdirectory("orch-log-space").FullName;
-    private long otherData;
+    private long otherData = 44 << 20;
     private long minFree = DiskBytes;
 
     public void Dispose() => Directory.Delete(folder, recursive: true);

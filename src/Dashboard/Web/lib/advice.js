@@ -59,6 +59,8 @@ const conditions = {
     NetworkBroken: ['has a broken container network', 'drain'],
     FirewallBlocks: ['has a firewall that drops traffic', 'drain'],
     AppArmorFailed: ['runs containers without AppArmor', 'drain'],
+    CleanupBlocked: ['cannot free its disk'],
+    CdiSpecInvalid: ['has a CDI file that cannot be used'],
     ClockSkew: ['has a wrong clock'],
     ProxyFailing: ['has a failing proxy', 'routes'],
 };

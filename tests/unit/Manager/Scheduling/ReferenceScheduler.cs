@@ -48,6 +48,7 @@ internal sealed class ReferenceScheduler(ClusterState state, IEnumerable<Service
             ServiceCapabilities.UsedBy(new() { TaskTemplate = task.Spec, EndpointSpec = new() { Ports = task.HostPorts } })
                 .All(capability => capability.IsSupportedBy(node)),
             Fits(r => r.NanoCpus) && Fits(r => r.MemoryBytes),
+            true, // these tasks have no generic resources
             PlacementConstraint.AllHold(task.Spec.Placement, node),
             VolumeDrivers.PluginsOf(task.Spec).All(plugin => VolumeDrivers.Has(node.Description, plugin)),
             true, // these tasks have no cluster volumes
