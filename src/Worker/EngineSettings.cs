@@ -1,6 +1,7 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Build.Caches;
 using Orchestrator.Worker.Cleanup;
+using Orchestrator.Worker.Containers.Cdi;
 using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Worker;
@@ -25,6 +26,9 @@ public sealed record EngineSettings
 
     /// <summary>The resources that the node offers beside the devices of its CDI files.</summary>
     public IReadOnlyList<GenericResource> GenericResources { get; init; } = [];
+
+    /// <summary>All units that the scheduler counts on this node.</summary>
+    internal IReadOnlyList<GenericResource> Offered(CdiRegistry cdi) => [.. GenericResources, .. cdi.Read().Units];
 
     internal IReadOnlyDictionary<string, string> LabelValues =>
         Labels.Select(l => l.Split('=', 2)).ToDictionary(l => l[0], l => l.Length > 1 ? l[1] : "", StringComparer.Ordinal);

@@ -223,7 +223,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     /// <summary>The description of this host that its agent sends to the managers.</summary>
     public async Task<NodeDescription> DescribeAsync() => NodeFacts.WithVolumeDrivers(
         NodeFacts.WithGenericResources(
-            NodeFacts.Describe(options.EngineVersion, settings.LabelValues, MachineFacts.Read().Memory), GenericResources()),
+            NodeFacts.Describe(options.EngineVersion, settings.LabelValues, MachineFacts.Read().Memory), settings.Offered(Cdi)),
         await VolumeDriversAsync()) with
     {
         UsedRanges = await UsedRangesAsync(),
@@ -247,7 +247,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 UsedRanges = UsedRangesAsync,
                 TunnelKey = networks.TunnelKey,
                 Labels = () => settings.LabelValues,
-                GenericResources = GenericResources,
+                GenericResources = () => settings.Offered(Cdi),
                 VolumeDrivers = VolumeDriversAsync,
                 Volumes = (OwnedVolumes, peers),
                 CsiPlugins = clusterVolumes.Plugins.DescribeAsync,
@@ -323,8 +323,6 @@ public sealed partial class WorkerHost : IAsyncDisposable
         if (shimLink is not null)
             await shimLink.DisposeAsync();
     }
-
-    private IReadOnlyList<GenericResource> GenericResources() => [.. settings.GenericResources, .. Cdi.Read().Units];
 
     private Task<IReadOnlyList<string>> VolumeDriversAsync() => Volumes.DriversAsync(CancellationToken.None);
 
