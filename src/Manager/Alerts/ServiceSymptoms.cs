@@ -16,8 +16,18 @@ internal static class ServiceSymptoms
     internal static IEnumerable<Symptom> List(
         ClusterState state, Service service, ServiceStatus counts, List<SlotFailure> failures, DateTimeOffset now)
     {
-        var key = $"{AlertKeys.OfService}/{service.Id}";
-        Symptom?[] symptoms = [ForTasks($"{key}/tasks", service, counts, failures), ForUpdate($"{key}/update", state, service, now)];
+        var (key, name) = ($"{AlertKeys.OfService}/{service.Id}", service.Spec.Name);
+        Symptom?[] symptoms =
+        [
+            ServiceFaults.DescribeRun(service) is { } run ? new($"{key}/tasks", name, $"job {name} fails", run)
+                : ServiceFaults.IsBetweenRuns(service) ? null
+                : ForTasks($"{key}/tasks", service, counts, failures),
+            ForUpdate($"{key}/update", state, service, now),
+            ServiceFaults.DescribeSchedule(service) is { } why ? new($"{key}/schedule", name, $"job {name} does not run", why) : null,
+            service.AutoscaleStatus?.Problem is { } problem
+                ? new($"{key}/autoscaling", name, $"service {name} cannot follow its load", problem)
+                : null,
+        ];
         return symptoms.OfType<Symptom>().Where(symptom => !symptom.IsInconclusive || state.Alerts.ContainsKey(symptom.Key));
     }
 

@@ -10,10 +10,10 @@ namespace Orchestrator.Cli.Commands.Stacks;
 internal sealed record StackRow(string Name, IReadOnlyList<Service> Services, IReadOnlyList<ClusterFailure> Failures)
 {
     private (string Word, Severity Severity) State =>
-        Failures.Any(f => f.Cause != FailureCause.Rollback) ? ("failing", Severity.Bad)
+        Failures.Any(f => f.Cause is not (FailureCause.Rollback or FailureCause.Autoscaling)) ? ("failing", Severity.Bad)
         : Services.Any(s => s.UpdateStatus is { IsInProgress: true }) ? ("updating", Severity.Busy)
         : Services.Any(s => ServiceRow.SeverityOf(s) is Severity.Busy or Severity.Bad) ? ("starting", Severity.Busy)
-        : Failures.Count > 0 ? ("rolled back", Severity.Busy)
+        : Failures.Any(f => f.Cause == FailureCause.Rollback) ? ("rolled back", Severity.Busy)
         : Services.Any(s => s.ServiceStatus is { RunningTasks: > 0 }) ? ("running", Severity.Good)
         : Services.Any(s => s.ServiceStatus is { CompletedTasks: > 0 }) ? ("completed", Severity.Good)
         : ("stopped", Severity.Faint);

@@ -101,6 +101,14 @@ internal static class ClusterFailurePlan
             };
         }
 
+        if (ServiceFaults.DescribeRun(service) is { } result)
+            yield return new(id, name, result, service.ScheduleStatus!.LastResult!.EndedAt) { Owner = name, Cause = FailureCause.Run };
+        if (ServiceFaults.DescribeSchedule(service) is { } stopped)
+            yield return new(id, name, stopped, Since: null) { Owner = name, Cause = FailureCause.Schedule };
+        if (service.AutoscaleStatus?.Problem is { } problem)
+            yield return new(id, name, $"autoscaling: {problem}", Since: null) { Owner = name, Cause = FailureCause.Autoscaling };
+        if (ServiceFaults.IsBetweenRuns(service))
+            yield break;
         if (service.JobStatus is { } run)
             tasks = tasks.Where(t => t.JobIteration == run.JobIteration);
         // Of thousands of slots, few have a task that failed or waits.

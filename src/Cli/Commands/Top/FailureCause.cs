@@ -12,6 +12,11 @@ internal enum FailureCause
     UpdatePaused,
     Rollback,
 
+    /// <summary>The last run of a job has failed, timed out or was missed.</summary>
+    Run,
+    Schedule,
+    Autoscaling,
+
     /// <summary>A problem of an owned volume. Its sentence says what to do.</summary>
     Volume,
 }

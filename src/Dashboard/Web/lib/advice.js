@@ -61,6 +61,7 @@ const conditions = {
     AppArmorFailed: ['runs containers without AppArmor', 'drain'],
     CleanupBlocked: ['cannot free its disk'],
     CdiSpecInvalid: ['has a CDI file that cannot be used'],
+    NotificationFailing: ['cannot send alerts'],
     ClockSkew: ['has a wrong clock'],
     ProxyFailing: ['has a failing proxy', 'routes'],
 };

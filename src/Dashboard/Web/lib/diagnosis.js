@@ -30,6 +30,7 @@ export function diagnose(cluster) {
         ...withCause('NodeCondition').map(trouble => conditionProblem(trouble, cluster)),
         ...groups(withCause('Volume'), trouble => trouble.Name).map(volumeProblem),
         ...ofServices,
+        ...withCause('Run', 'Schedule', 'Autoscaling').filter(({ ID: id }) => services.has(id) && !failing.has(id)).map(statusProblem),
         ...[...services.values()].filter(service => awaitsPromotion(service) && !failing.has(service.ID)).map(canaryNotice),
         ...groups(cluster.routes, row => row.Route.Host).flatMap(rows => routeProblems(rows, failing, cluster.now)),
     ].sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
@@ -130,6 +131,19 @@ function serviceProblem(service, troubles, routes) {
             ...isPaused || update?.State === 'updating' ? rollBack : [], ...fixes, ...update?.State === 'completed' ? rollBack : [],
             ...failures.some(one => one.GivenUp) ? [fix('restart')] : [],
         ]),
+    };
+}
+
+/** A problem that the status of a job's runs, or of autoscaling, records. */
+function statusProblem({ ID: id, Name: name, Cause: cause, Reason: reason, Since: since }) {
+    const [title, ...kinds] = {
+        Run: [`The last run of ${name} has failed`, 'log', 'run'],
+        Schedule: [`The schedule of ${name} is stopped`, 'file', 'run'],
+        Autoscaling: [`${name} cannot follow its load`, 'file', 'nodes'],
+    }[cause];
+    return {
+        id: `${cause} ${id}`, owner: id, severity: 'warning', title, href: servicePath(name), since, details: [reason],
+        fixes: kinds.map(kind => ({ kind, service: id })),
     };
 }
 

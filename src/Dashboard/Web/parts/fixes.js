@@ -2,7 +2,7 @@
 import { activate, backUpCluster, drain, removeNode } from '../actions/node.js';
 import { replaceCertificate } from '../actions/payload.js';
 import { rollBack } from '../actions/rollback.js';
-import { promote, restart, resume, scale, setImage } from '../actions/service.js';
+import { promote, restart, resume, runNow, scale, setImage } from '../actions/service.js';
 import { setCommand, setConstraints, setHealthCheck, setPorts, setResources, setRoutePort, setVariable } from '../actions/settings.js';
 import { abandon, backUp, move, restore } from '../actions/volume.js';
 import { live } from '../lib/live.js';
@@ -29,6 +29,7 @@ const kinds = {
     resume: onService('Resume', resume),
     promote: onService('Promote', promote),
     restart: onService('Restart', restart),
+    run: onService('Run now', runNow),
     scale: onService('Scale', scale, ({ service }) => service.Spec.Mode.Replicated && !service.AutoscaleStatus),
     image: onService('Change image', setImage),
     resources: onService('Change resources', setResources),

@@ -81,6 +81,27 @@ public sealed class AlertTests
     }
 
     [Fact]
+    public void A_scheduled_job_fires_once_for_all_failed_runs_until_one_succeeds()
+    {
+        var spec = Scene.Spec("report") with
+        {
+            Mode = new() { ReplicatedJob = new() }, Orch = new() { Schedule = new() { Cron = "*/2 * * * *" } },
+        };
+        var once = spec.TaskTemplate with { RestartPolicy = new() { Condition = RestartCondition.None } };
+        alerts.Do(new CreateService(new("report"), spec with { TaskTemplate = once }) { At = Scene.Now });
+        alerts.RunFor(600, alerts.Failing(_ => true, "task: non-zero exit (3)"));
+        Assert.Equal(["warning: job report fails"], alerts.Lines);
+        Assert.Equal("run 1 failed: task: non-zero exit (3)", alerts.Sent[0].Firing[0].Reason);
+
+        alerts.RunFor(200, () =>
+        {
+            foreach (var task in Scene.Tasks.Where(task => task.Status.State == TaskState.Assigned))
+                Scene.Report(task, TaskState.Complete);
+        });
+        Assert.Equal(["resolved: job report fails"], alerts.Lines.Skip(1));
+    }
+
+    [Fact]
     public void A_condition_is_not_resolved_because_its_node_goes_down()
     {
         var node = Scene.State.Nodes[new("node-2")];

@@ -26,6 +26,16 @@ public sealed class ClusterFailureTests
     }
 
     [Fact]
+    public void A_failed_run_stands_for_its_tasks_and_an_autoscaler_that_is_held_back_fails()
+    {
+        var job = Service("report", 0, 1) with { ScheduleStatus = new() { Runs = [new() { Number = 4, State = RunState.TimedOut }] } };
+        var web = Service("web", 2, 2) with { AutoscaleStatus = new() { Replicas = 2, Problem = "no node can take another replica" } };
+        Assert.Equal(
+            "report: run 4 timed out\nweb: autoscaling: no node can take another replica",
+            Describe(Snapshot(services: [job, web], tasks: [Task("report", 1, TaskState.Failed, error: "killed")])));
+    }
+
+    [Fact]
     public void A_task_on_a_node_that_is_down_fails_although_its_last_state_is_running() => Assert.Equal(
         "one: the node is down: the managers no longer hear from it\ndb.1: its node one is down",
         Describe(Snapshot([Node("one", NodeState.Down)], [Service("db", 0, 1)], Task("db", 1, TaskState.Running))));
