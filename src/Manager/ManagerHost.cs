@@ -13,6 +13,7 @@ using Orchestrator.Manager.Raft.Core;
 using Orchestrator.Manager.Raft.Node;
 using Orchestrator.Manager.Raft.Storage;
 using Orchestrator.Manager.Raft.Transport;
+using Orchestrator.Manager.Rebalancing;
 using Orchestrator.Manager.Registry;
 using Orchestrator.Manager.Roles;
 using Orchestrator.Manager.State;
@@ -126,6 +127,7 @@ public sealed class ManagerHost : IAsyncDisposable
                 ("parts of commands", stop => cluster.DiscardAbandonedPartsAsync(options.Time, stop)),
                 ("alerts", new AlertLoop(cluster, () => managers.View, options.Time).RunAsync),
                 ("notifications", deliveries.RunAsync),
+                ("rebalancing", new RebalanceLoop(cluster, options.Time, ids).RunAsync),
                 ("roles", new RoleLoop(cluster, managers, options.Time, log).RunAsync),
                 ("certificates of routes", new CertificateLoop(
                     cluster, new(), dispatcher.ConfirmProxiesAsync, options.Time, options.Logs.CreateLogger<CertificateLoop>()).RunAsync),

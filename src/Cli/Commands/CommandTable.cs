@@ -17,6 +17,7 @@ using Orchestrator.Cli.Commands.Manifests;
 using Orchestrator.Cli.Commands.Networks;
 using Orchestrator.Cli.Commands.Nodes;
 using Orchestrator.Cli.Commands.Payloads;
+using Orchestrator.Cli.Commands.Placements;
 using Orchestrator.Cli.Commands.Plugins;
 using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Cli.Commands.Routes;
@@ -39,6 +40,7 @@ internal static class CommandTable
     internal static IReadOnlyList<string> Names { get; } =
     [
         "stack", "service", "node", "swarm", "alert", "container", "image", "network", "secret", "config", "volume", "route",
+        "rebalance", "what-if",
         "user", "plugin", "cp", "diff", "export",
         "commit", "ps", "logs", "inspect", "run", "create", "exec", "attach", "start", "restart", "rename", "port", "stop", "kill", "wait",
         "rm", "pause", "unpause", "update", "top", "stats", "images", "build", "builder", "load", "import", "save", "tag", "rmi",
@@ -83,6 +85,8 @@ internal static class CommandTable
         "node" => NodeCommands.Create(shell),
         "swarm" => SwarmCommands.Create(shell),
         "alert" => AlertCommands.Create(shell),
+        "rebalance" => RebalanceCommand.Create(shell),
+        "what-if" => WhatIfCommand.Create(shell),
         "container" => ContainerCommands.Create(shell),
         "image" => ImageCommands.Create(shell),
         "network" => NetworkCommands.Create(shell),

@@ -35,6 +35,9 @@ public static class ClusterApi
         new StackApi(access, host, pin).Map(deploys);
         new HistoryApi(access).Map(routes);
         new OwnedVolumeApi(access).Map(routes);
+        var plans = new PlanGate(time);
+        new RebalanceApi(access, plans).Map(routes);
+        new WhatIfApi(access, plans, time).Map(routes);
         new RouteApi(access).Map(routes);
         new AlertApi(access, new(time)).Map(routes);
         new WatchApi(access, time).Map(routes);

@@ -39,11 +39,32 @@ public static class ClusterEvents
                     publish(Message("service", action, job.Id.Value, job.Spec.Name, attributes));
             }
 
+            if (change.After is RebalanceRun run)
+            {
+                foreach (var move in MoveChanges(change.Before as RebalanceRun, run))
+                    publish(move);
+            }
+
             if (change.After is OwnedVolume volume)
             {
                 foreach (var (action, attributes) in VolumeEventPlan.List(change.State, change.Before as OwnedVolume, volume))
                     publish(Message("volume", action, volume.Name, volume.Name, attributes));
             }
+        }
+    }
+
+    /// <summary>One event for each move that has begun or ended. A move that was skipped before it began makes none.</summary>
+    internal static IEnumerable<EventMessage> MoveChanges(RebalanceRun? before, RebalanceRun after)
+    {
+        foreach (var (number, move) in after.Moves.Index())
+        {
+            if (move.StartedAt is null || (before?.Id == after.Id && before.Moves[number].State == move.State))
+                continue;
+            yield return Message("service", "rebalance", move.ServiceId.Value, move.ServiceName, new(StringComparer.Ordinal)
+            {
+                ["slot"] = $"{move.Slot}", ["from"] = move.FromName, ["to"] = move.ToName, ["state"] = move.State.ToWireName(),
+                ["reason"] = move.Error ?? move.Reason,
+            });
         }
     }
 

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Allocation;
+using Orchestrator.Manager.Rebalancing;
 using Orchestrator.Manager.Scheduling;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
@@ -36,6 +37,7 @@ internal sealed class ControlTurn(WorkQueue queue, DateTimeOffset now, IdSource 
         turn.Allocate();
         turn.Place();
         turn.PlanVolumes();
+        turn.Rebalance();
         return new(turn.commands, queue.NextWake);
     }
 
@@ -75,7 +77,7 @@ internal sealed class ControlTurn(WorkQueue queue, DateTimeOffset now, IdSource 
     private void Place() => PlanTasks("placing tasks", queue.Unplaced, Resource.Capacity, SchedulePlan.Plan);
 
     /// <summary>
-    /// The last stage. An edit of a volume is void if its record changes first, so no step of a task in the same entry may rely on it.
+    /// An edit of a volume is void if its record changes first, so no step of a task in the same entry may rely on it.
     /// </summary>
     private void PlanVolumes()
     {
@@ -87,6 +89,22 @@ internal sealed class ControlTurn(WorkQueue queue, DateTimeOffset now, IdSource 
             if (!Try("planning volumes", null, () => stage.Serve(key)))
                 queue.AddAt(now + Quarantine.Duration, key);
         }
+    }
+
+    /// <summary>The last stage: it reads the results of the others, and the next turn places the tasks that it creates.</summary>
+    private void Rebalance()
+    {
+        if (!queue.IsRebalanceDirty)
+            return;
+        queue.IsRebalanceDirty = false;
+        if (State.Rebalance is not { IsActive: true } run)
+            return;
+        PlanKey("rebalancing", WorkKey.Rebalance, (state, _) =>
+        {
+            var ended = MoveEndPlan.Plan(state, run, now, ids);
+            queue.AddAt(ended.WakeAt, WorkKey.Rebalance);
+            return ended.Commands.Count > 0 ? ended : new(MoveStartPlan.Plan(state, run, now, ids));
+        });
     }
 
     private void PlanKey(string stage, WorkKey key, Func<ClusterState, DateTimeOffset, Decision> plan)

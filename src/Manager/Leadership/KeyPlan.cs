@@ -51,6 +51,8 @@ internal static class KeyPlan
             keys.AddRange(WorkKey.Networks, Addresses);
         if (!ReferenceEquals(before.Attachments, after.Attachments))
             keys.AddRange(WorkKey.Attachments, Addresses, Capacity);
+        if (after.Rebalance is { IsActive: true } && after.Differs(before, StateParts.Members | StateParts.Work))
+            keys.Add(WorkKey.Rebalance);
         if (!ReferenceEquals(before.Registry, after.Registry))
             keys.Add(Ports);
         if (SlotPlan.IsAtTaskLimit(before) && !SlotPlan.IsAtTaskLimit(after))

@@ -6,7 +6,7 @@ using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Manager.Leadership;
 
-/// <summary>The last stage of a turn: plans the claims of slots and the steps of volumes.</summary>
+/// <summary>A late stage of a turn: plans the claims of slots and the steps of volumes.</summary>
 /// <param name="apply">Adds commands to the turn, which moves the queue to the state after them.</param>
 internal sealed class VolumeStage(WorkQueue queue, DateTimeOffset now, IdSource ids, Action<IEnumerable<Command>> apply)
 {

@@ -26,6 +26,7 @@ internal abstract record WorkKey
     internal static WorkKey Everything { get; } = new EverythingKey();
     internal static WorkKey Networks { get; } = new NetworksKey();
     internal static WorkKey Attachments { get; } = new AttachmentsKey();
+    internal static WorkKey Rebalance { get; } = new RebalanceKey();
 }
 
 /// <summary>The key of the full pass.</summary>
@@ -36,6 +37,9 @@ internal sealed record NetworksKey : WorkKey;
 
 /// <summary>The key of the addresses of manually attached containers.</summary>
 internal sealed record AttachmentsKey : WorkKey;
+
+/// <summary>The key of the moves of the rebalancing that is in progress.</summary>
+internal sealed record RebalanceKey : WorkKey;
 
 /// <summary>The key of a service as a whole: its update, its job, its ports and virtual addresses, and its deletion.</summary>
 internal sealed record ServiceKey(ServiceId Service) : WorkKey;

@@ -36,10 +36,11 @@ internal sealed class WorkQueue
     internal VolumeWork Volumes { get; private set; } = new();
     internal bool AreNetworksDirty { get; set; }
     internal bool AreAttachmentsDirty { get; set; }
+    internal bool IsRebalanceDirty { get; set; }
 
     internal bool HasWork =>
         fresh.Count + busy.Count > 0 || Unaddressed.HasWork || Unplaced.HasWork || AreNetworksDirty || AreAttachmentsDirty
-        || Volumes.HasWork;
+        || Volumes.HasWork || IsRebalanceDirty;
 
     internal DateTimeOffset? NextWake => Decision.Earlier(timers.Next, hostTimers.Next + State.ClockLead);
 
@@ -99,6 +100,7 @@ internal sealed class WorkQueue
             case VolumeUserKey slot: Volumes.Add(slot.User); break;
             case NetworksKey: AreNetworksDirty = true; break;
             case AttachmentsKey: AreAttachmentsDirty = true; break;
+            case RebalanceKey: IsRebalanceDirty = true; break;
             case EverythingKey: Reset(); break;
             default: throw new UnreachableException();
         }
@@ -165,7 +167,7 @@ internal sealed class WorkQueue
         fresh.Clear();
         busy.Clear();
         (Unaddressed, Unplaced, AreNetworksDirty, AreAttachmentsDirty) = (new(), new(), true, true);
-        Volumes = new();
+        (Volumes, IsRebalanceDirty) = (new(), true);
         foreach (var name in State.Volumes.Keys)
             Volumes.Add(name);
         foreach (var id in State.Services.Keys)

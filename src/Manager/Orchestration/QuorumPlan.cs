@@ -1,11 +1,13 @@
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Orchestration;
 
 /// <summary>
-/// Keeps the quorum of a set of members: an update, a drain, a changed constraint or the move of a volume stops a member only while fewer
-/// members than the parallelism are absent. Starts and restarts never wait here, so members that need each other come up together.
+/// Keeps the quorum of a set of members: an update, a drain, a rebalancing, a changed constraint or the move of a volume stops a member
+/// only while fewer members than the parallelism are absent. Starts and restarts never wait here, so members that need each other come up
+/// together.
 /// </summary>
 internal static class QuorumPlan
 {
@@ -15,7 +17,8 @@ internal static class QuorumPlan
         var step = ReplacementPlan.Plan(slot);
         if (step.Disruption is not var (task, _) || slot.Context.Members is not { } set || !NeedsTurn(slot, step) || HasTurn(set, slot))
             return step;
-        return new() { WaitsForMembers = true, WaitsForNodes = true, WakeAt = task.IsServing ? null : RecoversBy(task) };
+        var wakeAt = Decision.Earlier(step.WakeAt, task.IsServing ? null : RecoversBy(task));
+        return new() { WaitsForMembers = true, WaitsForNodes = true, WakeAt = wakeAt };
     }
 
     /// <summary>
@@ -26,7 +29,7 @@ internal static class QuorumPlan
     internal static bool CanWait(Slot slot, ServiceTask task, ReplacementCause cause) => cause == ReplacementCause.VolumeMoved
         ? VolumeTies.Used(slot.Context.State, task).All(v => v.Primary == task.NodeId && v is { Reset: null, Move: not { IsFinal: true } }
             && v.Users.All(user => user.ServiceId != task.ServiceId || user.Slot == task.Slot))
-        : cause is ReplacementCause.Outdated or ReplacementCause.NodeDrained or ReplacementCause.Misplaced;
+        : cause is ReplacementCause.Outdated or ReplacementCause.NodeDrained or ReplacementCause.Misplaced or ReplacementCause.Rebalanced;
 
     /// <summary>The step takes a member from the set, and waiting for the others can keep the quorum.</summary>
     internal static bool NeedsTurn(Slot slot, SlotDecision step)

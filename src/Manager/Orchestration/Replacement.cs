@@ -17,7 +17,10 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
     private static readonly TimeSpan PlacementTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>In this time a replacement pulls its image and becomes healthy, or it fails and is tried again.</summary>
-    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
+    internal static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
+
+    /// <summary>A moved task stays until its replacement has served for the monitor period of updates, but no longer than this.</summary>
+    private static readonly TimeSpan MaxMoveMonitor = TimeSpan.FromMinutes(1);
 
     private readonly ServiceTask? successor = slot.SuccessorOf(task);
 
@@ -33,6 +36,11 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
         ReplacementCause.Ended when task.Status.State == TaskState.Rejected && IsRestarted => task.UpdatedAt + RestartRule.Delay(task),
         ReplacementCause.NodeDrained or ReplacementCause.Misplaced when !LeavesAtOnce =>
             (successor ?? FailedReplacement) is { } next ? Deadline(next) : null,
+        ReplacementCause.MoveFailed when Context.MayStay(task) && task.Status is not { State: < TaskState.Assigned, Err: not null } =>
+            task.IsServing ? null : Context.IsUpToDate(task) ? StartDeadline(task) : Now,
+        ReplacementCause.Rebalanced when successor is { IsServing: true, RunningSince: { } since } =>
+            Context.State.CountedFrom(since) + (Context.Rollout.Monitor < MaxMoveMonitor ? Context.Rollout.Monitor : MaxMoveMonitor),
+        ReplacementCause.Rebalanced => At(Context.IsPrepared(successor!)),
         ReplacementCause.Outdated => At(Context.IsLost(task) || HasUpdateThatTakesOver(slot, task)),
         _ => Now,
     };
@@ -107,6 +115,16 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
         && (slot.ReplacedBy(task) is not { } old || !Context.MayStay(old))
         && (HasFailed ? RestartRule.WantsAnother(task, slot.Tasks) : RestartRule.MayMove(task));
 
+    /// <summary>The replacement with which a rebalancing begins the move of a task that has no owned volume.</summary>
+    internal static NewTask CreateMoved(Slot slot, ServiceTask old, RebalanceMove move)
+    {
+        var until = slot.Context.Now + StartTimeout;
+        var link = new TaskReplacement { TaskId = old.Id, Until = until, Target = move.To, Reason = Explain(move) };
+        return slot.IsExclusive(old)
+            ? slot.CreateTask(TaskState.Ready, old) with { Replaces = link, Handover = new() }
+            : slot.CreateTask(TaskState.Running, old) with { Replaces = link };
+    }
+
     internal NewTask CreateTask()
     {
         // The deadline also counts after a silent node, which may come back drained.
@@ -125,6 +143,7 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
                     ? slot.CreateTask(TaskState.Ready, task) with { Replaces = link, Handover = new() }
                     : slot.CreateTask(Context.FirstDesiredState, task) with { Replaces = link };
             case ReplacementCause.VolumeMoved:
+                link = link with { Reason = FindRebalanceReason(Context.State.Rebalance, task.Id) };
                 return RunsDuringCopy
                     ? slot.CreateTask(TaskState.Ready, task) with { Replaces = link, Handover = new() }
                     : slot.CreateTask(TaskState.Ready, task) with { NotBefore = task.NotBefore > Now ? task.NotBefore : null };
@@ -136,12 +155,17 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
                 return slot.CreateTask(TaskState.Ready, task) with
                 {
                     NotBefore = !HasFailed ? null : task.Status.State == TaskState.Rejected ? Now : Now + RestartRule.Delay(task),
-                    Replaces = slot.ReplacedBy(task) is null ? null : task.Replaces,
+                    Replaces = slot.ReplacedBy(task) is null ? null : task.Replaces! with { Target = null },
                     Handover = (task.Handover is not null || slot.WritesOwnedVolume(task.Spec)) && successor is null
                         && slot.Others(task).Any() ? new() : null,
                 };
         }
     }
+
+    private static string Explain(RebalanceMove move) => $"rebalanced from {move.FromName}: {move.Reason}";
+
+    private static string? FindRebalanceReason(RebalanceRun? run, TaskId old) =>
+        run?.Moves.FirstOrDefault(move => move.TaskId == old && move.State == RebalanceMoveState.Moving) is { } own ? Explain(own) : null;
 
     private static bool HasUpdateThatTakesOver(Slot slot, ServiceTask old) => slot.UpdatesOf(old).Any(t => slot.MayTakeOver(t, old));
 

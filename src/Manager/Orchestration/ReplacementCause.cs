@@ -11,6 +11,9 @@ internal enum ReplacementCause
     /// </summary>
     Abandoned,
 
+    /// <summary>A rebalancing created it, and it may fail to come up on its node. Then the old task keeps the slot.</summary>
+    MoveFailed,
+
     /// <summary>Its volume moves to another node, has another primary by now, or is about to get other data.</summary>
     VolumeMoved,
 
@@ -28,6 +31,9 @@ internal enum ReplacementCause
 
     /// <summary>Its node is back or active again, but its replacement already serves.</summary>
     Superseded,
+
+    /// <summary>A rebalancing has given it a replacement on another node.</summary>
+    Rebalanced,
 
     /// <summary>It is a replacement that does not serve yet, and the old task's node is back or active again.</summary>
     Unneeded,

@@ -36,6 +36,7 @@ internal static class ReplacementPlan
                         Change = stopAt <= now ? [new(task.Id, TaskState.Shutdown)] : [],
                         Create = createAt <= now ? replacement.CreateTask() : null,
                         Disruption = stopAt <= now && QuorumPlan.CanWait(slot, task, cause) ? (task, cause) : null,
+                        WakeAt = waits.WakeAt,
                     };
                 }
 
@@ -107,14 +108,17 @@ internal static class ReplacementPlan
             ReplacementCause.Abandoned => IsAbandoned(slot, task),
             ReplacementCause.Ended => hasEnded || (!isGlobal && HasLeftCluster(context, task)),
             _ when hasEnded => false,
+            ReplacementCause.MoveFailed => task.Replaces?.Target is not null && MayFallBack(slot, task),
             ReplacementCause.VolumeMoved => VolumeTies.MustFollow(context.State, task),
 
             // No other cause, and so no deadline, stops a task while its data is being copied.
             _ when VolumeTies.MustFollow(context.State, task) => false,
             ReplacementCause.NodeSilent => !isGlobal && context.IsOnSilentNode(task),
             ReplacementCause.NodeDrained => context.IsOnDrainedNode(task),
-            ReplacementCause.Superseded => context.MayStay(task) && slot.ReplacementOf(task) is { IsServing: true },
-            ReplacementCause.Unneeded => !task.IsServing && slot.ReplacedBy(task) is { } old && context.MayStay(old),
+            ReplacementCause.Superseded => context.MayStay(task) && slot.ReplacementOf(task) is { IsServing: true, Replaces.Target: null },
+            ReplacementCause.Rebalanced => context.MayStay(task) && slot.ReplacementOf(task) is { Replaces.Target: not null },
+            ReplacementCause.Unneeded =>
+                task is { IsServing: false, Replaces.Target: null } && slot.ReplacedBy(task) is { } old && context.MayStay(old),
             ReplacementCause.Misplaced => context.IsMisplaced(task),
             ReplacementCause.Evicted => !context.IsPaused
                 && context.Index.EvictingSlots.Keys.SelectMany(id => context.State.Tasks.InSlot(task.ServiceId, id))
@@ -135,6 +139,10 @@ internal static class ReplacementPlan
             || (task.AwaitsHandover && !task.Status.State.IsTerminal()
                 && (context.IsLost(task) || context.IsOnDrainedNode(task) || context.IsMisplaced(task)));
     }
+
+    /// <summary>The old task can keep the slot. Without it, a task that cannot have its node gives way to one that may take any.</summary>
+    private static bool MayFallBack(Slot slot, ServiceTask moved) => moved.Status is { State: < TaskState.Assigned, Err: not null }
+        || (slot.ReplacedBy(moved) is { } old && !old.Status.State.IsTerminal() && slot.Context.MayStay(old));
 
     private static bool HasLeftCluster(ServiceContext context, ServiceTask task) =>
         task.NodeId.Value is { Length: > 0 } && context.NodeOf(task) is null or { Status: { State: NodeState.Down, SilentSince: null } };

@@ -46,6 +46,12 @@ internal sealed class Candidate(CandidateSet set, int number, Node node, NodeUsa
 
     internal bool Passes(ServiceTask task) => set.FilterFor(task).FindRefusal(this, set.CountsOf(task.ServiceId).On(this)) is null;
 
+    /// <summary>The message of the first filter that refuses the task here; null if it passes.</summary>
+    internal string? ExplainRefusal(ServiceTask task) =>
+        set.FilterFor(task).FindRefusal(this, set.CountsOf(task.ServiceId).On(this)) is { } filter
+            ? Filter.All[filter].Explain(task, [Node]) + Filter.All[filter].Details?.Invoke(task, [Node], set)
+            : null;
+
     /// <summary>Whether the task passes once these live tasks of the node have ended.</summary>
     internal bool PassesInsteadOf(ServiceTask task, IReadOnlyList<ServiceTask> old)
     {

@@ -47,14 +47,14 @@ internal sealed class CandidateSet
 
     /// <summary>The nodes to which the filters are applied.</summary>
     internal IReadOnlyList<Candidate> Allowed(ServiceTask task, VolumePin? pin) =>
-        (pin?.Node ?? task.NodeId) is not { Value.Length: > 0 } only ? All : Find(only) is { } candidate ? [candidate] : [];
+        (pin?.Node ?? task.RequiredNode) is not { Value.Length: > 0 } only ? All : Find(only) is { } candidate ? [candidate] : [];
 
     /// <summary>The tasks that end before this one starts, by their node. It may take their resources and host ports.</summary>
     internal IEnumerable<(Candidate Node, IReadOnlyList<ServiceTask> Old)> Predecessors(ServiceTask task, VolumePin? pin)
     {
         if (!task.AwaitsHandover)
             yield break;
-        var only = pin?.Node ?? task.NodeId;
+        var only = pin?.Node ?? task.RequiredNode;
         var old = State.Tasks.InSlot(task.ServiceId, SlotId.For(task))
             .Concat(task.Handover!.Evicts.Select(State.Tasks.Find).OfType<ServiceTask>());
         foreach (var onNode in old.Where(t => t.IsLive && t.OccupiesNode).GroupBy(t => t.NodeId))

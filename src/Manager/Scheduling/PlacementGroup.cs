@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Formats;
@@ -21,8 +22,8 @@ internal readonly struct PlacementGroup : IEquatable<PlacementGroup>
 
     internal VolumePin? Pin { get; }
 
-    /// <summary>The only node that may take the tasks: that of a global service's task, or of its volume. Null: any node.</summary>
-    internal NodeId? FixedNode => (Pin?.Node ?? Task.NodeId) is { Value.Length: > 0 } node ? node : null;
+    /// <summary>The only node that may take the tasks: that of their volume, global slot or rebalancing. Null: any node.</summary>
+    internal NodeId? FixedNode => (Pin?.Node ?? Task.RequiredNode) is { Value.Length: > 0 } node ? node : null;
 
     /// <summary>The time at which the volume's node, which is down, counts as lost. The tasks change their group then.</summary>
     internal DateTimeOffset? PinnedUntil => Pin?.Until;

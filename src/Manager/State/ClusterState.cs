@@ -120,6 +120,12 @@ public sealed record ClusterState
     /// <summary>Follows <see cref="Volumes"/>.</summary>
     internal VolumeIndex VolumeIndex { get; private init; } = VolumeIndex.Empty;
 
+    /// <summary>Holds at most one: <see cref="Rebalance"/>.</summary>
+    internal BTreeMap<int, RebalanceRun> Rebalances { get; init; } = BTreeMap<int, RebalanceRun>.Empty;
+
+    /// <summary>The present or last rebalancing; null if the cluster has had none.</summary>
+    public RebalanceRun? Rebalance => Rebalances.GetValueOrDefault(0);
+
     /// <summary>The volumes of CSI plugins, by id.</summary>
     internal BTreeMap<string, StoredClusterVolume> ClusterVolumes
     {

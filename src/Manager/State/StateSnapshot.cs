@@ -35,6 +35,7 @@ internal sealed record SnapshotRecord
     public ServiceHistory? ServiceHistory { get; init; }
     public StackHistory? StackHistory { get; init; }
     public OwnedVolume? OwnedVolume { get; init; }
+    public RebalanceRun? Rebalance { get; init; }
     public SiteCertificate? SiteCertificate { get; init; }
     public AcmeAccount? AcmeAccount { get; init; }
     public PrivateCa? PrivateCa { get; init; }

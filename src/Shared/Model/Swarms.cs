@@ -117,6 +117,9 @@ public sealed record SwarmOrchestrationOptions
     /// <summary>The number of old tasks of a slot that are kept for <c>service ps</c>.</summary>
     public long? TaskHistoryRetentionLimit { get => field ?? 5; init; }
 
+    /// <summary>Absent in an update: unchanged; absent here: <c>off</c>. Not in the Engine API.</summary>
+    public RebalanceMode? Rebalance { get; init; }
+
     /// <summary>For volumes that do not set it. Absent in an update: unchanged; absent here: <c>local</c>. Not in the Engine API.</summary>
     public Volumes.VolumeDataMode? VolumeData { get; init; }
 }

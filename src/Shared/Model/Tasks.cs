@@ -81,7 +81,7 @@ public sealed record ServiceTask
     /// <summary>The ports of the service that this task publishes on its own host (mode <c>host</c>).</summary>
     public IReadOnlyList<PortConfig> HostPorts { get; init => field = value ?? []; } = [];
 
-    /// <summary>Set when the task replaces one on a drained or unresponsive node.</summary>
+    /// <summary>Set when the task replaces one on a drained or unresponsive node, or one that a rebalancing moves.</summary>
     [JsonPropertyName("Relief")]
     public TaskReplacement? Replaces { get; init; }
 
@@ -124,6 +124,12 @@ public sealed record TaskReplacement
 
     /// <summary>The time at which the old task is stopped even if the replacement does not run.</summary>
     public DateTimeOffset Until { get; init; }
+
+    /// <summary>Set by a rebalancing: the only node for the replacement. If it does not come up there, the old task stays.</summary>
+    public NodeId? Target { get; init; }
+
+    /// <summary>Set by a rebalancing: its reason, for people.</summary>
+    public string? Reason { get; init; }
 }
 
 /// <summary>The observed part of a task: its state, the time of that state, and any error.</summary>

@@ -20,6 +20,12 @@ public static class WireNames
 
     public static string ToWireName(this Users.UserRole role) => SnakeCase(role.ToString());
 
+    public static string ToWireName(this RebalanceMoveState state) => SnakeCase(state.ToString());
+
+    public static string ToWireName(this WhatIfVerdict verdict) => SnakeCase(verdict.ToString());
+
+    public static string ToWireName(this WhatIfTaskOutcome outcome) => SnakeCase(outcome.ToString());
+
     public static string ToWireName(this HealthStatus status) => SnakeCase(status.ToString());
 
     public static string ToWireName(this LocalNodeState state) => SnakeCase(state.ToString());

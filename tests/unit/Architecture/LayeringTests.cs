@@ -62,10 +62,15 @@ public sealed class LayeringTests
     [InlineData("Orchestrator.Manager.Allocation", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Scheduling", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Volumes", "Orchestrator.Manager.State", "Orchestrator.Manager.Scheduling")]
+    [InlineData("Orchestrator.Manager.Rebalancing", "Orchestrator.Manager.State", "Orchestrator.Manager.Scheduling",
+        "Orchestrator.Manager.Orchestration")]
+    [InlineData("Orchestrator.Manager.WhatIf", "Orchestrator.Manager.State", "Orchestrator.Manager.Leadership",
+        "Orchestrator.Manager.Orchestration")]
     [InlineData("Orchestrator.Manager.Csi", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Acme", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Dispatch", "Orchestrator.Manager.State", "Orchestrator.Manager.Acme")]
-    [InlineData("Orchestrator.Manager.Api", "Orchestrator.Manager.State", "Orchestrator.Manager.Acme", "Orchestrator.Manager.Webhooks")]
+    [InlineData("Orchestrator.Manager.Api", "Orchestrator.Manager.State", "Orchestrator.Manager.Acme", "Orchestrator.Manager.Webhooks",
+        "Orchestrator.Manager.Rebalancing", "Orchestrator.Manager.WhatIf")]
     [InlineData("Orchestrator.Manager.Registry", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Roles", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Webhooks", "Orchestrator.Manager.State")]
@@ -121,6 +126,7 @@ public sealed class LayeringTests
     [InlineData("Orchestration")]
     [InlineData("Allocation")]
     [InlineData("Scheduling")]
+    [InlineData("Rebalancing")]
     [InlineData("Volumes")]
     [InlineData("Csi")]
     [InlineData("State/Apply")]

@@ -15,9 +15,11 @@ internal sealed class SwarmSpecFlags
         "--snapshot-interval", "Number of log entries between Raft snapshots (default 10000)", "uint");
     private readonly Option<string?> volumes = Flags.Text(
         "--volumes", "Whether the data of a volume moves with its task, unless the volume sets it (follow, local)");
+    private readonly Option<string?> rebalance = Flags.Text(
+        "--rebalance", "Whether tasks move by themselves to a node that has joined or returned (auto, off)");
     private readonly ProxyFlags proxy = new();
 
-    internal IEnumerable<Option> All => [externalCa, maxSnapshots, interval, volumes, .. proxy.All];
+    internal IEnumerable<Option> All => [externalCa, maxSnapshots, interval, volumes, rebalance, .. proxy.All];
 
     /// <exception cref="CommandException">The manager has dropped a setting, as releases before 0.11.0 do.</exception>
     internal async Task VerifyAsync(Invocation call, CancellationToken stop)
@@ -25,6 +27,9 @@ internal sealed class SwarmSpecFlags
         if (call.Get(volumes) == "follow"
             && (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Orchestration.VolumeData != VolumeDataMode.Follow)
             throw new CommandException("--volumes follow had no effect: it needs orch 0.11.0 on every manager");
+        if (call.Get(rebalance) == "auto"
+            && (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Orchestration.Rebalance != RebalanceMode.Auto)
+            throw new CommandException("--rebalance auto had no effect: it needs orch 0.11.0 on every manager");
         await proxy.VerifyAsync(call, stop);
     }
 
@@ -37,6 +42,12 @@ internal sealed class SwarmSpecFlags
         {
             var data = mode == "follow" ? VolumeDataMode.Follow : VolumeDataMode.Local;
             spec = spec with { Orchestration = spec.Orchestration with { VolumeData = data } };
+        }
+
+        if (FlagValues.OneOf(call, rebalance, "auto", "off") is { } choice)
+        {
+            var moves = choice == "auto" ? RebalanceMode.Auto : RebalanceMode.Off;
+            spec = spec with { Orchestration = spec.Orchestration with { Rebalance = moves } };
         }
 
         if (FlagValues.Count(call, maxSnapshots) is { } kept)

@@ -73,6 +73,7 @@ internal static class InfoText
             text.Append($"  ClusterID: {cluster.Id}\n  Managers: {swarm.Managers}\n  Nodes: {swarm.Nodes}\n");
             text.Append($"  Dispatcher:\n   Heartbeat Period: {HumanDuration.Format(dispatcher.HeartbeatPeriod)}\n");
             text.Append($"   Node Lost After: {Humanized.Span(dispatcher.NodeLostAfter!.Value)}\n");
+            text.Append($"  Rebalance: {(cluster.Spec.Orchestration.Rebalance == RebalanceMode.Auto ? "auto" : "off")}\n");
             text.Append($"  Volume Data: {(cluster.Spec.Orchestration.VolumeData == VolumeDataMode.Follow ? "follow" : "local")}\n");
         }
         text.Append($"  Node Address: {swarm.NodeAddr}\n");

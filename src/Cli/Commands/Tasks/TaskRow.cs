@@ -48,7 +48,7 @@ internal sealed record TaskRow(ServiceTask Task, string Name, string Node, bool 
         return rows;
     }
 
-    /// <summary>Docker's table. It has another column if a task will be retried at a known time, or never.</summary>
+    /// <summary>Docker's table. It has further columns if a task will be retried at a known time or never, or was rebalanced.</summary>
     internal static Listing<TaskRow> Listing(IReadOnlyList<TaskRow> rows, bool noTrunc, DateTimeOffset now) => new(
         [
             new("ID", "ID", r => CellFormat.Id(r.Task.Id.Value, noTrunc)),
@@ -74,11 +74,13 @@ internal sealed record TaskRow(ServiceTask Task, string Name, string Node, bool 
                     : NextAttempt(r.Task, now) is { Length: > 0 } next ? $"next attempt {next}" : "",
                 Severity = _ => Severity.Plain,
             },
+            new("Moved", "MOVED", r => r.Task.Replaces?.Reason ?? "") { Severity = _ => Severity.Faint },
         ],
         ["ID", "Name", "Image", "Node", "DesiredState", "CurrentState", "Error", "Ports",
-            .. rows.Any(r => NextAttempt(r.Task, now).Length > 0) ? new[] { "NextAttempt" } : []])
+            .. rows.Any(r => NextAttempt(r.Task, now).Length > 0) ? new[] { "NextAttempt" } : [],
+            .. rows.Any(r => r.Task.Replaces?.Reason is not null) ? new[] { "Moved" } : []])
     {
-        Terminal = new() { Optional = ["DesiredState", "Image", "ID", "Ports"], Errors = ["Error", "NextAttempt"] },
+        Terminal = new() { Optional = ["DesiredState", "Image", "ID", "Ports"], Errors = ["Error", "NextAttempt", "Moved"] },
     };
 
     private static string State(ServiceTask task, DateTimeOffset now) =>

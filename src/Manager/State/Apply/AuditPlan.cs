@@ -34,6 +34,7 @@ internal static class AuditPlan
         StoredClusterVolume v => ("volume", v.PendingDelete ? "remove" : Action(change), v.Id, v.Name),
         StoredPayload p => (p.Noun, Action(change), p.Id, p.Content.Name),
         RegistryChange a => (a.Type, Action(change), a.Id, a.Name),
+        RebalanceRun r => ("swarm", change.Before is RebalanceRun { IsActive: true } ? "rebalance-cancel" : "rebalance", r.Id, ""),
         VolumeAction v => ("volume", v.Action, v.Name, v.Name),
         ClusterUser u => ("user", Action(change), u.Id, u.Spec.Name),
         Swarm s => ("swarm", Action(change), s.Id, s.Spec.Name),

@@ -149,6 +149,9 @@ internal static class CommandApplier
             case RemoveRegistryToken remove: RegistrySteps.Remove(draft, remove); break;
             case PutManifest put: RegistrySteps.Put(draft, put); break;
             case RemoveManifest remove: RegistrySteps.Remove(draft, remove); break;
+            case BeginRebalance begin: RebalanceSteps.Begin(draft, begin); break;
+            case CancelRebalance: RebalanceSteps.Cancel(draft); break;
+            case AdvanceRebalance advance: RebalanceSteps.Advance(draft, advance); break;
             case MoveVolume move: VolumeRequestSteps.Move(draft, move); break;
             case AbandonVolume abandon: VolumeRequestSteps.Abandon(draft, abandon); break;
             case BackUpVolume backup: VolumeRequestSteps.BackUp(draft, backup); break;

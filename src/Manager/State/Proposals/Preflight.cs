@@ -23,7 +23,7 @@ internal static class Preflight
             InitSwarm init => SwarmValidation.Check(init.Swarm),
             UpdateSwarm update =>
             [
-                .. SwarmValidation.CheckSpec(update.Spec), .. VolumeData(state, update.Spec),
+                .. SwarmValidation.CheckSpec(update.Spec), .. VolumeData(state, update.Spec), .. Rebalance(state, update.Spec),
                 .. SwarmBackupChecks.Check(state, update.Spec), .. ProxySettings(state, update.Spec), .. Receivers(state, update.Spec),
             ],
             CreateService create =>
@@ -37,6 +37,7 @@ internal static class Preflight
             UpdateNode { Spec.Role: NodeRole.Manager } update when state.Nodes.TryGetValue(update.Id, out var node) =>
                 ClusterCapability.CountsAsManager(node) ? [] : NewManager(state, node),
             ControlUpdate => ClusterCapabilities.ResumableUpdates.Check(state.NodeIndex.Outdated.Values),
+            BeginRebalance or CancelRebalance => ClusterCapabilities.Rebalancing.Check(state.NodeIndex.Outdated.Values),
             VolumeCommand => ClusterCapabilities.OwnedVolumes.Check(state.NodeIndex.Outdated.Values),
             RunJob => ClusterCapabilities.Schedules.Check(state.NodeIndex.Outdated.Values),
             SetPrivateCa => ClusterCapabilities.SiteCertificates.Check(state.NodeIndex.Outdated.Values),
@@ -81,6 +82,11 @@ internal static class Preflight
     private static IReadOnlyList<Problem> VolumeData(ClusterState state, SwarmSpec spec) =>
         spec.Orchestration.VolumeData is { } wanted && wanted != (state.Swarm?.Spec.Orchestration.VolumeData ?? VolumeDataMode.Local)
             ? ClusterCapabilities.OwnedVolumes.Check(state.NodeIndex.Outdated.Values, "Orchestration.VolumeData")
+            : [];
+
+    private static IReadOnlyList<Problem> Rebalance(ClusterState state, SwarmSpec spec) =>
+        spec.Orchestration.Rebalance is { } wanted && wanted != (state.Swarm?.Spec.Orchestration.Rebalance ?? RebalanceMode.Off)
+            ? ClusterCapabilities.Rebalancing.Check(state.NodeIndex.Outdated.Values, "Orchestration.Rebalance")
             : [];
 
     private static IReadOnlyList<Problem> ProxySettings(ClusterState state, SwarmSpec spec) =>

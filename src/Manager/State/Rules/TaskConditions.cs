@@ -25,6 +25,9 @@ internal static class TaskConditions
         /// <summary>It is prepared, or on its way there, and starts only after the slot's old task has ended.</summary>
         internal bool AwaitsHandover => task is { Handover: not null, DesiredState: TaskState.Ready };
 
+        /// <summary>Its node, or the one that a rebalancing has chosen for it. Empty while any node may take it.</summary>
+        internal NodeId RequiredNode => task.Replaces?.Target ?? task.NodeId;
+
         /// <summary>The time for which a task ran before it ended; zero if it never ran. Both ends are of one clock.</summary>
         internal TimeSpan RunTime => task.Status.RanFor > TimeSpan.Zero ? task.Status.RanFor
             : task.UpdatedAt > task.RunningSince ? task.UpdatedAt - task.RunningSince.Value

@@ -102,6 +102,12 @@ internal static class StoredKinds
         ToRecord = v => new() { OwnedVolume = v }, FromRecord = record => record.OwnedVolume, Part = StateParts.Work, IsWatched = true,
     };
 
+    internal static readonly StoredKind<int, RebalanceRun> Rebalances = new()
+    {
+        Key = _ => 0, Get = state => state.Rebalances, Set = (state, table) => state with { Rebalances = table },
+        ToRecord = r => new() { Rebalance = r }, FromRecord = record => record.Rebalance, Part = StateParts.Work, IsWatched = true,
+    };
+
     internal static readonly StoredKind<string, SiteCertificate> SiteCertificates = new()
     {
         Key = c => c.Host, Get = state => state.SiteCertificates, Set = (state, table) => state with { SiteCertificates = table },
@@ -154,7 +160,7 @@ internal static class StoredKinds
     internal static readonly ImmutableArray<StoredKind> All =
     [
         Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins, CommandParts,
-        RetiredPayloads, ServiceHistories, StackHistories, Volumes, ClusterVolumes, SiteCertificates, AcmeAccounts, PrivateCas,
+        RetiredPayloads, ServiceHistories, StackHistories, Volumes, ClusterVolumes, SiteCertificates, AcmeAccounts, PrivateCas, Rebalances,
         Users, UserAuthorities, Alerts, Notifications,
     ];
 }

@@ -173,6 +173,16 @@ public static class ClusterCapabilities
         StoredMembers = ["Handover"],
     });
 
+    /// <summary>An older leader would stop a moved task's replacement as unneeded.</summary>
+    public static ClusterCapability Rebalancing { get; } = Add(new("rebalancing", Release11, Managers)
+    {
+        StoredMembers =
+        [
+            "(kind=rebalance-begin)", "(kind=rebalance-cancel)", "(kind=rebalance-advance)", "snapshot.Rebalance",
+            "Orchestration.Rebalance", "Relief.Target", "Relief.Reason",
+        ],
+    });
+
     /// <summary>An older leader removes every slot whose number is above the number of replicas.</summary>
     public static ClusterCapability SlotGaps { get; } = Add(new("the choice of the slots to remove", Release11, Managers));
 

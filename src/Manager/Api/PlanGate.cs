@@ -1,0 +1,36 @@
+using System.Threading.Channels;
+using Orchestrator.Shared.Http;
+
+namespace Orchestrator.Manager.Api;
+
+/// <summary>Runs the API's expensive plans one at a time, so that readers take one CPU of a manager at most.</summary>
+internal sealed class PlanGate(TimeProvider time)
+{
+    private static readonly TimeSpan QueueTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>Holds an item while a plan runs. Writers wait in their order.</summary>
+    private readonly Channel<bool> running = Channel.CreateBounded<bool>(1);
+
+    internal async Task<T> RunAsync<T>(Func<Task<T>> plan, CancellationToken stop)
+    {
+        using var late = new CancellationTokenSource(QueueTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        try
+        {
+            await running.Writer.WriteAsync(true, either.Token);
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            throw new ApiException(503, "this manager is busy with other previews: try again, or ask another manager");
+        }
+
+        try
+        {
+            return await plan();
+        }
+        finally
+        {
+            running.Reader.TryRead(out _);
+        }
+    }
+}

@@ -1,0 +1,57 @@
+using Orchestrator.Manager.Rebalancing;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.Api;
+
+/// <summary><c>/orch/rebalance</c>. A POST responds as soon as its moves are stored; the leader carries them out.</summary>
+internal sealed class RebalanceApi(ClusterAccess access, PlanGate gate)
+{
+    internal void Map(ClusterRoutes router)
+    {
+        router.Map("GET", "/orch/rebalance", Permission.ReadCluster, InspectAsync);
+        router.Map("GET", "/orch/rebalance/preview", Permission.ReadCluster, async request => await request.ReplyAsync(
+            await PlanAsync(new() { Services = request.Queries("service"), WithData = request.Flag("with-data") }, request.Stop)));
+        router.Map("POST", "/orch/rebalance", Permission.Admin, BeginAsync);
+        router.Map("DELETE", "/orch/rebalance", Permission.Admin, async request =>
+        {
+            await access.ProposeAsync(new CancelRebalance { At = access.Now }, request);
+            await InspectAsync(request);
+        });
+    }
+
+    private Task InspectAsync(ApiRequest request) => request.ReplyAsync(access.State.Rebalance ?? new RebalanceRun());
+
+    private async Task BeginAsync(ApiRequest request)
+    {
+        var wanted = await request.StrictBodyAsync<RebalanceRequest>();
+        var preview = await PlanAsync(wanted, request.Stop);
+        if (wanted.Digest is { Length: > 0 } && wanted.Digest != preview.Digest)
+            throw new ApiException(409, "the cluster has changed since the preview, and other tasks would move: nothing was moved");
+        if (preview.Moves.Count == 0)
+        {
+            await request.ReplyAsync(new RebalanceRun());
+            return;
+        }
+
+        var command = new BeginRebalance(ClusterAccess.NewId(), preview.Moves, IsAutomatic: false) { At = access.Now };
+        await access.ProposeAsync(command, request);
+        await InspectAsync(request);
+    }
+
+    private Task<RebalancePreview> PlanAsync(RebalanceRequest wanted, CancellationToken stop) => gate.RunAsync(() =>
+    {
+        var state = access.State;
+        var lookups = new LookupProblems();
+        var services = wanted.Services.Select(name => lookups.Find("Services", () => ClusterLookup.Service(state, name ?? "")))
+            .OfType<Service>().ToList();
+        lookups.ThrowIfAny();
+        return state.Rebalance is { IsActive: true }
+            ? throw new ApiException(409, RebalanceSteps.InProgress)
+            : Task.FromResult(
+                RebalancePlan.Plan(state, new() { Services = services, WithData = wanted.WithData }, access.Now, IdSource.FromSystem));
+    }, stop);
+}

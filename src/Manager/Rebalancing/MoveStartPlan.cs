@@ -1,0 +1,99 @@
+using Orchestrator.Manager.Orchestration;
+using Orchestrator.Manager.Scheduling;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Rebalancing;
+
+/// <summary>
+/// Begins the next moves of a rebalancing, a few at a time. A move begins with a replacement that has its node, or with the move of the
+/// task's volumes. The plans of the slot and of the volumes do the rest.
+/// </summary>
+internal static class MoveStartPlan
+{
+    /// <summary>The moves at a time in a small cluster.</summary>
+    internal const int MinParallelMoves = 4;
+
+    /// <summary>The moves at a time are this part of a large cluster's nodes, and of a large service's replicas.</summary>
+    private const int ParallelDivisor = 10;
+
+    internal static IReadOnlyList<Command> Plan(ClusterState state, RebalanceRun run, DateTimeOffset now, IdSource ids)
+    {
+        var moving = run.Moves.Where(move => move.State == RebalanceMoveState.Moving).Select(move => move.ServiceId).ToList();
+        var failed = run.Moves.Where(move => move.State == RebalanceMoveState.Failed).Select(move => move.ServiceId).ToHashSet();
+        var (commands, changes, busy) = (new List<Command>(), new List<MoveChange>(), new HashSet<ServiceId>());
+        var candidates = CandidateSet.Build(state);
+        for (var i = 0; i < run.Moves.Count && moving.Count < Math.Max(MinParallelMoves, state.Nodes.Count / ParallelDivisor); i++)
+        {
+            var move = run.Moves[i];
+            if (move.State != RebalanceMoveState.Waiting || busy.Contains(move.ServiceId))
+                continue;
+            var context = state.Services.TryGetValue(move.ServiceId, out var service) ? new ServiceContext(state, service, now, ids) : null;
+            if (context is not null && moving.Count(id => id == move.ServiceId) >= ParallelMoves(context, move))
+            {
+                busy.Add(move.ServiceId);
+                continue;
+            }
+
+            if ((failed.Contains(move.ServiceId) ? "an earlier move of the service has failed" : FindChange(context, run, move)) is { } why)
+            {
+                changes.Add(new(i, RebalanceMoveState.Skipped, why));
+                continue;
+            }
+
+            var (task, target) = (state.Tasks[move.TaskId], candidates.Find(move.To)!);
+            var refusal = target.ExplainRefusal(task) ?? CheckVolumes(state, move, now);
+            if (refusal is not null && moving.Count > 0)
+                break; // the plan may have counted on the resources that those moves free
+            changes.Add(new(i, refusal is null ? RebalanceMoveState.Moving : RebalanceMoveState.Skipped, refusal));
+            if (refusal is not null)
+                continue;
+            commands.Add(Begin(new(context!, new(move.Slot)), task, move, ids));
+            target.Add(task);
+            moving.Add(move.ServiceId);
+        }
+
+        return changes.Count == 0 ? [] : [.. commands, new AdvanceRebalance(run.Id, changes) { At = now }];
+    }
+
+    private static int ParallelMoves(ServiceContext context, RebalanceMove move) =>
+        move.StopsFirst || MemberSets.AreNamedBySlot(context.Service.Spec) ? 1 : Math.Max(1, context.Index.HeldSlots / ParallelDivisor);
+
+    /// <summary>The reason why the move is no longer as it was planned; null if it may begin.</summary>
+    private static string? FindChange(ServiceContext? context, RebalanceRun run, RebalanceMove move)
+    {
+        if (context is null || context.Service.SpecVersion.Index != move.SpecVersion)
+            return "the service was changed";
+        var state = context.State;
+        if (run.IsAutomatic && state.Swarm!.Spec.Orchestration.Rebalance != RebalanceMode.Auto)
+            return "automatic rebalancing was turned off";
+        if (ClusterCapabilities.Rebalancing.Check(state.NodeIndex.Outdated.Values) is [var outdated, ..])
+            return outdated.Message;
+        if (!state.Nodes.ContainsKey(move.To))
+            return $"node {move.ToName} was removed";
+        if (state.Tasks.Find(move.TaskId) is not { IsLive: true } task || VolumeTies.Used(state, task).Any() != (move.Volumes.Count > 0))
+            return "the task was replaced";
+        return context.NodeOf(task) is { Spec.Availability: NodeAvailability.Pause } ? $"node {move.FromName} was paused"
+            : (MoveRules.Check(context) ?? MoveRules.Check(context, task, withData: !run.IsAutomatic))?.Reason;
+    }
+
+    /// <summary>An operator's <c>volume move</c> has the same conditions.</summary>
+    private static string? CheckVolumes(ClusterState state, RebalanceMove move, DateTimeOffset now) => move.Volumes is [var first, ..]
+        ? CommandApplier.DryRun(state, new MoveVolume(first, move.To, 0) { At = now }).Outcome.Refusal?.Message
+        : null;
+
+    private static Command Begin(Slot slot, ServiceTask task, RebalanceMove move, IdSource ids)
+    {
+        var context = slot.Context;
+        if (move.Volumes.Count == 0)
+            return new CreateTasks([Replacement.CreateMoved(slot, task, move)]) { At = context.Now };
+        var wanted = new VolumeMove { Number = 0, Target = move.To, IsRequested = true };
+        var volumes = VolumeTies.Used(context.State, task).DistinctBy(volume => volume.Name, StringComparer.Ordinal);
+        return new EditVolumes([.. volumes.Select(volume => VolumeEdits.BeginMove(volume, wanted))], ids.Next()) { At = context.Now };
+    }
+}

@@ -1,0 +1,79 @@
+using Orchestrator.Manager.Orchestration;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Manager.WhatIf;
+
+/// <summary>Describes the consequences of a scenario for one service, from the outcomes of its slots.</summary>
+internal static class ServiceOutcomePlan
+{
+    /// <summary>Two members have no majority that could outlast one of them.</summary>
+    private const int MinQuorumMembers = 3;
+
+    private const int MaxNamedRoutes = 3;
+
+    internal static IEnumerable<WhatIfFinding> Plan(WhatIfRun run, WhatIfService counts, IReadOnlyList<SlotOutcome> slots) =>
+        Findings(run, counts, slots).Select(finding => finding with { Service = counts.Name });
+
+    /// <summary>The number of members that a set needs; null if the service is no such set, or the scenario changes its size.</summary>
+    internal static int? Majority(WhatIfRun run, Service service) =>
+        SlotPlan.Count(service) is >= MinQuorumMembers and var members && !service.Spec.Mode.IsJob && !run.Scenario.Scales(service.Id)
+        && (MemberSets.AreNamedBySlot(service.Spec) || KeptAddresses.AreStable(service.Spec))
+            ? (members / 2) + 1
+            : null;
+
+    private static IEnumerable<WhatIfFinding> Findings(WhatIfRun run, WhatIfService counts, IReadOnlyList<SlotOutcome> slots)
+    {
+        var (service, name) = (slots[0].Service, counts.Name);
+        var waiting = slots.Where(slot => slot.Task.Outcome == WhatIfTaskOutcome.Waits).ToList();
+        var reason = (waiting.FirstOrDefault() ?? slots[0]).Task.Reason;
+        var hadTasks = counts.Before > 0 && !service.Spec.Mode.IsJob;
+        var majority = Majority(run, service) is { } needed && counts.Before >= needed ? needed : 0;
+        var members = $"of its {SlotPlan.Count(service)} members";
+        if (hadTasks && counts.After == 0 && run.Quorum.Holds && run.Scenario.Scaled.Contains((service.Id, 0UL)))
+            yield return new(WhatIfVerdict.Survives, $"{name}{Routes(counts)} would have no task");
+        else if (hadTasks && counts.After == 0)
+            yield return new(WhatIfVerdict.Fails, $"{name}{Routes(counts)} would be down: {reason}");
+        else if (counts.After < majority)
+            yield return new(WhatIfVerdict.Fails, $"{name} would lose its quorum, with {counts.After} {members}: {reason}");
+        else if (waiting.Count > 0)
+            yield return new(WhatIfVerdict.Degraded, $"{name} would lack {Tasks(waiting.Count)}: {reason}");
+
+        if (hadTasks && counts is { Lowest: 0, After: > 0 })
+            yield return new(WhatIfVerdict.Survives, $"{name}{Routes(counts)} would be down {Until(run, slots)}");
+        else if (counts.Lowest < majority && counts.After >= majority)
+            yield return new(WhatIfVerdict.Survives, $"{name} would have only {counts.Lowest} {members}, no quorum, {Until(run, slots)}");
+        if (service.UpdateStatus is { IsInProgress: true })
+            yield return new(WhatIfVerdict.Survives, $"{name} is being updated, so its tasks may get other nodes than those shown");
+        if (FindUnprovenImage(run, service, slots) is { } image)
+        {
+            yield return new(WhatIfVerdict.Survives, $"{name} has run only on {slots[0].Task.From}, and its image {image} has no digest: "
+                + "the new node, a manager or a registry must have that image");
+        }
+    }
+
+    private static string Tasks(int count) => count == 1 ? "1 task" : $"{count} tasks";
+
+    private static string Routes(WhatIfService service) => service.Routes.Count == 0 ? ""
+        : $" ({string.Join(", ", service.Routes.Take(MaxNamedRoutes))}{(service.Routes.Count > MaxNamedRoutes ? ", …" : "")})";
+
+    private static string Until(WhatIfRun run, IReadOnlyList<SlotOutcome> slots)
+    {
+        var lostAfter = HumanDuration.Format(run.Before.Swarm!.Spec.Dispatcher.Shown().NodeLostAfter!.Value).ToLowerInvariant();
+        return slots.Any(slot => slot.Old is { } old && run.Scenario.Lost.Contains(old.NodeId))
+            ? $"until the node counts as lost ({lostAfter}) and a new task has started"
+            : "from the stop of its task until the new one has started";
+    }
+
+    /// <summary>
+    /// The state does not know which nodes have an image. But a deploy finds no digest for an image that was only built or loaded, and then
+    /// only the nodes on which it has run are sure to have it.
+    /// </summary>
+    private static string? FindUnprovenImage(WhatIfRun run, Service service, IReadOnlyList<SlotOutcome> slots) =>
+        service.Spec.TaskTemplate is { ImageDigest: null, ContainerSpec.Image: { } image } && !image.Contains('@', StringComparison.Ordinal)
+        && slots.Any(slot => slot.Task.Outcome == WhatIfTaskOutcome.Moves)
+        && run.Before.Tasks.OfService(service.Id).Where(task => task.RunningSince is not null)
+            .All(task => task.NodeId == slots[0].Old?.NodeId)
+            ? image
+            : null;
+}

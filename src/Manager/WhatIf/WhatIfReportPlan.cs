@@ -1,0 +1,63 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.WhatIf;
+
+/// <summary>Puts the report of a scenario together.</summary>
+internal static class WhatIfReportPlan
+{
+    internal static WhatIfReport Plan(WhatIfRun run)
+    {
+        var slots = TaskOutcomePlan.Plan(run);
+        var (before, after) = (WhatIfRun.CountServing(run.Before), WhatIfRun.CountServing(run.After));
+        var (services, findings) = (new List<WhatIfService>(), ClusterFindings(run).ToList());
+        foreach (var ofService in slots.GroupBy(slot => slot.Service.Id).OrderBy(own => own.First().Task.Service, StringComparer.Ordinal))
+        {
+            var id = ofService.Key;
+            var lowest = Math.Min(run.LowestOf(id) ?? before(id), after(id));
+            var routes = run.Before.RouteIndex.ByService.GetValueOrDefault(id)?.Routes ?? [];
+            services.Add(new(ofService.First().Task.Service, before(id), lowest, after(id))
+            {
+                Routes = [.. routes.Where(r => r.Redirect is null).Select(r => r.Host).Distinct(StringComparer.Ordinal)],
+            });
+            findings.AddRange(ServiceOutcomePlan.Plan(run, services[^1], [.. ofService]));
+        }
+
+        var data = DataOutcomePlan.Plan(run, slots, after);
+        findings.AddRange(data.Select(outcome => outcome.Finding));
+        return new()
+        {
+            Verdict = Worst(findings),
+            Quorum = run.Quorum,
+            Findings = [.. findings.OrderByDescending(finding => finding.Verdict)],
+            Services = services,
+            Volumes = [.. data.Select(outcome => outcome.Volume).OfType<WhatIfVolume>()],
+            Tasks =
+            [
+                .. slots.Select(slot => slot.Task).OrderBy(task => task.Outcome).ThenBy(task => task.Service, StringComparer.Ordinal)
+                    .ThenBy(task => task.Slot),
+            ],
+        };
+    }
+
+    internal static WhatIfVerdict Worst(IEnumerable<WhatIfFinding> findings) =>
+        findings.Select(finding => finding.Verdict).DefaultIfEmpty(WhatIfVerdict.Survives).Max();
+
+    private static IEnumerable<WhatIfFinding> ClusterFindings(WhatIfRun run)
+    {
+        var (managers, left, holds) = run.Quorum;
+        var count = $"{left} of {managers} manager{(managers == 1 ? "" : "s")}";
+        if (!holds)
+        {
+            yield return new(WhatIfVerdict.Fails, $"the quorum would be lost, with {count}: "
+                + "tasks on the other nodes would run on, but no task would move and nothing could be changed");
+        }
+
+        if (HasProxy(run.Before) && !HasProxy(run.After))
+            yield return new(WhatIfVerdict.Fails, "no node with a proxy would be left, so every route would be down");
+    }
+
+    private static bool HasProxy(ClusterState state) =>
+        !state.RouteIndex.IsEmpty && ProxyNodes.List(state).Any(node => node.Status.State != NodeState.Down);
+}
