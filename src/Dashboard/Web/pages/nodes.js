@@ -1,12 +1,15 @@
 // All nodes: their usage, and the tasks on each.
+import { cancelRebalance, rebalance } from '../actions/rebalance.js';
 import { live } from '../lib/live.js';
 import { quorumOf } from '../lib/quorum.js';
+import { mayAdminister } from '../lib/session.js';
 import { problems } from '../lib/status.js';
 import { nodeName, slotsByNode, sortedNodes } from '../lib/tasks.js';
 import { followUsage } from '../lib/usage.js';
 import { h } from '../lib/view.js';
 import { count } from '../lib/words.js';
-import { card, dotted, head, nodeLink } from '../parts/layout.js';
+import { button, card, dotted, head, nodeLink } from '../parts/layout.js';
+import { followRebalance, isActive, moveTable } from '../parts/moves.js';
 import { nodeTable } from '../parts/nodes.js';
 import { problemList } from '../parts/problems.js';
 import { tally, tiles } from '../parts/tile.js';
@@ -26,17 +29,24 @@ const columns = [
 
 export function open(view) {
     const usage = followUsage(view);
+    const run = followRebalance(view);
     view.show(() => {
         if (!live.isKnown)
             return waiting();
         const { total, reachable } = quorumOf(live.nodes.values());
         return [
-            head({ title, about: dotted(count(live.nodes.size, 'node'), `${reachable} of ${count(total, 'manager')} reachable`,
-                periodText(usage)) }),
+            head({
+                title,
+                about: dotted(count(live.nodes.size, 'node'), `${reachable} of ${count(total, 'manager')} reachable`, periodText(usage)),
+                actions: [mayAdminister() && run.value && live.nodes.size > 1
+                    && (isActive(run.value) ? button('Stop rebalancing', cancelRebalance) : button('Rebalance', rebalance))],
+            }),
             problemList(problems().filter(problem => problem.href.startsWith('/nodes'))),
             nodeTable('nodes', sortedNodes(), usage, columns),
             usageNote(usage),
             placement(),
+            run.value?.Moves?.length > 0 && card(isActive(run.value) ? 'Rebalancing' : 'Last rebalancing',
+                run.value.IsAutomatic && 'automatic', moveTable('moves', run.value.Moves, true)),
         ];
     });
 }

@@ -17,6 +17,7 @@ import { card, errorNote, stackLink } from '../parts/layout.js';
 import { nodeState, nodeTable } from '../parts/nodes.js';
 import { problemList } from '../parts/problems.js';
 import { briefHeadings, serviceTable } from '../parts/services.js';
+import { followSurvey, survivalCard } from '../parts/survival.js';
 import { periodText, usageNote } from '../parts/usage.js';
 import { vitals } from '../parts/vitals.js';
 import { waiting } from '../parts/waiting.js';
@@ -32,6 +33,7 @@ export const title = 'Overview';
 
 export function open(view) {
     const [usage, activity] = [followUsage(view), followActivity(view, maxChanges)];
+    const survey = followSurvey(view);
     let showsAll = false;
     const showAll = () => {
         showsAll = true;
@@ -51,7 +53,7 @@ export function open(view) {
                 && h('p', h('button.quiet', { onclick: showAll }, `Show ${found.length - maxProblems} more`)),
             vitals(found),
             h('div.split', { key: 'split' },
-                h('div.rows', stackCard(stateOf, usage), nodeCard(usage)),
+                h('div.rows', survivalCard(survey), stackCard(stateOf, usage), nodeCard(usage)),
                 session.role !== 'deployer' && card('Recent changes', h('a', { href: '/changes' }, 'All changes'),
                     activityList(activity, 2))),
         ];

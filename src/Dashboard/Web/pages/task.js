@@ -48,6 +48,7 @@ export function open(view) {
                 actions: [isRunning(task) && mayAdminister() && button('Replace', () => replace(task))],
             }),
             status.Err && h('p.problem', status.Err),
+            task.Relief?.Reason && h('p.note', capitalized(task.Relief.Reason)),
             next && h('p.away', 'Another task has its slot: ',
                 h('a', { href: taskPath(next.ID) }, `${taskName(next)}, which is ${next.Status.State}`)),
             status.ContainerStatus?.ContainerID

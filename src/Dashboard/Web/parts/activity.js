@@ -11,7 +11,7 @@ import { time } from './time.js';
 
 const verbs = {
     create: 'created', update: 'updated', remove: 'removed', move: 'moved', backup: 'backup started', restore: 'restored',
-    abandon: 'abandoned', run: 'run started',
+    abandon: 'abandoned', run: 'run started', rebalance: 'started', 'rebalance-cancel': 'cancelled',
 };
 
 /** `activity` is the result of followActivity(). */
@@ -29,6 +29,7 @@ function describe({ type, action, id, name, version }, maxSettings) {
     const subject = type === 'service' && live.services.has(id) ? h('a', { href: servicePath(name, 'versions') }, name)
         : type === 'node' && live.nodes.has(id) ? nodeLink(id)
         : type === 'volume' && action !== 'remove' ? h('a', { href: volumePath(name) }, name)
+        : action.startsWith('rebalance') ? h('b', 'Rebalancing')
         : h('b', type === 'swarm' ? 'Cluster settings' : name);
     const settings = action === 'update' ? (version?.Changes?.[0]?.Settings ?? []).map(describeSetting) : [];
     const verb = version?.Cause === 'rollback' ? 'rolled back' : type === 'node' && action === 'create' ? 'joined'

@@ -1,0 +1,44 @@
+// Whether the cluster survives the loss of any one node. The manager predicts that, and keeps its result while little changes.
+import { get } from '../lib/api.js';
+import { live } from '../lib/live.js';
+import { poll } from '../lib/poll.js';
+import { quote } from '../lib/shell.js';
+import { h } from '../lib/view.js';
+import { count } from '../lib/words.js';
+import { command } from './command.js';
+import { card, errorNote, nodeLink, tag } from './layout.js';
+
+const maxNodes = 3;
+const maxFindings = 2;
+
+const states = {
+    survives: { word: 'Survives', tone: 'runs' },
+    degraded: { word: 'Degraded', tone: 'waits' },
+    fails: { word: 'Does not survive', tone: 'fails' },
+};
+
+export const followSurvey = ({ signal }) => poll(() => get('/orch/what-if/nodes', { signal, query: { cached: 1 } }),
+    { every: 10_000, signal, isWanted: () => live.isKnown && live.nodes.size > 1 });
+
+/** The argument is the result of followSurvey(). A single node needs no prediction. */
+export function survivalCard({ value: survey, error }) {
+    if (live.nodes.size < 2 || (!survey && !error))
+        return null;
+    const critical = (survey?.Nodes ?? []).filter(node => node.Verdict !== 'survives');
+    return card('Loss of a node', survey && !error && tag(states[survey.Verdict]),
+        error ? errorNote(`It is not known whether the cluster survives the loss of a node. ${error}`) : [
+            h('p', summary(survey)),
+            critical.slice(0, maxNodes).map(node => h('p', { key: node.ID }, 'Without ', nodeLink(node.ID, node.Name), ': ',
+                node.Findings.filter(finding => finding.Verdict !== 'survives').slice(0, maxFindings)
+                    .map(finding => finding.Message).join('; '))),
+            critical.length > 0 && command(critical.length > maxNodes ? 'orch what-if' : `orch what-if --lose ${quote(critical[0].Name)}`),
+        ]);
+}
+
+function summary({ Verdict: verdict, Nodes: nodes = [], Unchecked: unchecked }) {
+    const worst = count(nodes.filter(node => node.Verdict === verdict).length, 'node');
+    const text = verdict === 'fails' ? `The cluster depends on ${worst}.`
+        : verdict === 'degraded' ? `Every service outlasts the loss of a node. For ${worst}, tasks or data would then be missing.`
+        : `The cluster survives the loss of any one ${unchecked > 0 ? `of ${worst}` : 'node'}.`;
+    return unchecked > 0 ? `${text} The time did not suffice to check ${count(unchecked, 'other node')}.` : text;
+}
