@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Orchestrator.Manager.Leadership;
+using Orchestrator.Manager.Rebalancing;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
@@ -42,6 +43,12 @@ internal sealed class PlanningRun
     /// <summary>Whether services also mount cluster volumes.</summary>
     internal bool HasClusterVolumes { get; init; }
 
+    /// <summary>Whether an operator also rebalances, whenever a task can move.</summary>
+    internal bool Rebalances { get; init; }
+
+    /// <summary>The states that moves have reached.</summary>
+    internal HashSet<RebalanceMoveState> MoveStates { get; init; } = [];
+
     internal void Run()
     {
         Apply(new InitSwarm(new() { Id = "swarm" }, RandomEvents.NewNode(0)) { At = now });
@@ -53,6 +60,8 @@ internal sealed class PlanningRun
         {
             Apply(volumes?.Adapt(events.Next(state, now)) ?? events.Next(state, now));
             volumes?.Step();
+            if (Rebalances)
+                Rebalance();
             if (random.Chance(2))
                 queue = new();
             if (random.Chance(85))
@@ -62,6 +71,23 @@ internal sealed class PlanningRun
         }
 
         Settle();
+    }
+
+    /// <summary>Only services whose tasks all serve are moved, so the nodes get some time first.</summary>
+    private void Rebalance()
+    {
+        MoveStates.UnionWith(state.Rebalance?.Moves.Select(move => move.State) ?? []);
+        if (state.Rebalance is { IsActive: true })
+        {
+            if (random.Chance(5))
+                Apply(new CancelRebalance { At = now });
+            return;
+        }
+
+        Settle();
+        Apply(events.Report(state, now, share: 100, failures: 0));
+        if (RebalancePlan.Plan(state, new() { WithData = random.Chance(60) }, now, ids).Moves is [_, ..] moves)
+            Apply(new BeginRebalance(ids.Next(), moves, IsAutomatic: false) { At = now });
     }
 
     /// <summary>Runs the loop only at the times that it asks for, so the check afterwards finds a time that it has missed.</summary>

@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Model;
+
 namespace Orchestrator.Tests.Simulation.Planning;
 
 [Trait("Seeded", "true")]
@@ -14,6 +16,14 @@ public sealed class PlanningTests
     [Fact]
     public void A_cluster_volume_is_on_no_more_nodes_and_has_no_more_writers_than_it_allows() =>
         Run(Seeds.Take(40), seed => new(seed) { HasClusterVolumes = true });
+
+    [Fact]
+    public void The_keys_miss_no_step_of_a_rebalancing()
+    {
+        var states = new HashSet<RebalanceMoveState>();
+        Run(Seeds.Take(80), seed => new(seed) { Rebalances = true, MoveStates = states });
+        Assert.True(!Seeds.IncludeDefault || states.Count == Enum.GetValues<RebalanceMoveState>().Length, string.Join(' ', states));
+    }
 
     private static void Run(IEnumerable<ulong> seeds, Func<ulong, PlanningRun> create)
     {

@@ -1,0 +1,130 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.WhatIf;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Tests.Unit.Manager.Rebalancing;
+using static Orchestrator.Tests.Unit.Manager.Rebalancing.PlacementScene;
+
+namespace Orchestrator.Tests.Unit.Manager.WhatIf;
+
+/// <summary>Three nodes, which are all managers. A service's first task is on host-1.</summary>
+public sealed class WhatIfTests
+{
+    private static readonly ManagersView Managers =
+        new(Id(1), Id(1), [.. Enumerable.Range(1, 3).Select(n => new ManagerMember(new((ulong)n), Id(n), Votes: true, Reachable: true))]);
+
+    private static readonly WhatIfScenario LoseFirst = new() { Lost = [Id(1)] };
+
+    private readonly PlacementScene scene = new(3);
+
+    [Fact]
+    public async Task The_tasks_of_a_lost_node_move_and_a_single_replica_is_down_until_then()
+    {
+        scene.Run(Scene.Spec("api") with { Orch = new() { Routes = [new() { Host = "api.test" }] } });
+        scene.Run(Scene.Spec("web", 3), Scene.Spec("agent") with { Mode = new() { Global = new() } });
+        var report = await PredictAsync(LoseFirst);
+        Assert.Equal((WhatIfVerdict.Survives, new WhatIfQuorum(3, 2, true)), (report.Verdict, report.Quorum));
+        Assert.Equal(["api Moves", "web Moves", "agent Stops"], report.Tasks.Select(task => $"{task.Service} {task.Outcome}"));
+        Assert.Equal(["agent 3 2 2", "api 1 0 1", "web 3 2 3"], report.Services.Select(s => $"{s.Name} {s.Before} {s.Lowest} {s.After}"));
+        AssertFinding(report, "api (api.test) would be down until the node counts as lost (30 seconds)");
+        AssertFinding(report, "api has run only on host-1");
+    }
+
+    [Fact]
+    public async Task A_task_that_finds_no_node_has_the_schedulers_reason()
+    {
+        scene.Run(Reserving(Scene.Spec("large", 3), 600));
+        var report = await PredictAsync(LoseFirst);
+        Assert.Equal(WhatIfVerdict.Degraded, report.Verdict);
+        Assert.Contains("insufficient resources on 2 nodes", Assert.Single(report.Tasks).Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_service_that_only_the_lost_node_may_run_is_down()
+    {
+        scene.Run(Placed(Scene.Spec("pinned"), new() { Constraints = ["node.hostname==host-1"] }));
+        var report = await PredictAsync(LoseFirst);
+        Assert.Equal(WhatIfVerdict.Fails, report.Verdict);
+        AssertFinding(report, "pinned would be down: no other node is ready, and satisfies its constraints: node.hostname==host-1");
+    }
+
+    [Fact]
+    public async Task Without_a_quorum_nothing_moves()
+    {
+        scene.Run(Scene.Spec("web", 3));
+        var report = await PredictAsync(new() { Lost = [Id(1), Id(2)], Drained = [Id(3)] });
+        Assert.Equal((WhatIfVerdict.Fails, false), (report.Verdict, report.Quorum.Holds));
+        Assert.Equal(["the managers have no quorum", "the managers have no quorum"], report.Tasks.Select(task => task.Reason));
+    }
+
+    [Theory]
+    [InlineData(VolumeLabels.Data, "follow", WhatIfVolumeOutcome.Away, WhatIfVerdict.Fails, "would be away with host-1")]
+    [InlineData(VolumeLabels.Copies, "1", WhatIfVolumeOutcome.Failover, WhatIfVerdict.Survives, "later writes would be lost")]
+    [InlineData(VolumeLabels.Data, "local", WhatIfVolumeOutcome.Left, WhatIfVerdict.Survives, "without the data")]
+    public async Task The_data_of_a_lost_node_follows_its_setting(
+        string label, string value, WhatIfVolumeOutcome outcome, WhatIfVerdict verdict, string finding)
+    {
+        scene.Run(Mounting(Scene.Spec("db"), "data", "volume", (label, value)));
+        var report = await PredictAsync(LoseFirst);
+        Assert.Equal((outcome, verdict), (Assert.Single(report.Volumes).Outcome, report.Verdict));
+        AssertFinding(report, finding);
+
+        scene.Cut(1);
+        scene.Pass(45);
+        var real = scene.Scene.Tasks.SingleOrDefault(task => task.IsServing && task.NodeId != Id(1));
+        Assert.Equal(real is null ? null : VolumeReasons.Hostname(scene.State, real.NodeId), Assert.Single(report.Tasks).To);
+    }
+
+    [Fact]
+    public async Task A_set_outlasts_the_data_of_one_member_but_not_of_two_and_a_drain_takes_the_data_along()
+    {
+        scene.Join(4, 5);
+        scene.Run(Mounting(Scene.Spec("etcd", 3), "data-{{.Task.Slot}}"));
+        Assert.Equal(WhatIfVerdict.Degraded, (await PredictAsync(LoseFirst)).Verdict);
+        var alone = new ManagersView(Id(5), Id(5), [new(new(5), Id(5), Votes: true, Reachable: true)]);
+        AssertFinding(await PredictAsync(new() { Lost = [Id(1), Id(2)] }, alone), "etcd would lose its quorum, with 1 of its 3 members");
+
+        var drained = await PredictAsync(new() { Drained = [Id(1), Id(2)] });
+        Assert.Equal((WhatIfVerdict.Survives, 2, 3), (drained.Verdict, drained.Services[0].Lowest, drained.Services[0].After));
+        Assert.Equal([WhatIfVolumeOutcome.Moves, WhatIfVolumeOutcome.Moves], drained.Volumes.Select(volume => volume.Outcome));
+    }
+
+    [Fact]
+    public async Task Replicas_leave_their_own_volumes_behind()
+    {
+        scene.Run(Mounting(Scene.Spec("cache", 2), "files"));
+        var report = await PredictAsync(LoseFirst);
+        Assert.Equal((WhatIfVolumeOutcome.Left, WhatIfVerdict.Degraded), (Assert.Single(report.Volumes).Outcome, report.Verdict));
+    }
+
+    [Theory]
+    [InlineData(8UL, "Waits Waits Starts Starts Starts")]
+    [InlineData(3UL, "")]
+    [InlineData(1UL, "Stops Stops")]
+    public async Task A_scaling_starts_and_stops_tasks_as_far_as_they_fit(ulong replicas, string outcomes)
+    {
+        scene.Run(Reserving(Scene.Spec("web", 3), 500));
+        var report = await PredictAsync(new() { Scaled = [(scene.Named("web").Id, replicas)] });
+        Assert.Equal(outcomes, string.Join(' ', report.Tasks.Select(task => task.Outcome)));
+    }
+
+    [Fact]
+    public async Task A_survey_has_the_findings_of_single_predictions_and_reports_the_nodes_that_its_time_leaves_out()
+    {
+        scene.Run(Mounting(Scene.Spec("db"), "data"), Reserving(Scene.Spec("large", 3), 600), Scene.Spec("web", 5));
+        var survey = await NodeSurvey.RunAsync(Copy(), Managers, TestContext.Current.CancellationToken);
+        Assert.Equal([WhatIfVerdict.Fails, WhatIfVerdict.Degraded, WhatIfVerdict.Degraded], survey.Nodes.Select(node => node.Verdict));
+        foreach (var node in survey.Nodes)
+            Assert.Equal((await PredictAsync(new() { Lost = [node.Id] })).Findings, node.Findings);
+        Assert.Equal(3, (await NodeSurvey.RunAsync(Copy(), Managers, new(canceled: true))).Unchecked);
+    }
+
+    private static void AssertFinding(WhatIfReport report, string text) =>
+        Assert.Contains(text, string.Join('\n', report.Findings.Select(finding => finding.Message)), StringComparison.Ordinal);
+
+    private VirtualCluster Copy() => new(scene.State, scene.Scene.Now, scene.Scene.Ids);
+
+    private Task<WhatIfReport> PredictAsync(WhatIfScenario scenario, ManagersView? managers = null) =>
+        WhatIfRun.PredictAsync(Copy(), scenario, managers ?? Managers, TestContext.Current.CancellationToken);
+}
