@@ -68,7 +68,7 @@ public sealed class PlacementApiTests : AppliedApiScene
     [Fact]
     public async Task All_problems_of_a_scenario_are_listed()
     {
-        var call = await SendAsync("GET", "/orch/what-if?lose=host-9&scale=web&scale=web=-1&scale=agent=2&scale=none=1&scale=web=999999999");
+        var call = await SendAsync("GET", "/orch/what-if?lose=host-9&scale=web&scale=web=-1&scale=agent=2&scale=none=1&scale=web=9999999");
         Assert.Equal((400, 6), (call.Status, ModelJson.Read<ProblemsReply>(call.Bytes).Problems.Count));
         Assert.Equal(400, (await SendAsync("GET", "/orch/what-if")).Status);
         Assert.Equal(404, (await SendAsync("GET", "/orch/rebalance/preview?service=none")).Status);
