@@ -102,8 +102,9 @@ internal sealed class ControlTurn(WorkQueue queue, DateTimeOffset now, IdSource 
         PlanKey("rebalancing", WorkKey.Rebalance, (state, _) =>
         {
             var ended = MoveEndPlan.Plan(state, run, now, ids);
-            queue.AddAt(ended.WakeAt, WorkKey.Rebalance);
-            return ended.Commands.Count > 0 ? ended : new(MoveStartPlan.Plan(state, run, now, ids));
+            var next = ended.Commands.Count > 0 ? ended : MoveStartPlan.Plan(state, run, now, ids);
+            queue.AddAt(Decision.Earlier(ended.WakeAt, next.WakeAt), WorkKey.Rebalance);
+            return next;
         });
     }
 

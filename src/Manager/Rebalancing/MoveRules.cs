@@ -26,7 +26,7 @@ internal static class MoveRules
             return new("its restart condition is none, so its tasks are never replaced");
         if (context.IsPaused)
             return new("its updates are paused", IsTemporary: true);
-        if (service.PendingDelete || service.UpdateStatus is { IsInProgress: true })
+        if (service.UpdateStatus is { IsInProgress: true })
             return new("it is being updated", IsTemporary: true);
         if (context.HoldsStart is { } wait)
             return new($"a new task could not start: {wait}", IsTemporary: true);
@@ -68,7 +68,7 @@ internal static class MoveRules
         if (owned.Find(volume => volume.Users.Count > 1) is { } shared)
             return new($"it shares volume {shared.Name} with other tasks; \"orch volume move\" moves them together");
         if (!withData)
-            return new($"it has data in volume {string.Join(", ", local)}; {Flag}");
+            return new($"it has data in volume {string.Join(", ", owned.Select(volume => volume.Name))}; {Flag}");
         return owned.Find(volume => volume.IsChanging || !volume.IsActive) is { } busy
             ? new($"its volume {busy.Name} is being moved or restored", IsTemporary: true)
             : null;

@@ -22,12 +22,15 @@ internal static class MoveStartPlan
     /// <summary>The moves at a time are this part of a large cluster's nodes, and of a large service's replicas.</summary>
     private const int ParallelDivisor = 10;
 
-    internal static IReadOnlyList<Command> Plan(ClusterState state, RebalanceRun run, DateTimeOffset now, IdSource ids)
+    /// <summary>A run that makes no progress for this long skips the moves that wait for a node or a task to come back.</summary>
+    private static readonly TimeSpan StallTimeout = TimeSpan.FromMinutes(1);
+
+    internal static Decision Plan(ClusterState state, RebalanceRun run, DateTimeOffset now, IdSource ids)
     {
         var moving = run.Moves.Where(move => move.State == RebalanceMoveState.Moving).Select(move => move.ServiceId).ToList();
         var failed = run.Moves.Where(move => move.State == RebalanceMoveState.Failed).Select(move => move.ServiceId).ToHashSet();
         var (commands, changes, busy) = (new List<Command>(), new List<MoveChange>(), new HashSet<ServiceId>());
-        var candidates = CandidateSet.Build(state);
+        var (candidates, deadline) = (CandidateSet.Build(state), state.CountedFrom(run.UpdatedAt) + StallTimeout);
         for (var i = 0; i < run.Moves.Count && moving.Count < Math.Max(MinParallelMoves, state.Nodes.Count / ParallelDivisor); i++)
         {
             var move = run.Moves[i];
@@ -40,9 +43,13 @@ internal static class MoveStartPlan
                 continue;
             }
 
-            if ((failed.Contains(move.ServiceId) ? "an earlier move of the service has failed" : FindChange(context, run, move)) is { } why)
+            var blocker = failed.Contains(move.ServiceId) ? new("an earlier move of the service has failed") : Check(context, run, move);
+            if (blocker is not null)
             {
-                changes.Add(new(i, RebalanceMoveState.Skipped, why));
+                if (blocker.IsTemporary && deadline > now)
+                    busy.Add(move.ServiceId);
+                else
+                    changes.Add(new(i, RebalanceMoveState.Skipped, blocker.Reason));
                 continue;
             }
 
@@ -58,28 +65,33 @@ internal static class MoveStartPlan
             moving.Add(move.ServiceId);
         }
 
-        return changes.Count == 0 ? [] : [.. commands, new AdvanceRebalance(run.Id, changes) { At = now }];
+        return changes.Count == 0
+            ? new([], deadline > now ? deadline : null)
+            : new([.. commands, new AdvanceRebalance(run.Id, changes) { At = now }]);
     }
 
     private static int ParallelMoves(ServiceContext context, RebalanceMove move) =>
         move.StopsFirst || MemberSets.AreNamedBySlot(context.Service.Spec) ? 1 : Math.Max(1, context.Index.HeldSlots / ParallelDivisor);
 
     /// <summary>The reason why the move is no longer as it was planned; null if it may begin.</summary>
-    private static string? FindChange(ServiceContext? context, RebalanceRun run, RebalanceMove move)
+    private static MoveBlocker? Check(ServiceContext? context, RebalanceRun run, RebalanceMove move)
     {
-        if (context is null || context.Service.SpecVersion.Index != move.SpecVersion)
-            return "the service was changed";
+        if (context is null || context.Service.PendingDelete || context.Service.SpecVersion.Index != move.SpecVersion)
+            return new("the service was changed");
         var state = context.State;
         if (run.IsAutomatic && state.Swarm!.Spec.Orchestration.Rebalance != RebalanceMode.Auto)
-            return "automatic rebalancing was turned off";
+            return new("automatic rebalancing was turned off");
         if (ClusterCapabilities.Rebalancing.Check(state.NodeIndex.Outdated.Values) is [var outdated, ..])
-            return outdated.Message;
-        if (!state.Nodes.ContainsKey(move.To))
-            return $"node {move.ToName} was removed";
+            return new(outdated.Message);
+        if (!state.Nodes.TryGetValue(move.To, out var target))
+            return new($"node {move.ToName} was removed");
         if (state.Tasks.Find(move.TaskId) is not { IsLive: true } task || VolumeTies.Used(state, task).Any() != (move.Volumes.Count > 0))
-            return "the task was replaced";
-        return context.NodeOf(task) is { Spec.Availability: NodeAvailability.Pause } ? $"node {move.FromName} was paused"
-            : (MoveRules.Check(context) ?? MoveRules.Check(context, task, withData: !run.IsAutomatic))?.Reason;
+            return new("the task was replaced");
+        if (context.NodeOf(task) is { Spec.Availability: NodeAvailability.Pause })
+            return new($"node {move.FromName} was paused");
+        return target.Status.State != NodeState.Ready
+            ? new($"node {move.ToName} is not ready", IsTemporary: true)
+            : MoveRules.Check(context) ?? MoveRules.Check(context, task, withData: !run.IsAutomatic);
     }
 
     /// <summary>An operator's <c>volume move</c> has the same conditions.</summary>

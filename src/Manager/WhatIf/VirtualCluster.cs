@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.WhatIf;
 
@@ -31,8 +32,7 @@ internal sealed class VirtualCluster
     /// <param name="now">Not before any time in the state.</param>
     internal VirtualCluster(ClusterState state, DateTimeOffset now, IdSource ids)
     {
-        // The waiting moves of a rebalancing are no consequence of the scenario.
-        (Start, Now, this.ids) = (state with { Rebalances = ClusterState.Empty.Rebalances }, now, ids);
+        (Start, Now, this.ids) = (WithoutLaterWork(state), now, ids);
         startingOrStopping =
         [
             .. state.Tasks.Scan().Where(task => task.OccupiesNode && task.Status.State != task.DesiredState).Select(task => task.Id),
@@ -82,6 +82,24 @@ internal sealed class VirtualCluster
             else
                 now = Decision.Later(now, wake);
         }
+    }
+
+    /// <summary>The waiting moves of a rebalancing and the next runs of scheduled jobs are no consequence of a scenario.</summary>
+    private static ClusterState WithoutLaterWork(ClusterState state)
+    {
+        var services = state.Services;
+        foreach (var job in state.Services.Values.Where(service => service.ScheduleStatus is not null))
+        {
+            var spec = job.Spec with
+            {
+                Orch = job.Spec.Orch is { } own ? own with { Schedule = null } : null,
+                Labels = job.Spec.Labels.Where(label => !label.Key.StartsWith(ScheduleLabels.Prefix, StringComparison.Ordinal))
+                    .ToDictionary(StringComparer.Ordinal),
+            };
+            services = services.SetItem(job.Id, job with { Spec = spec });
+        }
+
+        return state with { Services = services, Rebalances = ClusterState.Empty.Rebalances };
     }
 
     /// <param name="reported">The state that the nodes have seen last; null before their first report.</param>

@@ -33,6 +33,9 @@ public sealed record RebalanceRun
     [JsonPropertyName("ID")] public string Id { get => field ?? ""; init; } = "";
     public bool IsAutomatic { get; init; }
 
+    /// <summary>The time at which it began, or at which a move began or ended last.</summary>
+    public DateTimeOffset UpdatedAt { get; init; }
+
     /// <summary>In the order in which they begin.</summary>
     public IReadOnlyList<RebalanceMove> Moves { get; init => field = value ?? []; } = [];
 

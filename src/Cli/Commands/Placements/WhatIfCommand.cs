@@ -83,13 +83,14 @@ internal static class WhatIfCommand
             new("Node", "LOSS OF", node => node.Name),
             new("Verdict", "VERDICT", node => node.Verdict.ToWireName()) { Severity = node => SeverityOf(node.Verdict) },
             new("Finding", "WORST FINDING", node => node.Findings is [var worst, ..] ? worst.Message : ""));
-        var worstNodes = Humanized.Count(survey.Nodes.Count(node => node.Verdict == survey.Verdict), "node");
+        var count = survey.Nodes.Count(node => node.Verdict == survey.Verdict);
+        var which = (count > 1 ? "any one of " : "") + Humanized.Count(count, "node");
         await call.Shell.Out.WriteLineAsync(survey.Verdict switch
         {
-            WhatIfVerdict.Survives when survey.Unchecked > 0 => $"The cluster survives the loss of any one of these {worstNodes}.",
+            WhatIfVerdict.Survives when survey.Unchecked > 0 => $"The cluster survives the loss of {which}.",
             WhatIfVerdict.Survives => "The cluster survives the loss of any one node.",
-            WhatIfVerdict.Degraded => $"The cluster is degraded by the loss of {worstNodes}. Details: orch what-if --lose NODE",
-            _ => $"The cluster does not survive the loss of {worstNodes}. Details: orch what-if --lose NODE",
+            WhatIfVerdict.Degraded => $"The cluster is degraded by the loss of {which}. Details: orch what-if --lose NODE",
+            _ => $"The cluster does not survive the loss of {which}. Details: orch what-if --lose NODE",
         });
         if (survey.Unchecked > 0)
             await call.WarnAsync([$"The time did not suffice for {Humanized.Count(survey.Unchecked, "node")}: ask for them with --lose."]);

@@ -63,5 +63,5 @@ internal static class RebalanceSteps
         Put(draft, run with { Moves = moves, Failures = failures });
     }
 
-    private static void Put(Draft draft, RebalanceRun run) => draft.Put(StoredKinds.Rebalances, run);
+    private static void Put(Draft draft, RebalanceRun run) => draft.Put(StoredKinds.Rebalances, run with { UpdatedAt = draft.At });
 }

@@ -88,6 +88,17 @@ public sealed class RebalanceMoveTests
     }
 
     [Fact]
+    public void The_moves_wait_for_a_node_that_restarts()
+    {
+        Begin(Scene.Spec("web", 4));
+        scene.Cut(2);
+        scene.Pass(20);
+        scene.Heal(2);
+        scene.Finish();
+        Assert.Equal([2, 2], scene.Spread());
+    }
+
+    [Fact]
     public void A_cancelled_run_finishes_only_the_moves_that_have_begun_and_a_second_run_is_refused_until_then()
     {
         Begin(Scene.Spec("web", 4));
