@@ -307,26 +307,6 @@ public sealed class ManagerHost : IAsyncDisposable
         stopping.Dispose();
     }
 
-    /// <summary>Closes links to peers whose address has changed. The next message opens one to the new address.</summary>
-    private async Task WatchPeersAsync(CancellationToken stop)
-    {
-        var before = ImmutableDictionary<PeerId, string>.Empty;
-        while (true)
-        {
-            var state = cluster.Current;
-            var now = state.NodeIndex.Managers.Values.Where(n => n.ManagerStatus is not null)
-                .ToImmutableDictionary(n => new PeerId(MemberNumber.For(n.Id, n.ManagerStatus!.Member).Value), n => n.ManagerStatus!.Addr);
-            foreach (var (peer, address) in now)
-            {
-                if (before.TryGetValue(peer, out var former) && former != address)
-                    rpc?.Moved(peer);
-            }
-
-            before = now;
-            await cluster.NewerThanAsync(state, StateParts.Members, stop);
-        }
-    }
-
     private async Task RenewAsync(CancellationToken stop)
     {
         await options.Renew(stop);
@@ -348,8 +328,8 @@ public sealed class ManagerHost : IAsyncDisposable
         (string Name, Task Run)[] loops =
         [
             ("raft", raft.RunAsync(voter, ending.Token)), Again("leader's loops", leaderLoops.RunAsync),
-            Again("forwarding", forwarding.RunAsync),
-            Again("peers", WatchPeersAsync), Again("key rotation", keys.RotateAsync), Again("key protection", keys.ProtectAsync),
+            Again("forwarding", forwarding.RunAsync), Again("peers", new PeerAddressLoop(cluster, peer => rpc?.Moved(peer)).RunAsync),
+            Again("key rotation", keys.RotateAsync), Again("key protection", keys.ProtectAsync),
             Again("admission", AdmitAsync), Again("gossip", RunGossipAsync), Again("loss of the leader", leaderLoss.RunAsync),
         ];
         (string Name, Task Run) Again(string name, Func<CancellationToken, Task> run) =>
