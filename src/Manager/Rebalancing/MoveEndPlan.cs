@@ -2,6 +2,7 @@ using Orchestrator.Manager.Orchestration;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -60,7 +61,7 @@ internal static class MoveEndPlan
         }
 
         if (state.Services.GetValueOrDefault(move.ServiceId) is not { PendingDelete: false } service
-            || service.SpecVersion.Index != move.SpecVersion || next is { DesiredState: TaskState.Remove })
+            || service.SpecVersion.Index != move.SpecVersion || !ServiceTasks.IsHeld(tasks))
             return new(RebalanceMoveState.Skipped, "the service was changed");
         if (move.Volumes.Any(name => state.Volumes.GetValueOrDefault(name)?.Primary != move.To))
             return new(RebalanceMoveState.Skipped, "the move of its volume was cancelled");

@@ -93,8 +93,7 @@ internal sealed class VirtualCluster
             var spec = job.Spec with
             {
                 Orch = job.Spec.Orch is { } own ? own with { Schedule = null } : null,
-                Labels = job.Spec.Labels.Where(label => !label.Key.StartsWith(ScheduleLabels.Prefix, StringComparison.Ordinal))
-                    .ToDictionary(StringComparer.Ordinal),
+                Labels = WhatIfScenario.LabelsWithout(job.Spec, ScheduleLabels.Prefix),
             };
             services = services.SetItem(job.Id, job with { Spec = spec });
         }

@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.WhatIf;
 
@@ -38,9 +39,18 @@ internal sealed record WhatIfScenario
             yield return Scale(state.Services[id], replicas, now);
     }
 
-    internal static UpdateService Scale(Service service, ulong replicas, DateTimeOffset now) =>
-        new(service.Id, service.Version.Index, service.Spec with { Mode = new() { Replicated = new() { Replicas = replicas } } })
+    /// <summary>An autoscaled service gets the number as a fixed one, whatever its range is.</summary>
+    internal static UpdateService Scale(Service service, ulong replicas, DateTimeOffset now)
+    {
+        var spec = service.Spec with
         {
-            At = now,
+            Mode = new() { Replicated = new() { Replicas = replicas } },
+            Orch = service.Spec.Orch is { } own ? own with { Autoscale = null } : null,
+            Labels = LabelsWithout(service.Spec, AutoscaleLabels.Prefix),
         };
+        return new(service.Id, service.Version.Index, spec) { At = now };
+    }
+
+    internal static Dictionary<string, string> LabelsWithout(ServiceSpec spec, string prefix) =>
+        spec.Labels.Where(label => !label.Key.StartsWith(prefix, StringComparison.Ordinal)).ToDictionary(StringComparer.Ordinal);
 }

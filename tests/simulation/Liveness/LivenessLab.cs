@@ -98,6 +98,9 @@ internal sealed class LivenessLab
             Do(new UpdateNode(known.Id, known.Version.Index, known.Spec with { Availability = availability }) { At = Now }).Refusal);
     }
 
+    /// <summary>Runs the work on the simulation's thread.</summary>
+    internal T Run<T>(Func<Task<T>> work) => world.Run(work, Hour);
+
     internal void RunFor(TimeSpan length) => world.RunUntil(() => false, length);
 
     /// <summary>Runs until the condition holds, and returns the elapsed time.</summary>

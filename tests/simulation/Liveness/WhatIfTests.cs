@@ -16,7 +16,7 @@ public sealed class WhatIfTests
         [.. Enumerable.Range(1, ManagerCount).Select(n => new ManagerMember(new((ulong)n), LivenessLab.Id(n), true, true))]);
 
     [Fact]
-    public async Task Each_task_ends_where_the_prediction_has_it_or_waits_for_the_predicted_reason()
+    public void Each_task_ends_where_the_prediction_has_it_or_waits_for_the_predicted_reason()
     {
         var outcomes = new HashSet<WhatIfTaskOutcome>();
         foreach (var seed in Seeds.Take(20))
@@ -28,9 +28,8 @@ public sealed class WhatIfTests
             lab.RunFor(TimeSpan.FromSeconds(12));
             var node = 1 + random.Below(lab.Hosts.Count);
             var before = Slots(lab.State);
-            var report = await WhatIfRun.PredictAsync(
-                new(lab.State, lab.Now, IdSource.FromSystem), new() { Lost = [LivenessLab.Id(node)] }, Managers,
-                TestContext.Current.CancellationToken);
+            var report = lab.Run(() => WhatIfRun.PredictAsync(
+                new(lab.State, lab.Now, IdSource.FromSystem), new() { Lost = [LivenessLab.Id(node)] }, Managers, CancellationToken.None));
 
             if (node <= ManagerCount)
                 lab.CutManager(node, next: 1 + (node % ManagerCount));

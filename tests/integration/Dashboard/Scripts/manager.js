@@ -77,6 +77,10 @@ exports.play = (socket, { tasks: many = 60, nodes: hosts = 5, changes = 0, repla
             reply(reports.volumes(cluster, isHealthy));
         } else if (path.at(-1) === 'snapshots') {
             reply(reports.snapshots);
+        } else if (url.pathname === '/orch/what-if/nodes') {
+            reply(reports.survey(cluster, isHealthy));
+        } else if (url.pathname === '/orch/rebalance') {
+            reply(isHealthy ? {} : reports.rebalance);
         } else if (url.pathname === '/orch/health') {
             reply({ Problem: '' });
         } else if (url.pathname === '/events') {

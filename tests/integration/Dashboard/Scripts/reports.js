@@ -68,6 +68,23 @@ exports.volumes = ({ nodes, services }, isHealthy) => [{
     Problems: isHealthy ? [] : ['the backup of volume data has failed, and the last one is of today: the disk is full'],
 }];
 
+const away = { Verdict: 'fails', Message: 'volume shop_data would be away with <b>its node</b>: no standby copy could take over' };
+
+exports.survey = ({ nodes }, isHealthy) => ({
+    Verdict: isHealthy ? 'survives' : 'fails', Unchecked: 0,
+    Nodes: nodes.map((node, i) => ({
+        ID: node.ID, Name: node.Description.Hostname, ...isHealthy || i > 0 ? { Verdict: 'survives' } : { ...away, Findings: [away] },
+    })),
+});
+
+exports.rebalance = {
+    ID: 'run',
+    Moves: ['done', 'failed', 'moving', 'waiting'].map((State, i) => ({
+        TaskID: `t${i}`, ServiceName: 'shop_web', Slot: i + 1, FromName: 'node-1', ToName: 'node-2', State,
+        Reason: 'node-1 had 6 of its tasks, node-2 had 0', Error: State === 'failed' ? 'no such image: shop:7' : undefined,
+    })),
+};
+
 exports.snapshots = {
     Snapshots: [5000, 1400].map((age, i) => ({ ID: 'ef'[i].repeat(64), Time: before(age), Node: 'node-1', SizeBytes: 3e8 })),
 };

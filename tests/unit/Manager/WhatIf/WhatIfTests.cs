@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.WhatIf;
+using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Tests.Unit.Manager.Rebalancing;
@@ -118,6 +119,34 @@ public sealed class WhatIfTests
         foreach (var node in survey.Nodes)
             Assert.Equal((await PredictAsync(new() { Lost = [node.Id] })).Findings, node.Findings);
         Assert.Equal(3, (await NodeSurvey.RunAsync(Copy(), Managers, new(canceled: true))).Unchecked);
+    }
+
+    [Fact]
+    public async Task An_autoscaled_service_gets_the_assumed_number_and_a_scheduled_job_no_run()
+    {
+        var everyMinute = new ServiceExtension { Schedule = new() { Cron = "* * * * *" } };
+        var job = Scene.Spec("job") with { Mode = new() { ReplicatedJob = new() }, Orch = everyMinute };
+        var labels = new Dictionary<string, string>(StringComparer.Ordinal) { ["orch.autoscale.max"] = "2" };
+        scene.Run(Scene.Spec("web") with { Labels = labels }, job);
+        var (cluster, scenario) = (Copy(), new WhatIfScenario { Scaled = [(scene.Named("web").Id, 5)] });
+        var scaled = VirtualCluster.Apply(cluster.Start, scenario.Requests(cluster.Start, cluster.Now));
+        var after = await cluster.RunAsync(scaled, _ => false, TestContext.Current.CancellationToken);
+        Assert.Equal(Enumerable.Repeat("web", 5), after.Tasks.Scan().Select(task => task.ServiceName));
+    }
+
+    [Fact]
+    public async Task A_survey_reads_as_many_tasks_for_each_node_in_a_large_cluster_as_in_a_small_one()
+    {
+        Assert.InRange(await ReadsPerNodeAsync(30), 1, await ReadsPerNodeAsync(6) * 1.3);
+
+        static async Task<double> ReadsPerNodeAsync(int nodes)
+        {
+            var (large, reads) = (new PlacementScene(nodes), new Counter());
+            large.Run([.. Enumerable.Range(1, nodes).Select(i => Scene.Spec($"s{i}", 3))]);
+            var state = large.State with { Tasks = large.State.Tasks with { Reads = reads } };
+            await NodeSurvey.RunAsync(new(state, large.Scene.Now, large.Scene.Ids), Managers, TestContext.Current.CancellationToken);
+            return (double)reads.Value / nodes;
+        }
     }
 
     private static void AssertFinding(WhatIfReport report, string text) =>
