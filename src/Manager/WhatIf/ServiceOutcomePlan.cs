@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Orchestration;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 
@@ -26,7 +27,7 @@ internal static class ServiceOutcomePlan
     {
         var (service, name) = (slots[0].Service, counts.Name);
         var waiting = slots.Where(slot => slot.Task.Outcome == WhatIfTaskOutcome.Waits).ToList();
-        var reason = (waiting.FirstOrDefault() ?? slots[0]).Task.Reason;
+        var reason = Explain(run, waiting.FirstOrDefault() ?? slots[0]);
         var hadTasks = counts.Before > 0 && !service.Spec.Mode.IsJob;
         var majority = Majority(run, service) is { } needed && counts.Before >= needed ? needed : 0;
         var members = $"of its {SlotPlan.Count(service)} members";
@@ -51,6 +52,12 @@ internal static class ServiceOutcomePlan
                 + "the new node, a manager or a registry must have that image");
         }
     }
+
+    /// <summary>The scheduler's words for a lost volume advise giving it up, which is wrong while its node is in fact up.</summary>
+    private static string? Explain(WhatIfRun run, SlotOutcome slot) => run.Quorum.Holds && slot.Old is { } old
+        && VolumeTies.Used(run.After, old).FirstOrDefault(v => v.IsCarried(run.After) && run.Scenario.Lost.Contains(v.Primary)) is { } away
+            ? $"its volume {away.Name} would be away"
+            : slot.Task.Reason;
 
     private static string Tasks(int count) => count == 1 ? "1 task" : $"{count} tasks";
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using static Orchestrator.Cli.Commands.Placements.PlacementOutput;
 
 namespace Orchestrator.Cli.Commands.Placements;
@@ -10,6 +11,7 @@ namespace Orchestrator.Cli.Commands.Placements;
 internal static class WhatIfCommand
 {
     private const int MaxShownTasks = 100;
+    private const int LevelWidth = 10;
 
     internal static Command Create(Shell shell)
     {
@@ -60,12 +62,10 @@ internal static class WhatIfCommand
         await WriteTableAsync<WhatIfService>(call, report.Services,
             new("Service", "SERVICE", service => service.Name), new("Before", "SERVING", service => $"{service.Before}"),
             new("Lowest", "AT WORST", service => $"{service.Lowest}"), new("After", "AFTERWARDS", service => $"{service.After}"));
-        await WriteTableAsync<WhatIfFinding>(call, report.Findings,
-            new("Level", "LEVEL", finding => finding.Verdict == WhatIfVerdict.Survives ? "note" : finding.Verdict.ToWireName())
-            {
-                Severity = finding => finding.Verdict == WhatIfVerdict.Survives ? Severity.Plain : SeverityOf(finding.Verdict),
-            },
-            new("Message", "FINDING", finding => finding.Message));
+        foreach (var finding in report.Findings)
+            await WriteFindingAsync(call.Shell, finding);
+        if (report.Findings.Count > 0)
+            await call.Shell.Out.WriteLineAsync();
         var (managers, left, holds) = report.Quorum;
         var verdict = report.Verdict switch
         {
@@ -75,6 +75,18 @@ internal static class WhatIfCommand
         };
         await call.Shell.Out.WriteLineAsync(
             $"The cluster {verdict}. The quorum {(holds ? "holds" : "is lost")}, with {left} of {Humanized.Count(managers, "manager")}.");
+    }
+
+    private static async Task WriteFindingAsync(Shell shell, WhatIfFinding finding)
+    {
+        var level = (finding.Verdict == WhatIfVerdict.Survives ? "note" : finding.Verdict.ToWireName()).PadRight(LevelWidth);
+        var head = finding.Verdict == WhatIfVerdict.Survives ? level : shell.Screen?.Paint(level, SeverityOf(finding.Verdict)) ?? level;
+        var text = ControlCharacters.Escape(finding.Message);
+        foreach (var line in shell.Screen is { } screen ? WordWrap.Lines(text, screen.Columns - LevelWidth) : [text])
+        {
+            await shell.Out.Raw.WriteLineAsync(head + line);
+            head = new(' ', LevelWidth);
+        }
     }
 
     private static async Task WriteSurveyAsync(Invocation call, WhatIfSurvey survey)

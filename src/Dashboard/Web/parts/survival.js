@@ -9,7 +9,6 @@ import { command } from './command.js';
 import { card, errorNote, nodeLink, tag } from './layout.js';
 
 const maxNodes = 3;
-const maxFindings = 2;
 
 const states = {
     survives: { word: 'Survives', tone: 'runs' },
@@ -25,14 +24,14 @@ export function survivalCard({ value: survey, error }) {
     if (live.nodes.size < 2 || (!survey && !error))
         return null;
     const critical = (survey?.Nodes ?? []).filter(node => node.Verdict !== 'survives');
-    return card('Loss of a node', survey && !error && tag(states[survey.Verdict]),
+    const same = critical.length === 1 ? `orch what-if --lose ${quote(critical[0].Name)}` : 'orch what-if';
+    return card('Loss of a node', survey && !error && tag(states[survey.Verdict]), h('div.body',
         error ? errorNote(`It is not known whether the cluster survives the loss of a node. ${error}`) : [
             h('p', summary(survey)),
-            critical.slice(0, maxNodes).map(node => h('p', { key: node.ID }, 'Without ', nodeLink(node.ID, node.Name), ': ',
-                node.Findings.filter(finding => finding.Verdict !== 'survives').slice(0, maxFindings)
-                    .map(finding => finding.Message).join('; '))),
-            critical.length > 0 && command(critical.length > maxNodes ? 'orch what-if' : `orch what-if --lose ${quote(critical[0].Name)}`),
-        ]);
+            critical.slice(0, maxNodes).map(node =>
+                h('p.soft', { key: node.ID }, 'Without ', nodeLink(node.ID, node.Name), `, ${node.Findings[0].Message}`)),
+            critical.length > 0 && command(same),
+        ]));
 }
 
 function summary({ Verdict: verdict, Nodes: nodes = [], Unchecked: unchecked }) {

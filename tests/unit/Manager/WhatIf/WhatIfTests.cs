@@ -70,6 +70,7 @@ public sealed class WhatIfTests
         var report = await PredictAsync(LoseFirst);
         Assert.Equal((outcome, verdict), (Assert.Single(report.Volumes).Outcome, report.Verdict));
         AssertFinding(report, finding);
+        Assert.DoesNotContain(report.Findings, found => found.Message.Contains("abandon", StringComparison.Ordinal));
 
         scene.Cut(1);
         scene.Pass(45);
