@@ -69,6 +69,22 @@ public sealed class JobTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_run_on_request_prints_its_output_and_exits_with_its_code_and_its_log_outlasts_the_next_run()
+    {
+        (await host.DockerAsync(
+            "service", "create", "-d", "--name", "report", "--mode", "replicated-job", "--label", "orch.schedule=0 0 29 2 *",
+            "busybox", "sh", "-c", "echo first; exit 3")).Succeeded();
+        var failed = await host.OrchAsync("service", "run", "report");
+        Assert.Equal((3, "first\n"), (failed.ExitCode, failed.Output));
+        (await host.OrchAsync("service", "update", "--args", "echo second", "report")).Succeeded();
+        Assert.Equal("second\n", (await host.OrchAsync("service", "run", "report")).Succeeded().Output);
+        Assert.Equal(
+            "2 succeeded 0\n1 failed 3\n",
+            (await host.OrchAsync("service", "runs", "--format", "{{.Run}} {{.State}} {{.ExitCode}}", "report")).Output);
+        Assert.Equal("first\n", (await host.OrchAsync("service", "logs", "--raw", "--follow", "--run", "1", "report")).Output);
+    }
+
+    [Fact]
     public async Task The_stock_client_puts_a_service_on_its_hosts_network()
     {
         (await host.DockerAsync("service", "create", "--name", "agent", "--network", "host", "--init", "busybox", "sleep", "1000"))

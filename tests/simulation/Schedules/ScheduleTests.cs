@@ -17,7 +17,7 @@ public sealed class ScheduleTests(ITestOutputHelper output)
         year.Run();
         output.WriteLine($"seed {seed}: {year.LeaderChanges} leader changes, {year.JumpsForward} jumps forward, {year.JumpsBack} back");
         output.WriteLine($"{"zone and schedule",-32} calendar expected  made twice missed  in other years");
-        foreach (var job in year.Jobs)
+        Assert.All(year.Jobs, job =>
         {
             var calendar = job.Calendar.Where(time => time <= ScheduleYear.End).ToList();
             var made = job.Made.FindAll(time => time > ScheduleYear.Start && time <= ScheduleYear.Horizon);
@@ -27,7 +27,7 @@ public sealed class ScheduleTests(ITestOutputHelper output)
                 + $"{missed.Count,6} {job.Made.Count - made.Count,15}");
             Assert.Equal(job.Expected.Order(), made.Order());
             Assert.Empty(job.Unseen.Except(made).Except(job.Reported));
-        }
+        });
     }
 
     [Fact]

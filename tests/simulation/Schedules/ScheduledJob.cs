@@ -30,7 +30,9 @@ internal sealed class ScheduledJob(ExpectedTimes times, ZoneOf2026 zone, DateTim
         if (until > end)
             return;
         var period = Between(after, until);
-        Unseen.UnionWith(period);
+
+        // The correction of a clock that was years behind passes over the whole calendar so far.
+        Unseen.UnionWith(period.Where(time => until - time < TimeSpan.FromDays(2)));
         Expected.UnionWith(period.TakeLast(1).Where(last => times.Deadline == TimeSpan.Zero || until - last <= times.Deadline));
     }
 

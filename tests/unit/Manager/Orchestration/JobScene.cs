@@ -11,10 +11,8 @@ internal sealed class JobScene
     private static readonly ServiceId Id = new("report");
 
     /// <param name="schedule">Null: a job that runs at its deploy.</param>
-    internal JobScene(JobSchedule? schedule, Func<ServiceSpec, ServiceSpec>? change = null)
-    {
+    internal JobScene(JobSchedule? schedule, Func<ServiceSpec, ServiceSpec>? change = null) =>
         Assert.Null(Do(new CreateService(Id, change?.Invoke(Spec(schedule)) ?? Spec(schedule)) { At = Scene.Now }));
-    }
 
     internal Scene Scene { get; } = new(nodes: 2);
 
