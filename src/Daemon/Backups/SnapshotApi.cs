@@ -56,7 +56,8 @@ internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic, 
 
         var creation = new RepositoryLock(member.Managers.Dispatcher, manager.Self, time);
         var saved = await new SwarmRepository(restic, time).SaveAsync(state, manager.Self, creation, request.Stop);
-        member.Backups?.NoteRequestedBackup();
+        if (HasFailingBackups(state, manager.Self))
+            member.Backups?.NoteRequestedBackup();
         await request.ReplyAsync(new SwarmSnapshotReply { Repository = policy.To, Snapshot = saved.Snapshot!, Warning = saved.Error });
     }
 

@@ -21,7 +21,7 @@ internal sealed class SwarmBackupLoop(ManagerHost manager, SwarmRepository repos
 
     private long requestedBackups;
 
-    /// <summary>A backup on request has succeeded, so the schedule reads the repository again and drops its failure.</summary>
+    /// <summary>After a backup on request, starts the schedule over, which drops its failure and cancels a running attempt.</summary>
     internal void NoteRequestedBackup() => Interlocked.Increment(ref requestedBackups);
 
     internal async Task RunAsync(TimeProvider time, ILogger log, CancellationToken stop)
