@@ -26,6 +26,7 @@ using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker;
 using Orchestrator.Worker.Api;
 using Orchestrator.Worker.Cleanup;
+using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Volumes;
@@ -178,6 +179,8 @@ public sealed class DaemonHost
         var listeners = new DaemonListeners(options, settings.Tls, parts, time, logs);
         var sockets = listeners.OpenApiSockets(log);
 
+        parts.Add("links for cAdvisor",
+            async () => await Task.Run(() => DockerLayerIds.UnlinkMounts(options.DataRoot), CancellationToken.None));
         var worker = await WorkerHost.StartAsync(
             new WorkerHostOptions
             {
