@@ -113,9 +113,8 @@ public static class ConditionTypes
     public static IReadOnlyList<string> All { get; } =
     [
         TunnelDown, NetworkBroken, SocketLost, PortConflict, DiskPressure, ClockSkew, AppArmorFailed, FirewallBlocks, AddressNotLocal,
-        CleanupBlocked, CdiSpecInvalid,
-        AddressConflict, ManagerUnreachable, ManagerDegraded, CertificateStale, BackupFailing, RegistryDown, SettingsNotApplied,
-        RecordsUnreadable, RecoveryIncomplete, PluginDown, CsiPluginDown, VolumeStillMounted, ExportFailing, VolumeStuck, ProxyFailing,
-        NotificationFailing, UserPortClosed, RepeatedFailure,
+        AddressConflict, CleanupBlocked, CdiSpecInvalid, ManagerUnreachable, ManagerDegraded, CertificateStale, BackupFailing, RegistryDown,
+        SettingsNotApplied, RecordsUnreadable, RecoveryIncomplete, PluginDown, CsiPluginDown, VolumeStillMounted, ExportFailing,
+        NotificationFailing, VolumeStuck, ProxyFailing, UserPortClosed, RepeatedFailure,
     ];
 }

@@ -47,7 +47,7 @@ internal static class CommandBench
 
     internal static async Task RunClientAsync(string program, string socket, string command)
     {
-        var start = new ProcessStartInfo(program, command.Split(' ')) { RedirectStandardOutput = true };
+        var start = new ProcessStartInfo(program, command.Split(' ')) { RedirectStandardOutput = true, UseShellExecute = false };
         start.Environment["ORCH_HOST"] = start.Environment["DOCKER_HOST"] = $"unix://{socket}";
         using var process = Process.Start(start)!;
         await process.StandardOutput.ReadToEndAsync();

@@ -2,7 +2,6 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Logs;
 using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Cli.Commands.Tasks;
-using Orchestrator.Cli.Commands.Top;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;

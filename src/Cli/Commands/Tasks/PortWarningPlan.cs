@@ -1,5 +1,4 @@
 using System.Globalization;
-using Orchestrator.Cli.Commands.Top;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Failures;
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;

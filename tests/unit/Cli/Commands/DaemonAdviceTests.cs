@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Cli.Client;
-using Orchestrator.Cli.Commands;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
