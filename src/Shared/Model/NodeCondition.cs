@@ -113,7 +113,7 @@ public static class ConditionTypes
     public static IReadOnlyList<string> All { get; } =
     [
         TunnelDown, NetworkBroken, SocketLost, PortConflict, DiskPressure, ClockSkew, AppArmorFailed, FirewallBlocks, AddressNotLocal,
-        AddressConflict, CleanupBlocked, CdiSpecInvalid, ManagerUnreachable, ManagerDegraded, CertificateStale, BackupFailing, RegistryDown,
+        CleanupBlocked, CdiSpecInvalid, AddressConflict, ManagerUnreachable, ManagerDegraded, CertificateStale, BackupFailing, RegistryDown,
         SettingsNotApplied, RecordsUnreadable, RecoveryIncomplete, PluginDown, CsiPluginDown, VolumeStillMounted, ExportFailing,
         NotificationFailing, VolumeStuck, ProxyFailing, UserPortClosed, RepeatedFailure,
     ];
