@@ -11,7 +11,7 @@ services:
     image: busybox:latest
     init: true
     command: ["sh", "-c", "hostname >/tmp/index.html; exec httpd -f -h /tmp"]
-    ports: ["8080:80"]
+    ports: ["8091:80"]
     deploy: {replicas: 6}
   notes:
     image: busybox:latest
