@@ -27,8 +27,6 @@ internal sealed class ExecApi(EngineDependencies parts)
     {
         var wanted = await request.BodyAsync<ExecCreateRequest>();
         TerminalQuery.Keys(wanted.DetachKeys);
-        if (!string.IsNullOrEmpty(wanted.User))
-            await parts.Containers.Execs.CheckUserAsync(request.Argument("id"), wanted.User, request.Stop);
         await request.ReplyAsync(new IdReply { Id = parts.Containers.Execs.Create(request.Argument("id"), wanted) }, 201);
     }
 

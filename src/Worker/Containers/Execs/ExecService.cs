@@ -60,14 +60,6 @@ internal sealed class ExecService : IAsyncDisposable
         return exec.Id;
     }
 
-    /// <exception cref="InvalidContainerException">The container has no such user or group.</exception>
-    internal async Task CheckUserAsync(string reference, string user, CancellationToken stop)
-    {
-        var snapshot = index.Find(reference).Snapshot;
-        snapshot.RefuseUnlessUsable("exec", reference);
-        await FindUserAsync(snapshot.Container, user, stop);
-    }
-
     /// <exception cref="ExecNotFoundException">There is no such exec.</exception>
     internal Exec Find(string id) => registry.Find(id);
 
