@@ -209,7 +209,7 @@ public sealed class NodeProxyTests(NodeProxyLab world) : IClassFixture<NodeProxy
         var attached = Shell.RunAsync("sh", ["-c", $"exec {string.Join(' ', Client("docker", "host1"))} attach --no-stdin ends.1 >{heard}"]);
         var waited = RunAsync("orch", "host1", "wait", container);
         await Shell.EventuallyAsync("the client has attached", () => File.ReadAllTextAsync(heard), text => text.Length > 0);
-        (await RunAsync("orch", "host1", "exec", "ends.1", "touch", "/go")).Succeeded();
+        await RunAsync("orch", "host1", "exec", "ends.1", "touch", "/go"); // the container may end before the command does
         Assert.Equal(3, (await attached).ExitCode);
         Assert.Matches("^(waits\n)+the end\n$", await File.ReadAllTextAsync(heard));
         Assert.Equal("3", (await waited).Succeeded().Output.Trim());

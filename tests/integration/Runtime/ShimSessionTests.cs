@@ -65,7 +65,7 @@ public sealed class ShimSessionTests
         await ExistsAsync("/read-the-end");
         Assert.Equal(0, (await host.Runtime.RunExecAsync("c", Exec("touch", "/tell"))).Code);
         await ExistsAsync("/told");
-        Assert.Equal(0, (await host.Runtime.RunExecAsync("c", Exec("touch", "/go"))).Code);
+        await host.Runtime.RunExecAsync("c", Exec("touch", "/go")); // the container may end before the command does
         Assert.Equal(4, (await host.ExitAsync("c")).ExitCode);
 
         async Task ExistsAsync(string path)
