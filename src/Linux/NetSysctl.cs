@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+
 namespace Orchestrator.Linux;
 
 /// <summary>The settings below <c>/proc/sys/net</c>, where the kernel shows the calling thread's network namespace.</summary>
@@ -5,11 +7,16 @@ public static class NetSysctl
 {
     private const string Root = "/proc/sys/net/";
 
-    /// <summary>The name of an IPv4 setting of a link, or of <c>all</c> or <c>default</c>.</summary>
-    public static string OfLink(string link, string setting) => $"ipv4/conf/{link}/{setting}";
+    /// <summary>False if the kernel was built without IPv6, or started with <c>ipv6.disable=1</c>.</summary>
+    public static bool HasIpv6 => Directory.Exists(Root + "ipv6/conf");
 
-    /// <summary>The links that have IPv4 settings, and <c>all</c> and <c>default</c>.</summary>
-    public static IEnumerable<string> Links() => Directory.EnumerateDirectories(Root + "ipv4/conf").Select(path => Path.GetFileName(path));
+    /// <summary>The name of a setting of a link, or of <c>all</c> or <c>default</c>.</summary>
+    public static string OfLink(string link, string setting, AddressFamily family = AddressFamily.InterNetwork) =>
+        $"{Folder(family)}/{link}/{setting}";
+
+    /// <summary>The links that have settings of the family, and <c>all</c> and <c>default</c>.</summary>
+    public static IEnumerable<string> Links(AddressFamily family = AddressFamily.InterNetwork) =>
+        Directory.EnumerateDirectories(Root + Folder(family)).Select(path => Path.GetFileName(path));
 
     /// <summary>Null if the setting does not exist, as for a link that is gone.</summary>
     public static string? Read(string name) => KernelFile.ReadOrNull(Root + name)?.Trim();
@@ -29,4 +36,6 @@ public static class NetSysctl
             return false; // the link was deleted after the read
         }
     }
+
+    private static string Folder(AddressFamily family) => family == AddressFamily.InterNetworkV6 ? "ipv6/conf" : "ipv4/conf";
 }

@@ -28,15 +28,16 @@ public static class AddressMessages
     private const byte TypeUnicast = 1;
     private const byte ScopeLink = 253;
     private const byte ScopeAny = 255;
-    private const byte HostLength = 32;
+    private const byte NoDuplicateDetection = 2;
 
+    /// <summary>An IPv6 address is usable at once, without duplicate address detection.</summary>
     public static void AddAddress(this NetlinkBatch batch, int link, IPAddress address, int prefixLength, IPAddress? broadcast = null)
     {
         batch.Begin(
             $"add address {address}/{prefixLength}", NewAddress, NetlinkFlags.Request | NetlinkFlags.Create | NetlinkFlags.Exclusive);
-        batch.UInt8((byte)AddressFamily.InterNetwork);
+        batch.UInt8(address.AddressFamily.Number());
         batch.UInt8((byte)prefixLength);
-        batch.UInt8(0);
+        batch.UInt8(address.AddressFamily == AddressFamily.InterNetworkV6 ? NoDuplicateDetection : (byte)0);
         batch.UInt8(0);
         batch.UInt32((uint)link);
         batch.Attribute(IfaLocal, address);
@@ -49,7 +50,7 @@ public static class AddressMessages
     public static void DeleteAddress(this NetlinkBatch batch, AddressInfo address)
     {
         batch.Begin($"delete address {address.Address}/{address.PrefixLength}", DeleteAddressType, NetlinkFlags.Request);
-        batch.UInt8((byte)AddressFamily.InterNetwork);
+        batch.UInt8(address.Address.AddressFamily.Number());
         batch.UInt8((byte)address.PrefixLength);
         batch.UInt8(0);
         batch.UInt8(0);
@@ -62,7 +63,7 @@ public static class AddressMessages
     public static void SetDefaultRoute(this NetlinkBatch batch, IPAddress gateway)
     {
         batch.Begin($"set default route via {gateway}", NewRoute, NetlinkFlags.Request | NetlinkFlags.Create | NetlinkFlags.Replace);
-        RouteHeader(batch, new(TableMain, ProtocolStatic, TypeUnicast));
+        RouteHeader(batch, gateway.AddressFamily, new(TableMain, ProtocolStatic, TypeUnicast));
         batch.Attribute(RtaGateway, gateway);
         batch.End();
     }
@@ -72,7 +73,8 @@ public static class AddressMessages
     {
         batch.Begin(
             $"set route to {destination} via {gateway}", NewRoute, NetlinkFlags.Request | NetlinkFlags.Create | NetlinkFlags.Replace);
-        RouteHeader(batch, new(TableMain, ProtocolStatic, TypeUnicast, HostLength) { Flags = OnLink });
+        var family = destination.AddressFamily;
+        RouteHeader(batch, family, new(TableMain, ProtocolStatic, TypeUnicast, family.Bits()) { Flags = OnLink });
         batch.Attribute(RtaDestination, destination);
         batch.Attribute(RtaLink, (uint)link);
         batch.Attribute(RtaGateway, gateway);
@@ -85,7 +87,7 @@ public static class AddressMessages
     {
         batch.Begin(
             $"set route to {destination} via {gateway}", NewRoute, NetlinkFlags.Request | NetlinkFlags.Create | NetlinkFlags.Replace);
-        RouteHeader(batch, new(TableMain, ProtocolStatic, TypeUnicast, (byte)destination.PrefixLength));
+        RouteHeader(batch, gateway.AddressFamily, new(TableMain, ProtocolStatic, TypeUnicast, (byte)destination.PrefixLength));
         batch.Attribute(RtaDestination, destination.BaseAddress);
         batch.Attribute(RtaGateway, gateway);
         batch.End();
@@ -102,7 +104,7 @@ public static class AddressMessages
     public static void DeleteRoute(this NetlinkBatch batch, IPAddress destination, int link)
     {
         batch.Begin($"delete route to {destination}", DeleteRouteType, NetlinkFlags.Request);
-        RouteHeader(batch, new(TableMain, 0, 0, HostLength) { Scope = ScopeAny });
+        RouteHeader(batch, destination.AddressFamily, new(TableMain, 0, 0, destination.AddressFamily.Bits()) { Scope = ScopeAny });
         batch.Attribute(RtaDestination, destination);
         batch.Attribute(RtaLink, (uint)link);
         batch.End();
@@ -113,44 +115,48 @@ public static class AddressMessages
     {
         batch.Begin($"set default route via {gateway} in table {table}", NewRoute,
             NetlinkFlags.Request | NetlinkFlags.Create | NetlinkFlags.Replace);
-        RouteHeader(batch, new(0, ProtocolStatic, TypeUnicast) { Flags = OnLink });
+        RouteHeader(batch, gateway.AddressFamily, new(0, ProtocolStatic, TypeUnicast) { Flags = OnLink });
         batch.Attribute(RtaTable, table);
         batch.Attribute(RtaLink, (uint)link);
         batch.Attribute(RtaGateway, gateway);
         batch.End();
     }
 
-    public static void DeleteDefaultRoute(this NetlinkBatch batch, uint table, int link)
+    public static void DeleteDefaultRoute(this NetlinkBatch batch, uint table, int link, AddressFamily family = AddressFamily.InterNetwork)
     {
         batch.Begin($"delete default route in table {table}", DeleteRouteType, NetlinkFlags.Request);
-        RouteHeader(batch, new(0, 0, 0) { Scope = ScopeAny });
+        RouteHeader(batch, family, new(0, 0, 0) { Scope = ScopeAny });
         batch.Attribute(RtaTable, table);
         batch.Attribute(RtaLink, (uint)link);
         batch.End();
     }
 
-    public static void DumpAddresses(this NetlinkBatch batch)
+    public static void DumpAddresses(this NetlinkBatch batch) => batch.DumpAddresses(AddressFamily.InterNetwork);
+
+    public static void DumpAddresses(this NetlinkBatch batch, AddressFamily family)
     {
         batch.Begin("list addresses", GetAddress, NetlinkFlags.Request | NetlinkFlags.Dump);
-        batch.UInt8((byte)AddressFamily.InterNetwork);
+        batch.UInt8(family.Number());
         batch.UInt8(0);
         batch.UInt16(0);
         batch.UInt32(0);
         batch.End();
     }
 
-    public static void DumpRoutes(this NetlinkBatch batch)
+    public static void DumpRoutes(this NetlinkBatch batch) => batch.DumpRoutes(AddressFamily.InterNetwork);
+
+    public static void DumpRoutes(this NetlinkBatch batch, AddressFamily family)
     {
         batch.Begin("list routes", GetRoute, NetlinkFlags.Request | NetlinkFlags.Dump);
-        RouteHeader(batch, default);
+        RouteHeader(batch, family, default);
         batch.End();
     }
 
     /// <summary>Lists the routes of all tables that use the link.</summary>
-    public static void DumpRoutes(this NetlinkBatch batch, int link)
+    public static void DumpRoutes(this NetlinkBatch batch, int link, AddressFamily family = AddressFamily.InterNetwork)
     {
         batch.Begin($"list routes of link {link}", GetRoute, NetlinkFlags.Request | NetlinkFlags.Dump);
-        RouteHeader(batch, default);
+        RouteHeader(batch, family, default);
         batch.Attribute(RtaLink, (uint)link);
         batch.End();
     }
@@ -158,16 +164,17 @@ public static class AddressMessages
     private static void LinkRoute(NetlinkBatch batch, IPNetwork destination, int link, NetlinkFlags flags)
     {
         batch.Begin($"set route to {destination}", NewRoute, NetlinkFlags.Request | NetlinkFlags.Create | flags);
-        RouteHeader(batch, new(TableMain, ProtocolStatic, TypeUnicast, (byte)destination.PrefixLength) { Scope = ScopeLink });
+        var family = destination.BaseAddress.AddressFamily;
+        RouteHeader(batch, family, new(TableMain, ProtocolStatic, TypeUnicast, (byte)destination.PrefixLength) { Scope = ScopeLink });
         batch.Attribute(RtaDestination, destination.BaseAddress);
         batch.Attribute(RtaLink, (uint)link);
         batch.End();
     }
 
     // struct rtmsg
-    private static void RouteHeader(NetlinkBatch batch, RouteHead head)
+    private static void RouteHeader(NetlinkBatch batch, AddressFamily family, RouteHead head)
     {
-        batch.UInt8((byte)AddressFamily.InterNetwork);
+        batch.UInt8(family.Number());
         batch.UInt8(head.PrefixLength);
         batch.UInt8(0);
         batch.UInt8(0);

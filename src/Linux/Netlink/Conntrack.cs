@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
+using System.Net.Sockets;
 using static Orchestrator.Linux.Netlink.NetlinkReader;
 
 namespace Orchestrator.Linux.Netlink;
@@ -13,7 +14,6 @@ public static class Conntrack
     private const ushort Delete = Subsystem | 2;
     private const string Listing = "/proc/thread-self/net/nf_conntrack";
     private const ushort GetStatistics = Subsystem | 5;
-    private const byte FamilyIpv4 = 2;
     private const ushort TupleOriginal = 1;
     private const ushort TupleReply = 2;
     private const ushort Status = 3;
@@ -31,17 +31,18 @@ public static class Conntrack
     public readonly record struct Flow(byte Protocol, int OriginalPort, IPAddress ReplySource, bool HasReply);
 
     /// <summary>
-    /// Removes the IPv4 flows that the predicate selects, so that the rules decide again about the next packet. UDP needs this: a flow that
+    /// Removes the flows that the predicate selects, so that the rules decide again about the next packet. UDP needs this: a flow that
     /// never pauses would otherwise keep its first backend for ever.
     /// </summary>
-    public static int Flush(NetlinkSocket socket, Predicate<Flow> pick) => Flush(socket, pick, static _ => { });
+    public static int Flush(NetlinkSocket socket, Predicate<Flow> pick, AddressFamily family = AddressFamily.InterNetwork) =>
+        Flush(socket, family, pick, static _ => { });
 
     /// <summary>
     /// The same, but only for flows that never had a reply. These are few, while the others may be many, so the kernel selects them if it
     /// can.
     /// </summary>
-    public static int FlushUnreplied(NetlinkSocket socket, Predicate<Flow> pick) =>
-        Flush(socket, flow => !flow.HasReply && pick(flow), FilterUnreplied);
+    public static int FlushUnreplied(NetlinkSocket socket, Predicate<Flow> pick, AddressFamily family = AddressFamily.InterNetwork) =>
+        Flush(socket, family, flow => !flow.HasReply && pick(flow), FilterUnreplied);
 
     /// <summary>
     /// Removes the protocol's flows whose reply source is the address. Use it for many namespaces: to list one namespace's flows, the
@@ -67,15 +68,27 @@ public static class Conntrack
         if (flows > many || !File.Exists(Listing))
             return addresses;
         var listed = File.ReadAllText(Listing);
-        return addresses.Where(address => listed.Contains($"src={address} ", StringComparison.Ordinal));
+        return addresses.Where(address => listed.Contains($"src={Listed(address)} ", StringComparison.Ordinal));
     }
+
+    /// <summary>The listing writes all digits of an IPv6 address.</summary>
+    private static string Listed(IPAddress address) => address.AddressFamily == AddressFamily.InterNetwork
+        ? address.ToString()
+        : string.Join(':', address.GetAddressBytes().Chunk(2).Select(group => Convert.ToHexStringLower(group)));
 
     private static void FlushTo(
         NetlinkSocket socket, byte protocol, IPAddress replySource, Predicate<Flow> pick, Action<NetlinkBatch> filter)
     {
+        // The kernel's filter inverts the comparison of IPv6 addresses, and would select all other flows.
+        if (replySource.AddressFamily == AddressFamily.InterNetworkV6)
+        {
+            Flush(socket, replySource.AddressFamily, LeadsThere, filter);
+            return;
+        }
+
         var forget = new NetlinkBatch();
         forget.Begin($"forget tracked connections to {replySource}", Delete, NetlinkFlags.Request);
-        forget.UInt32(FamilyIpv4);
+        forget.UInt32(replySource.AddressFamily.Number());
         using (forget.Open(TupleReply, flagged: true))
         {
             using (forget.Open(1, flagged: true))
@@ -93,7 +106,9 @@ public static class Conntrack
         if (error.Errno != Errno.EINVAL)
             throw error;
         // An older kernel, which only accepts complete tuples.
-        Flush(socket, flow => flow.Protocol == protocol && flow.ReplySource.Equals(replySource) && pick(flow));
+        Flush(socket, LeadsThere);
+
+        bool LeadsThere(Flow flow) => flow.Protocol == protocol && flow.ReplySource.Equals(replySource) && pick(flow);
     }
 
     private static void FilterUnreplied(NetlinkBatch request)
@@ -118,11 +133,11 @@ public static class Conntrack
         return count;
     }
 
-    private static int Flush(NetlinkSocket socket, Predicate<Flow> pick, Action<NetlinkBatch> filter)
+    private static int Flush(NetlinkSocket socket, AddressFamily family, Predicate<Flow> pick, Action<NetlinkBatch> filter)
     {
         var list = new NetlinkBatch();
         list.Begin("list tracked connections", Get, NetlinkFlags.Request | NetlinkFlags.Dump);
-        list.UInt32(FamilyIpv4);
+        list.UInt32(family.Number());
         filter(list);
         list.End();
         var picked = new List<byte[]>();
@@ -136,7 +151,7 @@ public static class Conntrack
         {
             var forget = new NetlinkBatch();
             forget.Begin("forget tracked connection", Delete, NetlinkFlags.Request);
-            forget.UInt32(FamilyIpv4);
+            forget.UInt32(family.Number());
             forget.Attribute(TupleOriginal | NestedFlag, tuple);
             forget.End();
             if (socket.TryExecute(forget) is { Errno: not Errno.ENOENT } error)
@@ -162,9 +177,9 @@ public static class Conntrack
                 protocol = Find(l4, 1) is { Length: >= 1 } number ? number[0] : (byte)0;
                 port = Find(l4, 3) is { Length: >= 2 } destination ? BinaryPrimitives.ReadUInt16BigEndian(destination) : 0;
             }
-            else if (type == TupleReply && Find(Find(value, 1), 1) is { Length: 4 } source)
+            else if (type == TupleReply)
             {
-                replySource = new IPAddress(source);
+                replySource = Address(Find(Find(value, 1), 1)) ?? Address(Find(Find(value, 1), 3));
             }
             else if (type == Status && value.Length == 4)
             {

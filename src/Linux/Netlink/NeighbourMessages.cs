@@ -26,11 +26,11 @@ public static class NeighbourMessages
 
     private const NetlinkFlags Set = NetlinkFlags.Request | NetlinkFlags.Create | NetlinkFlags.Replace;
 
-    /// <summary>Sets the neighbour's MAC, so that the kernel sends no ARP request for it.</summary>
+    /// <summary>Sets the neighbour's MAC, so that the kernel sends no ARP request or solicitation for it.</summary>
     public static void SetNeighbour(this NetlinkBatch batch, int link, IPAddress address, PhysicalAddress mac)
     {
         batch.Begin($"set neighbour {address}", NewNeighbour, Set);
-        Header(batch, (byte)AddressFamily.InterNetwork, link, Permanent, 0);
+        Header(batch, address.AddressFamily.Number(), link, Permanent, 0);
         batch.Attribute(NdaAddress, address);
         batch.Attribute(NdaMac, mac.GetAddressBytes());
         batch.End();
@@ -39,7 +39,7 @@ public static class NeighbourMessages
     public static void DeleteNeighbour(this NetlinkBatch batch, int link, IPAddress address)
     {
         batch.Begin($"delete neighbour {address}", DeleteNeighbourType, NetlinkFlags.Request);
-        Header(batch, (byte)AddressFamily.InterNetwork, link, 0, 0);
+        Header(batch, address.AddressFamily.Number(), link, 0, 0);
         batch.Attribute(NdaAddress, address);
         batch.End();
     }
@@ -86,10 +86,12 @@ public static class NeighbourMessages
         batch.End();
     }
 
-    public static void DumpNeighbours(this NetlinkBatch batch)
+    public static void DumpNeighbours(this NetlinkBatch batch) => batch.DumpNeighbours(AddressFamily.InterNetwork);
+
+    public static void DumpNeighbours(this NetlinkBatch batch, AddressFamily family)
     {
         batch.Begin("list neighbours", GetNeighbour, NetlinkFlags.Request | NetlinkFlags.Dump);
-        Header(batch, (byte)AddressFamily.InterNetwork, 0, 0, 0);
+        Header(batch, family.Number(), 0, 0, 0);
         batch.End();
     }
 

@@ -33,6 +33,14 @@ public sealed class NetlinkMonitor : IDisposable
     /// <summary>Subscribes to changes of IPsec associations and policies.</summary>
     public static NetlinkMonitor OpenIpsec(params ReadOnlySpan<NetlinkSocket> own) => Open(NetlinkFamily.Ipsec, [3, 4], own);
 
+    /// <summary>Lets a monitor from <see cref="OpenRoute"/> also report IPv6 addresses, routes, rules and settings.</summary>
+    public void FollowIpv6()
+    {
+        const int solNetlink = 270, addMembership = 1;
+        foreach (var group in (ReadOnlySpan<int>)[9, 11, 19, 25])
+            poller.SetRawSocketOption(solNetlink, addMembership, BitConverter.GetBytes(group));
+    }
+
     /// <summary>Completes when <see cref="Drain"/> has something to read, or the monitor is disposed.</summary>
     public Task WaitAsync() => readable = readable.IsCompleted ? PeekAsync(closing.Token) : readable;
 

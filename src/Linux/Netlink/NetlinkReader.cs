@@ -80,6 +80,9 @@ public ref struct NetlinkReader(ReadOnlySpan<byte> data)
     /// <summary>A 32-bit attribute in the host's byte order; 0 if the value has another length.</summary>
     public static int Number(ReadOnlySpan<byte> value) => value.Length == 4 ? BinaryPrimitives.ReadInt32LittleEndian(value) : 0;
 
+    /// <summary>An address of either family; null if the value has another length.</summary>
+    public static IPAddress? Address(ReadOnlySpan<byte> value) => value.Length is 4 or 16 ? new IPAddress(value) : null;
+
     /// <summary>An address attribute; null if the value has another length.</summary>
     public static IPAddress? Ipv4(ReadOnlySpan<byte> value) => value.Length == 4 ? new IPAddress(value) : null;
 

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 
 namespace Orchestrator.Linux.Netlink;
 
@@ -12,10 +13,12 @@ public enum NftFamily : byte
 
     /// <summary>Frames between the ports of a bridge, and between a port and the host.</summary>
     Bridge = 7,
+
+    Ipv6 = 10,
 }
 
 /// <summary>One nf_tables transaction on one table, applied completely or not at all, <c>linux/netfilter/nf_tables.h</c>.</summary>
-public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
+public sealed partial class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
 {
     private const ushort Subsystem = 10 << 8;
     private const string AnonymousMap = "__map%d";
@@ -29,6 +32,7 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
     private const uint TypeProtocol = 12;
     private const uint TypePort = 13;
     private const uint TypeIpv4 = 7;
+    private const uint TypeIpv6 = 8;
     private const uint TypeInteger = 4;
     private const uint TypeLinkIndex = 20;
     private const uint TypeVerdict = 0xffffff00;
@@ -36,6 +40,14 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
 
     private readonly NetlinkBatch batch = Start();
     private uint maps;
+
+    public NftBatch(string table, AddressFamily family)
+        : this(table, family.ToNft())
+    {
+    }
+
+    /// <summary>The family of the addresses in sets and rules. IPv4 in a table that sees both families.</summary>
+    public AddressFamily Addresses => family == NftFamily.Ipv6 ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork;
 
     /// <summary>The protocol of the batch's rules, without which the kernel refuses iptables' matches of ports.</summary>
     public byte? IptablesProtocol { get; init; }
@@ -124,22 +136,24 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
     /// <summary>A set of protocol and port.</summary>
     public void AddPortSet(string name) => AddSet(name, 0, (TypeProtocol << 6) | TypePort, 8);
 
-    /// <summary>A set of IPv4 address, protocol and port.</summary>
-    public void AddAddressPortSet(string name) => AddSet(name, 0, (TypeIpv4 << 12) | (TypeProtocol << 6) | TypePort, 12);
+    /// <summary>A set of address, protocol and port.</summary>
+    public void AddAddressPortSet(string name) =>
+        AddSet(name, 0, (TypeOf(Addresses) << 12) | (TypeProtocol << 6) | TypePort, LengthOf(Addresses) + 8);
 
-    /// <summary>A set of IPv4 addresses that rules fill. Each element expires after the timeout.</summary>
-    public void AddDynamicAddressSet(string name, TimeSpan time) => AddSet(name, SetTimeout | SetDynamic, TypeIpv4, 4, time);
+    /// <summary>A set of addresses that rules fill. Each element expires after the timeout.</summary>
+    public void AddDynamicAddressSet(string name, TimeSpan time, AddressFamily? of = null) =>
+        AddSet(name, SetTimeout | SetDynamic, TypeOf(of ?? Addresses), LengthOf(of ?? Addresses), time);
 
     /// <summary>The same for addresses with a port.</summary>
     public void AddDynamicAddressPortSet(string name, TimeSpan time) =>
-        AddSet(name, SetTimeout | SetDynamic, (TypeIpv4 << 6) | TypePort, 8, time);
+        AddSet(name, SetTimeout | SetDynamic, (TypeOf(Addresses) << 6) | TypePort, LengthOf(Addresses) + 4, time);
 
     /// <summary>The same for pairs of links.</summary>
     public void AddDynamicLinkPairSet(string name, TimeSpan time) =>
         AddSet(name, SetTimeout | SetDynamic, (TypeLinkIndex << 6) | TypeLinkIndex, 8, time);
 
-    /// <summary>A set of IPv4 addresses.</summary>
-    public void AddAddressSet(string name) => AddSet(name, 0, TypeIpv4, 4);
+    /// <summary>A set of addresses.</summary>
+    public void AddAddressSet(string name, AddressFamily? of = null) => AddSet(name, 0, TypeOf(of ?? Addresses), LengthOf(of ?? Addresses));
 
     /// <summary>
     /// Timeouts for TCP connections whose one side has finished: they stay for the given time. By default the kernel forgets them after a
@@ -153,7 +167,7 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
         batch.AttributeBig32(3, TimeoutObject);
         using (batch.Open(4, flagged: true))
         {
-            batch.Attribute(1, [0, (byte)NftFamily.Ipv4]);
+            batch.Attribute(1, [0, Addresses.Number()]);
             batch.Attribute8(2, NftExpressions.Tcp);
             using (batch.Open(3, flagged: true))
                 batch.AttributeBig32(closeWait, (uint)halfClosed.TotalSeconds);
@@ -162,8 +176,8 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
         batch.End();
     }
 
-    /// <summary>A map from IPv4 address to a chain.</summary>
-    public void AddAddressMap(string name) => AddSet(name, SetMap, TypeIpv4, 4);
+    /// <summary>A map from address to a chain.</summary>
+    public void AddAddressMap(string name) => AddSet(name, SetMap, TypeOf(Addresses), LengthOf(Addresses));
 
     public void AddPortElement(string set, byte protocol, int port, string? goTo) => Element(12, Create, set, Key(protocol, port), goTo);
 
@@ -184,7 +198,7 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
     /// <summary>Appends a rule that sends connections to the addresses in turn, over an anonymous map of its own.</summary>
     public void AddBalanceRule(string chain, IReadOnlyList<IPAddress> addresses, int? port, Action<NftExpressions>? match = null)
     {
-        var id = AddBalanceMap(chain, TypeIpv4, [.. addresses.Select(address => address.GetAddressBytes())]);
+        var id = AddBalanceMap(chain, TypeOf(Addresses), [.. addresses.Select(address => address.GetAddressBytes())]);
         AddRule(chain, rule =>
         {
             match?.Invoke(rule);
@@ -197,7 +211,7 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
     {
         // Each part of a concatenation takes 6 bits of the type, and whole words of the value.
         var id = AddBalanceMap(
-            chain, (TypeIpv4 << 6) | TypePort,
+            chain, (TypeOf(Addresses) << 6) | TypePort,
             [.. destinations.Select(byte[] (to) => [.. to.Address.GetAddressBytes(), (byte)(to.Port >> 8), (byte)to.Port, 0, 0])]);
         AddRule(chain, rule =>
         {
@@ -243,6 +257,10 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
         return id;
     }
 
+    private static uint TypeOf(AddressFamily addresses) => addresses == AddressFamily.InterNetworkV6 ? TypeIpv6 : TypeIpv4;
+
+    private static uint LengthOf(AddressFamily addresses) => addresses.Bits() / 8u;
+
     private static NetlinkBatch Start()
     {
         var started = new NetlinkBatch();
@@ -257,7 +275,7 @@ public sealed class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
         Begin($"add nft rule to {table} {chain}", 6, Create | position);
         batch.Attribute(2, chain);
         using (batch.Open(4, flagged: true))
-            expressions(new NftExpressions(batch));
+            expressions(new NftExpressions(batch, Addresses));
         if (IptablesProtocol is { } protocol)
         {
             using (batch.Open(5, flagged: true))

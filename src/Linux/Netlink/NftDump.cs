@@ -1,10 +1,11 @@
 using System.Buffers.Binary;
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 
 namespace Orchestrator.Linux.Netlink;
 
-/// <summary>A chain of any table that sees IPv4 packets. Hook and policy are null for a chain that is not attached to a hook.</summary>
+/// <summary>A chain of any table. Hook and policy are null for a chain that is not attached to a hook.</summary>
 public sealed record NftChainInfo(NftFamily Family, string Table, string Name, NftHook? Hook, NftVerdict? Policy);
 
 /// <summary>A table of any program.</summary>
@@ -38,7 +39,8 @@ public static class NftDump
         },
         message => message.Type == NewTable && message.Body.Length >= GenericHeader ? Table(message.Body) : null);
 
-    public static IReadOnlyList<NftChainInfo> Chains(NetlinkSocket socket)
+    /// <summary>The chains that see packets of the family.</summary>
+    public static IReadOnlyList<NftChainInfo> Chains(NetlinkSocket socket, AddressFamily family = AddressFamily.InterNetwork)
     {
         var batch = new NetlinkBatch();
         batch.Begin("list nft chains", GetChain, NetlinkFlags.Request | NetlinkFlags.Dump);
@@ -48,7 +50,7 @@ public static class NftDump
         socket.Query(batch, message =>
         {
             if (message.Type == NewChain && message.Body.Length >= GenericHeader
-                && (NftFamily)message.Body[0] is NftFamily.Inet or NftFamily.Ipv4)
+                && ((NftFamily)message.Body[0] == NftFamily.Inet || message.Body[0] == family.Number()))
                 found.Add(Chain((NftFamily)message.Body[0], message.Body[GenericHeader..]));
         });
         return found;
@@ -66,7 +68,7 @@ public static class NftDump
         socket.Query(batch, message =>
         {
             if (message.Type == NewRule && message.Body.Length >= GenericHeader)
-                found.Add(Rule(message.Body[GenericHeader..]));
+                found.Add(Rule(message.Body[GenericHeader..], chain.Family));
         });
         return found;
     }
@@ -133,7 +135,7 @@ public static class NftDump
             var attributes = new NetlinkReader(element);
             while (attributes.NextAttribute(out var type, out var value))
             {
-                if (type == 1 && value.Length == 8)
+                if (type == 1 && value.Length is 8 or 20)
                     address = new IPAddress(value[4..]); // one attribute with the value
                 else if (type == 5 && value.Length == 8)
                     left = BinaryPrimitives.ReadUInt64BigEndian(value);
@@ -183,7 +185,7 @@ public static class NftDump
         return null;
     }
 
-    private static NftRuleInfo Rule(ReadOnlySpan<byte> body)
+    private static NftRuleInfo Rule(ReadOnlySpan<byte> body, NftFamily family)
     {
         var (handle, comment) = (0UL, "");
         var expressions = default(ReadOnlySpan<byte>);
@@ -199,6 +201,6 @@ public static class NftDump
                 comment = Encoding.UTF8.GetString(value.Slice(2, Math.Min(value[1], value.Length - 2))).TrimEnd('\0');
         }
 
-        return NftRuleReader.Read(expressions) with { Handle = handle, Comment = comment };
+        return NftRuleReader.Read(expressions, family) with { Handle = handle, Comment = comment };
     }
 }

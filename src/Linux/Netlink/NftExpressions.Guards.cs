@@ -9,7 +9,7 @@ public readonly partial struct NftExpressions
     /// <summary>The source is not in the set of addresses.</summary>
     public void SourceNotIn(string set)
     {
-        Payload(NetworkHeader, 12, 4, Register);
+        LoadSourceAddress();
         using (Expression("lookup"))
         {
             batch.Attribute(1, set);
@@ -21,13 +21,13 @@ public readonly partial struct NftExpressions
     /// <summary>The destination is in the set of addresses.</summary>
     public void DestinationAddressIn(string set)
     {
-        Payload(NetworkHeader, 16, 4, Register);
+        LoadDestinationAddress();
         Lookup(set);
     }
 
     public void DestinationIsNot(IPAddress address)
     {
-        Payload(NetworkHeader, 16, 4, Register);
+        Of(address.AddressFamily).LoadDestinationAddress();
         Compare(NotEqual, address.GetAddressBytes());
     }
 

@@ -11,12 +11,12 @@ public readonly partial struct NftExpressions
     private const uint SetUpdate = 1;
     private const uint SetDelete = 2;
 
-    /// <summary>The frame carries an IPv4 packet with a TCP segment. For rules of a bridge, which sees all frames.</summary>
-    public void IsTcpOverIpv4()
+    /// <summary>The frame carries a packet of the family with a TCP segment. For rules of a bridge, which sees all frames.</summary>
+    public void IsTcpFrame()
     {
         Meta(1, Register);
-        Compare(Equal, [8, 0]);
-        Payload(NetworkHeader, 9, 1, Register);
+        Compare(Equal, IsIpv6 ? [0x86, 0xdd] : [8, 0]);
+        Payload(NetworkHeader, IsIpv6 ? 6u : 9u, 1, Register);
         Compare(Equal, [Tcp]);
     }
 
@@ -27,17 +27,7 @@ public readonly partial struct NftExpressions
     public void TcpFlags(byte flags)
     {
         Payload(TransportHeader, 13, 1, Register);
-        using (Expression("bitwise"))
-        {
-            batch.AttributeBig32(1, Register);
-            batch.AttributeBig32(2, Register);
-            batch.AttributeBig32(3, 1);
-            using (batch.Open(4, flagged: true))
-                batch.Attribute8(1, 0x3f);
-            using (batch.Open(5, flagged: true))
-                batch.Attribute8(1, 0);
-        }
-
+        Bitwise([0x3f]);
         Compare(Equal, [flags]);
     }
 
@@ -63,7 +53,7 @@ public readonly partial struct NftExpressions
     /// <summary>The connection's original destination address is in the set.</summary>
     public void OriginalAddressIn(string set)
     {
-        Original(20, Register);
+        Original(IsIpv6 ? 22u : 20u, Register);
         Lookup(set);
     }
 
@@ -84,14 +74,14 @@ public readonly partial struct NftExpressions
     /// <summary>Adds the destination's address to the set. An element that exists keeps its time.</summary>
     public void RememberDestinationAddress(string set)
     {
-        Payload(NetworkHeader, 16, 4, Register);
+        LoadDestinationAddress();
         Change(set, SetAdd);
     }
 
     /// <summary>Removes the source's address from the set.</summary>
     public void ForgetSourceAddress(string set)
     {
-        Payload(NetworkHeader, 12, 4, Register);
+        LoadSourceAddress();
         Change(set, SetDelete);
     }
 
@@ -107,8 +97,8 @@ public readonly partial struct NftExpressions
 
     private void LoadDestination()
     {
-        Payload(NetworkHeader, 16, 4, Register);
-        Payload(TransportHeader, 2, 2, SecondWord);
+        LoadDestinationAddress();
+        Payload(TransportHeader, 2, 2, AfterAddress);
     }
 
     private void Change(string set, uint operation)

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 
 namespace Orchestrator.Linux.Netlink;
 
@@ -6,11 +7,10 @@ namespace Orchestrator.Linux.Netlink;
 /// The expressions of one rule, in the order the kernel evaluates them, <c>linux/netfilter/nf_tables.h</c>.
 /// Values pass through registers: 1 is 16 bytes wide, 8 and 9 are its first two words.
 /// </summary>
-public readonly partial struct NftExpressions(NetlinkBatch batch)
+public readonly partial struct NftExpressions(NetlinkBatch batch, AddressFamily family)
 {
     private const uint Register = 1;
     private const uint SecondWord = 9;
-    private const uint ThirdWord = 10;
     private const uint VerdictRegister = 0;
     private const uint LinkHeader = 0;
     private const uint NetworkHeader = 1;
@@ -24,6 +24,7 @@ public readonly partial struct NftExpressions(NetlinkBatch batch)
     public const byte Tcp = 6;
     public const byte Udp = 17;
     public const byte Esp = 50;
+    public const byte Icmp6 = 58;
 
     public void InputName(uint op, string name) => Name(6, op, name);
 
@@ -39,10 +40,6 @@ public readonly partial struct NftExpressions(NetlinkBatch batch)
         Meta(16, Register);
         Compare(Equal, [protocol]);
     }
-
-    public void SourceIn(IPNetwork network) => AddressIn(12, network);
-
-    public void DestinationIn(IPNetwork network) => AddressIn(16, network);
 
     public void DestinationPort(int port)
     {
@@ -62,7 +59,7 @@ public readonly partial struct NftExpressions(NetlinkBatch batch)
         using (Expression("rt"))
         {
             batch.AttributeBig32(1, Register);
-            batch.AttributeBig32(2, 1);
+            batch.AttributeBig32(2, address.AddressFamily == AddressFamily.InterNetworkV6 ? 2u : 1u);
         }
 
         Compare(Equal, address.GetAddressBytes());
@@ -128,7 +125,7 @@ public readonly partial struct NftExpressions(NetlinkBatch batch)
     /// <summary>Looks up the destination's address in the map and follows the verdict found there.</summary>
     public void DestinationVerdict(string map)
     {
-        Payload(NetworkHeader, 16, 4, Register);
+        LoadDestinationAddress();
         Lookup(map, VerdictRegister);
     }
 
@@ -143,9 +140,9 @@ public readonly partial struct NftExpressions(NetlinkBatch batch)
     /// <summary>Continues only if destination address, protocol and destination port are in the set.</summary>
     public void DestinationProtocolAndPortIn(string set)
     {
-        Payload(NetworkHeader, 16, 4, Register);
-        Meta(16, SecondWord);
-        Payload(TransportHeader, 2, 2, ThirdWord);
+        LoadDestinationAddress();
+        Meta(16, AfterAddress);
+        Payload(TransportHeader, 2, 2, AfterAddress + 1);
         Lookup(set);
     }
 
@@ -154,7 +151,7 @@ public readonly partial struct NftExpressions(NetlinkBatch batch)
         using (Expression("reject"))
         {
             batch.AttributeBig32(1, protocol == Tcp ? 1u : 0u);
-            batch.Attribute8(2, protocol == Tcp ? (byte)0 : (byte)3);
+            batch.Attribute8(2, protocol == Tcp ? (byte)0 : PortUnreachable);
         }
     }
 
@@ -195,10 +192,8 @@ public readonly partial struct NftExpressions(NetlinkBatch batch)
     /// <param name="port">Null: unchanged.</param>
     public void RewriteTo(IPAddress address, int? port)
     {
-        Span<byte> bytes = stackalloc byte[4];
-        address.TryWriteBytes(bytes, out _);
-        Immediate(Register, bytes);
-        DestinationNat(port);
+        Immediate(Register, address.GetAddressBytes());
+        Of(address.AddressFamily).DestinationNat(port);
     }
 
     public void RewriteSourceTo(IPAddress address)
@@ -207,7 +202,7 @@ public readonly partial struct NftExpressions(NetlinkBatch batch)
         using (Expression("nat"))
         {
             batch.AttributeBig32(1, 0);
-            batch.AttributeBig32(2, 2);
+            batch.AttributeBig32(2, address.AddressFamily.Number());
             batch.AttributeBig32(3, Register);
         }
     }
@@ -269,7 +264,7 @@ public readonly partial struct NftExpressions(NetlinkBatch batch)
     private void DestinationNat(int? port)
     {
         if (port is { } number)
-            Immediate(SecondWord, [(byte)(number >> 8), (byte)number]);
+            Immediate(AfterAddress, [(byte)(number >> 8), (byte)number]);
         DestinationNatFromRegister(hasPort: port is not null);
     }
 
@@ -278,10 +273,10 @@ public readonly partial struct NftExpressions(NetlinkBatch batch)
         using (Expression("nat"))
         {
             batch.AttributeBig32(1, 1);
-            batch.AttributeBig32(2, 2);
+            batch.AttributeBig32(2, family.Number());
             batch.AttributeBig32(3, Register);
             if (hasPort)
-                batch.AttributeBig32(5, SecondWord);
+                batch.AttributeBig32(5, AfterAddress);
         }
     }
 
@@ -295,32 +290,22 @@ public readonly partial struct NftExpressions(NetlinkBatch batch)
         }
     }
 
-    private void AddressIn(uint offset, IPNetwork network)
-    {
-        Span<byte> address = stackalloc byte[4];
-        network.BaseAddress.TryWriteBytes(address, out _);
-        Payload(NetworkHeader, offset, 4, Register);
-        if (network.PrefixLength < 32)
-            Bitwise(network.PrefixLength == 0 ? 0 : uint.MaxValue << (32 - network.PrefixLength));
-        Compare(Equal, address);
-    }
-
-    private void Bitwise(uint mask)
+    private void Bitwise(ReadOnlySpan<byte> mask)
     {
         using (Expression("bitwise"))
         {
             batch.AttributeBig32(1, Register);
             batch.AttributeBig32(2, Register);
-            batch.AttributeBig32(3, 4);
+            batch.AttributeBig32(3, (uint)mask.Length);
             using (batch.Open(4, flagged: true))
-                batch.AttributeBig32(1, mask);
+                batch.Attribute(1, mask);
             using (batch.Open(5, flagged: true))
-                batch.AttributeBig32(1, 0);
+                batch.Attribute(1, new byte[mask.Length]);
         }
     }
 
-    // conntrack's values are in host byte order, addresses in network order. The mask is written in the order of the register.
-    private void Mask(uint hostOrder) => Bitwise(System.Buffers.Binary.BinaryPrimitives.ReverseEndianness(hostOrder));
+    // conntrack's values are in host byte order.
+    private void Mask(uint hostOrder) => Bitwise(BitConverter.GetBytes(hostOrder));
 
     private void Name(uint key, uint op, string name)
     {

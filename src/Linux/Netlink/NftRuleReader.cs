@@ -15,10 +15,13 @@ internal sealed class NftRuleReader
     /// <summary>The last field that was loaded, and its register. A key of several fields begins in an earlier register.</summary>
     private (NftField Field, uint? Register, ImmutableArray<byte> Mask) loaded = (NftField.Other, null, []);
 
+    /// <summary>The table has only IPv6 packets, or the rule has selected them.</summary>
+    private bool isIpv6;
+
     /// <summary>Returns the rule without its handle and comment.</summary>
-    internal static NftRuleInfo Read(ReadOnlySpan<byte> expressions)
+    internal static NftRuleInfo Read(ReadOnlySpan<byte> expressions, NftFamily family = NftFamily.Ipv4)
     {
-        var reader = new NftRuleReader();
+        var reader = new NftRuleReader { isIpv6 = family == NftFamily.Ipv6 };
         var list = new NetlinkReader(expressions);
         while (list.NextAttribute(out _, out var expression))
             reader.Take(Text(expression, 1), NetlinkReader.Find(expression, 2));
@@ -73,7 +76,7 @@ internal sealed class NftRuleReader
         }
     }
 
-    private static NftField FieldOf(string name, ReadOnlySpan<byte> data) =>
+    private NftField FieldOf(string name, ReadOnlySpan<byte> data) =>
         (name, Number(data, 2), Number(data, 3), Number(data, 4)) switch
     {
         ("meta", 4, _, _) => NftField.InputIndex,
@@ -87,6 +90,10 @@ internal sealed class NftRuleReader
         ("fib", 3, 2, _) => NftField.DestinationType,
 
         // Header, offset and length.
+        ("payload", 1, 6, 1) when isIpv6 => NftField.Protocol,
+        ("payload", 1, 8, <= 16) when isIpv6 => NftField.SourceAddress,
+        ("payload", 1, 24, <= 16) when isIpv6 => NftField.DestinationAddress,
+        ("payload", 1, _, _) when isIpv6 => NftField.Other,
         ("payload", 1, 9, 1) => NftField.Protocol,
         ("payload", 1, 12, <= 4) => NftField.SourceAddress,
         ("payload", 1, 16, <= 4) => NftField.DestinationAddress,
@@ -117,6 +124,7 @@ internal sealed class NftRuleReader
     /// <param name="operation">enum nft_cmp_ops: ==, !=, &lt;, &lt;=, &gt;, &gt;=.</param>
     private void Compare(uint? register, uint? operation, ImmutableArray<byte> value)
     {
+        isIpv6 |= FieldIn(register) == NftField.Family && operation == 0 && value is [(byte)NftFamily.Ipv6];
         // iptables and nft compare two ports at once, as in ufw's rule for DHCP. The destination alone can rule a packet out.
         if (FieldIn(register) == NftField.BothPorts && operation == 0 && loaded.Mask.IsEmpty && value.Length == 4)
             conditions.Add(new NftCondition(NftField.DestinationPort, Negated: false, new NftRange([value[2], value[3]])));

@@ -1,6 +1,6 @@
 namespace Orchestrator.Linux.Netlink;
 
-/// <summary>The netfilter hook of an IPv4 nat or filter chain, <c>linux/netfilter_ipv4.h</c>.</summary>
+/// <summary>The netfilter hook of a nat or filter chain, <c>linux/netfilter.h</c>.</summary>
 public enum NftHook : uint
 {
     PreRouting = 0,

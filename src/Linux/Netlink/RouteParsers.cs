@@ -1,13 +1,18 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.NetworkInformation;
+using System.Net.Sockets;
 
 namespace Orchestrator.Linux.Netlink;
 
-/// <summary>An IPv4 address on a link.</summary>
-public sealed record AddressInfo(int Link, IPAddress Address, int PrefixLength);
+/// <summary>An address on a link.</summary>
+public sealed record AddressInfo(int Link, IPAddress Address, int PrefixLength)
+{
+    /// <summary>False for an IPv6 address that is temporary, deprecated or a duplicate.</summary>
+    public bool IsStable { get; init; } = true;
+}
 
-/// <summary>An IPv4 route.</summary>
+/// <summary>A route.</summary>
 public sealed record RouteInfo(IPNetwork Destination, int Link, IPAddress? Gateway)
 {
     public const uint MainTable = 254;
@@ -21,7 +26,7 @@ public sealed record RouteInfo(IPNetwork Destination, int Link, IPAddress? Gatew
 /// <summary>The kind of a <see cref="NeighbourInfo"/>.</summary>
 public enum NeighbourKind
 {
-    /// <summary>An entry of the ARP table: the address has the MAC.</summary>
+    /// <summary>An entry of the ARP table or of IPv6 neighbour discovery: the address has the MAC.</summary>
     Arp,
 
     /// <summary>A forwarding entry of a bridge: the MAC is behind the port.</summary>
@@ -38,15 +43,22 @@ public sealed record NeighbourInfo(NeighbourKind Kind, int Link, IPAddress? Addr
 /// <summary>Reads rtnetlink's replies, rtnetlink(7).</summary>
 public static class RouteParsers
 {
-    private const byte Ipv4 = 2;
+    private const byte TemporaryDuplicateOrDeprecated = 0x01 | 0x08 | 0x20;
 
     public static LinkInfo? Link(NetlinkReader.Message message) => LinkParser.Parse(message);
 
-    public static AddressInfo? Address(NetlinkReader.Message message) =>
-        message.Type == AddressMessages.NewAddress && message.Body.Length >= 8
-            && NetlinkReader.Ipv4(NetlinkReader.Find(message.Body[8..], 2)) is { } address
-            ? new AddressInfo(BinaryPrimitives.ReadInt32LittleEndian(message.Body[4..]), address, message.Body[1])
-            : null;
+    public static AddressInfo? Address(NetlinkReader.Message message)
+    {
+        if (message.Type != AddressMessages.NewAddress || message.Body.Length < 8 || IpFamilies.Of(message.Body[0]) is not { } family)
+            return null;
+        // IPv6 has IFA_LOCAL only where IFA_ADDRESS is the peer's.
+        var attributes = message.Body[8..];
+        var address = NetlinkReader.Address(NetlinkReader.Find(attributes, 2)) ?? NetlinkReader.Address(NetlinkReader.Find(attributes, 1));
+        return address is null ? null : new AddressInfo(BinaryPrimitives.ReadInt32LittleEndian(message.Body[4..]), address, message.Body[1])
+        {
+            IsStable = family == AddressFamily.InterNetwork || (message.Body[2] & TemporaryDuplicateOrDeprecated) == 0,
+        };
+    }
 
     /// <summary>Reads a route of the main table.</summary>
     public static RouteInfo? Route(NetlinkReader.Message message) =>
@@ -54,16 +66,18 @@ public static class RouteParsers
 
     public static RouteInfo? RouteOfAnyTable(NetlinkReader.Message message)
     {
-        if (message.Type != AddressMessages.NewRoute || message.Body.Length < 12 || message.Body[1] > 32)
+        if (message.Type != AddressMessages.NewRoute || message.Body.Length < 12 || IpFamilies.Of(message.Body[0]) is not { } family
+            || message.Body[1] > family.Bits())
             return null;
         var attributes = message.Body[12..];
-        var destination = NetlinkReader.Ipv4(NetlinkReader.Find(attributes, 1)) ?? IPAddress.Any;
+        var destination = NetlinkReader.Address(NetlinkReader.Find(attributes, 1))
+            ?? (family == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any);
         return new RouteInfo(
             new IPNetwork(destination, message.Body[1]), NetlinkReader.Number(NetlinkReader.Find(attributes, 4)),
-            NetlinkReader.Ipv4(NetlinkReader.Find(attributes, 5)))
+            NetlinkReader.Address(NetlinkReader.Find(attributes, 5)))
         {
             Table = NetlinkReader.Find(attributes, 15) is { Length: 4 } table ? (uint)NetlinkReader.Number(table) : message.Body[4],
-            Source = NetlinkReader.Ipv4(NetlinkReader.Find(attributes, 7)),
+            Source = NetlinkReader.Address(NetlinkReader.Find(attributes, 7)),
         };
     }
 
@@ -71,14 +85,15 @@ public static class RouteParsers
     public static NeighbourInfo? Neighbour(NetlinkReader.Message message)
     {
         if (message.Type is not (NeighbourMessages.NewNeighbour or NeighbourMessages.DeleteNeighbourType) || message.Body.Length < 12
-            || message.Body[0] is not (Ipv4 or NeighbourMessages.AfBridge) || !NetlinkReader.Find(message.Body[12..], 5).IsEmpty)
+            || (message.Body[0] != NeighbourMessages.AfBridge && IpFamilies.Of(message.Body[0]) is null)
+            || !NetlinkReader.Find(message.Body[12..], 5).IsEmpty)
             return null;
         var attributes = message.Body[12..];
         var state = BinaryPrimitives.ReadUInt16LittleEndian(message.Body[8..]);
-        var kind = message.Body[0] == Ipv4 ? NeighbourKind.Arp
+        var kind = message.Body[0] != NeighbourMessages.AfBridge ? NeighbourKind.Arp
             : NetlinkReader.Find(attributes, 9).IsEmpty ? NeighbourKind.Tunnel : NeighbourKind.Bridge;
         return new NeighbourInfo(
-            kind, BinaryPrimitives.ReadInt32LittleEndian(message.Body[4..]), NetlinkReader.Ipv4(NetlinkReader.Find(attributes, 1)),
+            kind, BinaryPrimitives.ReadInt32LittleEndian(message.Body[4..]), NetlinkReader.Address(NetlinkReader.Find(attributes, 1)),
             NetlinkReader.Find(attributes, 2) is { Length: 6 } mac ? new PhysicalAddress(mac.ToArray()) : null,
             (state & (kind == NeighbourKind.Bridge ? NeighbourMessages.Static : NeighbourMessages.Permanent)) != 0);
     }

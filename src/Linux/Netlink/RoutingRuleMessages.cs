@@ -11,10 +11,12 @@ public enum RuleAction : byte
     Nop = 3,
 }
 
-/// <summary>An IPv4 routing rule, ip-rule(8), as far as orch uses its selectors.</summary>
+/// <summary>A routing rule, ip-rule(8), as far as orch uses its selectors.</summary>
 /// <param name="Target">The table to look up, or the priority to go to.</param>
 public sealed record RoutingRule(uint Priority, RuleAction Action, uint Target = 0)
 {
+    public AddressFamily Family { get; init; } = AddressFamily.InterNetwork;
+
     /// <summary>0: any mark.</summary>
     public uint Mark { get; init; }
 
@@ -63,18 +65,20 @@ public static class RoutingRuleMessages
         batch.End();
     }
 
-    public static void Dump(NetlinkBatch batch)
+    public static void Dump(NetlinkBatch batch) => Dump(batch, AddressFamily.InterNetwork);
+
+    public static void Dump(NetlinkBatch batch, AddressFamily family)
     {
         batch.Begin("list routing rules", GetRule, NetlinkFlags.Request | NetlinkFlags.Dump);
-        Header(batch, action: 0);
+        Header(batch, family, action: 0);
         batch.End();
     }
 
     public static RoutingRule? Parse(NetlinkReader.Message message)
     {
-        if (message.Type != NewRule || message.Body.Length < HeaderLength)
+        if (message.Type != NewRule || message.Body.Length < HeaderLength || IpFamilies.Of(message.Body[0]) is not { } family)
             return null;
-        var rule = new RoutingRule(0, (RuleAction)message.Body[7]) { IsKernelProtocol = false };
+        var rule = new RoutingRule(0, (RuleAction)message.Body[7]) { Family = family, IsKernelProtocol = false };
         var attributes = new NetlinkReader(message.Body[HeaderLength..]);
         while (attributes.NextAttribute(out var type, out var value))
         {
@@ -95,7 +99,7 @@ public static class RoutingRuleMessages
 
     private static void Selector(NetlinkBatch batch, RoutingRule rule, byte action)
     {
-        Header(batch, action);
+        Header(batch, rule.Family, action);
         batch.Attribute(FraPriority, rule.Priority);
         if (rule.Mark != 0)
             batch.Attribute(FraMark, rule.Mark);
@@ -104,9 +108,9 @@ public static class RoutingRuleMessages
     }
 
     // struct fib_rule_hdr
-    private static void Header(NetlinkBatch batch, byte action)
+    private static void Header(NetlinkBatch batch, AddressFamily family, byte action)
     {
-        batch.UInt32((byte)AddressFamily.InterNetwork);
+        batch.UInt32(family.Number());
         batch.UInt32((uint)action << 24);
         batch.UInt32(0);
     }

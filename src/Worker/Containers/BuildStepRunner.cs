@@ -87,7 +87,7 @@ internal sealed class BuildStepRunner(ContainerServices services, string scratch
         var defaults = services.Facts.Defaults;
         var (host, hostname) = (defaults.ForStart(step.Host with { CgroupnsMode = defaults.CgroupnsMode }), Hostname(step));
         var config = new ContainerConfig { Hostname = hostname, Cmd = step.Argv, Env = step.Env, WorkingDir = step.Cwd, User = step.User };
-        IPAddress[] addresses = sandbox is null ? [] : [.. sandbox.Endpoints.Select(e => e.Address)];
+        IPAddress[] addresses = sandbox is null ? [] : [.. sandbox.Endpoints.SelectMany(e => e.Addresses)];
         var gateway = sandbox is { Endpoints: [var first, ..] } ? first.Gateway : null;
         var hosts = sandbox is null
             ? HostsFile.BuildForHostNetwork(await File.ReadAllTextAsync("/etc/hosts", stop), host.ExtraHosts)

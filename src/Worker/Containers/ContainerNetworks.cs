@@ -55,10 +55,15 @@ internal static class ContainerNetworks
         return
         [
             .. sandbox.Endpoints.Where(e => !e.IsGatewayOnly).Select(e => new StoredEndpoint(
-                e.NetworkId, known.GetValueOrDefault(e.NetworkId)?.Name ?? e.NetworkId, e.Address.ToString(), e.PrefixLength,
+                e.NetworkId, known.GetValueOrDefault(e.NetworkId)?.Name ?? e.NetworkId, $"{e.Address}", e.PrefixLength,
                 e.Gateway?.ToString() ?? "",
                 string.Join(':', e.Mac.GetAddressBytes().Select(b => b.ToString("x2", CultureInfo.InvariantCulture))),
-                known.GetValueOrDefault(e.NetworkId)?.Driver ?? "bridge")),
+                known.GetValueOrDefault(e.NetworkId)?.Driver ?? "bridge")
+            {
+                Address6 = e.Address6?.ToString(),
+                PrefixLength6 = e.PrefixLength6,
+                Gateway6 = e.Gateway6?.ToString(),
+            }),
         ];
     }
 }

@@ -17,7 +17,7 @@ public sealed record ContainerSnapshot(StoredContainer Container, StoredState St
     internal IReadOnlyList<StoredPort> Ports => IsRunning && !HasAddress ? [] : State.Ports;
 
     /// <summary>Whether the container has an address of its own.</summary>
-    internal bool HasAddress => State.Endpoints.Any(e => e.Address.Length > 0);
+    internal bool HasAddress => State.Endpoints.Any(e => e.Addresses.Any());
 
     internal bool IsRunning => State.Status == ContainerStatus.Running;
 

@@ -158,7 +158,17 @@ public sealed record StoredAttachment(string NetworkId, string Address, IReadOnl
 
 /// <summary>An interface that the container had or has.</summary>
 public sealed record StoredEndpoint(
-    string NetworkId, string NetworkName, string Address, int PrefixLength, string Gateway, string Mac, string Driver = "bridge");
+    string NetworkId, string NetworkName, string Address, int PrefixLength, string Gateway, string Mac, string Driver = "bridge")
+{
+    /// <summary>Null: the network has only IPv4.</summary>
+    public string? Address6 { get; init; }
+
+    public int PrefixLength6 { get; init; }
+
+    public string? Gateway6 { get; init; }
+
+    internal IEnumerable<string> Addresses => new[] { Address, Address6 }.OfType<string>().Where(address => address.Length > 0);
+}
 
 /// <summary>A port that was published for the container.</summary>
 public sealed record StoredPort(string Protocol, string? HostIp, int HostPort, int ContainerPort);

@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.Sockets;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 
@@ -18,6 +19,8 @@ public sealed record Subnet(IPNetwork Prefix, IPAddress Gateway)
 
     /// <summary>Addresses that no container gets, because something else on the network has them.</summary>
     public ImmutableArray<IPAddress>? Reserved { get; init; }
+
+    internal AddressFamily Family => Gateway.AddressFamily;
 }
 
 /// <summary>The settings of a network for its plugins.</summary>
@@ -68,6 +71,10 @@ public sealed record HostNetwork
 
     /// <summary>The network belongs to the cluster, whose managers assign its addresses.</summary>
     internal bool IsOfCluster => IsClusterId(Id);
+
+    internal bool Has(AddressFamily family) => Subnets.Any(subnet => subnet.Family == family);
+
+    internal IEnumerable<Subnet> SubnetsOf(AddressFamily family) => Subnets.Where(subnet => subnet.Family == family);
 
     /// <summary>The IDs of the cluster's networks are shorter than those that a host creates.</summary>
     internal static bool IsClusterId(string id) => id.Length == IdText.ClusterLength;

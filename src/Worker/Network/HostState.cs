@@ -80,7 +80,7 @@ internal sealed class HostState
     [
         .. from endpoint in endpoints
            from subnet in Networks.GetValueOrDefault(endpoint.NetworkId)?.Network is { IsOfPlugin: false } network ? network.Subnets : []
-           where !subnet.Prefix.Contains(endpoint.Address)
+           where !subnet.Prefix.Contains(endpoint.Address!)
            select new LinkRange(endpoint.InterfaceName, subnet.Prefix),
         .. from endpoint in endpoints
            from route in endpoint.Routes
@@ -167,7 +167,7 @@ internal sealed class HostState
     internal string Holder(string networkId, IPAddress address)
     {
         var holder = Sandboxes.Values.FirstOrDefault(
-            file => file.Sandbox.Endpoints.Any(endpoint => endpoint.NetworkId == networkId && endpoint.Address.Equals(address)));
+            file => file.Sandbox.Endpoints.Any(endpoint => endpoint.NetworkId == networkId && endpoint.Addresses.Contains(address)));
         return holder is null ? "another container" : $"container {holder.Request.Name} ({Short(holder.Request.Id)})";
     }
 

@@ -153,7 +153,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         var pool = new LocalAddressPool(network.Subnets.AsSpan());
         foreach (var endpoint in state.Sandboxes.Values.SelectMany(sandbox => sandbox.Sandbox.Endpoints)
             .Where(endpoint => endpoint.NetworkId == network.Id))
-            pool = pool.Reserve(endpoint.Address);
+            pool = pool.Reserve(endpoint.Address!);
         if (network.IsOfPlugin)
         {
             state.Networks[network.Id] = Plugged(network, pool);

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
+using System.Net.Sockets;
 using System.Text.Json.Serialization;
 using Orchestrator.Runtime.Network;
 
@@ -50,8 +51,11 @@ public sealed record EndpointRequest
 {
     public required string NetworkId { get; init; }
 
-    /// <summary>From the manager's allocator; null: the host allocates from the network's subnet.</summary>
+    /// <summary>From the manager's allocator; null: the host allocates, if the network has an IPv4 subnet.</summary>
     public IPAddress? Address { get; init; }
+
+    /// <summary>The same for IPv6.</summary>
+    public IPAddress? Address6 { get; init; }
 
     /// <summary>Names, besides those in the service table, by which other containers on the network find this endpoint.</summary>
     public ImmutableArray<string> Aliases { get => field.IsDefault ? [] : field; init; } = [];
@@ -140,9 +144,24 @@ public sealed record EndpointInfo
     internal static string Name(int index, string? prefix = null) =>
         string.Create(CultureInfo.InvariantCulture, $"{prefix ?? DefaultPrefix}{index}");
 
-    public required IPAddress Address { get; init; }
+    /// <summary>Null: the network has only IPv6.</summary>
+    public IPAddress? Address { get; init; }
 
-    public required int PrefixLength { get; init; }
+    public int PrefixLength { get; init; }
+
+    /// <summary>Null: the network has only IPv4.</summary>
+    public IPAddress? Address6 { get; init; }
+
+    public int PrefixLength6 { get; init; }
+
+    public IPAddress? Gateway6 { get; init; }
+
+    /// <summary>One or two addresses, IPv4 first.</summary>
+    internal ImmutableArray<IPAddress> Addresses => [.. new[] { Address, Address6 }.OfType<IPAddress>()];
+
+    internal IPAddress? AddressOf(AddressFamily family) => family == AddressFamily.InterNetworkV6 ? Address6 : Address;
+
+    internal IPAddress? GatewayOf(AddressFamily family) => family == AddressFamily.InterNetworkV6 ? Gateway6 : Gateway;
 
     /// <summary>Null: the network's plugin has named none.</summary>
     public IPAddress? Gateway { get; init; }

@@ -20,7 +20,7 @@ public sealed class BridgeTests
         await using var neighbour = await NamespaceServer.StartAsync(b.NetnsPath, 80, "b");
 
         NetworkWorld.In(a.NetnsPath, "busybox", "ping", "-c1", "10.77.0.1");
-        Assert.Equal($"b {a.Endpoints[0].Address}", await NamespaceClient.FetchAsync(a.NetnsPath, b.Endpoints[0].Address.ToString(), 80));
+        Assert.Equal($"b {a.Endpoints[0].Address}", await NamespaceClient.FetchAsync(a.NetnsPath, b.Endpoints[0].Address!.ToString(), 80));
         // The outside has no route to 10.77.0.0/24: only a rewritten source address can be answered.
         Assert.Equal("outside 198.51.100.1", await NamespaceClient.FetchAsync(a.NetnsPath, "198.51.100.2", 80));
     }
@@ -37,7 +37,7 @@ public sealed class BridgeTests
 
         var error = await Assert.ThrowsAnyAsync<Exception>(() => NamespaceClient.FetchAsync(a.NetnsPath, "198.51.100.2", 80));
         Assert.Contains("unreachable", error.Message, StringComparison.OrdinalIgnoreCase);
-        Assert.ThrowsAny<Exception>(() => NetworkWorld.In(b.NetnsPath, "busybox", "ping", "-c1", "-W1", a.Endpoints[0].Address.ToString()));
+        Assert.ThrowsAny<Exception>(() => NetworkWorld.In(b.NetnsPath, "busybox", "ping", "-c1", "-W1", $"{a.Endpoints[0].Address}"));
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class BridgeTests
         await using var outside = await NamespaceServer.StartAsync(world.OutsideNs, 80, "outside");
         Assert.Equal("lan0", a.Endpoints[0].InterfaceName);
         NetworkWorld.In(a.NetnsPath, "busybox", "ping", "-c1", "10.77.0.1");
-        Assert.ThrowsAny<Exception>(() => NetworkWorld.In(a.NetnsPath, "busybox", "ping", "-c1", "-W1", b.Endpoints[0].Address.ToString()));
+        Assert.ThrowsAny<Exception>(() => NetworkWorld.In(a.NetnsPath, "busybox", "ping", "-c1", "-W1", $"{b.Endpoints[0].Address}"));
         Assert.Equal($"outside {a.Endpoints[0].Address}", await NamespaceClient.FetchAsync(a.NetnsPath, "198.51.100.2", 80));
 
         await world.Networks.RemoveAllAsync(default);
@@ -93,7 +93,7 @@ public sealed class BridgeTests
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         var request = At("first", "10.77.0.40");
         var sandbox = await world.Networks.AttachAsync(request, default);
-        Assert.Equal("10.77.0.40", sandbox.Endpoints[0].Address.ToString());
+        Assert.Equal("10.77.0.40", sandbox.Endpoints[0].Address!.ToString());
 
         var error = await Assert.ThrowsAsync<NetworkException>(
             () => world.Networks.AttachAsync(request with { Id = "second", Hostname = "second" }, default));
@@ -190,7 +190,7 @@ public sealed class BridgeTests
         await using var world = await NetworkWorld.CreateAsync();
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         var sandboxes = await Task.WhenAll(Enumerable.Range(0, 30).Select(i => world.ContainerAsync($"c{i}", "web")));
-        Assert.Equal(30, sandboxes.Select(sandbox => sandbox.Endpoints[0].Address).Distinct().Count());
+        Assert.Equal(30, sandboxes.Select(sandbox => sandbox.Endpoints[0].Address!).Distinct().Count());
         foreach (var sandbox in sandboxes.Take(3))
             NetworkWorld.In(sandbox.NetnsPath, "busybox", "ping", "-c1", "10.77.0.1");
     }

@@ -86,7 +86,7 @@ public sealed class ConnectionTests
         Assert.StartsWith("address 10.78.0.2 of network back is in use by container db", taken.Message, StringComparison.Ordinal);
         Assert.Equal(links, Links());
         Assert.Equal("10.78.0.3",
-            (await world.Networks.ConnectAsync("a", new EndpointRequest { NetworkId = "back" }, default)).Endpoints[1].Address.ToString());
+            (await world.Networks.ConnectAsync("a", new EndpointRequest { NetworkId = "back" }, default)).Endpoints[1].Address!.ToString());
     }
 
     private static string DefaultRoute(Sandbox sandbox) => NetworkWorld.In(sandbox.NetnsPath, "ip", "route", "show", "default");

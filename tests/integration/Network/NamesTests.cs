@@ -24,7 +24,7 @@ public sealed class NamesTests
         var a = await world.ContainerAsync("a", "web");
         var b = await world.ContainerAsync("b", "web");
         var unrelated = await world.ContainerAsync("c", "other");
-        ImmutableArray<IPAddress> addresses = [a.Endpoints[0].Address, b.Endpoints[0].Address];
+        ImmutableArray<IPAddress> addresses = [a.Endpoints[0].Address!, b.Endpoints[0].Address!];
         await world.Networks.ApplyServicesAsync(
             new ServiceTable { Version = 1, Names = [new("web", "api", addresses), new("web", "tasks.api", addresses)] }, default);
 

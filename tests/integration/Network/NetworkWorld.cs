@@ -157,7 +157,7 @@ internal sealed class NetworkWorld : IAsyncDisposable
             new PublishedPort
             {
                 ServiceId = "svc", ServiceName = "web", Protocol = protocol, Port = port, TargetPort = target,
-                Backends = [.. backends.Select(backend => new Backend(backend.Endpoints[0].Address))],
+                Backends = [.. backends.Select(backend => new Backend(backend.Endpoints[0].Address!))],
             },
         ],
     };

@@ -45,7 +45,7 @@ public sealed class PublishedPortTests
         await using var first = await NamespaceServer.StartAsync(a.NetnsPath, 8000, "a");
         await using var second = await NamespaceServer.StartAsync(b.NetnsPath, 80, "b");
         var table = NetworkWorld.Table(1, 8080, 8000, PortProtocol.Tcp, a);
-        var port = table.Ports[0] with { Backends = table.Ports[0].Backends.Add(new(b.Endpoints[0].Address) { TargetPort = 80 }) };
+        var port = table.Ports[0] with { Backends = table.Ports[0].Backends.Add(new(b.Endpoints[0].Address!) { TargetPort = 80 }) };
         await world.Networks.ApplyServicesAsync(table with { Ports = [port] }, default);
 
         var responses = new HashSet<string>();

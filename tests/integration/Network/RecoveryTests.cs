@@ -43,7 +43,7 @@ public sealed class RecoveryTests
         Assert.Equal("web", Assert.Single(await world.Networks.ListNetworksAsync(default)).Name);
         // A running container's address is not given again; an older table is ignored.
         var next = await world.ContainerAsync("next", "web");
-        Assert.NotEqual(a.Endpoints[0].Address, next.Endpoints[0].Address);
+        Assert.NotEqual(a.Endpoints[0].Address!, next.Endpoints[0].Address!);
         Assert.Equal(7ul, (await world.PublishAsync(6, 8080, 80)).Version);
         Assert.StartsWith("a ", await NamespaceClient.FetchAsync(world.OutsideNs, "198.51.100.1", 8080));
     }

@@ -22,7 +22,7 @@ public sealed class UnresponsiveBackendTests
         var ended = await world.ContainerAsync("ended", "web");
         var client = await world.ContainerAsync("client", "web");
         await using var server = await NamespaceServer.StartAsync(a.NetnsPath, 80, "a");
-        await world.Networks.ApplyServicesAsync(Table(a.Endpoints[0].Address, ended.Endpoints[0].Address), default);
+        await world.Networks.ApplyServicesAsync(Table(a.Endpoints[0].Address!, ended.Endpoints[0].Address!), default);
         using var stop = new CancellationTokenSource();
         var watching = world.Networks.WatchAsync(stop.Token);
         // One at a time, so that a second attempt meets the next backend in turn. Several at once rely on the watch to leave the
@@ -36,7 +36,7 @@ public sealed class UnresponsiveBackendTests
         await stop.CancelAsync();
         await watching;
 
-        await world.Networks.ApplyServicesAsync(Table(ended.Endpoints[0].Address) with { Version = 2 }, default);
+        await world.Networks.ApplyServicesAsync(Table(ended.Endpoints[0].Address!) with { Version = 2 }, default);
         foreach (var (ns, address, port) in new[] { (world.OutsideNs, "198.51.100.1", 8080), (client.NetnsPath, Virtual.ToString(), 80) })
             Assert.Equal(SocketError.ConnectionRefused,
                 (await Assert.ThrowsAsync<SocketException>(() => NamespaceClient.FetchAsync(ns, address, port))).SocketErrorCode);
@@ -56,7 +56,7 @@ public sealed class UnresponsiveBackendTests
             Local = NetworkWorld.HostAddress, Port = 4789, Peers = [NetworkWorld.OutsideAddress], Networks = [new("web", 4097)],
             Endpoints = [new("web", gone, NetworkWorld.OutsideAddress)],
         }, default);
-        await world.Networks.ApplyServicesAsync(Table(a.Endpoints[0].Address, gone), default);
+        await world.Networks.ApplyServicesAsync(Table(a.Endpoints[0].Address!, gone), default);
         using var stop = new CancellationTokenSource();
         var watching = world.Networks.WatchAsync(stop.Token);
         await AssertServesAsync(world, client);
@@ -73,7 +73,7 @@ public sealed class UnresponsiveBackendTests
         await world.NetworkAsync("web", "10.77.0.0/24", "10.77.0.1");
         var a = await world.ContainerAsync("a", "web");
         var client = await world.ContainerAsync("client", "web");
-        await world.Networks.ApplyServicesAsync(Table(a.Endpoints[0].Address), default);
+        await world.Networks.ApplyServicesAsync(Table(a.Endpoints[0].Address!), default);
         using var inside = new HostSockets(a.NetnsPath);
         using var server = await inside.BindAsync(PortProtocol.Tcp, IPAddress.Any, 80);
         foreach (var (from, at, address, port) in new[] { (world.OutsideNs, world.HostNs, NetworkWorld.HostAddress, 8080),

@@ -155,7 +155,7 @@ public sealed class VirtualAddressTests
         Assert.StartsWith("a", await NamespaceClient.FetchAsync(client.NetnsPath, $"{Service}", 80));
 
         await world.Networks.ApplyServicesAsync(
-            new ServiceTable { Version = ++version, Names = [new("web", "api", [a.Endpoints[0].Address])] }, default);
+            new ServiceTable { Version = ++version, Names = [new("web", "api", [a.Endpoints[0].Address!])] }, default);
         Assert.StartsWith("a", await NamespaceClient.FetchAsync(client.NetnsPath, $"{Service}", 80));
         clock.Release();
         await UntilGoneAsync(client);
@@ -183,7 +183,7 @@ public sealed class VirtualAddressTests
     }
 
     private Task LeadAsync(NetworkWorld world, params Sandbox[] backends) =>
-        LeadToAsync(world, [.. backends.Select(backend => backend.Endpoints[0].Address)]);
+        LeadToAsync(world, [.. backends.Select(backend => backend.Endpoints[0].Address!)]);
 
     private async Task LeadToAsync(NetworkWorld world, params IPAddress[] backends) => await world.Networks.ApplyServicesAsync(
         new ServiceTable

@@ -61,7 +61,8 @@ internal sealed class ContainerConnections(
         var hostname = SpecPlan.Hostname(container.Id, container.Config, container.HostConfig, services.Facts);
         await ChangeHostsAsync(
             text => HostsFile.Change(
-                text, hostname, container.Config.Domainname, [.. gone.Select(e => e.Address)], [.. come.Select(e => e.Address)]));
+                text, hostname, container.Config.Domainname,
+                [.. gone.SelectMany(e => e.Addresses)], [.. come.SelectMany(e => e.Addresses)]));
     }
 
     /// <summary>Writes the present addresses of linked containers into the running container's <c>/etc/hosts</c>.</summary>

@@ -151,7 +151,8 @@ internal sealed class ContainerLauncher(
 
         var gateway = sandbox is { Endpoints: [var first, ..] } ? first.Gateway : null;
         File.WriteAllText(directory.File("hosts"), HostsFile.Link(
-            HostsFile.Build(hostname, container.Config.Domainname, [.. sandbox.Endpoints.Select(e => e.Address)], gateway, host.ExtraHosts),
+            HostsFile.Build(
+                hostname, container.Config.Domainname, [.. sandbox.Endpoints.SelectMany(e => e.Addresses)], gateway, host.ExtraHosts),
             LinkPlan.Running(container, find)));
         File.WriteAllText(directory.File("resolv.conf"), sandbox.ResolvConf);
     }

@@ -179,14 +179,14 @@ internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, ILo
         batch.AddRule("between", rule =>
         {
             rule.InputNamePrefix(NftExpressions.Equal, names.Prefix);
-            rule.IsTcpOverIpv4();
+            rule.IsTcpFrame();
             rule.TcpFlags(NftExpressions.Syn);
             rule.RememberDestinationAddress(Asked);
         });
         batch.AddRule("between", rule =>
         {
             rule.InputNamePrefix(NftExpressions.Equal, names.Prefix);
-            rule.IsTcpOverIpv4();
+            rule.IsTcpFrame();
             rule.TcpFlags(NftExpressions.Syn | NftExpressions.Ack);
             rule.ForgetSourceAddress(Asked);
         });

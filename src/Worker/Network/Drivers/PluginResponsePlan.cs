@@ -20,7 +20,7 @@ internal static class PluginResponsePlan
     /// <param name="mac">The MAC that the driver has been given; null: it may choose one.</param>
     internal static EndpointInfo Created(EndpointInfo endpoint, PhysicalAddress? mac, DriverInterface response)
     {
-        if (response.Address.Length > 0 && response.Address.Split('/')[0] != endpoint.Address.ToString())
+        if (response.Address.Length > 0 && response.Address.Split('/')[0] != endpoint.Address?.ToString())
             throw Refused($"the driver wants the address {response.Address}, but the container already has {endpoint.Address}");
         if (response.MacAddress.Length == 0)
             return endpoint with { Mac = mac ?? PhysicalAddress.None };

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Network.State;
@@ -43,7 +42,7 @@ internal static class ResolverPlan
             foreach (var (wanted, endpoint) in file.Request.Endpoints.Zip(file.Sandbox.Endpoints))
             {
                 all.AddRange(wanted.Aliases.Where(alias => !IsListedHostname(file.Request, endpoint.NetworkId, alias))
-                    .Select(alias => (endpoint.NetworkId, alias, ImmutableArray.Create(endpoint.Address))));
+                    .Select(alias => (endpoint.NetworkId, alias, endpoint.Addresses)));
             }
         }
 

@@ -127,9 +127,9 @@ internal sealed class HostSandboxes(
         {
             if (!state.Networks.TryGetValue(endpoint.NetworkId, out var network))
                 continue;
-            state.Networks[endpoint.NetworkId] = network with { Pool = network.Pool.Release(endpoint.Address) };
+            state.Networks[endpoint.NetworkId] = network with { Pool = network.Pool.Release(endpoint.Address!) };
             if (!network.Network.IsOfPlugin)
-                state.FormerOwners[(endpoint.NetworkId, endpoint.Address)] = (id, endpoint.Index);
+                state.FormerOwners[(endpoint.NetworkId, endpoint.Address!)] = (id, endpoint.Index);
         }
     }
 

@@ -33,7 +33,7 @@ internal sealed class SandboxConnections(HostState state, HostKernel kernel, Net
     internal void ReleaseAddress(EndpointInfo endpoint)
     {
         if (state.Networks.TryGetValue(endpoint.NetworkId, out var network))
-            state.Networks[endpoint.NetworkId] = network with { Pool = network.Pool.Return(endpoint.Address) };
+            state.Networks[endpoint.NetworkId] = network with { Pool = network.Pool.Return(endpoint.Address!) };
     }
 
     /// <summary>Makes the interface that <see cref="Choose"/> returned.</summary>
@@ -83,7 +83,7 @@ internal sealed class SandboxConnections(HostState state, HostKernel kernel, Net
         }
 
         if (state.Networks.TryGetValue(networkId, out var network))
-            state.Networks[networkId] = network with { Pool = network.Pool.Release(gone.Address) };
+            state.Networks[networkId] = network with { Pool = network.Pool.Release(gone.Address!) };
         return Store(next);
     }
 

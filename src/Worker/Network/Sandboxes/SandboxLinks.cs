@@ -64,8 +64,8 @@ internal sealed class SandboxLinks(HostState state, HostKernel kernel)
     private void Create(string sandboxId, EndpointInfo endpoint, SandboxNamespace ns)
     {
         var network = state.Networks[endpoint.NetworkId];
-        if (state.FormerOwners.Remove((endpoint.NetworkId, endpoint.Address), out var left) && !state.Sandboxes.ContainsKey(left.Sandbox)
-            && !state.Busy.Contains(left.Sandbox))
+        if (state.FormerOwners.Remove((endpoint.NetworkId, endpoint.Addresses[0]), out var left)
+            && !state.Sandboxes.ContainsKey(left.Sandbox) && !state.Busy.Contains(left.Sandbox))
             kernel.Bridges.Unplug(kernel.Names.Veth(left.Sandbox, left.Interface));
         var link = kernel.Names.Veth(sandboxId, endpoint.Index);
         try
@@ -83,7 +83,7 @@ internal sealed class SandboxLinks(HostState state, HostKernel kernel)
     /// <summary>Sets the addresses of plugged interfaces, and the default route if it leads to the gateway (null: unchanged).</summary>
     internal void Configure(IReadOnlyCollection<EndpointInfo> endpoints, SandboxNamespace ns, IPAddress? gateway) => ns.Configure(
         [
-            .. endpoints.Select(endpoint => new SandboxInterface(endpoint.InterfaceName, endpoint.Address, endpoint.PrefixLength)),
+            .. endpoints.Select(endpoint => new SandboxInterface(endpoint.InterfaceName, endpoint.Address!, endpoint.PrefixLength)),
             .. from endpoint in endpoints from address in endpoint.LinkLocal select new SandboxInterface(
                 endpoint.InterfaceName, address, LinkLocalPrefix),
         ],

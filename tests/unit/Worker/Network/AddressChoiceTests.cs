@@ -17,7 +17,7 @@ public sealed class AddressChoiceTests
         var (pool, endpoint) = Choose(null);
         Assert.Equal(("eth3", "10.1.0.2", 24, "10.1.0.1"),
             (endpoint.InterfaceName, $"{endpoint.Address}", endpoint.PrefixLength, $"{endpoint.Gateway}"));
-        Assert.True(pool.IsUsed(endpoint.Address));
+        Assert.True(pool.IsUsed(endpoint.Address!));
     }
 
     [Fact]
