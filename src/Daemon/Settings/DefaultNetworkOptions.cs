@@ -80,7 +80,7 @@ public sealed record DefaultNetworkOptions
 
     /// <summary>Reads <c>ADDRESS/LENGTH</c> as a subnet with that address as its gateway.</summary>
     private static Subnet? Read(string text) =>
-        Ipv4Subnet.FromHostAddress(text) is { PrefixLength: >= WidestPrefix and <= NarrowestPrefix } subnet
+        IpSubnet.FromHostAddress(text) is { PrefixLength: >= WidestPrefix and <= NarrowestPrefix } subnet
         && AddressText.TryRead(text.Split('/')[0], out var address) && address.AddressFamily == AddressFamily.InterNetwork
             ? new(IPNetwork.Parse(subnet.ToString()), address)
             : null;

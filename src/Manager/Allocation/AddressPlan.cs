@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
@@ -68,15 +69,16 @@ internal static class AddressPlan
 
             if (!state.Networks.TryGetValue(id, out var network))
                 return ([], $"network {config.Target} not found");
-            var (address, problem) = SlotAddressPlan.Choose(state, task, config, network, pools) ?? pools.Next(network);
+            var (address, problem) = SlotAddressPlan.Choose(state, task, config, network, pools)
+                ?? pools.Next(network, AddressFamily.InterNetwork);
             if (address is null)
                 return ([], problem);
-            attachments.Add(new() { NetworkId = id, Addresses = [address], Aliases = config.Aliases });
+            attachments.Add(new() { NetworkId = id, Addresses = [pools.For(network).Format(address.Value)], Aliases = config.Aliases });
         }
 
         // Only a task that got all its addresses takes any.
         foreach (var attachment in attachments.Where(a => a.Addresses.Count > 0))
-            pools.For(state.Networks[attachment.NetworkId]).Take(Ipv4Subnet.ParseHostAddress(attachment.Addresses[0])!.Value);
+            pools.For(state.Networks[attachment.NetworkId]).Take(InetAddress.ParseHost(attachment.Addresses[0])!.Value);
         return (attachments, null);
     }
 }

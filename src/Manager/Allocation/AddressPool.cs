@@ -1,4 +1,4 @@
-using System.Globalization;
+using System.Net.Sockets;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
@@ -12,19 +12,17 @@ namespace Orchestrator.Manager.Allocation;
 /// </summary>
 internal sealed class AddressPool
 {
-    private readonly List<Ipv4Subnet> subnets = [];
     private readonly NumberSet ofTasks;
     private readonly NumberSet ofServices;
     private readonly NumberSet ofSlots;
 
-    /// <summary>The other addresses that are not free: reserved ones, those of manually attached containers, and this plan's.</summary>
-    private readonly HashSet<uint> taken;
+    /// <summary>The other addresses that are in use: those of manually attached containers, and this plan's.</summary>
+    private readonly HashSet<InetAddress> taken;
 
-    /// <summary>The ranges to allocate from, each with the prefix length of its subnet.</summary>
-    private readonly List<(Ipv4Range Range, int PrefixLength)> ranges = [];
+    /// <summary>For each family, the result of the last search; null: every address is used.</summary>
+    private readonly Dictionary<AddressFamily, InetAddress?> found = [];
 
-    /// <summary>The parts of the ranges that are still to be searched, in their order.</summary>
-    private List<Ipv4Range> ahead = [];
+    private AddressAllocator allocator = AddressAllocator.Empty;
 
     private AddressPool(NetworkId network, ClusterState state)
     {
@@ -34,77 +32,59 @@ internal sealed class AddressPool
         taken =
         [
             .. state.Attachments.Values.Where(a => a.Container.NetworkId == network)
-                .Select(a => Ipv4Subnet.ParseHostAddress(a.Given.Address)).OfType<uint>(),
+                .Select(a => InetAddress.ParseHost(a.Given.Address)).OfType<InetAddress>(),
         ];
     }
 
     /// <summary>The subnets that the addresses are in. Empty if the network has none yet.</summary>
-    internal IEnumerable<Ipv4Subnet> Subnets => subnets;
+    internal IEnumerable<IpSubnet> Subnets => allocator.Subnets;
 
     internal static AddressPool Build(Network network, ClusterState state)
     {
         var pool = new AddressPool(network.Id, state);
         foreach (var config in network.Ipam.Config)
             pool.Widen(config);
-        if (state.Tasks.IndexFor(network.Id).Latest is { } latest && Ipv4Range.Next(pool.ahead, latest) is { } next)
-            pool.ahead = [.. Ipv4Range.Rotate(pool.ahead, next)];
+        foreach (var latest in state.Tasks.IndexFor(network.Id).Latest)
+            pool.allocator = pool.allocator.After(latest);
         return pool;
     }
 
     internal void Widen(IpamConfig config)
     {
-        if (Ipv4Subnet.Parse(config.Subnet) is not { } subnet)
+        if (IpSubnet.Parse(config.Subnet) is not { } subnet)
             return;
-        taken.UnionWith([subnet.Address, subnet.Last]);
-        if (Ipv4Subnet.ParseAddress(config.Gateway) is { } gateway)
-            taken.Add(gateway);
-        taken.UnionWith((config.AuxiliaryAddresses?.Values ?? []).Select(Ipv4Subnet.ParseAddress).OfType<uint>());
-        subnets.Add(subnet);
-        var given = Ipv4Subnet.Parse(config.IpRange) ?? subnet;
-        var range = new Ipv4Range(given.Address, given.Last);
-        ranges.Add((range, subnet.PrefixLength));
-        ahead.Add(range);
+        string?[] reserved = [config.Gateway, .. config.AuxiliaryAddresses?.Values ?? []];
+        allocator = allocator.With(subnet, IpSubnet.Parse(config.IpRange), reserved.Select(InetAddress.Parse).OfType<InetAddress>());
+        found.Remove(subnet.Family);
     }
 
-    /// <summary>The next free address in CIDR form; null if the pool is full.</summary>
-    internal string? Peek()
+    /// <summary>The next free address of the family, which is not taken yet; null if every one is used.</summary>
+    internal InetAddress? Peek(AddressFamily family)
     {
-        for (; ahead.Count > 0; ahead.RemoveAt(0))
+        if (found.TryGetValue(family, out var known))
         {
-            if (FindFree(ahead[0]) is not { } free)
-                continue;
-            ahead[0] = ahead[0] with { First = free };
-            var prefixLength = ranges.First(r => r.Range.Contains(free)).PrefixLength;
-            return string.Create(CultureInfo.InvariantCulture, $"{Ipv4Subnet.Format(free)}/{prefixLength}");
+            if (known is not { } last || !taken.Contains(last))
+                return known;
+            allocator = allocator.After(last);
         }
 
-        return null;
+        return found[family] = allocator.FindFree(family, SkipUsed);
     }
 
-    /// <summary>Marks the address that <see cref="Peek"/> returned as taken.</summary>
-    internal void Take() => Take(ahead[0].First);
+    /// <summary>An address of one of the subnets, in CIDR form.</summary>
+    internal string Format(InetAddress address) => allocator.FindSubnet(address)!.Value.Format(address);
 
-    /// <summary>Takes a certain address. False if it is taken already.</summary>
-    internal bool TryTake(uint address) =>
-        !ofTasks.Contains(address) && !ofServices.Contains(address) && !ofSlots.Contains(address) && taken.Add(address);
+    /// <summary>Whether nothing has or reserves the address.</summary>
+    internal bool IsFree(InetAddress address) => IsHeldOnlyBy(address, 0) && !ofSlots.Contains(address.Number);
 
     /// <summary>Marks an address as given out by this plan.</summary>
-    internal void Take(uint address) => taken.Add(address);
+    internal void Take(InetAddress address) => taken.Add(address);
 
-    /// <summary>Whether nothing has the address but reservations and this number of tasks.</summary>
-    internal bool IsHeldOnlyBy(uint address, int tasks) => !ofServices.Contains(address) && !taken.Contains(address)
-        && tasks == (ofTasks.Contains(address) ? 1 + ofTasks.Repeats.GetValueOrDefault(address) : 0);
+    /// <summary>Whether nothing has the address but reservations of slots and this number of tasks.</summary>
+    internal bool IsHeldOnlyBy(InetAddress address, int tasks) =>
+        allocator.IsHost(address) && !allocator.IsReserved(address) && !ofServices.Contains(address.Number) && !taken.Contains(address)
+        && tasks == (ofTasks.Contains(address.Number) ? 1 + ofTasks.Repeats.GetValueOrDefault(address.Number) : 0);
 
-    private uint? FindFree(Ipv4Range range)
-    {
-        for (long at = range.First; at <= range.Last;)
-        {
-            var next = ofSlots.NextFree(ofServices.NextFree(ofTasks.NextFree(at)));
-            if (next == at && !taken.Contains((uint)at))
-                return (uint)at;
-            at = Math.Max(next, at + 1);
-        }
-
-        return null;
-    }
+    private InetAddress SkipUsed(InetAddress address) =>
+        taken.Contains(address) ? address.Plus(1) : new(ofSlots.NextFree(ofServices.NextFree(ofTasks.NextFree(address.Number))));
 }

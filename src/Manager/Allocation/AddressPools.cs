@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
@@ -29,15 +30,17 @@ internal sealed class AddressPools(ClusterState state, DateTimeOffset now)
         return pool;
     }
 
-    /// <summary>Returns the network's next free address in CIDR form, which is not taken yet, or why there is none.</summary>
-    internal (string? Address, string? Problem) Next(Network network)
+    /// <summary>Returns the network's next free address of the family, which is not taken yet, or why it has none.</summary>
+    internal (InetAddress? Address, string? Problem) Next(Network network, AddressFamily family)
     {
         var pool = For(network);
-        if (pool.Peek() is { } address)
+        if (pool.Peek(family) is { } address)
             return (address, null);
         if (full.TryGetValue(network.Id, out var known))
             return (null, known);
-        return Widen(network, pool) is { } problem ? (null, full[network.Id] = $"network {network.Name} {problem}") : (pool.Peek(), null);
+        if (Widen(network, pool) is { } problem)
+            return (null, full[network.Id] = $"network {network.Name} {problem}");
+        return (pool.Peek(family), null);
     }
 
     /// <summary>
@@ -46,7 +49,7 @@ internal sealed class AddressPools(ClusterState state, DateTimeOffset now)
     /// </summary>
     private Network Movable(Network network)
     {
-        var have = network.Ipam.Config.Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>();
+        var have = network.Ipam.Config.Select(c => IpSubnet.Parse(c.Subnet)).OfType<IpSubnet>();
         if (!state.Tasks.IndexFor(network.Id).Held.IsEmpty || have.All(subnet => state.NodeIndex.UsedRanges.FindOverlap(subnet) is null)
             || !ChosenRanges.Are(state.Swarm!, network) || state.Attachments.Values.Any(a => a.Container.NetworkId == network.Id)
             || Free.TakeUnused() is not { } other)

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
@@ -35,25 +36,26 @@ internal static class AttachmentPlan
         var pool = pools.For(network);
         if (container.Address.Length > 0 && pool.Subnets.Any())
             return TakeRequested(state, network, pool, container.Address);
-        var (free, problem) = pools.Next(network);
+        var (free, problem) = pools.Next(network, AddressFamily.InterNetwork);
         if (free is null)
             return Refused(problem!);
-        pool.Take();
-        return new() { Address = free.Split('/')[0] };
+        pool.Take(free.Value);
+        return new() { Address = free.Value.ToString() };
     }
 
     private static AttachedAddress TakeRequested(ClusterState state, Network network, AddressPool pool, string address)
     {
-        if (Ipv4Subnet.ParseAddress(address) is not { } number || !pool.Subnets.Any(s => s.Contains(number)))
+        if (InetAddress.Parse(address) is not { } number || !pool.Subnets.Any(s => s.Contains(number)))
             return Refused($"address {address} is not in {string.Join(" or ", pool.Subnets)}, the subnet of network {network.Name}");
-        return pool.TryTake(number)
-            ? new() { Address = address }
-            : Refused($"address {address} of network {network.Name} is in use by {Holder(state, network, number)}");
+        if (!pool.IsFree(number))
+            return Refused($"address {address} of network {network.Name} is in use by {Holder(state, network, number)}");
+        pool.Take(number);
+        return new() { Address = address };
     }
 
     private static AttachedAddress Refused(string problem) => new() { Problem = problem };
 
     /// <summary>An address that has no holder in the state was given to another container by this plan.</summary>
-    private static string Holder(ClusterState state, Network network, uint address) =>
+    private static string Holder(ClusterState state, Network network, InetAddress address) =>
         AddressHolders.Find(state, network, address).FirstOrDefault()?.Name ?? "another container";
 }

@@ -24,7 +24,7 @@ internal static class NetworkPlan
                 continue;
             IReadOnlyList<IpamConfig> settled =
             [
-                .. given.Select(c => (Config: c, Subnet: Ipv4Subnet.Parse(c.Subnet))).Where(c => c.Subnet is not null)
+                .. given.Select(c => (Config: c, Subnet: IpSubnet.Parse(c.Subnet))).Where(c => c.Subnet is not null)
                     .Select(c => WithGateway(c.Config, c.Subnet!.Value))
                     .Select(c => network.Ingress ? c : ChosenRanges.AskedFor(c)),
             ];
@@ -47,11 +47,11 @@ internal static class NetworkPlan
     }
 
     /// <summary>The range with its gateway, which is the first address that is not reserved unless another was requested.</summary>
-    internal static IpamConfig WithGateway(IpamConfig config, Ipv4Subnet subnet)
+    internal static IpamConfig WithGateway(IpamConfig config, IpSubnet subnet)
     {
-        var reserved = (config.AuxiliaryAddresses?.Values ?? []).ToHashSet(StringComparer.Ordinal);
-        var first = Enumerable.Range(1, reserved.Count + 1).Select(i => Ipv4Subnet.Format(subnet.Address + (uint)i))
-            .First(a => !reserved.Contains(a));
+        var reserved = (config.AuxiliaryAddresses?.Values ?? []).Select(InetAddress.Parse).ToHashSet();
+        var first = Enumerable.Range(1, reserved.Count + 1).Select(i => subnet.Address.Plus((uint)i))
+            .First(a => !reserved.Contains(a)).ToString();
         return config with { Subnet = subnet.ToString(), Gateway = string.IsNullOrEmpty(config.Gateway) ? first : config.Gateway };
     }
 }

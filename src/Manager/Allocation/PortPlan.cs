@@ -68,9 +68,9 @@ internal static class PortPlan
         int Free(string protocol)
         {
             var held = state.ServiceIndex.Endpoints.DynamicPorts.GetValueOrDefault(protocol) ?? NumberSet.Empty;
-            var number = (int)held.NextFree(next.GetValueOrDefault(protocol, First));
+            var number = (int)held.NextFree((uint)next.GetValueOrDefault(protocol, First));
             while (number <= Last && taken.Contains((protocol, number)))
-                number = (int)held.NextFree(number + 1);
+                number = (int)held.NextFree((uint)number + 1);
             next[protocol] = number;
             return number <= Last ? number : 0;
         }

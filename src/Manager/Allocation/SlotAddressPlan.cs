@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
@@ -28,15 +27,14 @@ internal static class SlotAddressPlan
         Wanted(state, service).SequenceEqual(service.SlotAddresses ?? []);
 
     /// <summary>The address that the slot keeps on the network, or why the task cannot have it yet. Null: any free one will do.</summary>
-    internal static (string? Address, string? Problem)? Choose(
+    internal static (InetAddress? Address, string? Problem)? Choose(
         ClusterState state, ServiceTask task, NetworkAttachmentConfig attachment, Network network, AddressPools pools)
     {
         var named = KeptAddresses.Fixed(attachment);
         if ((named ?? FindStable(state, task, network.Id)) is not { } text)
             return null;
         var pool = pools.For(network);
-        if (Ipv4Subnet.ParseHostAddress(text) is not { } address
-            || pool.Subnets.Where(s => s.Contains(address)).ToList() is not [var subnet, ..])
+        if (InetAddress.ParseHost(text) is not { } address || !pool.Subnets.Any(s => s.Contains(address)))
             return named is null ? null : (null, $"address {text} is outside the subnet of network {network.Name}");
         var own = state.Tasks.InSlot(task.ServiceId, SlotId.For(task))
             .RemoveAll(t => t.IsGone || !SharedAddresses.Has(t, network.Id, address));
@@ -46,10 +44,10 @@ internal static class SlotAddressPlan
         if (named is null && inTheWay is { IsLive: true })
             return null;
         if (inTheWay is null && pool.IsHeldOnlyBy(address, own.Length))
-            return (string.Create(CultureInfo.InvariantCulture, $"{Ipv4Subnet.Format(address)}/{subnet.PrefixLength}"), null);
+            return (address, null);
         var holder = AddressHolders.Find(state, network, address)
             .FirstOrDefault(h => h.Task is { } other ? other.Id == inTheWay?.Id || !own.Contains(other) : h.Service is null);
-        return (null, $"address {Ipv4Subnet.Format(address)} of network {network.Name} is in use by {holder?.Name ?? "another task"}");
+        return (null, $"address {address} of network {network.Name} is in use by {holder?.Name ?? "another task"}");
     }
 
     /// <summary>A prepared task is started later, by the rules of its slot. A task on a node that is down is not waited for.</summary>
@@ -99,7 +97,7 @@ internal static class SlotAddressPlan
 
     /// <summary>A network without containers can move to another range.</summary>
     private static bool IsOn(Network network, string address) =>
-        network.Ipam.Config.Any(config => Ipv4Subnet.Parse(config.Subnet) == Ipv4Subnet.FromHostAddress(address));
+        network.Ipam.Config.Any(config => IpSubnet.Parse(config.Subnet) == IpSubnet.FromHostAddress(address));
 
     private static SlotId SlotOf(SlotAddress address) => new(address.Slot, address.NodeId ?? default);
 }

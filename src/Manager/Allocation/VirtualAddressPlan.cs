@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
@@ -35,10 +36,10 @@ internal static class VirtualAddressPlan
         var addresses = service.Endpoint.VirtualIps.Where(v => IsKept(state, service, v)).ToList();
         foreach (var network in Lacking(state, service, addresses))
         {
-            if (pools.Next(network).Address is not { } address)
+            if (pools.Next(network, AddressFamily.InterNetwork).Address is not { } address)
                 continue;
-            pools.For(network).Take();
-            addresses.Add(new() { NetworkId = network.Id, Addr = address });
+            pools.For(network).Take(address);
+            addresses.Add(new() { NetworkId = network.Id, Addr = pools.For(network).Format(address) });
         }
 
         return addresses;
@@ -60,6 +61,6 @@ internal static class VirtualAddressPlan
 
     /// <summary>Whether the network still has the range of the address.</summary>
     private static bool IsOn(ClusterState state, VirtualIp address) => !state.Networks.TryGetValue(address.NetworkId, out var network)
-        || Ipv4Subnet.ParseHostAddress(address.Addr) is not { } number
-        || network.Ipam.Config.Any(c => Ipv4Subnet.Parse(c.Subnet)?.Contains(number) == true);
+        || InetAddress.ParseHost(address.Addr) is not { } number
+        || network.Ipam.Config.Any(c => IpSubnet.Parse(c.Subnet)?.Contains(number) == true);
 }

@@ -120,8 +120,8 @@ internal sealed class NetworkApi(ClusterAccess access, IHostNetworks host)
         return all;
     }
 
-    private static int? PrefixLength(Network network, string address) => network.Ipam.Config.Select(c => Ipv4Subnet.Parse(c.Subnet))
-        .FirstOrDefault(s => Ipv4Subnet.ParseAddress(address) is { } number && s?.Contains(number) == true)?.PrefixLength;
+    private static int? PrefixLength(Network network, string address) => network.Ipam.Config.Select(c => IpSubnet.Parse(c.Subnet))
+        .FirstOrDefault(s => InetAddress.Parse(address) is { } number && s?.Contains(number) == true)?.PrefixLength;
 
     private async Task CreateAsync(ApiRequest request)
     {

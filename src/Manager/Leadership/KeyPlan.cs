@@ -116,7 +116,7 @@ internal static class KeyPlan
     private static bool KeepsConflictingNetwork(ClusterState state, ServiceTask task) =>
         task.NetworksAttachments.Count > 0 && state.Nodes.GetValueOrDefault(task.NodeId) is { Description.UsedRanges.Count: > 0 } node
         && task.NetworksAttachments.SelectMany(a => state.Networks.GetValueOrDefault(a.NetworkId)?.Ipam.Config ?? [])
-            .Any(config => Ipv4Subnet.Parse(config.Subnet) is { } subnet && HostRanges.Against(node, subnet) is not null);
+            .Any(config => IpSubnet.Parse(config.Subnet) is { } subnet && HostRanges.Against(node, subnet) is not null);
 
     private static void AddService(List<WorkKey> keys, ClusterState state, ServiceId id, Service? before, Service? after)
     {

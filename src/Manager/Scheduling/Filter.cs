@@ -57,7 +57,7 @@ internal sealed record Filter(
 
     private static string Subnets(ServiceTask task) =>
         string.Join(
-            ", ", task.NetworksAttachments.SelectMany(a => a.Addresses).Select(Ipv4Subnet.FromHostAddress).OfType<Ipv4Subnet>().Distinct());
+            ", ", task.NetworksAttachments.SelectMany(a => a.Addresses).Select(IpSubnet.FromHostAddress).OfType<IpSubnet>().Distinct());
 
     /// <summary>Names the nodes' sizes. Their free resources change with every task, and each new text is a log entry.</summary>
     private static string Wanted(ServiceTask task, IReadOnlyList<Node> nodes)

@@ -13,14 +13,14 @@ internal sealed class NetworkFit(ClusterState state, Func<ServiceTask, bool> isC
         field ??= [.. state.Attachments.Values.Where(a => a.Given.Address.Length > 0).Select(a => (a.NodeId, a.Container.NetworkId))];
 
     /// <summary>The network's subnets that overlap a range of any host. The list is usually empty.</summary>
-    internal List<Ipv4Subnet> FindContested(Network network) =>
+    internal List<IpSubnet> FindContested(Network network) =>
     [
-        .. network.Ipam.Config.Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>()
+        .. network.Ipam.Config.Select(c => IpSubnet.Parse(c.Subnet)).OfType<IpSubnet>()
             .Where(subnet => state.NodeIndex.UsedRanges.FindOverlap(subnet) is not null),
     ];
 
     /// <summary>A network that a host already has stays there, even if the host gets a route that overlaps it.</summary>
-    internal bool CanHave(Node node, NetworkId network, List<Ipv4Subnet> contested) =>
+    internal bool CanHave(Node node, NetworkId network, List<IpSubnet> contested) =>
         contested.TrueForAll(subnet => HostRanges.Against(node, subnet) is null) || Attached.Contains((node.Id, network))
         || state.Tasks.OnNode(node.Id).Any(task => isCounted(task) && HostRanges.HasRunOn(task, network));
 }

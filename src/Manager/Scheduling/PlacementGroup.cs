@@ -51,7 +51,7 @@ internal readonly struct PlacementGroup : IEquatable<PlacementGroup>
 
     /// <summary>An explanation names the subnets of the task's addresses, and a network can have several.</summary>
     private static bool IsSameSubnet(NetworkAttachment a, NetworkAttachment b) => a.NetworkId == b.NetworkId
-        && AreEqual(a.Addresses, b.Addresses, static (x, y) => Ipv4Subnet.FromHostAddress(x) == Ipv4Subnet.FromHostAddress(y));
+        && AreEqual(a.Addresses, b.Addresses, static (x, y) => IpSubnet.FromHostAddress(x) == IpSubnet.FromHostAddress(y));
 
     private static bool AreEqual<T>(IReadOnlyList<T> a, IReadOnlyList<T> b, Func<T, T, bool> areEqual)
     {

@@ -57,8 +57,8 @@ internal static class PortSpecs
     internal static Parsed<string?> HostAddress(string text)
     {
         var bare = text is ['[', .. var inner, ']'] ? inner : text;
-        if (Ipv4Subnet.ParseAddress(bare) is { } address)
-            return new(address == 0 ? null : Ipv4Subnet.Format(address), null);
+        if (InetAddress.Parse(bare) is { IsV6: false } address)
+            return new(address.IsAny ? null : address.ToString(), null);
         return !bare.Contains(':') || !AddressText.TryRead(bare, out var other)
             ? Parsed<string?>.Not($"'{text}' is not an IP address of the host")
             : other.Equals(IPAddress.IPv6Any) ? new(null, null)

@@ -93,6 +93,6 @@ internal static class NetworkSteps
                 $"ingress network {ingress.Name} cannot be removed because service {service.Spec.Name} depends on it");
     }
 
-    private static IEnumerable<Ipv4Subnet> Subnets(Ipam? ipam) =>
-        (ipam?.Config ?? []).Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>();
+    private static IEnumerable<IpSubnet> Subnets(Ipam? ipam) =>
+        (ipam?.Config ?? []).Select(c => IpSubnet.Parse(c.Subnet)).OfType<IpSubnet>();
 }

@@ -76,11 +76,11 @@ internal static class FixedAddressAdmission
     private static string? OfAddress(
         ClusterState state, ServiceId service, Network network, string text, HashSet<(ServiceId, NetworkId)> removed)
     {
-        if (Ipv4Subnet.ParseAddress(text) is not { } address)
+        if (InetAddress.Parse(text) is not { IsV6: false } address)
             return "it is not an IPv4 address";
         if (!state.Networks.ContainsKey(network.Id))
             return "each host gives out the addresses of that network itself";
-        var subnets = network.Ipam.Config.Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>().ToList();
+        var subnets = network.Ipam.Config.Select(c => IpSubnet.Parse(c.Subnet)).OfType<IpSubnet>().ToList();
         if (!subnets.Exists(subnet => subnet.Contains(address)))
         {
             return subnets.Count == 0

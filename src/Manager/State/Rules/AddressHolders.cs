@@ -23,7 +23,7 @@ internal sealed record AddressHolder(string Name)
 /// </summary>
 internal static class AddressHolders
 {
-    internal static IEnumerable<AddressHolder> Find(ClusterState state, Network network, uint address)
+    internal static IEnumerable<AddressHolder> Find(ClusterState state, Network network, InetAddress address)
     {
         if (network.Ipam.Config.Any(config => IsOfNetwork(config, address)))
             yield return new("the network itself");
@@ -37,7 +37,7 @@ internal static class AddressHolders
         }
 
         var users = state.Tasks.ByService.Where(s => s.Value.ByNetwork.ContainsKey(network.Id)).Select(s => s.Key);
-        foreach (var task in state.Tasks.IndexFor(network.Id).Held.Contains(address) ? users.SelectMany(state.Tasks.OfService) : [])
+        foreach (var task in state.Tasks.IndexFor(network.Id).Held.Contains(address.Number) ? users.SelectMany(state.Tasks.OfService) : [])
         {
             if (!task.IsGone && SharedAddresses.Has(task, network.Id, address))
                 yield return new($"task {task.Name ?? task.Id.Value}") { Service = task.ServiceId, Task = task, IsLeaving = !task.IsLive };
@@ -49,15 +49,15 @@ internal static class AddressHolders
                 yield return new($"a slot of service {service.Spec.Name}") { Service = service.Id };
         }
 
-        bool IsIt(string text) => Ipv4Subnet.ParseHostAddress(text) == address;
+        bool IsIt(string text) => InetAddress.ParseHost(text) == address;
 
         IEnumerable<Service> ServicesIfIn(BTreeMap<NetworkId, NumberSet> addresses) =>
-            addresses.GetValueOrDefault(network.Id)?.Contains(address) == true ? state.Services.Values : [];
+            addresses.GetValueOrDefault(network.Id)?.Contains(address.Number) == true ? state.Services.Values : [];
     }
 
     /// <summary>A subnet that names no gateway yet gets its first host address for that.</summary>
-    private static bool IsOfNetwork(IpamConfig config, uint address) => Ipv4Subnet.Parse(config.Subnet) is { } subnet
-        && (address == subnet.Address || address == subnet.Last
-            || address == (Ipv4Subnet.ParseAddress(config.Gateway) ?? (subnet.Address + 1))
-            || (config.AuxiliaryAddresses?.Values ?? []).Any(text => Ipv4Subnet.ParseAddress(text) == address));
+    private static bool IsOfNetwork(IpamConfig config, InetAddress address) => IpSubnet.Parse(config.Subnet) is { } subnet
+        && ((subnet.Contains(address) && !subnet.IsHost(address))
+            || address == (InetAddress.Parse(config.Gateway) ?? subnet.Address.Plus(1))
+            || (config.AuxiliaryAddresses?.Values ?? []).Any(text => InetAddress.Parse(text) == address));
 }

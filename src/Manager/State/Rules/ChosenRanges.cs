@@ -20,16 +20,16 @@ internal static class ChosenRanges
     private const string NextPool = "172.16.0.0/12";
 
     /// <summary>The pools that ranges are chosen from, in this order.</summary>
-    internal static IReadOnlyList<Ipv4Subnet> Pools(Swarm swarm) =>
-        [.. (swarm.DefaultAddrPool is [] or [DefaultPool] ? [DefaultPool, NextPool] : swarm.DefaultAddrPool).Select(Ipv4Subnet.Parse)
-            .OfType<Ipv4Subnet>()];
+    internal static IReadOnlyList<IpSubnet> Pools(Swarm swarm) =>
+        [.. (swarm.DefaultAddrPool is [] or [DefaultPool] ? [DefaultPool, NextPool] : swarm.DefaultAddrPool).Select(IpSubnet.Parse)
+            .OfType<IpSubnet>()];
 
     /// <summary>Marks a subnet as one that a user asked for.</summary>
     internal static IpamConfig AskedFor(IpamConfig config) =>
         config with { IpRange = string.IsNullOrEmpty(config.IpRange) ? config.Subnet : config.IpRange };
 
     internal static bool Are(Swarm swarm, Network network) => network.Ingress
-        || (network.Ipam.Config is [var first, ..] && string.IsNullOrEmpty(first.IpRange) && Ipv4Subnet.Parse(first.Subnet) is { } subnet
+        || (network.Ipam.Config is [var first, ..] && string.IsNullOrEmpty(first.IpRange) && IpSubnet.Parse(first.Subnet) is { } subnet
             && subnet.PrefixLength == (int)swarm.SubnetSize && Pools(swarm).Any(pool => pool.Contains(subnet)));
 
     /// <summary>The network as the API shows it: without the marks.</summary>

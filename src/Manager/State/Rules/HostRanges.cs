@@ -9,8 +9,8 @@ internal static class HostRanges
     private const int MaxNamed = 3;
 
     /// <summary>The host's own range that overlaps the subnet; null if the host has reported none.</summary>
-    internal static UsedRange? Against(Node node, Ipv4Subnet subnet) =>
-        node.Description?.UsedRanges.FirstOrDefault(used => Ipv4Subnet.Parse(used.Subnet)?.Overlaps(subnet) == true);
+    internal static UsedRange? Against(Node node, IpSubnet subnet) =>
+        node.Description?.UsedRanges.FirstOrDefault(used => IpSubnet.Parse(used.Subnet)?.Overlaps(subnet) == true);
 
     /// <summary>Whether the task has run on the network, which shows that its host has the network.</summary>
     internal static bool HasRunOn(ServiceTask task, NetworkId network) =>
@@ -22,7 +22,7 @@ internal static class HostRanges
     internal static string? DescribeConflicts(ClusterState state, Node node)
     {
         var conflicts = state.Networks.Values.OrderByDescending(n => n.Ingress).ThenBy(n => n.Name, StringComparer.Ordinal)
-            .Select(n => (Network: n, Used: n.Ipam.Config.Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>()
+            .Select(n => (Network: n, Used: n.Ipam.Config.Select(c => IpSubnet.Parse(c.Subnet)).OfType<IpSubnet>()
                 .Select(subnet => Against(node, subnet)).FirstOrDefault(used => used is not null)))
             .Where(found => found.Used is not null && !state.Tasks.OnNode(node.Id).Any(task => HasRunOn(task, found.Network.Id)))
             .Select(found => $"network {found.Network.Name} ({string.Join(", ", found.Network.Ipam.Config.Select(c => c.Subnet))}) cannot be used on this node, because it overlaps {found.Used!.By}: "
@@ -48,12 +48,12 @@ internal static class HostRanges
     /// <summary>
     /// The requested subnets that overlap hosts' own ranges. A network that exists already is not checked, because hosts keep it.
     /// </summary>
-    private static IEnumerable<(Ipv4Subnet Subnet, string Reasons, int Others)> Asked(ClusterState state, NetworkCreateRequest wanted)
+    private static IEnumerable<(IpSubnet Subnet, string Reasons, int Others)> Asked(ClusterState state, NetworkCreateRequest wanted)
     {
         if (state.Networks.Values.Any(n => n.Name == wanted.Name))
             yield break;
         var nodes = state.Nodes.Values.Where(n => n.Status.State != NodeState.Down).ToList();
-        foreach (var subnet in (wanted.Ipam?.Config ?? []).Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>())
+        foreach (var subnet in (wanted.Ipam?.Config ?? []).Select(c => IpSubnet.Parse(c.Subnet)).OfType<IpSubnet>())
         {
             var against = nodes.Select(n => (n.Description?.Hostname, Used: Against(n, subnet))).Where(a => a.Used is not null).ToList();
             if (against.Count == 0)

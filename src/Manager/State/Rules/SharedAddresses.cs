@@ -10,8 +10,8 @@ namespace Orchestrator.Manager.State.Rules;
 /// </summary>
 internal static class SharedAddresses
 {
-    internal static bool Has(ServiceTask task, NetworkId network, uint address) =>
-        task.NetworksAttachments.Any(a => a.NetworkId == network && a.Addresses.Any(text => Ipv4Subnet.ParseHostAddress(text) == address));
+    internal static bool Has(ServiceTask task, NetworkId network, InetAddress address) =>
+        task.NetworksAttachments.Any(a => a.NetworkId == network && a.Addresses.Any(text => InetAddress.ParseHost(text) == address));
 
     /// <summary>The other tasks of the slot that have one of this task's addresses.</summary>
     internal static IEnumerable<ServiceTask> Others(ClusterState state, ServiceTask task)

@@ -49,9 +49,9 @@ internal sealed record NodeIndex(BTreeMap<NodeId, Node> Managers, BTreeMap<NodeI
         };
     }
 
-    private static IEnumerable<Ipv4Subnet> Used(Node? node) =>
-        (node?.Description?.UsedRanges ?? []).Select(r => Ipv4Subnet.Parse(r?.Subnet)).OfType<Ipv4Subnet>().Concat(Around(node, 32));
+    private static IEnumerable<IpSubnet> Used(Node? node) =>
+        (node?.Description?.UsedRanges ?? []).Select(r => IpSubnet.Parse(r?.Subnet)).OfType<IpSubnet>().Concat(Around(node, 0));
 
-    private static IEnumerable<Ipv4Subnet> Around(Node? node, int prefixLength) => new[] { node?.Status.Addr, node?.DataPathAddr }
-        .Select(Ipv4Subnet.ParseAddress).OfType<uint>().Select(address => Ipv4Subnet.Around(address, prefixLength));
+    private static IEnumerable<IpSubnet> Around(Node? node, int hostBits) => new[] { node?.Status.Addr, node?.DataPathAddr }
+        .Select(InetAddress.Parse).OfType<InetAddress>().Select(address => IpSubnet.Around(address, address.Bits - hostBits));
 }

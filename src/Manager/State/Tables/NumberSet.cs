@@ -8,9 +8,9 @@ namespace Orchestrator.Manager.State.Tables;
 /// </summary>
 /// <param name="Runs">The first number of each run, by its last. No two runs touch.</param>
 /// <param name="Repeats">For each number that was added more than once: how many more times.</param>
-internal sealed record NumberSet(BTreeMap<uint, uint> Runs, BTreeMap<uint, int> Repeats)
+internal sealed record NumberSet(BTreeMap<UInt128, UInt128> Runs, BTreeMap<UInt128, int> Repeats)
 {
-    internal static NumberSet Empty { get; } = new(BTreeMap<uint, uint>.Empty, BTreeMap<uint, int>.Empty);
+    internal static NumberSet Empty { get; } = new(BTreeMap<UInt128, UInt128>.Empty, BTreeMap<UInt128, int>.Empty);
 
     internal bool IsEmpty => Runs.Count == 0;
 
@@ -20,13 +20,13 @@ internal sealed record NumberSet(BTreeMap<uint, uint> Runs, BTreeMap<uint, int> 
 
     public override int GetHashCode() => HashCode.Combine(Runs.Count, Repeats.Count);
 
-    internal bool Contains(uint number) => FindRun(number) is not null;
+    internal bool Contains(UInt128 number) => FindRun(number) is not null;
 
-    /// <summary>The lowest number from this one on that is not in the set. It may be above the highest <see cref="uint"/>.</summary>
-    internal long NextFree(long from) => from <= uint.MaxValue && FindRun((uint)from) is { } run ? run.Last + 1L : from;
+    /// <summary>The lowest number from this one on that is not in the set. After the highest number comes 0.</summary>
+    internal UInt128 NextFree(UInt128 from) => FindRun(from) is { } run ? run.Last + 1 : from;
 
     /// <param name="sign">1 to add the number, -1 to take it out.</param>
-    internal NumberSet With(uint number, int sign, EditBatch? batch = null)
+    internal NumberSet With(UInt128 number, int sign, EditBatch? batch = null)
     {
         if (FindRun(number) is not { } run)
         {
@@ -40,12 +40,12 @@ internal sealed record NumberSet(BTreeMap<uint, uint> Runs, BTreeMap<uint, int> 
         return this with { Runs = number > run.First ? runs.SetItem(number - 1, run.First, batch) : runs };
     }
 
-    private (uint First, uint Last)? FindRun(uint number) =>
+    private (UInt128 First, UInt128 Last)? FindRun(UInt128 number) =>
         Runs.TryGetCeiling(number, out var run) && run.Value <= number ? (run.Value, run.Key) : null;
 
-    private BTreeMap<uint, uint> Insert(uint number, EditBatch? batch)
+    private BTreeMap<UInt128, UInt128> Insert(UInt128 number, EditBatch? batch)
     {
-        var last = number < uint.MaxValue && FindRun(number + 1) is { } above ? above.Last : number;
+        var last = number < UInt128.MaxValue && FindRun(number + 1) is { } above ? above.Last : number;
         return number > 0 && Runs.TryGetValue(number - 1, out var first)
             ? Runs.Remove(number - 1, batch).SetItem(last, first, batch)
             : Runs.SetItem(last, number, batch);

@@ -38,10 +38,10 @@ internal sealed record ServiceEndpoints
     }
 
     /// <summary>The service's part of <see cref="Reserved"/>.</summary>
-    internal static IEnumerable<(NetworkId Network, uint Address)> ReservedBy(Service service) => service.PendingDelete ? [] :
+    internal static IEnumerable<(NetworkId Network, InetAddress Address)> ReservedBy(Service service) => service.PendingDelete ? [] :
         from entry in (service.SlotAddresses ?? []).Select(a => (Network: a.NetworkId, Text: (string?)a.Addr))
             .Concat(service.Spec.TaskTemplate.Networks.Select(n => (Network: new NetworkId(n.Target), Text: KeptAddresses.Fixed(n))))
-        let address = Ipv4Subnet.ParseHostAddress(entry.Text)
+        let address = InetAddress.ParseHost(entry.Text)
         where address is not null
         select (entry.Network, address.Value);
 
@@ -65,7 +65,7 @@ internal sealed record ServiceEndpoints
     /// <summary>Whether the allocator has no number to choose for the port.</summary>
     internal static bool IsSettled(PortConfig port) => port.PublishedPort != 0 || port.IsChosenByNode;
 
-    private static BTreeMap<TKey, NumberSet> Count<TKey>(BTreeMap<TKey, NumberSet> sets, TKey key, uint number, int sign)
+    private static BTreeMap<TKey, NumberSet> Count<TKey>(BTreeMap<TKey, NumberSet> sets, TKey key, UInt128 number, int sign)
         where TKey : IComparable<TKey>
     {
         var set = (sets.GetValueOrDefault(key) ?? NumberSet.Empty).With(number, sign);
@@ -79,8 +79,8 @@ internal sealed record ServiceEndpoints
         var (addresses, ports) = (VirtualAddresses, DynamicPorts);
         foreach (var given in service.Endpoint.VirtualIps)
         {
-            if (Ipv4Subnet.ParseHostAddress(given.Addr) is { } address)
-                addresses = Count(addresses, given.NetworkId, address, sign);
+            if (InetAddress.ParseHost(given.Addr) is { } address)
+                addresses = Count(addresses, given.NetworkId, address.Number, sign);
         }
 
         foreach (var port in service.PendingDelete ? [] : service.Endpoint.Ports.Concat(service.Spec.EndpointSpec?.Ports ?? []))
@@ -89,7 +89,7 @@ internal sealed record ServiceEndpoints
                 ports = Count(ports, port.Protocol, (uint)port.PublishedPort, sign);
         }
 
-        var reserved = ReservedBy(service).Aggregate(Reserved, (sets, entry) => Count(sets, entry.Network, entry.Address, sign));
+        var reserved = ReservedBy(service).Aggregate(Reserved, (sets, entry) => Count(sets, entry.Network, entry.Address.Number, sign));
         return this with { VirtualAddresses = addresses, DynamicPorts = ports, Reserved = reserved };
     }
 }

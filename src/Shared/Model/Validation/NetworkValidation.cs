@@ -54,7 +54,7 @@ public static class NetworkValidation
         found.When(ipam.Driver is not ("" or "default"), "IPAM.Driver", $"a network of the cluster cannot have the address driver '{ipam.Driver}': the managers assign its addresses, so leave the driver out");
         found.When(ipam.Config.Count > 1 && ipam.Config.Any(c => string.IsNullOrEmpty(c.Subnet)), "IPAM.Config",
             "each of several address ranges needs its subnet");
-        var subnets = ipam.Config.Select(c => Ipv4Subnet.Parse(c.Subnet)).OfType<Ipv4Subnet>().ToList();
+        var subnets = ipam.Config.Select(c => IpSubnet.Parse(c.Subnet)).OfType<IpSubnet>().ToList();
         for (var i = 1; i < subnets.Count; i++)
             found.When(subnets[..i].Exists(subnets[i].Overlaps), "IPAM.Config",
                 $"subnet {subnets[i]} overlaps another subnet of this network");
@@ -68,7 +68,7 @@ public static class NetworkValidation
                 continue;
             }
 
-            if (Ipv4Subnet.Parse(config.Subnet) is not { PrefixLength: >= 8 and <= 29 } subnet)
+            if (IpSubnet.Parse(config.Subnet) is not { IsV6: false, PrefixLength: >= 8 and <= 29 } subnet)
             {
                 found.Add("IPAM.Config.Subnet", $"subnet '{config.Subnet}' is not an IPv4 network such as 10.1.2.0/24, between /8 and /29");
                 continue;
@@ -76,13 +76,13 @@ public static class NetworkValidation
 
             if (!string.IsNullOrEmpty(config.Gateway))
             {
-                var usable = Ipv4Subnet.ParseAddress(config.Gateway) is { } gateway && gateway > subnet.Address && gateway < subnet.Last;
+                var usable = InetAddress.Parse(config.Gateway) is { } gateway && subnet.IsHost(gateway);
                 found.When(!usable, "IPAM.Config.Gateway", $"gateway '{config.Gateway}' is not a host address in subnet {subnet}");
             }
 
             foreach (var (name, address) in config.AuxiliaryAddresses ?? new Dictionary<string, string>())
             {
-                var inside = Ipv4Subnet.ParseAddress(address) is { } number && subnet.Contains(number);
+                var inside = InetAddress.Parse(address) is { } number && subnet.Contains(number);
                 found.When(!inside, "IPAM.Config.AuxiliaryAddresses", $"auxiliary address '{name}={address}' is not in subnet {subnet}");
                 found.When(inside && address == config.Gateway, "IPAM.Config.AuxiliaryAddresses",
                     $"auxiliary address '{name}={address}' is the gateway");
@@ -90,7 +90,7 @@ public static class NetworkValidation
 
             if (!string.IsNullOrEmpty(config.IpRange))
             {
-                var inside = Ipv4Subnet.Parse(config.IpRange) is { } range && subnet.Contains(range);
+                var inside = IpSubnet.Parse(config.IpRange) is { } range && subnet.Contains(range);
                 found.When(!inside, "IPAM.Config.IPRange", $"range '{config.IpRange}' is not a part of subnet {subnet}");
             }
         }

@@ -204,7 +204,7 @@ public static class ServiceSpecValidation
             found.When(port.PublishMode is not ("ingress" or "host"), where,
                 $"publish mode '{port.PublishMode}' is unknown: use ingress or host");
             found.When(
-                !string.IsNullOrEmpty(port.HostIp) && Ipv4Subnet.ParseAddress(port.HostIp) is null, where,
+                !string.IsNullOrEmpty(port.HostIp) && InetAddress.Parse(port.HostIp) is not { IsV6: false }, where,
                 $"'{port.HostIp}' is not an IPv4 address, so port {name} cannot be published on it");
             found.When(port.TargetPort is < 1 or > 65535, where, $"target port {port.TargetPort} is outside 1-65535");
             found.When(port.PublishedPort is < 0 or > 65535, where, $"published port {port.PublishedPort} is outside 0-65535");

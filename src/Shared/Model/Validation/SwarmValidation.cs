@@ -9,10 +9,10 @@ public static class SwarmValidation
     {
         var found = new ProblemCollector();
         found.When(swarm.SubnetSize is < 8 or > 29, "SubnetSize", $"subnet size {swarm.SubnetSize} is outside of 8 to 29");
-        var pools = new List<Ipv4Subnet>();
+        var pools = new List<IpSubnet>();
         foreach (var text in swarm.DefaultAddrPool)
         {
-            if (Ipv4Subnet.Parse(text) is not { } pool)
+            if (IpSubnet.Parse(text) is not { IsV6: false } pool)
             {
                 found.Add("DefaultAddrPool", $"address pool '{text}' is not an IPv4 network such as 10.0.0.0/8");
                 continue;

@@ -32,7 +32,7 @@ public sealed class RangeTests
         scene.Settle();
         Assert.Equal(["10.0.1.0/24", "10.0.4.0/23", "10.0.8.0/22"], Subnets(front));
         Assert.All(scene.State.Networks[front].Ipam.Config,
-            c => Assert.Equal(Ipv4Subnet.Parse(c.Subnet)!.Value.Address + 1, Ipv4Subnet.ParseAddress(c.Gateway)));
+            c => Assert.Equal(IpSubnet.Parse(c.Subnet)!.Value.Address.Plus(1), InetAddress.Parse(c.Gateway)));
         Assert.All(scene.Tasks, t => Assert.Equal(TaskState.Assigned, t.Status.State));
         Assert.Equal(1000, scene.Tasks.Select(t => t.NetworksAttachments.Single().Addresses.Single()).Distinct().Count());
     }
@@ -253,7 +253,7 @@ public sealed class RangeTests
                 story.Settle();
             }
 
-            var ranges = story.State.Networks.Values.SelectMany(n => n.Ipam.Config).Select(c => Ipv4Subnet.Parse(c.Subnet)!.Value).ToList();
+            var ranges = story.State.Networks.Values.SelectMany(n => n.Ipam.Config).Select(c => IpSubnet.Parse(c.Subnet)!.Value).ToList();
             var held = story.Tasks.Where(t => !t.IsGone).SelectMany(t => t.NetworksAttachments)
                 .Select(a => a.Addresses[0])
                 .Concat(services.SelectMany(s => story.State.Services[s].Endpoint.VirtualIps).Select(v => v.Addr)).ToList();

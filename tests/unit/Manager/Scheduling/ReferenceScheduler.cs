@@ -56,7 +56,7 @@ internal sealed class ReferenceScheduler(ClusterState state, IEnumerable<Service
             !others.SelectMany(t => t.HostPorts).Any(port => task.HostPorts.Any(port.ConflictsWith)),
             networks.TrueForAll(n => n.Ipam.Config.Count < 2 || ClusterCapabilities.MultipleRanges.IsSupportedBy(node)),
             networks.TrueForAll(n => EncryptedNetworks.CanHave(state, node, n)),
-            networks.TrueForAll(n => n.Ipam.Config.All(c => HostRanges.Against(node, Ipv4Subnet.Parse(c.Subnet)!.Value) is null)
+            networks.TrueForAll(n => n.Ipam.Config.All(c => HostRanges.Against(node, IpSubnet.Parse(c.Subnet)!.Value) is null)
                 || onNode[node.Id].Exists(t => t.RunningSince is not null && t.NetworksAttachments.Any(a => a.NetworkId == n.Id))),
             task.Spec.Placement?.MaxReplicas is not ({ } max and > 0) || (ulong)Live(node, task.ServiceId) < max,
         ];

@@ -25,7 +25,7 @@ public sealed class AddressSetTests
 
             var (members, from) = (list.Select(n => (long)n).ToHashSet(), lowest + (uint)random.Below(300));
             Assert.Equal(members.Contains(from), set.Contains(from));
-            Assert.Equal(Enumerable.Range(0, 301).Select(i => (long)from + i).First(n => !members.Contains(n)), set.NextFree(from));
+            Assert.Equal(Enumerable.Range(0, 301).Select(i => (long)from + i).First(n => !members.Contains(n)), (long)set.NextFree(from));
             Assert.Equal(members.Count(n => !members.Contains(n + 1)), set.Runs.Count);
         }
     }
@@ -42,7 +42,7 @@ public sealed class AddressSetTests
     [Fact]
     public void A_set_of_subnets_finds_an_overlap_exactly_if_there_is_one()
     {
-        var (random, set, list) = (new SeededRandom(1), SubnetSet.Empty, new List<Ipv4Subnet>());
+        var (random, set, list) = (new SeededRandom(1), SubnetSet.Empty, new List<IpSubnet>());
         for (var step = 0; step < 3_000; step++)
         {
             list.Add(Next());
@@ -58,6 +58,7 @@ public sealed class AddressSetTests
                 Assert.Empty(overlapping);
         }
 
-        Ipv4Subnet Next() => Ipv4Subnet.Around((uint)random.Below(1 << 14), random.Below(200) == 0 ? 0 : (22 + random.Below(11)));
+        IpSubnet Next() =>
+            IpSubnet.Around(InetAddress.FromV4((uint)random.Below(1 << 14)), random.Below(200) == 0 ? 0 : (22 + random.Below(11)));
     }
 }

@@ -120,9 +120,9 @@ internal static class ImportPlan
         var taken = target.Networks.SelectMany(n => n.Ipam.Config, (n, config) => (config.Subnet, By: $"network {n.Name}"))
             .Concat(target.Nodes.SelectMany(
                 n => n.Description?.UsedRanges ?? [], (n, used) => ((string?)used.Subnet, $"node {HostMatchPlan.NameOf(n)}")));
-        foreach (var subnet in (network.Ipam?.Config ?? []).Select(config => Ipv4Subnet.Parse(config.Subnet)).OfType<Ipv4Subnet>())
+        foreach (var subnet in (network.Ipam?.Config ?? []).Select(config => IpSubnet.Parse(config.Subnet)).OfType<IpSubnet>())
         {
-            if (taken.FirstOrDefault(other => Ipv4Subnet.Parse(other.Item1)?.Overlaps(subnet) == true).Item2 is not { } user)
+            if (taken.FirstOrDefault(other => IpSubnet.Parse(other.Item1)?.Overlaps(subnet) == true).Item2 is not { } user)
                 continue;
             findings.Differences.Add(
                 $"network {network.Name} gets other addresses, because {user} uses {subnet}: your file must not name that subnet");

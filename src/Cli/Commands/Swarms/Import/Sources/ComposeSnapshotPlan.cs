@@ -177,7 +177,7 @@ internal static class ComposeSnapshotPlan
     };
 
     /// <summary>Docker does not record whether it has chosen a subnet. Those of its default pools count as chosen.</summary>
-    private static bool IsRequested(IpamConfig config) => Ipv4Subnet.Parse(config.Subnet) is { } subnet
-        && !(subnet.PrefixLength == 16 && Ipv4Subnet.Parse("172.16.0.0/12")!.Value.Contains(subnet))
-        && !(subnet.PrefixLength == 20 && Ipv4Subnet.Parse("192.168.0.0/16")!.Value.Contains(subnet));
+    private static bool IsRequested(IpamConfig config) => IpSubnet.Parse(config.Subnet) is { IsV6: false } subnet
+        && !(subnet.PrefixLength == 16 && IpSubnet.Parse("172.16.0.0/12")!.Value.Contains(subnet))
+        && !(subnet.PrefixLength == 20 && IpSubnet.Parse("192.168.0.0/16")!.Value.Contains(subnet));
 }
