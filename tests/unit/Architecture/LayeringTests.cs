@@ -152,6 +152,7 @@ public sealed class LayeringTests
     private static bool CanAct(string name) =>
         !name.StartsWith("System.IO.Path", StringComparison.Ordinal) && !name.StartsWith("System.IO.IOException", StringComparison.Ordinal)
         && !name.StartsWith("System.IO.InvalidDataException", StringComparison.Ordinal)
+        && !name.StartsWith("System.Net.Sockets.AddressFamily", StringComparison.Ordinal)
         && !name.StartsWith("System.Threading.Interlocked", StringComparison.Ordinal);
 
     private static void Knows(ImmutableArray<Mention> mentions, string project, string module, string[] known)
