@@ -1,4 +1,6 @@
+using System.Net;
 using System.Net.NetworkInformation;
+using System.Net.Sockets;
 using Microsoft.Win32.SafeHandles;
 
 namespace Orchestrator.Linux.Netlink;
@@ -31,6 +33,7 @@ public static class LinkMessages
     private const ushort VxlanLocal = 4;
     private const ushort VxlanLearning = 7;
     private const ushort VxlanPort = 15;
+    private const ushort VxlanLocal6 = 17;
     private const ushort IflaExtMask = 29;
     private const uint SkipStatistics = 8;
 
@@ -83,10 +86,26 @@ public static class LinkMessages
             using (batch.Open(InfoData))
             {
                 batch.Attribute(VxlanId, link.Vni);
-                batch.Attribute(VxlanLocal, link.Local);
+                VxlanSource(batch, link.Local);
                 batch.Attribute8(VxlanLearning, 0);
                 batch.Attribute(VxlanPort, [(byte)(link.Port >> 8), (byte)link.Port]);
             }
+        }
+
+        batch.End();
+    }
+
+    /// <summary>Changes <see cref="StaticVxlan.Local"/> within its family. The endpoint keeps its entries and stays up.</summary>
+    public static void SetVxlanSource(this NetlinkBatch batch, string name, IPAddress source)
+    {
+        batch.Begin($"set the source of {name} to {source}", NewLink, NetlinkFlags.Request);
+        Header(batch, 0, 0, 0);
+        batch.Attribute(IflaName, name);
+        using (batch.Open(IflaLinkInfo))
+        {
+            batch.Attribute(InfoKind, "vxlan");
+            using (batch.Open(InfoData))
+                VxlanSource(batch, source);
         }
 
         batch.End();
@@ -268,6 +287,9 @@ public static class LinkMessages
         batch.Attribute(IflaName, name);
         batch.End();
     }
+
+    private static void VxlanSource(NetlinkBatch batch, IPAddress source) =>
+        batch.Attribute(source.AddressFamily == AddressFamily.InterNetwork ? VxlanLocal : VxlanLocal6, source);
 
     // struct ifinfomsg
     private static void Header(NetlinkBatch batch, int index, uint flags, uint change)

@@ -90,5 +90,6 @@ public static class LinkParser
     private static VxlanInfo Vxlan(ReadOnlySpan<byte> data) => new(
         (uint)NetlinkReader.Number(NetlinkReader.Find(data, 1)),
         NetlinkReader.Find(data, 15) is [var high, var low] ? (ushort)((high << 8) | low) : (ushort)0,
-        NetlinkReader.Ipv4(NetlinkReader.Find(data, 4)), NetlinkReader.Find(data, 7) is [not 0]);
+        NetlinkReader.Find(data, 17) is { Length: 16 } local ? new IPAddress(local) : NetlinkReader.Ipv4(NetlinkReader.Find(data, 4)),
+        NetlinkReader.Find(data, 7) is [not 0]);
 }

@@ -9,5 +9,5 @@ public sealed record VethPair(string Name, int Bridge, string PeerName, Physical
 
 /// <summary>A VXLAN endpoint that learns no addresses.</summary>
 /// <param name="Vni">The VXLAN network identifier.</param>
-/// <param name="Local">The source address of its packets.</param>
+/// <param name="Local">The source address of its packets, and the family of its peers. If unspecified, the route chooses.</param>
 public sealed record StaticVxlan(string Name, uint Vni, ushort Port, IPAddress Local, PhysicalAddress Mac, int Mtu);

@@ -124,7 +124,7 @@ internal sealed class MessageSplitter
             table.VirtualAddresses, v => Bytes(v.Backends), some => send(new() { Version = table.Version, VirtualAddresses = some })),
     };
 
-    /// <summary>No endpoint is both removed and added, so their order does not matter.</summary>
+    /// <summary>No endpoint or path is both removed and added, so their order does not matter.</summary>
     private static OverlayChanges Last(OverlayChanges changes, Assignments part, List<Assignments> parts)
     {
         var none = new OverlayTable { Port = 0 };
@@ -136,6 +136,7 @@ internal sealed class MessageSplitter
 
         OverlayTable Rest(OverlayTable table, Func<OverlayTable, OverlayChanges> wrap) => table with
         {
+            Paths = Last(table.Paths, _ => EntryBytes, some => parts.Add(part with { OverlayChanges = wrap(none with { Paths = some }) })),
             Endpoints = Last(
                 table.Endpoints, _ => EntryBytes, some => parts.Add(part with { OverlayChanges = wrap(none with { Endpoints = some }) })),
         };

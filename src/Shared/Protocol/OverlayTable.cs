@@ -3,19 +3,24 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Shared.Protocol;
 
-/// <summary>The peers, networks and endpoints that a node needs to reach tasks on other nodes. Addresses are plain IPv4.</summary>
+/// <summary>The peers, networks and endpoints that a node needs to reach tasks on other nodes.</summary>
+/// <remarks>A node is named by its number, 32 bits written as an IPv4 address. Without a path, that is also its data address.</remarks>
 public sealed record OverlayTable
 {
-    /// <summary>
-    /// The node's own data address, where its tunnels begin. Empty: other nodes cannot reach any address of it, so it has no tunnels.
-    /// </summary>
+    /// <summary>The node's own number. Empty: other nodes cannot reach any address of it, so it has no tunnels.</summary>
     public string Address { get => field ?? ""; init; } = "";
+
+    /// <summary>The node's own path; null: its number is its data address.</summary>
+    public PeerPath? Path { get; init; }
 
     /// <summary>The UDP port of every node's tunnels.</summary>
     public required int Port { get; init; }
 
-    /// <summary>The data addresses of the nodes that this one exchanges packets with. Only these may send into the tunnels.</summary>
+    /// <summary>The numbers of the nodes that this one exchanges packets with. Only these may send into the tunnels.</summary>
     public IReadOnlyList<string> Peers { get; init => field = value ?? []; } = [];
+
+    /// <summary>The paths of the peers whose number is not their data address. Managers before release 0.11.0 know none.</summary>
+    public IReadOnlyList<PeerPath> Paths { get; init => field = value ?? []; } = [];
 
     /// <summary>
     /// Those of the peers whose tunnels the node checks: a few that are ready and answer probes. Managers before release 0.11.0 name none.
@@ -42,13 +47,22 @@ public sealed record OverlayNetwork([property: JsonPropertyName("NetworkID")] Ne
     public bool Encrypted { get; init; }
 }
 
+/// <summary>The addresses at which a node's tunnels end, as an entry of an <c>OverlayTable</c>.</summary>
+/// <param name="Peer">The node's number.</param>
+/// <param name="Endpoint">The data address that the node advertises, of either family.</param>
+public sealed record PeerPath(string Peer, string Endpoint)
+{
+    /// <summary>The address of the node's host that a router translates to <see cref="Endpoint"/>; null without NAT.</summary>
+    public string? Bound { get; init; }
+}
+
 /// <summary>Another node's key for encrypted overlay traffic, as an entry of an <c>OverlayTable</c>.</summary>
-/// <param name="Peer">The node's data address.</param>
+/// <param name="Peer">The node's number.</param>
 /// <param name="Key">See <see cref="NodeDescription.TunnelKey"/>.</param>
 public sealed record PeerKey(string Peer, string Key);
 
 /// <summary>A task's address on an overlay network and the node that hosts it, as an entry of an <c>OverlayTable</c>.</summary>
 /// <param name="NetworkId">The network that the address belongs to.</param>
 /// <param name="Address">The task's address.</param>
-/// <param name="Peer">The data address of the task's node.</param>
+/// <param name="Peer">The number of the task's node.</param>
 public sealed record RemoteEndpoint([property: JsonPropertyName("NetworkID")] NetworkId NetworkId, string Address, string Peer);

@@ -41,19 +41,20 @@ public sealed record EndpointChanges
     }
 }
 
-/// <summary>The difference between two <see cref="OverlayTable"/>s. Peers, keys and endpoints are in <see cref="TableOrder"/>.</summary>
+/// <summary>The difference between two <see cref="OverlayTable"/>s. The lists that change are in <see cref="TableOrder"/>.</summary>
 public sealed record OverlayChanges
 {
-    /// <summary>The peers, keys and endpoints to remove. Its other members have no meaning.</summary>
+    /// <summary>The peers, paths, keys and endpoints to remove. Its other members have no meaning.</summary>
     public OverlayTable? Removed { get; init; }
 
-    /// <summary>The peers, keys and endpoints to add. Its other members replace those of the table.</summary>
+    /// <summary>The peers, paths, keys and endpoints to add. Its other members replace those of the table.</summary>
     public required OverlayTable Added { get; init; }
 
     /// <param name="table">Null at the start of a session.</param>
     public OverlayTable ApplyTo(OverlayTable? table) => Added with
     {
         Peers = Apply(table?.Peers, Removed?.Peers, Added.Peers, StringComparer.Ordinal),
+        Paths = Apply(table?.Paths, Removed?.Paths, Added.Paths, TableOrder.Paths),
         Keys = Apply(table?.Keys, Removed?.Keys, Added.Keys, TableOrder.Keys),
         Endpoints = Apply(table?.Endpoints, Removed?.Endpoints, Added.Endpoints, TableOrder.Endpoints),
     };

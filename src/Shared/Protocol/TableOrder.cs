@@ -23,6 +23,11 @@ public static class TableOrder
     public static IComparer<PeerKey> Keys { get; } = Comparer<PeerKey>.Create(static (a, b) =>
         string.CompareOrdinal(a.Peer, b.Peer).Then(string.CompareOrdinal(a.Key, b.Key)));
 
+    /// <summary>Compares every member, so that a changed path is another entry and is sent again.</summary>
+    public static IComparer<PeerPath> Paths { get; } = Comparer<PeerPath>.Create(static (a, b) =>
+        string.CompareOrdinal(a.Peer, b.Peer).Then(string.CompareOrdinal(a.Endpoint, b.Endpoint))
+            .Then(string.CompareOrdinal(a.Bound, b.Bound)));
+
     public static IComparer<RegistryNode> RegistryNodes { get; } = Comparer<RegistryNode>.Create(static (a, b) => a.Id.CompareTo(b.Id));
 
     public static IComparer<RouteBackend> Backends { get; } = Comparer<RouteBackend>.Create(static (a, b) =>

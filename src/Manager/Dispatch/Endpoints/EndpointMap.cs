@@ -21,6 +21,7 @@ internal sealed class EndpointMap
     /// <summary>By service: the tasks that no table lists, because another task of their slot has their address.</summary>
     private readonly Dictionary<ServiceId, HashSet<TaskId>> hidden = [];
     private readonly PoolUpdater pools;
+    private bool hasNewPath;
     private int maxBits;
     private int maxProxyBits;
 
@@ -61,9 +62,10 @@ internal sealed class EndpointMap
 
     internal void SetNode(NodeEntry node, NodeLocation location)
     {
-        if ((node.Location.Address, node.Location.Key) != (location.Address, location.Key))
+        if ((node.Location.Address, node.Location.Key, node.Location.Path) != (location.Address, location.Key, location.Path))
         {
             moved.Add(node);
+            hasNewPath |= node.Location.Address is not null && location.Address is not null && node.Location.Path != location.Path;
             PeerLists.Invalidate(Nodes.Members);
             foreach (var network in node.Networks.Keys)
                 PeerLists.Invalidate(networks[network].Members);
@@ -168,10 +170,11 @@ internal sealed class EndpointMap
                 services.Remove(service.Id);
         }
 
-        PeerPlan.MarkPeersOf(this, moved);
+        PeerPlan.MarkPeersOf(this, moved, hasNewPath);
         foreach (var network in editedNetworks)
             PublishNetwork(network);
         moved.Clear();
+        hasNewPath = false;
         editedServices.Clear();
         editedNetworks.Clear();
     }

@@ -1,14 +1,18 @@
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;
 
 /// <summary>The properties of a node that other nodes' tables depend on. The default stands for a node that is not a member.</summary>
-/// <param name="Address">The node's address for tunnels, which use IPv4 between hosts; null if it has none.</param>
+/// <param name="Address">The node's number; null if it has no tunnels.</param>
 /// <param name="Key">Its public key for encrypted tunnels; null if it cannot encrypt.</param>
 internal readonly record struct NodeLocation(NodeState? State, string? Address, string? Key, bool SupportsProbes)
 {
+    /// <summary>Null if the node's number is its data address.</summary>
+    internal PeerPath? Path { get; init; }
+
     internal bool IsUp => State is not (null or NodeState.Down);
 
     /// <summary>The node is down because its heartbeats have stopped. Its containers may still run.</summary>

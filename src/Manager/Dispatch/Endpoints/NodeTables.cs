@@ -130,26 +130,29 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node)
         header = new()
         {
             Address = scope.Address ?? "", Port = (int)(map.State.Swarm?.DataPathPort ?? 0), Probed = next.Probed,
-            Networks = [.. Networks.Select(Tunnel).OfType<OverlayNetwork>()],
+            Path = node.Location.Path, Networks = [.. Networks.Select(Tunnel).OfType<OverlayNetwork>()],
         };
         var removed = Difference(new() { Port = 0, Endpoints = edits.RemovedRoutes }, before, next);
         var added = Difference(header with { Endpoints = edits.AddedRoutes }, next, before);
-        return former is not null && (former.Address, former.Port) == (header.Address, header.Port) && IsEmpty(removed) && IsEmpty(added)
+        return former is not null && (former.Address, former.Port, former.Path) == (header.Address, header.Port, header.Path)
+            && IsEmpty(removed) && IsEmpty(added)
             && former.Probed.SequenceEqual(header.Probed) && former.Networks.SequenceEqual(header.Networks)
             ? null
             : new() { Removed = IsEmpty(removed) ? null : removed, Added = added };
 
-        static bool IsEmpty(OverlayTable table) => table.Peers.Count + table.Keys.Count + table.Endpoints.Count == 0;
+        static bool IsEmpty(OverlayTable table) => table.Peers.Count + table.Paths.Count + table.Keys.Count + table.Endpoints.Count == 0;
 
         static OverlayTable Difference(OverlayTable table, PeerPlan all, PeerPlan less) =>
-            all != less && all.Except(less) is var rest ? table with { Peers = rest.Peers, Keys = rest.Keys } : table;
+            all != less && all.Except(less) is var rest
+                ? table with { Peers = rest.Addresses, Keys = rest.Keys, Paths = rest.Paths }
+                : table;
     }
 
     private static OverlayNetwork? Tunnel(Network network) =>
         VxlanId.From(network) is { } id ? new(network.Id, id) { Encrypted = NetworkEncryption.IsOn(network.Options) } : null;
 
     /// <summary>Decides which routes a node gets. Each route has one source: its network if that is meshed, else its pool.</summary>
-    /// <param name="Address">The node's data address; null: it gets no routes.</param>
+    /// <param name="Address">The node's number; null: it gets no routes.</param>
     private sealed record RouteScope(string? Address, HashSet<NetworkId> Meshed)
     {
         internal bool IsRemote(string peer) => Address is not null && peer != Address;

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;
 
-/// <summary>The peers of a node with their keys, and those that it probes.</summary>
+/// <summary>The peers of a node with their keys and paths, and those that it probes.</summary>
 /// <remarks>
 /// In a large cluster two nodes are peers if they share a network, if one publishes a port with a backend on the other, or if one probes
 /// the other. The relation must be symmetric: a node accepts tunnel packets from its peers, and keeps its containers from forging such
@@ -12,10 +12,11 @@ namespace Orchestrator.Manager.Dispatch.Endpoints;
 /// </remarks>
 internal sealed class PeerPlan
 {
-    /// <summary>The node's own data address. The shared lists contain it, but a node is not its own peer.</summary>
+    /// <summary>The node's own number. The shared lists contain it, but a node is not its own peer.</summary>
     private readonly string? own;
     private readonly ListUnion<string> peers = new(StringComparer.Ordinal);
     private readonly ListUnion<PeerKey> keys = new(TableOrder.Keys);
+    private readonly ListUnion<PeerPath> paths = new(TableOrder.Paths);
 
     private PeerPlan(string? own) => this.own = own;
 
@@ -43,22 +44,23 @@ internal sealed class PeerPlan
         foreach (var network in networks.Where(network => map.IsMeshed(network.Id)))
             plan.AddMembers(map, map.FindEndpoints(network.Id)!.Members, withKeys: NetworkEncryption.IsOn(network.Options));
         foreach (var pool in map.PortPools)
-            plan.peers.Add(pool, pool.SubsetFor(node, map.State, isLarge: true).Peers);
+            plan.AddHosts(map, pool, pool.SubsetFor(node, map.State, isLarge: true).Peers);
         foreach (var range in ServedRanges(map, node))
-            plan.peers.Add(range, map.PeerLists.For(map.Nodes.Members, range).Addresses);
-        plan.peers.Add(node, PeerList.From(map.Nodes.Neighbours(node)).Addresses);
+            plan.Add(range, map.PeerLists.For(map.Nodes.Members, range));
+        plan.Add(node, PeerList.From(map.Nodes.Neighbours(node)));
         return plan;
     }
 
     /// <summary>
-    /// Marks the peers of nodes whose address or key has changed. The ring marks its own, and the clients of these nodes' tasks get new
-    /// routes.
+    /// Marks the peers of nodes whose number, key or path has changed. The ring marks its own, and the clients of these nodes' tasks get
+    /// new routes.
     /// </summary>
-    internal static void MarkPeersOf(EndpointMap map, IReadOnlyList<NodeEntry> moved)
+    internal static void MarkPeersOf(EndpointMap map, IReadOnlyList<NodeEntry> moved, bool hasNewPath)
     {
         if (moved.Count == 0)
             return;
-        if (!map.Nodes.IsLarge)
+        // A new path changes no route, so nothing else would mark the clients of the node's tasks.
+        if (!map.Nodes.IsLarge || hasNewPath)
         {
             map.Nodes.MarkAll(FeedParts.Peers);
             return;
@@ -74,14 +76,15 @@ internal sealed class PeerPlan
         }
     }
 
-    /// <summary>The peers and keys that the other plan does not have, in <see cref="TableOrder"/>.</summary>
-    internal (IReadOnlyList<string> Peers, IReadOnlyList<PeerKey> Keys) Except(PeerPlan other)
+    /// <summary>The peers, keys and paths that the other plan does not have.</summary>
+    internal PeerList Except(PeerPlan other)
     {
         if (own == other.own)
-            return WithoutOwn(peers.Except(other.peers), keys.Except(other.keys));
-        var (all, less) = (WithoutOwn(peers.ToList(), keys.ToList()), other.WithoutOwn(other.peers.ToList(), other.keys.ToList()));
-        return (
-            SortedLists.Except(all.Peers, less.Peers, StringComparer.Ordinal), SortedLists.Except(all.Keys, less.Keys, TableOrder.Keys));
+            return WithoutOwn(new(peers.Except(other.peers), keys.Except(other.keys), paths.Except(other.paths)));
+        var (all, less) = (ToList(), other.ToList());
+        return new(
+            SortedLists.Except(all.Addresses, less.Addresses, StringComparer.Ordinal),
+            SortedLists.Except(all.Keys, less.Keys, TableOrder.Keys), SortedLists.Except(all.Paths, less.Paths, TableOrder.Paths));
     }
 
     /// <summary>The ranges of the nodes that send clients of published ports to this node's tasks.</summary>
@@ -101,12 +104,24 @@ internal sealed class PeerPlan
     private void AddMembers(EndpointMap map, HashOrderedSet<NodeEntry> members, bool withKeys)
     {
         var list = map.PeerLists.For(members, HashRange.All);
-        peers.Add(members, list.Addresses);
+        Add(members, list);
         if (withKeys)
             keys.Add(members, list.Keys);
     }
 
-    private (IReadOnlyList<string> Peers, IReadOnlyList<PeerKey> Keys) WithoutOwn(
-        IReadOnlyList<string> some, IReadOnlyList<PeerKey> keyed) =>
-        ([.. some.Where(peer => peer != own)], [.. keyed.Where(key => key.Peer != own)]);
+    private void AddHosts(EndpointMap map, BackendPool pool, IReadOnlyList<string> hosts) =>
+        Add(pool, new(hosts, [], map.PeerLists.For(map.Nodes.Members, HashRange.All).PathsOf(hosts)));
+
+    private void Add(object source, PeerList list)
+    {
+        peers.Add(source, list.Addresses);
+        if (list.Paths.Count > 0)
+            paths.Add(source, list.Paths);
+    }
+
+    private PeerList ToList() => WithoutOwn(new(peers.ToList(), keys.ToList(), paths.ToList()));
+
+    private PeerList WithoutOwn(PeerList list) => new(
+        [.. list.Addresses.Where(peer => peer != own)], [.. list.Keys.Where(key => key.Peer != own)],
+        [.. list.Paths.Where(path => path.Peer != own)]);
 }

@@ -43,7 +43,9 @@ internal static class NetworkTables
     {
         Local = table.Address.Length == 0 ? null : IPAddress.Parse(table.Address),
         Port = table.Port,
+        Path = table.Path is { } own ? From(own) : null,
         Peers = [.. Read(table.Peers)],
+        Paths = [.. table.Paths.Select(From).OfType<TunnelPath>()],
         Probed = [.. Read(table.Probed)],
         Networks = [.. table.Networks.Select(n => new TunnelNetwork(n.NetworkId.Value, n.Vxlan) { IsEncrypted = n.Encrypted })],
         Keys = [.. table.Keys.SelectMany(k => Read([k.Peer]), (key, peer) => new TunnelPeerKey(peer, key.Key))],
@@ -99,6 +101,11 @@ internal static class NetworkTables
             ],
         };
     }
+
+    private static TunnelPath? From(PeerPath path) =>
+        AddressText.TryRead(path.Peer, out var peer) && AddressText.TryRead(path.Endpoint, out var endpoint)
+            ? new(peer, endpoint) { Bound = Read([path.Bound ?? ""]).FirstOrDefault() }
+            : null;
 
     /// <summary>Skips invalid addresses, so that one of them does not cost the whole table: the addresses come from many nodes.</summary>
     private static IEnumerable<IPAddress> Read(IEnumerable<string> addresses) =>

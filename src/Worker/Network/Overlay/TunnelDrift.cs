@@ -9,7 +9,11 @@ namespace Orchestrator.Worker.Network.Overlay;
 /// <param name="Routes">Those of the mesh device, in all tables.</param>
 internal sealed record TunnelDump(
     IReadOnlyList<LinkInfo> Links, IReadOnlyList<NeighbourInfo> Neighbours, IReadOnlyList<RouteInfo> Routes,
-    IReadOnlyList<RoutingRule> Rules);
+    IReadOnlyList<RoutingRule> Rules)
+{
+    /// <summary>The IPv4 addresses of the mesh device.</summary>
+    internal IReadOnlyList<IPAddress> MeshAddresses { get; init; } = [];
+}
 
 /// <summary>
 /// The drift of the tunnels' entries. An entry consists of several kernel objects. It is intact if all of them are right, and damaged if
@@ -19,6 +23,8 @@ internal sealed class TunnelDrift(LinkNames names, TunnelTable table, TunnelDump
 {
     private readonly ILookup<(int Link, NeighbourKind Kind), NeighbourInfo> entries =
         dump.Neighbours.Where(entry => entry.IsStatic || entry.Kind == NeighbourKind.Tunnel).ToLookup(entry => (entry.Link, entry.Kind));
+
+    private readonly PeerPathPlan paths = new(table);
 
     /// <summary>Divides this instance's entries in the kernel.</summary>
     /// <param name="bridges">The bridges of this host's networks, by network ID.</param>
@@ -35,7 +41,7 @@ internal sealed class TunnelDrift(LinkNames names, TunnelTable table, TunnelDump
         }).ToList();
         var mesh = devices.Find(device => device.Tunnel.Vxlan == TunnelEntries.MeshId);
         var tunnels = devices.ToLookup(device => device.IsIntact, device => device.Tunnel);
-        var peers = Peers(mesh.Link, formerPeers).ToLookup(peer => mesh.IsIntact && peer.IsIntact, peer => peer.Address);
+        var peers = Peers(mesh.Link, formerPeers).ToLookup(peer => mesh.IsIntact && peer.IsIntact, peer => peer.Entry);
         var neighbours = devices.Where(device => device.Tunnel.Vxlan != TunnelEntries.MeshId)
             .SelectMany(device => Neighbours(device.Link, device.Tunnel.Vxlan)
                 .Select(neighbour => (neighbour.Entry, IsIntact: device.IsIntact && neighbour.IsIntact)))
@@ -58,11 +64,14 @@ internal sealed class TunnelDrift(LinkNames names, TunnelTable table, TunnelDump
     {
         var network = table.Networks.FirstOrDefault(candidate => candidate.Vxlan == tunnel.Vxlan);
         var isConnected = network is null
-            ? tunnel == TunnelEntries.Mesh
+            ? tunnel == TunnelEntries.Mesh && dump.MeshAddresses.Contains(table.Local ?? IPAddress.None) == paths.IsNumberOnMesh
             : bridges.GetValueOrDefault(network.NetworkId) == tunnel.Bridge && link.Port == TunnelKernel.PortOptions;
+        // A device's source is corrected in place, but its family is fixed. Without a source, only the entries show the family.
+        var family = paths.SourceOf(tunnel.Vxlan).AddressFamily;
         return table.Local is { } local && isConnected && link.IsEnabled && LinkNames.Mac(local).Equals(link.Mac)
-            && link.Vxlan == new VxlanInfo((uint)tunnel.Vxlan, (ushort)table.PortOf(tunnel.Vxlan), local, Learns: false)
-            && entries[(link.Index, NeighbourKind.Tunnel)].All(IsDerived);
+            && link.Vxlan is { Learns: false } vxlan && vxlan.Vni == tunnel.Vxlan && vxlan.Port == table.PortOf(tunnel.Vxlan)
+            && (vxlan.Local?.AddressFamily ?? family) == family
+            && entries[(link.Index, NeighbourKind.Tunnel)].All(entry => IsDerived(entry) && entry.Address?.AddressFamily == family);
     }
 
     /// <summary>The hosts to which the device sends the frames for each address.</summary>
@@ -72,7 +81,7 @@ internal sealed class TunnelDrift(LinkNames names, TunnelTable table, TunnelDump
     private HashSet<IPAddress> Resolved(int? link) =>
         [.. entries[(link ?? 0, NeighbourKind.Arp)].Where(Resolves).Select(arp => arp.Address!)];
 
-    private IEnumerable<(IPAddress Address, bool IsIntact)> Peers(LinkInfo? mesh, IEnumerable<IPAddress> formerPeers)
+    private IEnumerable<(TunnelPeer Entry, bool IsIntact)> Peers(LinkInfo? mesh, IEnumerable<IPAddress> formerPeers)
     {
         var (remotes, resolved) = (Remotes(mesh?.Index), Resolved(mesh?.Index));
         var routed = dump.Routes
@@ -81,8 +90,10 @@ internal sealed class TunnelDrift(LinkNames names, TunnelTable table, TunnelDump
         var rules = dump.Rules.Where(rule => rule.Priority == TunnelRouting.Priority).ToLookup(rule => TunnelRouting.PeerOf(rule.Mark));
         return remotes.Select(remote => remote.Key).Concat(resolved).Concat(routed)
             .Concat(table.Peers.Concat(formerPeers).Where(rules.Contains)).Distinct()
-            .Select(peer => (peer, remotes[peer].SequenceEqual([peer]) && resolved.Contains(peer) && routed.Contains(peer)
-                && rules[peer].SequenceEqual([TunnelRouting.ToPeer(peer)])));
+            .Select(peer => (Number: peer, Destination: remotes[peer].Count() == 1 ? remotes[peer].First() : null))
+            .Select(peer => (new TunnelPeer(peer.Number, peer.Destination ?? IPAddress.None),
+                peer.Destination is not null && resolved.Contains(peer.Number) && routed.Contains(peer.Number)
+                    && rules[peer.Number].SequenceEqual([TunnelRouting.ToPeer(peer.Number)])));
     }
 
     private IEnumerable<(TunnelNeighbour Entry, bool IsIntact)> Neighbours(LinkInfo device, int vxlan)

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Plan;
 
@@ -16,8 +17,8 @@ namespace Orchestrator.Worker.Network.Overlay;
 /// </summary>
 internal static class TunnelGuardRules
 {
-    internal const string Members = "members";
-
+    private const string Members = "members";
+    private const string Ends = "ends";
     private const string Receiving = "receiving";
     private const string Forwarding = "forwarding";
     private const string Refuse = "refuse";
@@ -25,16 +26,15 @@ internal static class TunnelGuardRules
     internal static void Write(NftBatch batch, TunnelGuard guard)
     {
         var encryptedPort = TunnelTable.EncryptedPortAfter(guard.Port);
-        // One message for each peer: a netlink attribute has space for only 4,095 of them.
         batch.AddAddressSet(Members);
-        foreach (var peer in guard.Peers)
-            batch.AddAddressElement(Members, peer, goTo: null);
+        batch.AddAddressSet(Ends);
+        ChangePeers(batch, guard with { Senders = [], Ends = [] }, guard);
         batch.AddBaseChain("input", "filter", NftHook.Input, -1);
         batch.AddBaseChain("forward", "filter", NftHook.Forward, -1);
         batch.AddChain(Refuse);
         foreach (var id in guard.Ids)
             AddDrop(batch, Refuse, rule => rule.VxlanId(id));
-        WriteReceiving(batch, guard.Local);
+        WriteReceiving(batch, guard);
         WriteForwarding(batch, guard);
         foreach (var port in (int[])[guard.Port, encryptedPort])
         {
@@ -57,11 +57,32 @@ internal static class TunnelGuardRules
         });
     }
 
-    private static void WriteReceiving(NftBatch batch, IPAddress local)
+    internal static void ChangePeers(NftBatch batch, TunnelGuard before, TunnelGuard guard)
+    {
+        ChangeSet(batch, Members, before.Senders, guard.Senders);
+        ChangeSet(batch, Ends, before.Ends, guard.Ends);
+    }
+
+    /// <summary>One message for each address: a netlink attribute has space for only 4,095 of them.</summary>
+    private static void ChangeSet(NftBatch batch, string set, IReadOnlyList<IPAddress> before, IReadOnlyList<IPAddress> now)
+    {
+        foreach (var added in now.Except(before).Where(IsIpv4))
+            batch.AddAddressElement(set, added, goTo: null);
+        foreach (var removed in before.Except(now).Where(IsIpv4))
+            batch.DeleteAddressElement(set, removed);
+    }
+
+    private static bool IsIpv4(IPAddress address) => address.AddressFamily == AddressFamily.InterNetwork;
+
+    private static void WriteReceiving(NftBatch batch, TunnelGuard guard)
     {
         batch.AddChain(Receiving);
         AddJump(batch, Receiving, Refuse, rule => rule.SourceNotIn(Members));
-        AddJump(batch, Receiving, Refuse, rule => rule.DestinationIsNot(local));
+        AddJump(batch, Receiving, Refuse, rule =>
+        {
+            foreach (var end in guard.OwnEnds.Where(IsIpv4))
+                rule.DestinationIsNot(end);
+        });
         // Only on bridges: between hosts with several links, a packet may well come by another link than its response takes.
         AddJump(batch, Receiving, Refuse, rule =>
         {
@@ -98,7 +119,7 @@ internal static class TunnelGuardRules
     private static void ToMember(NftExpressions rule, int port)
     {
         ToPort(rule, port);
-        rule.DestinationAddressIn(Members);
+        rule.DestinationAddressIn(Ends);
     }
 
     private static void AddJump(NftBatch batch, string chain, string target, Action<NftExpressions> match) => batch.AddRule(chain, rule =>

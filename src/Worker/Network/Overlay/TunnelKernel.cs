@@ -11,18 +11,15 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
     /// <summary>A tunnel's port of a bridge learns nothing and gets only frames for known addresses.</summary>
     internal const BridgePortOptions PortOptions = BridgePortOptions.NeighbourSuppress;
 
-    /// <summary>The bytes that VXLAN adds to a packet: the IPv4, UDP and VXLAN headers and the inner Ethernet header.</summary>
-    private const int Overhead = 50;
-
     private string Mesh => names.Tunnel(TunnelEntries.MeshId);
 
-    /// <summary>The size of the largest packet that fits into a tunnel from this address; null: no link has the address.</summary>
-    internal int? Mtu(IPAddress local) => Underlay(local)?.Mtu - Overhead;
+    /// <summary>The size of the largest packet that fits into a tunnel; null: no link has the bound address.</summary>
+    internal int? Mtu(PeerPathPlan paths) => Underlay(paths.Bound)?.Mtu - paths.Overhead;
 
     /// <summary>The link that has the address.</summary>
     internal LinkInfo? Underlay(IPAddress local)
     {
-        var link = route.List(AddressMessages.DumpAddresses, RouteParsers.Address).Find(address => address.Address.Equals(local))?.Link;
+        var link = Addresses().Find(address => address.Address.Equals(local))?.Link;
         return link is null ? null : Links().Find(candidate => candidate.Index == link);
     }
 
@@ -38,7 +35,10 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
                 .. devices.SelectMany(link => route.List(batch => batch.DumpForwarding(link.Index), RouteParsers.Neighbour)),
             ],
             mesh is null ? [] : route.List(batch => batch.DumpRoutes(mesh.Index), RouteParsers.RouteOfAnyTable),
-            route.List(RoutingRuleMessages.Dump, RoutingRuleMessages.Parse));
+            route.List(RoutingRuleMessages.Dump, RoutingRuleMessages.Parse))
+        {
+            MeshAddresses = mesh is null ? [] : [.. Addresses().Where(found => found.Link == mesh.Index).Select(found => found.Address)],
+        };
     }
 
     /// <summary>Replaces the packet rules, whether or not they exist; null removes them.</summary>
@@ -82,23 +82,39 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
         | NetSysctl.Ensure(NetSysctl.OfLink(Mesh, "arp_ignore"), "3");
 
     /// <summary>Gives each device the largest MTU that the link between the hosts and its bridge allow.</summary>
-    internal void FitMtus(LinkInfo underlay)
+    internal void FitMtus(int tunnelMtu)
     {
         var links = Links();
         var batch = new NetlinkBatch();
         foreach (var device in links.Where(link => names.VxlanOf(link.Name) is not null))
         {
-            if (DeviceMtu(underlay, links.Find(link => link.Index == device.Master)) is var mtu && mtu != device.Mtu)
+            if (DeviceMtu(tunnelMtu, links.Find(link => link.Index == device.Master)) is var mtu && mtu != device.Mtu)
                 batch.SetMtu(device.Name, mtu);
         }
 
         route.Execute(batch);
     }
 
-    internal void Add(TunnelEntries more, IPAddress local, TunnelTable table)
+    /// <summary>Gives each device its source address, without interrupting it. Returns whether one had another.</summary>
+    internal bool FitSources(PeerPathPlan paths)
+    {
+        var batch = new NetlinkBatch();
+        foreach (var device in Links())
+        {
+            if (names.VxlanOf(device.Name) is { } id && paths.SourceOf(id) is var source
+                && !(device.Vxlan?.Local?.Equals(source) ?? PeerPathPlan.IsUnspecified(source)))
+                batch.SetVxlanSource(device.Name, source);
+        }
+
+        var isChanged = !batch.IsEmpty;
+        route.Execute(batch);
+        return isChanged;
+    }
+
+    internal void Add(TunnelEntries more, IPAddress local, TunnelTable table, PeerPathPlan paths)
     {
         foreach (var tunnel in more.Tunnels)
-            Create(tunnel, local, table.PortOf(tunnel.Vxlan));
+            Create(tunnel, local, table.PortOf(tunnel.Vxlan), paths);
         Fill(more, local);
     }
 
@@ -121,7 +137,7 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
             batch.DeleteNeighbour(tunnel.Master, entry.Address);
         }
 
-        foreach (var peer in gone.Peers)
+        foreach (var (peer, _) in gone.Peers)
         {
             batch.Delete(TunnelRouting.ToPeer(peer));
             if (mesh is null)
@@ -141,16 +157,17 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
         $"no link of this host has the tunnel address {local}. The tunnels start when a link gets it; if none will, leave the swarm and "
         + "join again with --data-path-addr ADDRESS");
 
-    private static int DeviceMtu(LinkInfo underlay, LinkInfo? bridge) => Math.Min(underlay.Mtu - Overhead, bridge?.Mtu ?? int.MaxValue);
+    private static int DeviceMtu(int tunnelMtu, LinkInfo? bridge) => Math.Min(tunnelMtu, bridge?.Mtu ?? int.MaxValue);
 
-    private void Create(Tunnel tunnel, IPAddress local, int port)
+    private void Create(Tunnel tunnel, IPAddress local, int port, PeerPathPlan paths)
     {
-        var underlay = Underlay(local) ?? throw AddressMissing(local);
+        var mtu = Mtu(paths) ?? throw AddressMissing(paths.Bound);
         var name = names.Tunnel(tunnel.Vxlan);
         var bridge = tunnel.Bridge.Length == 0 ? null
             : Links().Find(link => link.Name == tunnel.Bridge) ?? throw new NetworkException($"bridge {tunnel.Bridge} no longer exists");
         var batch = new NetlinkBatch();
-        batch.CreateStaticVxlan(new(name, (uint)tunnel.Vxlan, (ushort)port, local, LinkNames.Mac(local), DeviceMtu(underlay, bridge)));
+        batch.CreateStaticVxlan(
+            new(name, (uint)tunnel.Vxlan, (ushort)port, paths.SourceOf(tunnel.Vxlan), LinkNames.Mac(local), DeviceMtu(mtu, bridge)));
         batch.SetNoLinkLocal(name);
         if (bridge is not null)
         {
@@ -160,8 +177,14 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
 
         batch.SetUp(name);
         route.Execute(batch, Errno.EAFNOSUPPORT);
-        if (tunnel == TunnelEntries.Mesh)
-            EnsureSettings();
+        if (tunnel != TunnelEntries.Mesh)
+            return;
+        EnsureSettings();
+        if (!paths.IsNumberOnMesh)
+            return;
+        var address = new NetlinkBatch();
+        address.AddAddress(Links().Find(link => link.Name == name)?.Index ?? 0, local, 32);
+        route.Execute(address);
     }
 
     private void Fill(TunnelEntries more, IPAddress local)
@@ -172,9 +195,9 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
 
         var mesh = Device(TunnelEntries.MeshId).Index;
         var batch = new NetlinkBatch();
-        foreach (var peer in more.Peers)
+        foreach (var (peer, destination) in more.Peers)
         {
-            batch.SetTunnelEntry(mesh, LinkNames.Mac(peer), peer);
+            batch.SetTunnelEntry(mesh, LinkNames.Mac(peer), destination);
             batch.SetNeighbour(mesh, peer, LinkNames.Mac(peer));
             batch.SetDefaultRoute(TunnelRouting.Mark(peer), mesh, peer);
             batch.Add(TunnelRouting.ToPeer(peer));
@@ -186,7 +209,7 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
             var mac = LinkNames.Mac(entry.Address);
             batch.SetNeighbour(tunnel.Master, entry.Address, mac);
             batch.SetBridgeEntry(tunnel.Index, mac);
-            batch.SetTunnelEntry(tunnel.Index, mac, entry.Peer);
+            batch.SetTunnelEntry(tunnel.Index, mac, entry.Destination);
         }
 
         foreach (var entry in more.Routes)
@@ -200,6 +223,8 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
             throw AddressMissing(local); // the kernel refuses a route whose source address the host does not have
         }
     }
+
+    private List<AddressInfo> Addresses() => route.List(AddressMessages.DumpAddresses, RouteParsers.Address);
 
     private List<LinkInfo> Links() => route.List(LinkMessages.DumpLinks, RouteParsers.Link);
 }

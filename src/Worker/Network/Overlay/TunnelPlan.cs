@@ -6,15 +6,18 @@ namespace Orchestrator.Worker.Network.Overlay;
 /// <summary>A VXLAN device that is a port of a network's bridge; the one without a bridge is <see cref="TunnelEntries.Mesh"/>.</summary>
 internal readonly record struct Tunnel(int Vxlan, string Bridge);
 
-/// <summary>A container's address on another host. Containers on the same network send its frames to that host.</summary>
-internal readonly record struct TunnelNeighbour(int Vxlan, IPAddress Address, IPAddress Peer);
+/// <summary>Another host, and the outer destination of its packets on the mesh device.</summary>
+internal readonly record struct TunnelPeer(IPAddress Number, IPAddress Destination);
+
+/// <summary>A container's address on another host, and the outer destination of its frames.</summary>
+internal readonly record struct TunnelNeighbour(int Vxlan, IPAddress Address, IPAddress Destination);
 
 /// <summary>The route to a container on another host, for this host itself and for clients of published ports.</summary>
 internal readonly record struct TunnelRoute(IPAddress Address, IPAddress Peer);
 
 /// <summary>The kernel's entries for the tunnels to other hosts, either existing or wanted.</summary>
 internal sealed record TunnelEntries(
-    ImmutableHashSet<Tunnel> Tunnels, ImmutableHashSet<IPAddress> Peers, ImmutableHashSet<TunnelNeighbour> Neighbours,
+    ImmutableHashSet<Tunnel> Tunnels, ImmutableHashSet<TunnelPeer> Peers, ImmutableHashSet<TunnelNeighbour> Neighbours,
     ImmutableHashSet<TunnelRoute> Routes)
 {
     /// <summary>The id of the tunnel between the hosts themselves. Networks have higher ones.</summary>
@@ -42,12 +45,23 @@ internal sealed record TunnelEntries(
                 tunnels[network.NetworkId] = tunnel;
         }
 
+        // A peer without a destination keeps its routes, so that its tasks' packets fail here and do not follow the default route.
+        var paths = new PeerPathPlan(table);
         return new TunnelEntries(
             [Mesh, .. tunnels.Values],
-            [.. table.Peers],
             [
-                .. table.Endpoints.Where(endpoint => tunnels.ContainsKey(endpoint.NetworkId))
-                    .Select(endpoint => new TunnelNeighbour(tunnels[endpoint.NetworkId].Vxlan, endpoint.Address, endpoint.Peer)),
+                .. from peer in table.Peers
+                   let destination = paths.DestinationOf(peer)
+                   where destination is not null
+                   select new TunnelPeer(peer, destination),
+            ],
+            [
+                .. from endpoint in table.Endpoints
+                   where tunnels.ContainsKey(endpoint.NetworkId)
+                   let vxlan = tunnels[endpoint.NetworkId].Vxlan
+                   let destination = paths.DestinationOf(endpoint.Peer, vxlan)
+                   where destination is not null
+                   select new TunnelNeighbour(vxlan, endpoint.Address, destination),
             ],
             [.. table.Endpoints.Select(endpoint => new TunnelRoute(endpoint.Address, endpoint.Peer))]);
     }
@@ -56,8 +70,22 @@ internal sealed record TunnelEntries(
 /// <summary>The changes from the existing entries to the wanted ones.</summary>
 internal sealed record TunnelPlan(TunnelEntries Add, TunnelEntries Remove)
 {
-    internal static TunnelPlan Diff(TunnelEntries actual, TunnelEntries desired) =>
-        new(Add: Without(desired, actual), Remove: Without(actual, desired));
+    /// <summary>An entry that only gets another destination is not removed: the new one replaces it, so that no packet is lost.</summary>
+    internal static TunnelPlan Diff(TunnelEntries actual, TunnelEntries desired)
+    {
+        var (add, gone) = (Without(desired, actual), Without(actual, desired));
+        return new(add, gone with
+        {
+            Peers = [.. gone.Peers.ExceptBy(add.Peers.Select(peer => peer.Number), peer => peer.Number)],
+            Neighbours = gone.Neighbours.IsEmpty ? gone.Neighbours : Unreplaced(gone.Neighbours, add.Neighbours),
+        });
+    }
+
+    private static ImmutableHashSet<TunnelNeighbour> Unreplaced(IEnumerable<TunnelNeighbour> gone, IEnumerable<TunnelNeighbour> added)
+    {
+        var replaced = added.Select(entry => entry with { Destination = IPAddress.None }).ToHashSet();
+        return [.. gone.Where(entry => !replaced.Contains(entry with { Destination = IPAddress.None }))];
+    }
 
     private static TunnelEntries Without(TunnelEntries all, TunnelEntries some) => new(
         all.Tunnels.Except(some.Tunnels), all.Peers.Except(some.Peers), all.Neighbours.Except(some.Neighbours), all.Routes.Except(

@@ -14,7 +14,7 @@ internal static class TunnelRouting
     internal const uint Priority = 4789;
 
     /// <summary>
-    /// A host's IPv4 address is also its connection mark and the number of its routing table, as the packet rules read it from a frame.
+    /// A host's number is also its connection mark and the number of its routing table, as the packet rules read it from a frame.
     /// </summary>
     internal static uint Mark(IPAddress peer) => BitConverter.ToUInt32(peer.GetAddressBytes());
 

@@ -71,8 +71,7 @@ internal static class TunnelRules
     {
         var batch = new NftBatch(Table(names));
         var (added, removed) = (guard.Peers.Except(before.Peers).ToList(), before.Peers.Except(guard.Peers).ToList());
-        added.ForEach(peer => batch.AddAddressElement(TunnelGuardRules.Members, peer, goTo: null));
-        removed.ForEach(peer => batch.DeleteAddressElement(TunnelGuardRules.Members, peer));
+        TunnelGuardRules.ChangePeers(batch, before, guard);
         if (removed.Count == 0)
         {
             WritePeers(batch, names, guard.Local, added);
@@ -111,15 +110,15 @@ internal static class TunnelRules
         WritePeers(batch, names, guard.Local, guard.Peers);
     }
 
-    private static void WritePeers(NftBatch batch, LinkNames names, IPAddress local, IEnumerable<IPAddress> peers)
+    private static void WritePeers(NftBatch batch, LinkNames names, IPAddress local, IEnumerable<PeerAddress> peers)
     {
         var mesh = names.Tunnel(TunnelEntries.MeshId);
-        foreach (var peer in peers)
+        foreach (var (peer, address) in peers)
         {
             batch.AddRule("postrouting", rule =>
             {
                 rule.OutputName(NftExpressions.Equal, mesh);
-                rule.SourceIn(new IPNetwork(peer, 32));
+                rule.SourceIn(new IPNetwork(address, 32));
                 rule.NextHopIs(peer);
                 rule.RewriteSourceTo(local);
             });

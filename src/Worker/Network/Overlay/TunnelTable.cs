@@ -9,17 +9,23 @@ public sealed record TunnelTable
     /// <summary>There are no other hosts.</summary>
     internal static TunnelTable None { get; } = new();
 
-    /// <summary>The address of this host's end of the tunnels; null: there are no tunnels.</summary>
+    /// <summary>This host's number; null: there are no tunnels.</summary>
     public IPAddress? Local { get; init; }
+
+    /// <summary>This host's own path; null: its tunnels end at its number.</summary>
+    public TunnelPath? Path { get; init; }
 
     /// <summary>The UDP port of all tunnels.</summary>
     public int Port { get; init; }
 
-    /// <summary>The addresses of the other hosts' ends.</summary>
+    /// <summary>The numbers of the other hosts.</summary>
     public ImmutableArray<IPAddress> Peers { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>Those of them whose tunnels this host checks (<see cref="TunnelProbe"/>).</summary>
     public ImmutableArray<IPAddress> Probed { get; init => field = value.IsDefault ? [] : value; } = [];
+
+    /// <summary>The paths of the peers whose tunnels do not simply end at their number. See <see cref="PeerPathPlan"/>.</summary>
+    public ImmutableArray<TunnelPath> Paths { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>The keys of the other hosts that have encrypted tunnels.</summary>
     public ImmutableArray<TunnelPeerKey> Keys { get; init => field = value.IsDefault ? [] : value; } = [];
@@ -56,7 +62,22 @@ public sealed record TunnelNetwork(string NetworkId, int Vxlan)
     public bool IsEncrypted { get; init; }
 }
 
-/// <summary>The address of another host's end of the tunnels, and its public key (<see cref="TunnelIdentity.PublicKey"/>).</summary>
+/// <summary>The addresses at which a host's tunnels end.</summary>
+/// <param name="Peer">The host's number.</param>
+/// <param name="Endpoint">The address that other hosts send to, of either family.</param>
+public sealed record TunnelPath(IPAddress Peer, IPAddress Endpoint)
+{
+    /// <summary>The host's address that a router translates to <see cref="Endpoint"/>; null without NAT.</summary>
+    public IPAddress? Bound { get; init; }
+
+    /// <summary>The host's address inside a link that carries the tunnels' packets; null without such a link.</summary>
+    public IPAddress? Inner { get; init; }
+
+    /// <summary>Whether this host sends to <see cref="Inner"/>. It admits packets from there in either case.</summary>
+    public bool IsInnerUsed { get; init; }
+}
+
+/// <summary>The number of another host, and its public key (<see cref="TunnelIdentity.PublicKey"/>).</summary>
 public sealed record TunnelPeerKey(IPAddress Peer, string Key);
 
 /// <summary>A container's address on a network, and the host that has it.</summary>

@@ -24,6 +24,9 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
     private bool areRulesKnown;
     private string? failure;
 
+    /// <summary>The source address of the devices, if <see cref="present"/> is known.</summary>
+    private IPAddress? source;
+
     /// <summary>The other hosts and their containers. <see cref="Follow"/> applies it.</summary>
     internal TunnelTable Table { get; private set; } = TunnelTable.None;
 
@@ -31,7 +34,7 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
     internal bool IsFailing => failure is not null;
 
     /// <summary>The size of the largest packet that fits; null while there are no other hosts.</summary>
-    internal int? Mtu => Table.Local is { } local ? kernel.Mtu(local) : null;
+    internal int? Mtu => Table.Local is null ? null : kernel.Mtu(new(Table));
 
     /// <summary>Takes over the table that an earlier daemon has applied.</summary>
     internal void Adopt(TunnelTable table)
@@ -45,15 +48,18 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
     /// <param name="bridges">The bridges of this host's networks, by network ID.</param>
     internal void Use(TunnelTable table, IReadOnlyDictionary<string, string> bridges)
     {
-        if (Table.Local is not null && (!Table.Local.Equals(table.Local) || Table.Port != table.Port))
+        if (Table.Local is not null
+            && (!Table.Local.Equals(table.Local) || Table.Port != table.Port || !HasSameDevices(new(Table), new(table))))
         {
-            // This host's tunnel address has changed. Every device contains it, so all are created again.
+            // Every device contains this host's number, the port and the family, so all are created again.
             Table = TunnelTable.None;
             Follow(bridges);
         }
 
         Table = table;
         Follow(bridges);
+
+        static bool HasSameDevices(PeerPathPlan a, PeerPathPlan b) => a.Family == b.Family && a.IsNumberOnMesh == b.IsNumberOnMesh;
     }
 
     /// <summary>Whether the address is on another host.</summary>
@@ -84,10 +90,11 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
             if (guard is null)
                 return;
             kernel.AddBypass();
-            var underlay = kernel.Underlay(guard.Local) ?? throw TunnelKernel.AddressMissing(guard.Local);
-            kernel.FitMtus(underlay);
+            var paths = new PeerPathPlan(Table);
+            var underlay = kernel.Underlay(paths.Bound) ?? throw TunnelKernel.AddressMissing(paths.Bound);
+            kernel.FitMtus(underlay.Mtu - paths.Overhead);
             if (!underlay.HasCarrier)
-                throw new NetworkException($"the link {underlay.Name} with the tunnel address {guard.Local} is down");
+                throw new NetworkException($"the link {underlay.Name} with the tunnel address {paths.Bound} is down");
         });
         return isRepaired;
     }
@@ -126,10 +133,12 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
         var (actual, damaged) = present is { } known
             ? (known, TunnelEntries.None)
             : new TunnelDrift(names, table, kernel.Dump()).Classify(bridges, formerPeers);
+        var paths = new PeerPathPlan(table);
+        var isSourceStale = present is null || !paths.Source.Equals(source);
         present = null;
         var desired = TunnelEntries.Desired(table, bridges, actual);
         var plan = TunnelPlan.Diff(actual, desired);
-        formerPeers = formerPeers.Union(plan.Add.Peers);
+        formerPeers = formerPeers.Union(plan.Add.Peers.Select(peer => peer.Number));
         // The order matters: only members can send into a device from its start to its end, and no packet leaves it unencrypted.
         var wanted = TunnelGuard.For(table, bridges.Values.Where(bridge => !LinkNames.IsBridge(bridge)));
         if (wanted is not null && (!areRulesKnown || !wanted.Equals(guard)))
@@ -137,20 +146,25 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
         foreach (var gone in ((TunnelEntries[])[damaged, plan.Remove]).Where(entries => !entries.IsEmpty))
             kernel.Remove(gone);
         var hasChangedKeys = encryption.Apply(table);
+        // Devices have no source of their own from before the first entry leads into an inner link until the last one has left it.
+        var hasChangedSources = isSourceStale && PeerPathPlan.IsUnspecified(paths.Source) && FitSources();
         if (!plan.Add.IsEmpty && table.Local is { } local)
-            kernel.Add(plan.Add, local, table);
+            kernel.Add(plan.Add, local, table, paths);
+        hasChangedSources |= isSourceStale && !PeerPathPlan.IsUnspecified(paths.Source) && FitSources();
         if (wanted is null && (!areRulesKnown || guard is not null))
             SetRules(null);
-        (present, formerPeers) = (desired, desired.Peers);
-        return hasChangedKeys || !damaged.IsEmpty || !plan.Remove.IsEmpty || !plan.Add.IsEmpty;
+        (present, source) = (desired, paths.Source);
+        formerPeers = [.. desired.Peers.Select(peer => peer.Number)];
+        return hasChangedKeys || hasChangedSources || !damaged.IsEmpty || !plan.Remove.IsEmpty || !plan.Add.IsEmpty;
+
+        bool FitSources() => !actual.Tunnels.IsEmpty && !desired.IsEmpty && kernel.FitSources(paths);
     }
 
     private void SetRules(TunnelGuard? wanted)
     {
         var known = areRulesKnown ? guard : null;
         areRulesKnown = false;
-        if (known is not null && wanted is not null && wanted.Equals(known with { Peers = wanted.Peers })
-            && !known.Peers.ToHashSet().SetEquals(wanted.Peers))
+        if (known is not null && wanted is not null && wanted.DiffersOnlyInPeers(known))
             kernel.ChangePeers(known, wanted);
         else
             kernel.SetRules(wanted);

@@ -56,11 +56,11 @@ public sealed class TunnelPlanTests
     }
 
     [Fact]
-    public void An_address_that_moved_is_taken_from_one_host_and_given_to_the_other()
+    public void An_address_that_moved_gets_its_new_host_in_place()
     {
         var have = Desired(Table, Existing);
         var plan = TunnelPlan.Diff(have, Desired(Table with { Endpoints = [new("front", Task, Third)] }, Existing));
-        Assert.Equal([new TunnelNeighbour(4097, Task, Second)], plan.Remove.Neighbours);
+        Assert.Empty(plan.Remove.Neighbours);
         Assert.Equal([new TunnelNeighbour(4097, Task, Third)], plan.Add.Neighbours);
         Assert.Empty(plan.Add.Peers.Concat(plan.Remove.Peers));
         Assert.True(TunnelPlan.Diff(have, have) is { Add.IsEmpty: true, Remove.IsEmpty: true });
