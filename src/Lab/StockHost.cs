@@ -27,7 +27,8 @@ public sealed record StockHost(int AllRpFilter, int DefaultRpFilter)
 
     /// <summary>The ports that docs/networking.md tells an operator to open.</summary>
     private static readonly ImmutableArray<(byte Protocol, int Port)> DocumentedPorts =
-        [(NftExpressions.Tcp, 2376), (NftExpressions.Tcp, 2377), (NftExpressions.Tcp, 2378), (NftExpressions.Udp, 4789)];
+        [(NftExpressions.Tcp, 2376), (NftExpressions.Tcp, 2377), (NftExpressions.Tcp, 2378), (NftExpressions.Udp, 4789),
+            (NftExpressions.Udp, 51820), (NftExpressions.Udp, 51821)];
 
     /// <summary>Whether a firewall drops all that is forwarded, and all that comes in except to the documented ports.</summary>
     public bool HasFirewall { get; init; } = true;

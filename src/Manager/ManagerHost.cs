@@ -7,6 +7,7 @@ using Orchestrator.Manager.Alerts;
 using Orchestrator.Manager.Certificates;
 using Orchestrator.Manager.Csi;
 using Orchestrator.Manager.Dispatch;
+using Orchestrator.Manager.Encryption;
 using Orchestrator.Manager.Gossip;
 using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.Raft.Core;
@@ -127,6 +128,7 @@ public sealed class ManagerHost : IAsyncDisposable
                 ("parts of commands", stop => cluster.DiscardAbandonedPartsAsync(options.Time, stop)),
                 ("alerts", new AlertLoop(cluster, () => managers.View, options.Time).RunAsync),
                 ("notifications", deliveries.RunAsync),
+                ("encryption between nodes", new WireGuardLoop(cluster, options.Time).RunAsync),
                 ("rebalancing", new RebalanceLoop(cluster, options.Time, ids).RunAsync),
                 ("roles", new RoleLoop(cluster, managers, options.Time, log).RunAsync),
                 ("certificates of routes", new CertificateLoop(

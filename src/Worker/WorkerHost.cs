@@ -187,6 +187,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
             {
                 InstanceId = InstanceId.FromDataRoot(options.DataRoot), DataRoot = options.DataRoot, ExecRoot = options.ExecRoot,
                 HostNetnsPath = options.HostNetnsPath, Conditions = conditions,
+                InstanceGroup = HostReader.CgroupRoot(options.CgroupParent, InstanceId.FromDataRoot(options.DataRoot)),
                 MakeOwned = UserNamespaces.MakeNetwork, Pools = options.AddressPools, Plugins = found,
                 HostAddress = options.Defaults.HostAddress,
             },
@@ -212,6 +213,9 @@ public sealed partial class WorkerHost : IAsyncDisposable
     /// <summary>Sets the address and port at which other nodes connect to this one, which the host's firewall has to let pass.</summary>
     public void UseClusterPort(string address, int port) => networks.Firewall.UseClusterPort(address, port);
 
+    /// <summary>Records whether other nodes cannot connect to this one, as behind NAT.</summary>
+    public void SetCallsOut(bool callsOut) => networks.WireGuard.SetCallsOut(callsOut);
+
     /// <summary>Puts new settings into effect. Transfers that have begun go on with the former ones.</summary>
     public void Use(EngineSettings next)
     {
@@ -228,6 +232,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     {
         UsedRanges = await UsedRangesAsync(),
         TunnelKey = await networks.TunnelKeyAsync(),
+        WireGuard = networks.WireGuard.Status, CallsOut = networks.WireGuard.CallsOut,
         CsiInfo = await clusterVolumes.Plugins.DescribeAsync(),
     };
 
@@ -246,6 +251,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 Description = await DescribeAsync(),
                 UsedRanges = UsedRangesAsync,
                 TunnelKey = networks.TunnelKey,
+                WireGuard = networks.WireGuard,
                 Labels = () => settings.LabelValues,
                 GenericResources = () => settings.Offered(Cdi),
                 VolumeDrivers = VolumeDriversAsync,
@@ -272,6 +278,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         var log = logs.CreateLogger<NodeAgent>();
         var executor = Executor(log, () => []);
         var work = new LoopWork("leaving the cluster", options.Time, log);
+        SetCallsOut(false);
         (string Operation, Func<Task> Do)[] steps =
         [
             ("removing published ports and service names", async () =>

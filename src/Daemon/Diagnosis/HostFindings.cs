@@ -80,6 +80,8 @@ public static class HostFindings
             Trial.BridgeRules => ("bridge rules", "work", limited,
                 "containers keep connecting to tasks that do not answer: use a kernel with CONFIG_NF_TABLES_BRIDGE"),
             Trial.Ipsec => ("IPsec", "works", limited, "encrypted networks need it: modprobe -a xfrm_user esp4 gcm seqiv"),
+            Trial.WireGuard => ("WireGuard", "works", limited,
+                "swarm --encrypt and nodes behind NAT need it: modprobe wireguard, or install the package wireguard-go"),
             Trial.SocketDiagnostics => ("socket lists", "work", missing, "tasks with ports need them: modprobe -a tcp_diag udp_diag"),
             _ => throw new UnreachableException(),
         };

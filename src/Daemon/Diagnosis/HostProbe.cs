@@ -21,6 +21,9 @@ public enum Trial
     Nftables,
     BridgeRules,
     Ipsec,
+
+    /// <summary>The kernel's, or else wireguard-go.</summary>
+    WireGuard,
     SocketDiagnostics,
 }
 

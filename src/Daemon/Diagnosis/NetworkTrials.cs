@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
+using Orchestrator.Worker.Network.WireGuard;
 
 namespace Orchestrator.Daemon.Diagnosis;
 
@@ -23,6 +24,7 @@ internal static class NetworkTrials
         (Trial.Ipsec, () => Send(
             NetlinkFamily.Ipsec,
             batch => batch.Add(new SecurityAssociation(IPAddress.Loopback, IPAddress.Loopback, 256, new string('0', 72))))),
+        (Trial.WireGuard, CreateWireGuard),
         (Trial.SocketDiagnostics, ListSockets),
     ];
 
@@ -37,6 +39,22 @@ internal static class NetworkTrials
     {
         using var socket = NetlinkSocket.Open(NetlinkFamily.SocketDiagnostics);
         _ = SocketDiagnostics.ReadListening(socket);
+    }
+
+    private static void CreateWireGuard()
+    {
+        try
+        {
+            Send(NetlinkFamily.Route, batch => batch.CreateLink("check0", WireGuardMessages.Kind));
+        }
+        catch (LinuxException missing) when (missing.Errno == Errno.EOPNOTSUPP)
+        {
+            if (WireGuardProgram.Find() is null)
+                throw new IOException($"the kernel has no module wireguard, and {WireGuardProgram.Name} is not installed", missing);
+            using var tun = KernelFile.Open("/dev/net/tun", KernelFile.ReadWrite);
+        }
+
+        _ = X25519.DerivePublicKey(new byte[X25519.KeyLength]);
     }
 
     private static void CreateVeth()

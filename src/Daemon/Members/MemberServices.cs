@@ -6,6 +6,7 @@ using Orchestrator.Daemon.Registry;
 using Orchestrator.Manager.Gossip;
 using Orchestrator.Manager.Raft.Transport;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
@@ -59,7 +60,7 @@ internal sealed class MemberServices
             : proxyServer.HandleAsync(http, Rpc, RefuseProxyCall);
 
     private static string? AddressOf(ClusterState state, NodeId node) =>
-        state.Nodes.TryGetValue(node, out var known) && known.Status.State != NodeState.Down ? known.ClusterAddr : null;
+        state.Nodes.TryGetValue(node, out var known) && known.Status.State != NodeState.Down ? WireGuardNodes.DialAddress(known) : null;
 
     /// <summary>
     /// The reason why a caller with a manager's certificate may not access this host's containers; null: it may. A manager checks the

@@ -2,6 +2,7 @@ using Orchestrator.Daemon.NodeProxy;
 using Orchestrator.Manager.Api;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Security;
 
@@ -64,6 +65,7 @@ internal sealed class NodeMembership
             NodeId = own.NodeId.Value,
             NodeAddr = own.Address,
             Warnings = Warnings(),
+            Encryption = member.Encryption,
             LocalNodeState = member.Manager.Locked ? LocalNodeState.Locked : LocalNodeState.Active,
             RemoteManagers = [.. member.Managers.Known.Select(m => new PeerNode { NodeId = m.NodeId.Value, Addr = m.Address })],
         };
@@ -78,6 +80,7 @@ internal sealed class NodeMembership
             RemoteManagers = [.. managers.Select(
                 n => new PeerNode { NodeId = n.Id.Value, Addr = n.ManagerStatus!.Addr, GossipStatus = view.StatusOf(n.Id)?.Shown })],
             Nodes = state.Nodes.Count,
+            Encryption = WireGuardProgress.Describe(state.Swarm?.WireGuard),
             Managers = managers.Count,
             Cluster = state.Security is { } security ? security.Show(state.Swarm) : state.Swarm,
         };

@@ -12,6 +12,7 @@ using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Raft.Storage;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
@@ -85,6 +86,9 @@ internal sealed class SwarmMember : IAsyncDisposable
     /// <summary>The scheduled backups of the swarm; null until this node has been a manager.</summary>
     internal SwarmBackupLoop? Backups { get; private set; }
 
+    /// <summary>See <see cref="Shared.Model.Engine.SwarmInfo.Encryption"/>.</summary>
+    internal string? Encryption { get; private set; }
+
     /// <summary>True once the cluster port is open, until the member ends.</summary>
     internal bool Ready => ready;
 
@@ -110,6 +114,7 @@ internal sealed class SwarmMember : IAsyncDisposable
         if (ClusterEndpoints.Parse(own.ListenAddr) is not IPEndPoint listen)
             throw new DaemonException($"this node's stored listen address '{own.ListenAddr}' is not a valid address");
         var services = new MemberServices(parts, Manager, Managers, Registry, removed);
+        DialBackRpc.Map(services.Rpc, (node, token) => DialBack.ConnectsAsync(Manager.Host, ProxyClient.Links, node, token));
         listener = await ClusterListener.StartAsync(listen, Credentials, services, parts.Time, parts.Logs, stop);
         parts.Worker.Images.UseMembers(Managers.ToMember);
         parts.Worker.UseClusterPort(own.Address, listen.Port);
@@ -117,6 +122,7 @@ internal sealed class SwarmMember : IAsyncDisposable
             token => parts.Worker.RunAgentAsync(
                 Managers.Dispatcher, own.NodeId, () => Managers.ImageSources, Managers.ToVolumePeerAsync, parts.RouteProxy, token),
             LoopFailurePolicy.Restart);
+        loops.Start("dial-back", new DialBack(Identity, Managers, parts.Worker.SetCallsOut, parts.Time).RunAsync, LoopFailurePolicy.Restart);
         loops.Start("certificate", renewal.RunAsync, LoopFailurePolicy.Restart);
         loops.Start("registry", Registry.RunAsync, LoopFailurePolicy.Restart);
         loops.Start("roles", token => FollowRoleAsync(changeLock, token), LoopFailurePolicy.Restart);
@@ -197,6 +203,8 @@ internal sealed class SwarmMember : IAsyncDisposable
             renewal.SetRoots(roots);
         if (message.Registry is { } registry)
             Registry.SetTable(registry);
+        if (message.Overlay is { } overlay)
+            Encryption = WireGuardProgress.Describe(overlay.WireGuard?.Status);
         removed.Apply(message);
         roles.Observe(message);
         heard.TrySetResult();

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using Orchestrator.Daemon.Members.Identity;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Rpc;
@@ -27,13 +28,17 @@ internal sealed class NodeLinks(CredentialHolder credentials, TimeProvider time)
 
     /// <summary>Connects to a node's Engine API.</summary>
     /// <exception cref="NodeUnreachableException">The node does not answer, or another host answers at its address.</exception>
-    internal async Task<HalfCloseTlsStream> EngineAsync(ClusterState state, NodeId node, CancellationToken stop)
+    internal Task<HalfCloseTlsStream> EngineAsync(ClusterState state, NodeId node, CancellationToken stop) =>
+        EngineAsync(state, node, WireGuardNodes.DialAddress(state.Nodes.GetValueOrDefault(node)), stop);
+
+    /// <summary>The same at a given address.</summary>
+    internal async Task<HalfCloseTlsStream> EngineAsync(ClusterState state, NodeId node, string? address, CancellationToken stop)
     {
         using var late = new CancellationTokenSource(ConnectTimeout, time);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stop);
         try
         {
-            return new((SslStream)await To(state, node, MutualTls.Http11)(both.Token));
+            return new((SslStream)await To(address, node, MutualTls.Http11)(both.Token));
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
@@ -46,9 +51,11 @@ internal sealed class NodeLinks(CredentialHolder credentials, TimeProvider time)
     }
 
     /// <summary>Returns the function that connects to the node at its present address.</summary>
-    internal RpcConnect To(ClusterState state, NodeId node, SslApplicationProtocol protocol)
+    internal RpcConnect To(ClusterState state, NodeId node, SslApplicationProtocol protocol) =>
+        To(WireGuardNodes.DialAddress(state.Nodes.GetValueOrDefault(node)), node, protocol);
+
+    private RpcConnect To(string? address, NodeId node, SslApplicationProtocol protocol)
     {
-        var address = state.Nodes.TryGetValue(node, out var known) ? known.ClusterAddr ?? known.ManagerStatus?.Addr : null;
         RpcConnect tcp = address is not { Length: > 0 } ? _ => throw new IOException("it has not reported an address yet")
             : ClusterEndpoints.Parse(address) is not { } endpoint ? _ => throw new IOException($"its address '{address}' is not valid")
             : WithKeepAlive(RpcConnects.Tcp(endpoint));
@@ -61,7 +68,10 @@ internal sealed class NodeLinks(CredentialHolder credentials, TimeProvider time)
         if (!state.Nodes.TryGetValue(node, out var known))
             return $"node {node}, which is no longer a member,";
         var name = known.Description is { Hostname.Length: > 0 } description ? $"{description.Hostname} ({node})" : node.Value;
-        return $"node {name}{(known.ClusterAddr is { } address ? $" at {address}" : "")}{(known.Status.State == NodeState.Down ? ", which is down," : "")}";
+        var remark = known.Status.State == NodeState.Down ? ", which is down,"
+            : known.Description is { CallsOut: true, WireGuard: null } ? ", which is behind NAT and needs \"orch swarm update --encrypt\","
+            : "";
+        return $"node {name}{(known.ClusterAddr is { } address ? $" at {address}" : "")}{remark}";
     }
 
     /// <summary>Applies <see cref="KeepAlive"/>, which detects a node that is gone.</summary>

@@ -20,12 +20,14 @@ public static class AddressMessages
     private const ushort RtaDestination = 1;
     private const ushort RtaLink = 4;
     private const ushort RtaGateway = 5;
+    private const ushort RtaMetric = 6;
     private const ushort RtaSource = 7;
     private const ushort RtaTable = 15;
     private const uint OnLink = 4;
     private const byte TableMain = 254;
     private const byte ProtocolStatic = 4;
     private const byte TypeUnicast = 1;
+    private const byte TypeUnreachable = 7;
     private const byte ScopeLink = 253;
     private const byte ScopeAny = 255;
     private const byte NoDuplicateDetection = 2;
@@ -101,6 +103,13 @@ public static class AddressMessages
     public static void PrependLinkRoute(this NetlinkBatch batch, IPNetwork destination, int link) =>
         LinkRoute(batch, destination, link, NetlinkFlags.None);
 
+    /// <summary>Refuses the packets to a range while it has no other route.</summary>
+    public static void AddUnreachableRoute(this NetlinkBatch batch, IPNetwork destination) =>
+        UnreachableRoute(batch, destination, NewRoute, NetlinkFlags.Create | NetlinkFlags.Exclusive);
+
+    public static void DeleteUnreachableRoute(this NetlinkBatch batch, IPNetwork destination) =>
+        UnreachableRoute(batch, destination, DeleteRouteType, NetlinkFlags.None);
+
     public static void DeleteRoute(this NetlinkBatch batch, IPAddress destination, int link)
     {
         batch.Begin($"delete route to {destination}", DeleteRouteType, NetlinkFlags.Request);
@@ -168,6 +177,16 @@ public static class AddressMessages
         RouteHeader(batch, family, new(TableMain, ProtocolStatic, TypeUnicast, (byte)destination.PrefixLength) { Scope = ScopeLink });
         batch.Attribute(RtaDestination, destination.BaseAddress);
         batch.Attribute(RtaLink, (uint)link);
+        batch.End();
+    }
+
+    private static void UnreachableRoute(NetlinkBatch batch, IPNetwork destination, ushort type, NetlinkFlags flags)
+    {
+        batch.Begin($"change the unreachable route to {destination}", type, NetlinkFlags.Request | flags);
+        var family = destination.BaseAddress.AddressFamily;
+        RouteHeader(batch, family, new(TableMain, ProtocolStatic, TypeUnreachable, (byte)destination.PrefixLength));
+        batch.Attribute(RtaDestination, destination.BaseAddress);
+        batch.Attribute(RtaMetric, (uint)int.MaxValue);
         batch.End();
     }
 

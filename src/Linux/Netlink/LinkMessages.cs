@@ -264,6 +264,17 @@ public static class LinkMessages
         batch.End();
     }
 
+    /// <summary>Creates a link of a kind that needs no settings.</summary>
+    public static void CreateLink(this NetlinkBatch batch, string name, string kind)
+    {
+        batch.Begin($"create {kind} link {name}", NewLink, NetlinkFlags.Request | NetlinkFlags.Create | NetlinkFlags.Exclusive);
+        Header(batch, 0, 0, 0);
+        batch.Attribute(IflaName, name);
+        using (batch.Open(IflaLinkInfo))
+            batch.Attribute(InfoKind, kind);
+        batch.End();
+    }
+
     public static void DeleteLink(this NetlinkBatch batch, string name)
     {
         batch.Begin($"delete link {name}", DeleteLinkType, NetlinkFlags.Request);

@@ -12,6 +12,7 @@ public enum NetlinkFamily
     SocketDiagnostics = 4,
     Ipsec = 6,
     Netfilter = 12,
+    Generic = 16,
 }
 
 /// <summary>

@@ -170,7 +170,8 @@ internal sealed class DispatchState
             || (state.Registry is not null && state.Users != before.Users)
             || state.Revocations.ChangesSince(before.Revocations).Any(change => change.After is { Removed: true }))
             nodes.MarkAll(FeedParts.Cluster);
-        if (state.Swarm?.DataPathPort != before.Swarm?.DataPathPort)
+        if (state.Swarm?.DataPathPort != before.Swarm?.DataPathPort || state.Swarm?.WireGuard != before.Swarm?.WireGuard
+            || WireGuardNodes.Relay(state) != WireGuardNodes.Relay(before))
             nodes.MarkAll(FeedParts.Peers);
     }
 

@@ -30,7 +30,7 @@ internal sealed class RegistryNodes(NodeDirectory directory)
         var before = Current.GetValueOrDefault(id);
         var now = node is null || !ClusterCapabilities.RegistryServer.IsSupportedBy(node) ? null : new RegistryNode
         {
-            Id = id, Hosts = RegistryHosts.For(node), Address = node.ClusterAddr ?? node.ManagerStatus?.Addr ?? "",
+            Id = id, Hosts = RegistryHosts.For(node), Address = WireGuardNodes.DialAddress(node) ?? "",
             Up = node.Status.State == NodeState.Ready,
         };
         if ((before?.Address, before?.Up) == (now?.Address, now?.Up) && (before?.Hosts ?? []).SequenceEqual(now?.Hosts ?? []))

@@ -52,7 +52,7 @@ internal static class VolumeAssignments
         BackupEnv = Payload(state, volume.Policy.Backup?.Env),
     };
 
-    private static string? Address(Node? node) => node?.ClusterAddr is { Length: > 0 } address ? address : node?.ManagerStatus?.Addr;
+    private static string? Address(Node? node) => WireGuardNodes.DialAddress(node);
 
     private static AssignedPayload? Payload(ClusterState state, string? name) => name is not null && state.SecretNamed(name) is { } secret
         ? new() { Id = secret.Id, Name = name, Data = secret.Spec.Data ?? [] }

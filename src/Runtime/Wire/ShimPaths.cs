@@ -14,6 +14,9 @@ public static class ShimPaths
     /// <summary>The name of the cgroup beside it that has one child for each process of the proxy. The shim leaves it alone.</summary>
     public const string ProxyGroupName = "proxy";
 
+    /// <summary>The cgroup above those of the wireguard-go processes, beside the shim's.</summary>
+    public const string WireGuardGroupName = "wireguard";
+
     /// <summary>The socket on which the shim of an exec root listens.</summary>
     public static string SocketPath(string execRoot) => Path.Combine(execRoot, "shim.sock");
 

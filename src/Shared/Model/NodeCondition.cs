@@ -25,6 +25,12 @@ public static class ConditionTypes
     /// <summary>A link, route or packet rule of the node's networks is wrong, and its repair fails.</summary>
     public const string NetworkBroken = "NetworkBroken";
 
+    /// <summary>WireGuard does not work on the node, or gets no handshake with a peer.</summary>
+    public const string EncryptionFailing = "EncryptionFailing";
+
+    /// <summary>The node can only call out, and the cluster does not use WireGuard, through which other nodes would reach it.</summary>
+    public const string BehindNat = "BehindNat";
+
     /// <summary>A container has mounted the socket of an earlier daemon, and the mount could not be replaced.</summary>
     public const string SocketLost = "SocketLost";
 
@@ -107,12 +113,14 @@ public static class ConditionTypes
     public const string RepeatedFailure = "RepeatedFailure";
 
     /// <summary>Whether a new task is likely to fail, or to be cut off, on a node with this condition. Such nodes come last.</summary>
-    public static bool ImpairsTasks(string type) => type is DiskPressure or TunnelDown or NetworkBroken or FirewallBlocks;
+    public static bool ImpairsTasks(string type) =>
+        type is DiskPressure or TunnelDown or NetworkBroken or FirewallBlocks or EncryptionFailing or BehindNat;
 
     /// <summary>The types of this release.</summary>
     public static IReadOnlyList<string> All { get; } =
     [
-        TunnelDown, NetworkBroken, SocketLost, PortConflict, DiskPressure, ClockSkew, AppArmorFailed, FirewallBlocks, AddressNotLocal,
+        TunnelDown, NetworkBroken, EncryptionFailing, BehindNat,
+        SocketLost, PortConflict, DiskPressure, ClockSkew, AppArmorFailed, FirewallBlocks, AddressNotLocal,
         CleanupBlocked, CdiSpecInvalid, AddressConflict, ManagerUnreachable, ManagerDegraded, CertificateStale, BackupFailing, RegistryDown,
         SettingsNotApplied, RecordsUnreadable, RecoveryIncomplete, PluginDown, CsiPluginDown, VolumeStillMounted, ExportFailing,
         NotificationFailing, VolumeStuck, ProxyFailing, UserPortClosed, RepeatedFailure,

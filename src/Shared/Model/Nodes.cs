@@ -70,6 +70,9 @@ public sealed record Node
     /// </summary>
     public string? ClusterAddr { get; init; }
 
+    /// <summary>The node's address inside WireGuard; null until the cluster's encryption has reached it. Not in Docker's API.</summary>
+    public string? WireGuardAddr { get; init; }
+
     /// <summary>
     /// The address of the node's tunnels, if its operator set one (<c>--data-path-addr</c>); null: <see cref="NodeStatus.Addr"/>.
     /// </summary>
@@ -122,6 +125,12 @@ public sealed record NodeDescription
     /// by nodes of release 0.1.0.
     /// </summary>
     public string? TunnelKey { get; init; }
+
+    /// <summary>Null while the cluster does not encrypt the traffic between its nodes. Not in Docker's API.</summary>
+    public NodeWireGuard? WireGuard { get; init; }
+
+    /// <summary>True if other nodes cannot connect to the node's address, as behind NAT; else null. Not in Docker's API.</summary>
+    public bool? CallsOut { get; init; }
 
     /// <summary>
     /// The most memory that the daemon's heap may take, if its cgroup allows it less than the machine has. Tasks run in other cgroups, so

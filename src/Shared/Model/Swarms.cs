@@ -16,6 +16,9 @@ public sealed record Swarm
     public IReadOnlyList<string> DefaultAddrPool { get; init => field = value ?? []; } = [];
     public uint SubnetSize { get => field == 0 ? 24 : field; init; }
 
+    /// <summary>The progress of <see cref="SwarmSpec.WireGuard"/>; null if it has never been on. Not in the Engine API.</summary>
+    public WireGuardStatus? WireGuard { get; init; }
+
     /// <summary>Filled in for API responses, never stored with the cluster.</summary>
     [JsonPropertyName("TLSInfo")] public TlsInfo? TlsInfo { get; init; }
 
@@ -62,6 +65,9 @@ public sealed record SwarmSpec
     /// repository ends them.
     /// </summary>
     public Volumes.VolumeBackupPolicy? Backup { get; init; }
+
+    /// <summary>Not in the Engine API. In an update, absent means unchanged.</summary>
+    public WireGuardConfig? WireGuard { get; init; }
 
     /// <summary>Not in the Engine API. In an update, absent means unchanged, and an object without receivers ends them.</summary>
     public Alerts.NotificationConfig? Notifications { get; init; }

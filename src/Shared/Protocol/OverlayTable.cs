@@ -13,6 +13,9 @@ public sealed record OverlayTable
     /// <summary>The node's own path; null: its number is its data address.</summary>
     public PeerPath? Path { get; init; }
 
+    /// <summary>Null while the nodes have no WireGuard links.</summary>
+    public WireGuardTable? WireGuard { get; init; }
+
     /// <summary>The UDP port of every node's tunnels.</summary>
     public required int Port { get; init; }
 
@@ -52,6 +55,9 @@ public sealed record OverlayNetwork([property: JsonPropertyName("NetworkID")] Ne
 /// <param name="Endpoint">The data address that the node advertises, of either family.</param>
 public sealed record PeerPath(string Peer, string Endpoint)
 {
+    /// <summary>Null while the node has no address inside WireGuard.</summary>
+    public WireGuardPath? WireGuard { get; init; }
+
     /// <summary>The address of the node's host that a router translates to <see cref="Endpoint"/>; null without NAT.</summary>
     public string? Bound { get; init; }
 }

@@ -26,7 +26,7 @@ public static class TableOrder
     /// <summary>Compares every member, so that a changed path is another entry and is sent again.</summary>
     public static IComparer<PeerPath> Paths { get; } = Comparer<PeerPath>.Create(static (a, b) =>
         string.CompareOrdinal(a.Peer, b.Peer).Then(string.CompareOrdinal(a.Endpoint, b.Endpoint))
-            .Then(string.CompareOrdinal(a.Bound, b.Bound)));
+            .Then(string.CompareOrdinal(a.Bound, b.Bound)).Then(a.Peer == b.Peer ? WireGuardPath.Compare(a.WireGuard, b.WireGuard) : 0));
 
     public static IComparer<RegistryNode> RegistryNodes { get; } = Comparer<RegistryNode>.Create(static (a, b) => a.Id.CompareTo(b.Id));
 

@@ -1,3 +1,4 @@
+using System.Net;
 using Grpc.Core;
 using Orchestrator.Shared.Security;
 
@@ -31,6 +32,9 @@ public sealed class RpcServerCall
     /// The caller according to its certificate. Null without a certificate, which only happens in methods that anyone may call.
     /// </summary>
     public PeerIdentity? Peer { get; }
+
+    /// <summary>The source address of the connection; null on a unix socket.</summary>
+    public IPAddress? RemoteAddress => context.GetHttpContext().Connection.RemoteIpAddress;
 
     /// <summary>Cancelled when the deadline passes or the caller disconnects.</summary>
     public CancellationToken Stop => context.CancellationToken;

@@ -126,7 +126,9 @@ internal sealed class ShimRecovery(string directory, Launcher launcher, CgroupPa
     {
         var found = layout.Legacy.Select(h => h.MountPoint).Append(layout.Unified).OfType<string>().Select(mount => mount + root)
             .Where(Directory.Exists).SelectMany(Directory.EnumerateDirectories).Select(d => $"{root}/{Path.GetFileName(d)}")
-            .Except([$"{root}/{ShimPaths.GroupName}", $"{root}/{ShimPaths.ProxyGroupName}"], StringComparer.Ordinal).ToList();
+            .Except(
+                new[] { ShimPaths.GroupName, ShimPaths.ProxyGroupName, ShimPaths.WireGuardGroupName }.Select(name => $"{root}/{name}"),
+                StringComparer.Ordinal).ToList();
         foreach (var path in found)
         {
             if (kept.Contains(path))

@@ -5,6 +5,7 @@ using Orchestrator.Worker.Agent.ClusterVolumes;
 using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Containers.Usage;
 using Orchestrator.Worker.Network.Overlay;
+using Orchestrator.Worker.Network.WireGuard;
 
 namespace Orchestrator.Worker.Agent;
 
@@ -20,6 +21,9 @@ internal sealed record AgentOptions
 
     /// <summary>The host's key for encrypted tunnels now. Null: that of the description (the simulation).</summary>
     public TunnelPublicKey? TunnelKey { get; init; }
+
+    /// <summary>The host's part in the cluster's encryption now. Null: that of the description (the simulation).</summary>
+    public WireGuardReport? WireGuard { get; init; }
 
     /// <summary>The engine's labels now. Null: those of the description (the simulation).</summary>
     public Func<IReadOnlyDictionary<string, string>>? Labels { get; init; }

@@ -41,6 +41,7 @@ internal sealed class HeartbeatSender(
         var (known, reported) = (request.Description, request.Conditions);
         var watching = Task.WhenAll(
             conditions.WatchAsync(reported, SendNow, session.Token),
+            options.WireGuard?.WatchAsync(known, SendNow, session.Token) ?? Task.CompletedTask,
             options.TunnelKey?.WatchAsync(known.TunnelKey, SendNow, session.Token) ?? Task.CompletedTask);
         Load.UseSession(SendNow, first.Spread);
 

@@ -26,6 +26,8 @@ internal sealed class NodeDescriber(AgentOptions options, TimeProvider time, ILo
                 known = known with { Engine = known.Engine with { Labels = labels } };
             if (options.TunnelKey?.Value is { } key && key != known.TunnelKey)
                 known = known with { TunnelKey = key };
+            if (options.WireGuard?.AddTo(known) is { } reported && !ReferenceEquals(reported, known))
+                known = reported;
             return known;
         }
     }

@@ -36,7 +36,8 @@ internal sealed class HostCleanUp(HostState state, HostKernel kernel, TimeProvid
                 .SelectMany(id => Enumerable.Range(0, SandboxLinks.MaxInterfaces).Select(index => kernel.Names.Veth(id, index))))
             .ToHashSet(StringComparer.Ordinal);
         // The tunnels have already been updated.
-        foreach (var link in OwnLinks().Where(link => kernel.Names.VxlanOf(link) is null && !links.Contains(link)))
+        var others = OwnLinks().Where(link => kernel.Names.VxlanOf(link) is null && !kernel.Names.IsWireGuard(link));
+        foreach (var link in others.Where(link => !links.Contains(link)))
             work.Remove($"link {link}", () => kernel.Bridges.DeleteLink(link));
     }
 
@@ -45,6 +46,8 @@ internal sealed class HostCleanUp(HostState state, HostKernel kernel, TimeProvid
     {
         var wasSwitchedOn = HostForwarding.WasSwitchedOn(kernel.Bridges.Links());
         kernel.Tunnels.Use(TunnelTable.None, state.Bridges);
+        if (kernel.WireGuard.Exists)
+            work.Remove("WireGuard", kernel.WireGuard.RemoveAll);
         work.Remove($"nft table {kernel.Names.Table}", () => kernel.Bridges.Apply(RuleSet.Delete(kernel.Names)));
         work.Remove("notes about answers", kernel.Outliers.Delete);
         work.Remove("accepts in other rule sets", kernel.Bridges.WithdrawFromForeignRules);

@@ -14,6 +14,7 @@ using Orchestrator.Worker.Network.Reconciliation;
 using Orchestrator.Worker.Network.Sandboxes;
 using Orchestrator.Worker.Network.Services;
 using Orchestrator.Worker.Network.State;
+using Orchestrator.Worker.Network.WireGuard;
 using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Worker.Network;
@@ -39,6 +40,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     private readonly NetworkSetup networks;
     private readonly HostReconciler reconciler;
     private readonly HostCleanUp cleanUp;
+    private readonly TunnelUpdater tunnels;
     private readonly HostSandboxes sandboxes;
     private readonly RunningConnections connections;
     private readonly PluginHoldStore holds;
@@ -73,6 +75,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         networks = new NetworkSetup(state, kernel, store, forwarding, log) { Pools = options.Pools };
         reconciler = new HostReconciler(state, kernel, forwarding, options.Conditions, log);
         cleanUp = new HostCleanUp(state, kernel, time);
+        tunnels = new TunnelUpdater(kernel, UseTunnels, () => reconciler.Reconcile(HostChanges.Links), time, log);
         addresses = new ServiceAddresses(state, kernel, lost.ScheduleFlush, log);
         ejected = new EjectedBackends(state, kernel, time, log);
         publishing = new PublishLoop(PublishAsync);
@@ -159,12 +162,9 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     public Task<ClientActivity> ReadClientsAsync(string sandboxId, CancellationToken stop) =>
         sockets.ClientsAsync(kernel.NetnsPath(sandboxId));
 
-    public Task ApplyTunnelsAsync(TunnelTable table, CancellationToken stop) => kernel.Thread.RunAsync(() =>
-    {
-        Firewall.Follow(table);
-        kernel.Tunnels.Use(table, state.Bridges);
-        store.SaveTunnels(table); // last: the stored table names the peers whose entries the next daemon may remove
-    });
+    public Task ApplyTunnelsAsync(TunnelTable table, CancellationToken stop) => kernel.Thread.RunAsync(() => tunnels.Use(table));
+
+    internal WireGuardReport WireGuard => kernel.WireGuard.Report;
 
     /// <summary>The key that other hosts need for encrypted tunnels to this one; null: this kernel cannot encrypt.</summary>
     internal Task<string?> TunnelKeyAsync() => kernel.Thread.RunAsync(() => kernel.Encryption.PublicKey);
@@ -209,6 +209,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
             await releaser.ReleaseUnusedAsync();
             await discovery.FollowAsync(await kernel.Thread.RunAsync(() => kernel.Tunnels.Table));
         }, stop),
+        tunnels.RunAsync(stop),
         RepeatAsync("probing the tunnels", ProbeTunnelsAsync, stop),
         new LoopWork("network", time, log).ForeverAsync("following who answers", async () =>
         {
@@ -309,6 +310,13 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
             await work();
         }, stop);
 
+    private void UseTunnels(TunnelTable table)
+    {
+        Firewall.Follow(table);
+        kernel.Tunnels.Use(table, state.Bridges);
+        store.SaveTunnels(table); // last: the stored table names the peers whose entries the next daemon may remove
+    }
+
     private DnsTable Names() => ResolverPlan.Names(state.HealthyServices, state.Sandboxes.Values, state.Networks);
 
     private Task PublishAgainAsync(CancellationToken stop) => publishing.PublishAsync(table: null, stop);
@@ -364,7 +372,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     {
         var work = new CleanUpWork();
         var file = store.LoadNetworks();
-        kernel.Tunnels.Adopt(store.LoadTunnels() ?? TunnelTable.None);
+        kernel.Tunnels.Adopt(kernel.WireGuard.Adopt(store.LoadTunnels() ?? TunnelTable.None));
         sandboxes.Recover(live, work);
         if (store.LoadServices()?.WithDefaultAddress(hostAddress) is { } services)
         {
@@ -376,6 +384,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         }
 
         networks.Recover(file, work);
+        tunnels.Recovered();
         var endpoints = state.Sandboxes.Values.SelectMany(sandbox => sandbox.Sandbox.Endpoints).Select(endpoint => endpoint.HoldId)
             .ToHashSet();
         holds.Recover(hold => hold.IsNetwork ? state.Networks.ContainsKey(hold.Id) : endpoints.Contains(hold.Id));

@@ -45,7 +45,8 @@ public static partial class HostTeardown
         if (network.KeepsRecords && runtime is not null)
             await ContainerStops.RunAsync(runtime, Path.Combine(dataRoot, "containers"), TimeProvider.System, stop);
         return await RunAsync(
-            network with { Plugins = plugins }, runtime, isReachable ? shim : new AbsentShim(), () => shim.ShutdownAsync(stop), logs, stop);
+            network with { Plugins = plugins, InstanceGroup = root }, runtime,
+            isReachable ? shim : new AbsentShim(), () => shim.ShutdownAsync(stop), logs, stop);
     }
 
     private static async Task<bool> IsShimReachableAsync(string execRoot, CancellationToken stop)

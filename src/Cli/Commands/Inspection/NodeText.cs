@@ -31,6 +31,15 @@ internal static class NodeText
             Line($" Message:              \t{message}");
         Line($" Availability:         \t{Word(node.Spec.Availability)}");
         Line($" Address:\t\t{node.Status.Addr}");
+        if (description.CallsOut == true)
+            Line(" Behind NAT:\t\tYes");
+        if (description.WireGuard is { } encryption)
+        {
+            Line($"WireGuard:\n Implementation:\t{DisplayText.Clean(encryption.Implementation ?? "none")}");
+            Line($" Address:\t\t{node.WireGuardAddr}");
+            Line($" Public Key:\t\t{DisplayText.Clean((encryption.Current ?? encryption.Next)?.PublicKey ?? "")}");
+        }
+
         if (node.Status.Conditions.Count > 0)
             Line("Conditions:");
         foreach (var condition in node.Status.Conditions)

@@ -19,7 +19,9 @@ internal sealed class SwarmSpecFlags
         "--rebalance", "Whether tasks move by themselves to a node that has joined or returned (auto, off)");
     private readonly ProxyFlags proxy = new();
 
-    internal IEnumerable<Option> All => [externalCa, maxSnapshots, interval, volumes, rebalance, .. proxy.All];
+    internal EncryptFlags Encrypt { get; } = new();
+
+    internal IEnumerable<Option> All => [externalCa, maxSnapshots, interval, volumes, rebalance, .. Encrypt.All, .. proxy.All];
 
     /// <exception cref="CommandException">The manager has dropped a setting, as releases before 0.11.0 do.</exception>
     internal async Task VerifyAsync(Invocation call, CancellationToken stop)
@@ -31,11 +33,12 @@ internal sealed class SwarmSpecFlags
             && (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Orchestration.Rebalance != RebalanceMode.Auto)
             throw new CommandException("--rebalance auto had no effect: it needs orch 0.11.0 on every manager");
         await proxy.VerifyAsync(call, stop);
+        await Encrypt.WaitAsync(call, stop);
     }
 
     internal SwarmSpec Apply(Invocation call, SwarmSpec spec)
     {
-        spec = proxy.Apply(call, spec);
+        spec = Encrypt.Apply(call, proxy.Apply(call, spec));
         if (call.Has(externalCa))
             spec = spec with { CaConfig = spec.CaConfig with { ExternalCas = [.. call.Get(externalCa)!.Select(Authority)] } };
         if (FlagValues.OneOf(call, volumes, "follow", "local") is { } mode)

@@ -46,6 +46,6 @@ internal static class SwarmUpdateCommand
             await backups.VerifyAsync(call, stop);
             await notify.VerifyAsync(call, stop);
             return 0;
-        }).With(more.All).With(backups.All).With(notify.All);
+        }).With(more.All).With([more.Encrypt.Rotate]).With(backups.All).With(notify.All);
     }
 }

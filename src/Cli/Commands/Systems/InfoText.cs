@@ -76,6 +76,10 @@ internal static class InfoText
             text.Append($"  Rebalance: {(cluster.Spec.Orchestration.Rebalance == RebalanceMode.Auto ? "auto" : "off")}\n");
             text.Append($"  Volume Data: {(cluster.Spec.Orchestration.VolumeData == VolumeDataMode.Follow ? "follow" : "local")}\n");
         }
+        if (swarm.Encryption is { } encryption)
+            text.Append($"  Encryption: {encryption}\n");
+        if (swarm.Cluster?.WireGuard is { Current: { } keys } status)
+            text.Append($"   UDP Port: {keys.Port}\n   Keys Since: {status.Since:u}\n");
         text.Append($"  Node Address: {swarm.NodeAddr}\n");
         foreach (var manager in swarm.RemoteManagers)
             text.Append($"  Manager Address: {manager.Addr}\n");

@@ -15,6 +15,9 @@ internal sealed class NodeDirectory
     /// <summary>The nodes that are members of the cluster.</summary>
     internal HashOrderedSet<NodeEntry> Members { get; } = new();
 
+    /// <summary>The members that can only call out.</summary>
+    internal HashOrderedSet<NodeEntry> CallingOut { get; } = new();
+
     /// <summary>In a small cluster all nodes are each other's peers, and every node gets all backends.</summary>
     internal bool IsLarge => HashRange.MaxBitsFor(Members.Count) > 0;
 
@@ -35,6 +38,7 @@ internal sealed class NodeDirectory
         MarkNeighbours(node);
         node.Location = location;
         Members.Set(node.Id.Value, location.State is null ? null : node);
+        CallingOut.Set(node.Id.Value, location.CallsOut ? node : null);
         ring = location is { IsConnected: true, SupportsProbes: true } ? ring.Add(node.Id) : ring.Remove(node.Id);
         MarkNeighbours(node);
     }

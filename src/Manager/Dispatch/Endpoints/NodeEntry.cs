@@ -13,6 +13,9 @@ internal readonly record struct NodeLocation(NodeState? State, string? Address, 
     /// <summary>Null if the node's number is its data address.</summary>
     internal PeerPath? Path { get; init; }
 
+    /// <summary>Other nodes reach the node's cluster port only inside WireGuard.</summary>
+    internal bool CallsOut => Path?.WireGuard?.CallsOut == true;
+
     internal bool IsUp => State is not (null or NodeState.Down);
 
     /// <summary>The node is down because its heartbeats have stopped. Its containers may still run.</summary>
@@ -23,11 +26,15 @@ internal readonly record struct NodeLocation(NodeState? State, string? Address, 
 
     internal static NodeLocation From(Node? node) => node is null
         ? default
-        : new(
+        : new NodeLocation(
             node.Status.State, TunnelAddress.From(node), node.Description?.TunnelKey, ClusterCapabilities.TunnelProbes.IsSupportedBy(node))
         {
             IsSilent = node.Status is { State: NodeState.Down, SilentSince: not null },
-        };
+        }.With(WireGuardNodes.PathOf(node));
+
+    private NodeLocation With(WireGuardPath? wireGuard) => wireGuard is null || Address is null
+        ? this
+        : this with { Path = (Path ?? new(Address, Address)) with { WireGuard = wireGuard } };
 }
 
 /// <summary>The dispatch loop's record of a node, with or without a session.</summary>

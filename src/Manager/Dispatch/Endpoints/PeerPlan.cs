@@ -8,7 +8,7 @@ namespace Orchestrator.Manager.Dispatch.Endpoints;
 /// <remarks>
 /// In a large cluster two nodes are peers if they share a network, if one publishes a port with a backend on the other, or if one probes
 /// the other. The relation must be symmetric: a node accepts tunnel packets from its peers, and keeps its containers from forging such
-/// packets only to its peers.
+/// packets only to its peers. A node that can only call out is a peer of all nodes, because any of them may connect to its cluster port.
 /// </remarks>
 internal sealed class PeerPlan
 {
@@ -35,7 +35,7 @@ internal sealed class PeerPlan
         {
             Probed = [.. map.Nodes.Successors(node).Select(other => other.Location.Address).OfType<string>().Where(other => other != own)],
         };
-        if (!map.Nodes.IsLarge)
+        if (!map.Nodes.IsLarge || node.Location.CallsOut)
         {
             plan.AddMembers(map, map.Nodes.Members, withKeys: networks.Any(network => NetworkEncryption.IsOn(network.Options)));
             return plan;
@@ -47,6 +47,8 @@ internal sealed class PeerPlan
             plan.AddHosts(map, pool, pool.SubsetFor(node, map.State, isLarge: true).Peers);
         foreach (var range in ServedRanges(map, node))
             plan.Add(range, map.PeerLists.For(map.Nodes.Members, range));
+        if (map.Nodes.CallingOut.Count > 0)
+            plan.AddMembers(map, map.Nodes.CallingOut, withKeys: false);
         plan.Add(node, PeerList.From(map.Nodes.Neighbours(node)));
         return plan;
     }
@@ -66,6 +68,8 @@ internal sealed class PeerPlan
             return;
         }
 
+        foreach (var node in map.Nodes.CallingOut.All)
+            node.Mark(FeedParts.Peers);
         foreach (var network in moved.SelectMany(node => node.Networks.Keys))
             map.Edit(network).Changed |= FeedParts.Peers;
         foreach (var pool in map.PortPools)

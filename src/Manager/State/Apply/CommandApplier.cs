@@ -151,6 +151,7 @@ internal static class CommandApplier
             case RemoveManifest remove: RegistrySteps.Remove(draft, remove); break;
             case BeginRebalance begin: RebalanceSteps.Begin(draft, begin); break;
             case CancelRebalance: RebalanceSteps.Cancel(draft); break;
+            case AdvanceWireGuard step: WireGuardSteps.Advance(draft, step); break;
             case AdvanceRebalance advance: RebalanceSteps.Advance(draft, advance); break;
             case MoveVolume move: VolumeRequestSteps.Move(draft, move); break;
             case AbandonVolume abandon: VolumeRequestSteps.Abandon(draft, abandon); break;

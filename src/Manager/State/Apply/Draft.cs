@@ -97,6 +97,9 @@ internal sealed class Draft(ClusterState start, ulong index, Command command)
         state = state with { Swarm = next };
     }
 
+    /// <summary>Writes the cluster's own progress. The version stays, and watchers get no event.</summary>
+    internal void Record(Swarm swarm) => state = state with { Swarm = swarm };
+
     /// <summary>Records no change: watchers must not see secrets.</summary>
     internal void Put(ClusterSecurity security) => state = state with { Security = security with { Version = Version } };
 

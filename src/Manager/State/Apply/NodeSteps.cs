@@ -75,6 +75,7 @@ internal static class NodeSteps
                 HeapLimitBytes = draft.Has(ClusterCapabilities.HeapLimits) ? command.Description.HeapLimitBytes : null,
                 CsiInfo = draft.Has(ClusterCapabilities.ClusterVolumes) ? command.Description.CsiInfo : [],
             };
+            (node, description) = WireGuardSteps.Register(draft, node, description);
             var conditions = draft.Has(ClusterCapabilities.NodeConditions) ? command.Conditions : [];
             draft.Record(node with
             {

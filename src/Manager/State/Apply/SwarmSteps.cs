@@ -20,7 +20,7 @@ internal static class SwarmSteps
             return;
         }
 
-        draft.Put(command.Swarm with { CreatedAt = draft.At });
+        draft.Put(WireGuardSteps.Init(draft, command.Swarm) with { CreatedAt = draft.At });
         draft.Put(command.FirstNode with { CreatedAt = draft.At });
         if (command.Security is { } security)
             draft.Put(security);
@@ -44,6 +44,7 @@ internal static class SwarmSteps
         var volumeData = draft.Has(ClusterCapabilities.OwnedVolumes) ? wanted.VolumeData ?? old.VolumeData : old.VolumeData;
         command = command with { Spec = command.Spec with { Orchestration = wanted with { VolumeData = volumeData } } };
         command = command with { Spec = RouteSteps.KeepSettings(draft, command.Spec, swarm.Spec) };
+        command = command with { Spec = WireGuardSteps.KeepSettings(draft, command.Spec, swarm.Spec) };
         command = command with { Spec = AlertSteps.ChangeReceivers(draft, command.Spec, swarm.Spec) };
         if (swarm.Version.Index != command.Version)
             draft.Refuse(

@@ -42,6 +42,7 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(RemoveManifest), "registry-manifest-remove")]
 [JsonDerivedType(typeof(BeginRebalance), "rebalance-begin")]
 [JsonDerivedType(typeof(CancelRebalance), "rebalance-cancel")]
+[JsonDerivedType(typeof(AdvanceWireGuard), "wireguard-advance")]
 [JsonDerivedType(typeof(AdvanceRebalance), "rebalance-advance")]
 [JsonDerivedType(typeof(MoveVolume), "volume-move")]
 [JsonDerivedType(typeof(AbandonVolume), "volume-abandon")]

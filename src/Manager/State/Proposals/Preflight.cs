@@ -61,6 +61,8 @@ internal static class Preflight
             SetRegistry or RemoveRegistryToken or PutManifest or RemoveManifest => Registry(state, []),
             _ => [],
         };
+        if (WireGuardChecks.Check(state, command) is { Count: > 0 } unencrypted)
+            problems = [.. problems, .. unencrypted];
         if (command is { UserId: not null } and not UserCommand)
             problems = [.. ClusterCapabilities.Users.Check(state.NodeIndex.Outdated.Values), .. problems];
         if (problems.Count == 0)

@@ -109,6 +109,7 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
     {
         var number = port.PublishedPort;
         var isTaken = number < FirstFreePort || OwnPorts.Contains(number) || number == after.Swarm?.DataPathPort
+            || (after.Swarm?.Spec.WireGuard is { Enabled: true } encryption && number - encryption.Port is 0 or 1)
             || after.NodeIndex.Managers.Values.Any(manager => ManagerAddresses.PortsOf(manager).Contains(number))
             || after.ServiceIndex.References.Publishing(number).Any(id => !scope.User.Owns(after.Services[id].Spec.Labels));
         var text = number.ToString(CultureInfo.InvariantCulture);

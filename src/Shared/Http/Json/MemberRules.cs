@@ -112,7 +112,7 @@ internal sealed class MemberRules
         [typeof(InfoPlugins)] = "* Authorization=null",
         [typeof(RegistryServiceConfig)] = "*",
         [typeof(RegistryIndex)] = "*",
-        [typeof(SwarmInfo)] = "* RemoteManagers=null -Nodes -Managers -Cluster -Warnings",
+        [typeof(SwarmInfo)] = "* RemoteManagers=null -Nodes -Managers -Cluster -Encryption -Warnings",
         [typeof(DiskUsageReply)] = "*",
         [typeof(EventActor)] = "*",
 

@@ -146,6 +146,9 @@ public sealed record SwarmInfo
     public int? Managers { get; init; }
     public Swarm? Cluster { get; init; }
 
+    /// <summary>The state of the encryption between nodes, in words; null until the node has learnt it. Not in Docker's API.</summary>
+    public string? Encryption { get; init; }
+
     /// <summary>Warnings about the way in which this node takes part, which <c>swarm init</c> and <c>swarm join</c> print.</summary>
     public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
 }

@@ -300,6 +300,8 @@ internal sealed partial class ShortJsonContext : JsonSerializerContext;
 [JsonSerializable(typeof(Protocol.ProposeReply))]
 [JsonSerializable(typeof(Protocol.AdmitRequest))]
 [JsonSerializable(typeof(Protocol.AdmitReply))]
+[JsonSerializable(typeof(Protocol.DialBackRequest))]
+[JsonSerializable(typeof(Protocol.DialBackReply))]
 [JsonSerializable(typeof(Protocol.LeaveRequest))]
 [JsonSerializable(typeof(Protocol.LeaveReply))]
 internal sealed partial class ModelJsonContext : JsonSerializerContext;

@@ -186,6 +186,17 @@ public static class ClusterCapabilities
     /// <summary>An older leader removes every slot whose number is above the number of replicas.</summary>
     public static ClusterCapability SlotGaps { get; } = Add(new("the choice of the slots to remove", Release11, Managers));
 
+    public static ClusterCapability WireGuard { get; } = Add(new("encrypting all traffic between nodes", Release11, AllNodes));
+
+    /// <summary>The cluster keeps the state of its encryption, and knows which nodes can only call out.</summary>
+    public static ClusterCapability WireGuardRecords { get; } = Add(new("the state of the encryption between nodes", Release11, Managers)
+    {
+        StoredMembers =
+        [
+            "(kind=wireguard-advance)", "Spec.WireGuard", "Swarm.WireGuard", "Description.WireGuard", "Description.CallsOut", "WireGuardAddr",
+        ],
+    });
+
     public static ClusterCapability SwarmBackups { get; } = Add(new("a repository for the swarm's backups", Release11, Managers)
     {
         StoredMembers = ["Spec.Backup"],

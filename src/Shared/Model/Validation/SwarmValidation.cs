@@ -29,6 +29,8 @@ public static class SwarmValidation
             $"data path port {swarm.DataPathPort} is outside of 1024 to 49151");
         found.When(swarm.Spec.Backup is not null, "Spec.Backup", "backups need a secret, so set them with an update of the swarm");
         Spec(swarm.Spec, "Spec.", found);
+        if (swarm.Spec.WireGuard is { Enabled: true } encryption)
+            found.Add(CheckPorts(encryption, swarm.DataPathPort, "Spec.WireGuard.Port"));
         found.When(
             swarm.Spec.CaConfig.SigningCaCert is { Length: > 0 } || swarm.Spec.CaConfig.SigningCaKey is { Length: > 0 },
             "Spec.CAConfig.SigningCACert",
@@ -50,9 +52,18 @@ public static class SwarmValidation
         return found.Problems;
     }
 
+    /// <summary>WireGuard and the tunnels each have two adjacent UDP ports.</summary>
+    public static IReadOnlyList<Problem> CheckPorts(WireGuardConfig config, uint dataPathPort, string where) =>
+        Math.Abs(config.Port - dataPathPort) <= 1
+            ? [new(where, $"the tunnels use UDP port {dataPathPort} and the next one, so WireGuard cannot use {config.Port} and the next one")]
+            : [];
+
     private static void Spec(SwarmSpec spec, string path, ProblemCollector found)
     {
         ProxyValidation.Check(found, spec, path);
+        found.When(spec.WireGuard?.Port is < 1 or >= ushort.MaxValue, path + "WireGuard.Port",
+            "the port must be from 1 to 65534, because the next one is used too");
+        found.When(spec.WireGuard?.KeyExpiry < TimeSpan.FromMinutes(1), path + "WireGuard.KeyExpiry", "keys must be valid for at least 1m");
         NotificationValidation.Check(found, spec.Notifications, path + "Notifications");
         found.When(spec.Dispatcher.HeartbeatPeriod < TimeSpan.FromMilliseconds(100), path + "Dispatcher.HeartbeatPeriod",
             "the heartbeat period must be at least 100ms");

@@ -43,6 +43,7 @@ internal static class NetworkTables
     {
         Local = table.Address.Length == 0 ? null : IPAddress.Parse(table.Address),
         Port = table.Port,
+        WireGuard = table.WireGuard,
         Path = table.Path is { } own ? From(own) : null,
         Peers = [.. Read(table.Peers)],
         Paths = [.. table.Paths.Select(From).OfType<TunnelPath>()],
@@ -104,7 +105,11 @@ internal static class NetworkTables
 
     private static TunnelPath? From(PeerPath path) =>
         AddressText.TryRead(path.Peer, out var peer) && AddressText.TryRead(path.Endpoint, out var endpoint)
-            ? new(peer, endpoint) { Bound = Read([path.Bound ?? ""]).FirstOrDefault() }
+            ? new(peer, endpoint)
+            {
+                Bound = Read([path.Bound ?? ""]).FirstOrDefault(),
+                WireGuard = path.WireGuard, Inner = Read([path.WireGuard?.Address ?? ""]).FirstOrDefault(),
+            }
             : null;
 
     /// <summary>Skips invalid addresses, so that one of them does not cost the whole table: the addresses come from many nodes.</summary>

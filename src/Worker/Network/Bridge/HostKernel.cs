@@ -1,9 +1,11 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
+using Orchestrator.Runtime.Wire;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Network.Reconciliation;
+using Orchestrator.Worker.Network.WireGuard;
 
 namespace Orchestrator.Worker.Network.Bridge;
 
@@ -16,6 +18,7 @@ internal sealed class HostKernel : IAsyncDisposable
     // All changes go through these sockets, so that the monitor can tell them from other programs' changes.
     private readonly NetlinkSocket route = NetlinkSocket.Open(NetlinkFamily.Route);
     private readonly NetlinkSocket netfilter = NetlinkSocket.Open(NetlinkFamily.Netfilter);
+    private readonly UserspaceDriver userspace;
 
     private HostKernel(NamespaceThread thread, NetworkOptions options, ILogger log)
     {
@@ -27,6 +30,13 @@ internal sealed class HostKernel : IAsyncDisposable
         Forwarding = new HostForwarding(Path.Combine(options.ExecRoot, "forwarding"));
         Encryption = new TunnelEncryption(Path.Combine(options.ExecRoot, "tunnel.key"), TunnelKey, log);
         Tunnels = new Tunnels(Names, new TunnelKernel(Names, route, netfilter), Encryption, options.Conditions, log);
+        var keys = Path.Combine(options.ExecRoot, "wireguard");
+        userspace = new UserspaceDriver(keys, $"{options.InstanceGroup ?? $"/{Names.Table}"}/{ShimPaths.WireGuardGroupName}");
+        var links = new WireGuardKernel(Names, route, netfilter, userspace)
+        {
+            UnderlayMtu = table => new TunnelKernel(Names, route, netfilter).Underlay(new PeerPathPlan(table).Bound)?.Mtu,
+        };
+        WireGuard = new WireGuardLinks(Names, links, keys, options.Conditions);
         Probe = new TunnelProbe(options.Conditions);
         Outliers = new OutlierRules(Names, netfilter, log);
         Monitor = new HostMonitor(Names, route, netfilter, Encryption);
@@ -43,6 +53,8 @@ internal sealed class HostKernel : IAsyncDisposable
     internal TunnelEncryption Encryption { get; }
 
     internal TunnelPublicKey TunnelKey { get; } = new();
+
+    internal WireGuardLinks WireGuard { get; }
 
     internal TunnelProbe Probe { get; }
 
@@ -91,6 +103,7 @@ internal sealed class HostKernel : IAsyncDisposable
             Monitor.Dispose();
             Probe.Dispose();
             Encryption.Dispose();
+            userspace.Dispose();
             route.Dispose();
             netfilter.Dispose();
         });

@@ -26,6 +26,9 @@ internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, str
     /// <summary>The protocol of the rules for ports: UDP for decrypted datagrams, or TCP for the proxy. The other's rules stay.</summary>
     internal byte Protocol { get; init; } = NftExpressions.Udp;
 
+    /// <summary>The rules of the input hook name links, as those of the forward hook always do.</summary>
+    internal bool NamesLinks { get; init; }
+
     /// <summary>Adds and moves the wanted rules of the hook, and deletes others. Returns the chains that got a rule.</summary>
     /// <param name="refused">Receives a table that could not be changed, and the error. The other tables are still changed.</param>
     internal IReadOnlyList<NftChainInfo> Reconcile(NftHook hook, IReadOnlyList<Exemption> wanted, Action<string, LinuxException> refused)
@@ -33,7 +36,7 @@ internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, str
         var positions = wanted.SelectMany(exemption => firewall.Drops(hook, exemption.Packet, without: comment)
             .Where(drop => !firewall.HasOwner(drop.Chain)).Select(drop => PositionFor(exemption, drop))).Distinct().ToList();
         var present = firewall.BaseChains(hook).Union(firewall.ReadChains).ToList().SelectMany(PresentIn)
-            .Where(rule => (rule.Key.Field == NftField.DestinationPort) == (hook == NftHook.Input)).ToList();
+            .Where(rule => (rule.Key.Field == NftField.DestinationPort) == (hook == NftHook.Input && !NamesLinks)).ToList();
         var missing = positions.Where(position => !present.Exists(rule => IsAt(rule, position))).ToList();
 
         // A rule stays while its table drops nothing, because ufw accepts everything for a moment when it reloads.
@@ -61,7 +64,7 @@ internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, str
 
     private NetlinkBatch Changes(NftChainInfo table, NftHook hook, List<RulePosition> added, IEnumerable<ExistingRule> deleted)
     {
-        var forIptables = hook == NftHook.Input && firewall.IsOfIptables(table);
+        var forIptables = hook == NftHook.Input && !NamesLinks && firewall.IsOfIptables(table);
         var batch = new NftBatch(table.Table, table.Family) { IptablesProtocol = forIptables ? Protocol : null };
         foreach (var (chain, before, key) in added)
         {

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.Sockets;
 using Orchestrator.Linux.Netlink;
+using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.Plan;
 
@@ -23,7 +25,11 @@ public sealed class FirewallCheck(Firewall firewall, HostLinks host)
     public ImmutableArray<BlockedTraffic> ForAnyCluster()
     {
         var bridge = host.Links.Select(link => link.Name).FirstOrDefault(LinkNames.IsBridge);
-        Flow[] flows = [ClusterFlow(DefaultClusterPort), TunnelFlow(DefaultTunnelPort), EspFlow];
+        Flow[] flows =
+        [
+            ClusterFlow(DefaultClusterPort), TunnelFlow(DefaultTunnelPort), EspFlow,
+            WireGuardFlow(WireGuardConfig.DefaultPort), WireGuardFlow(WireGuardConfig.DefaultPort + 1),
+        ];
         return
         [
             .. bridge is null ? [] : Forwarded(bridge, LinkNames.PrefixOf(bridge) + "+"),
@@ -68,7 +74,7 @@ public sealed class FirewallCheck(Firewall firewall, HostLinks host)
         Flow[] flows = tunnels.IsEncrypted
             ? [TunnelFlow(tunnels.Port), EspFlow, DecryptedFlow(tunnels.EncryptedPort)]
             : [TunnelFlow(tunnels.Port)];
-        foreach (var flow in flows)
+        foreach (var flow in flows.Skip(tunnels.IsWireGuardEnforced ? 1 : 0)) // the tunnels' own port is then used only inside WireGuard
         {
             var dropped = tunnels.Peers.Select(peer => (Peer: peer, Drop: Dropped(flow, peer, Own(tunnels.Local))))
                 .Where(one => one.Drop is not null).ToList();
@@ -79,6 +85,17 @@ public sealed class FirewallCheck(Firewall firewall, HostLinks host)
             yield return Report(flow, dropped[0].Drop!, $" from {peers}{more}");
         }
     }
+
+    /// <summary>Checks the ports of WireGuard for all peers that can be called. A host that only calls out needs no open port.</summary>
+    internal IEnumerable<BlockedTraffic> ToWireGuard(TunnelTable tunnels) =>
+        from generation in new[] { tunnels.WireGuard?.Status.Current, tunnels.WireGuard?.Status.Next }.OfType<WireGuardGeneration>()
+        where tunnels.Path?.WireGuard?.CallsOut != true
+        let flow = WireGuardFlow(generation.Port)
+        let drop = tunnels.Paths.Where(path => path is { WireGuard.CallsOut: false, Endpoint.AddressFamily: AddressFamily.InterNetwork })
+            .Select(path => Dropped(flow, path.Endpoint, Own(tunnels.Path?.Bound ?? tunnels.Path?.Endpoint)))
+            .FirstOrDefault(found => found is not null)
+        where drop is not null
+        select Report(flow, drop, "");
 
     /// <summary>The datagrams of encrypted tunnels, which pass the firewall once more after IPsec has decrypted them.</summary>
     internal IEnumerable<FirstPacket> Decrypted(TunnelTable tunnels) => tunnels.IsEncrypted
@@ -102,6 +119,9 @@ public sealed class FirewallCheck(Firewall firewall, HostLinks host)
 
     private static Flow TunnelFlow(int port) =>
         new("udp", NftExpressions.Udp, port, $"packets to port {port}/udp", "networks across hosts need it");
+
+    private static Flow WireGuardFlow(int port) =>
+        new("udp", NftExpressions.Udp, port, $"packets to port {port}/udp", "the encryption between nodes needs it");
 
     private static Flow DecryptedFlow(int port) =>
         new("udp", NftExpressions.Udp, port, $"decrypted packets to port {port}/udp", "encrypted networks need it") { IsDecrypted = true };

@@ -7,6 +7,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Network.Bridge;
 using Orchestrator.Worker.Network.Overlay;
+using Orchestrator.Worker.Network.WireGuard;
 
 namespace Orchestrator.Worker.Network.Firewalls;
 
@@ -53,7 +54,7 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
     /// <summary>Called on the network thread with each new table. Most differ only in their containers, which need no check.</summary>
     internal void Follow(TunnelTable table)
     {
-        if (!table.HasSameKeys(tunnels) || !table.Peers.SequenceEqual(tunnels.Peers))
+        if (table.WireGuard != tunnels.WireGuard || !table.HasSameKeys(tunnels) || !table.Peers.SequenceEqual(tunnels.Peers))
             Changed.Set();
         tunnels = table;
     }
@@ -87,6 +88,7 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
                     .. check.Forwarded(kernel.Names.Bridge(""), kernel.Names.Prefix + "+"),
                     .. host.Named.SelectMany(bridge => check.Forwarded(bridge, bridge)),
                     .. check.FromPeers(host.Tunnels, cluster),
+                    .. check.ToWireGuard(host.Tunnels),
                     .. check.ToProxy(proxyPorts ?? []),
                 ],
                 failure);
@@ -119,6 +121,9 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
         string? failure = null;
         new Exemptions(host.Netfilter, firewall, kernel.Names.Table).Reconcile(
             NftHook.Input, [.. decrypted.Select(packet => new Exemption(NftField.DestinationPort, $"{packet.Port}", packet))],
+            (table, error) => failure = $"table {table}: {error.Message}");
+        new Exemptions(host.Netfilter, firewall, WireGuardRules.Table(kernel.Names)) { NamesLinks = true }.Reconcile(
+            NftHook.Input, [.. WireGuardRules.Exemptions(kernel.Names, host.Tunnels)],
             (table, error) => failure = $"table {table}: {error.Message}");
         var refusal = await zones.ReconcileAsync(firewall, links, decrypted, stop);
         if (proxyPorts is { } ports)

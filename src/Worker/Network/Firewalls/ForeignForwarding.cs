@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Plan;
+using Orchestrator.Worker.Network.WireGuard;
 
 namespace Orchestrator.Worker.Network.Firewalls;
 
@@ -62,7 +63,8 @@ internal sealed class ForeignForwarding(NetlinkSocket netfilter, LinkNames names
     {
         foreach (var chain in NftDump.Chains(netfilter).Where(chain => !Firewall.IsOwn(chain.Table)))
         {
-            var ours = NftDump.Rules(netfilter, chain).Where(rule => rule.Comment == names.Table).ToList();
+            var ours = NftDump.Rules(netfilter, chain)
+                .Where(rule => rule.Comment == names.Table || rule.Comment == WireGuardRules.Table(names)).ToList();
             if (ours.Count == 0)
                 continue;
             var batch = new NftBatch(chain.Table, chain.Family);

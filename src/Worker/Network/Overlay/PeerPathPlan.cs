@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Orchestrator.Worker.Network.WireGuard;
 
 namespace Orchestrator.Worker.Network.Overlay;
 
@@ -42,7 +43,8 @@ internal sealed class PeerPathPlan
     internal bool IsNumberOnMesh => !Bound.Equals(own.Peer);
 
     /// <summary>The bytes that VXLAN adds to a packet: the IP, UDP and VXLAN headers and the inner Ethernet header.</summary>
-    internal int Overhead => Family == AddressFamily.InterNetwork ? 50 : 70;
+    /// <remarks>With WireGuard it includes that link's own bytes, from before any packet is sent on the link until it is gone.</remarks>
+    internal int Overhead => table.WireGuard is not null ? 50 + WireGuardRules.Overhead : Family == AddressFamily.InterNetwork ? 50 : 70;
 
     /// <summary>The addresses at which this host accepts the tunnels' packets.</summary>
     internal IEnumerable<IPAddress> OwnEnds => own.Inner is { } inner ? [Bound, inner] : [Bound];
@@ -60,12 +62,16 @@ internal sealed class PeerPathPlan
 
     internal IPAddress SourceOf(int vxlan) => encrypted.Contains(vxlan) ? own.Peer : Source;
 
-    /// <summary>The address to which this host sends the peer's packets; null: the two hosts' tunnels have different families.</summary>
+    /// <summary>
+    /// The address to which this host sends the peer's packets. Null: the two hosts' tunnels have different families, or the packets would
+    /// leave in the clear although the cluster encrypts.
+    /// </summary>
     internal IPAddress? DestinationOf(IPAddress peer)
     {
         var destination = !paths.TryGetValue(peer, out var path) ? peer
             : path is { IsInnerUsed: true, Inner: { } inner } && own.Inner is not null ? inner : path.Endpoint;
-        return destination.AddressFamily == Family ? destination : null;
+        var isAllowed = !table.IsWireGuardEnforced || destination.Equals(path?.Inner);
+        return isAllowed && destination.AddressFamily == Family ? destination : null;
     }
 
     internal IPAddress? DestinationOf(IPAddress peer, int vxlan) => encrypted.Contains(vxlan) ? peer : DestinationOf(peer);

@@ -17,6 +17,9 @@ internal sealed record TunnelGuard(
 {
     internal bool IsEncrypted { get; init; }
 
+    /// <summary>See <see cref="TunnelTable.IsWireGuardEnforced"/>.</summary>
+    internal bool IsWireGuardEnforced { get; init; }
+
     /// <summary>See <see cref="PeerPathPlan.OwnEnds"/>.</summary>
     internal ImmutableArray<IPAddress> OwnEnds { get; init; } = [];
 
@@ -37,6 +40,7 @@ internal sealed record TunnelGuard(
             [TunnelEntries.MeshId, .. table.Networks.Select(network => network.Vxlan).Order()],
             [.. namedBridges.Order(StringComparer.Ordinal)])
         {
+            IsWireGuardEnforced = table.IsWireGuardEnforced,
             IsEncrypted = table.IsEncrypted, OwnEnds = [.. paths.OwnEnds], Senders = [.. paths.Senders], Ends = [.. paths.Ends],
         };
     }
@@ -49,7 +53,7 @@ internal sealed record TunnelGuard(
     public bool Equals(TunnelGuard? other) => other is not null && Local.Equals(other.Local) && Port == other.Port
         && OwnEnds.SequenceEqual(other.OwnEnds) && Senders.SequenceEqual(other.Senders) && Ends.SequenceEqual(other.Ends)
         && IsEncrypted == other.IsEncrypted && Peers.SequenceEqual(other.Peers) && Ids.SequenceEqual(other.Ids)
-        && NamedBridges.SequenceEqual(other.NamedBridges);
+        && IsWireGuardEnforced == other.IsWireGuardEnforced && NamedBridges.SequenceEqual(other.NamedBridges);
 
     public override int GetHashCode() => HashCode.Combine(Local, Port, Peers.Length, Ids.Length);
 

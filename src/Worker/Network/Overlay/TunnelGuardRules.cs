@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Plan;
+using Orchestrator.Worker.Network.WireGuard;
 
 namespace Orchestrator.Worker.Network.Overlay;
 
@@ -40,6 +41,15 @@ internal static class TunnelGuardRules
         {
             AddJump(batch, "input", Receiving, rule => ToPort(rule, port));
             AddJump(batch, "forward", Forwarding, rule => ToMember(rule, port));
+        }
+
+        if (guard.IsWireGuardEnforced)
+        {
+            AddJump(batch, "input", Refuse, rule =>
+            {
+                ToPort(rule, guard.Port);
+                rule.SourceNotIn(WireGuardRules.Range);
+            });
         }
 
         if (!guard.IsEncrypted)
@@ -98,6 +108,8 @@ internal static class TunnelGuardRules
         AddDrop(batch, Forwarding, rule =>
         {
             rule.InputNamePrefix(NftExpressions.Equal, LinkNames.Common);
+            // While keys are rotated, a relay gets packets on the link that has no route. WireGuard has authenticated their source.
+            rule.SourceNotIn(WireGuardRules.Range);
             rule.SourceIsSpoofed();
         });
         foreach (var bridge in guard.NamedBridges)

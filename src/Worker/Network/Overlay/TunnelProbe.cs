@@ -40,8 +40,8 @@ internal sealed class TunnelProbe(NodeConditions conditions) : IDisposable
     public void Dispose() => socket?.Dispose();
 
     private static string Describe(TunnelTable table, IPAddress peer) =>
-        $"the node with the tunnel address {peer} does not answer through the tunnel: allow UDP port {table.Port} between {table.Local} "
-        + "and it, in both directions and in every firewall on the way";
+        $"the node with the tunnel address {peer} does not answer through the tunnel: allow UDP port "
+        + $"{table.WireGuard?.Status.Current?.Port ?? table.Port} between {table.Local} and it, in both directions and in every firewall on the way";
 
     private void Send(int mesh, IPAddress local)
     {

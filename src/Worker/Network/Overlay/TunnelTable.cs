@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Worker.Network.Overlay;
 
@@ -14,6 +15,9 @@ public sealed record TunnelTable
 
     /// <summary>This host's own path; null: its tunnels end at its number.</summary>
     public TunnelPath? Path { get; init; }
+
+    /// <summary>Null: the hosts have no WireGuard links.</summary>
+    public WireGuardTable? WireGuard { get; init; }
 
     /// <summary>The UDP port of all tunnels.</summary>
     public int Port { get; init; }
@@ -33,6 +37,9 @@ public sealed record TunnelTable
     public ImmutableArray<TunnelNetwork> Networks { get; init => field = value.IsDefault ? [] : value; } = [];
 
     public ImmutableArray<TunnelEndpoint> Endpoints { get; init => field = value.IsDefault ? [] : value; } = [];
+
+    /// <summary>Whether tunnels that IPsec does not encrypt may run only inside WireGuard.</summary>
+    internal bool IsWireGuardEnforced => WireGuard?.Status.IsEnforced == true;
 
     /// <summary>The UDP port of encrypted tunnels. The kernel accepts only encrypted packets there.</summary>
     internal int EncryptedPort => EncryptedPortAfter(Port);
@@ -69,6 +76,9 @@ public sealed record TunnelPath(IPAddress Peer, IPAddress Endpoint)
 {
     /// <summary>The host's address that a router translates to <see cref="Endpoint"/>; null without NAT.</summary>
     public IPAddress? Bound { get; init; }
+
+    /// <summary>The host as a peer of WireGuard, with the address <see cref="Inner"/>.</summary>
+    public WireGuardPath? WireGuard { get; init; }
 
     /// <summary>The host's address inside a link that carries the tunnels' packets; null without such a link.</summary>
     public IPAddress? Inner { get; init; }

@@ -36,6 +36,13 @@ internal readonly record struct LinkNames(string InstanceId)
     /// <summary>The beginning of the names of all links of the instance that the link belongs to.</summary>
     internal static string PrefixOf(string link) => link[..PrefixLength];
 
+    internal string WireGuardPrefix => Prefix + "w";
+
+    /// <summary>The WireGuard link on this UDP port.</summary>
+    internal string WireGuard(int port) => WireGuardPrefix + port.ToString(CultureInfo.InvariantCulture);
+
+    internal bool IsWireGuard(string link) => link.StartsWith(WireGuardPrefix, StringComparison.Ordinal);
+
     internal string TunnelPrefix => Prefix + "x";
 
     /// <summary>The VXLAN device with this ID. The name contains the ID, whose 24 bits are six hex digits.</summary>

@@ -37,6 +37,8 @@ internal sealed class HostReconciler(HostState state, HostKernel kernel, PortFor
             kernel.Tunnels.InvalidateRules();
         }
 
+        if (changes != HostChanges.None)
+            kernel.WireGuard.Suspect(changes.HasFlag(HostChanges.OwnRules));
         var report = Pass(isFull: changes != HostChanges.None || isFailing || kernel.Tunnels.IsFailing);
         if (report.Failures.Count > 0)
             report = Pass(isFull: true); // the other program may have been in the middle of its change

@@ -1,0 +1,127 @@
+using System.Net.Sockets;
+using System.Text;
+using Microsoft.Win32.SafeHandles;
+using Orchestrator.Linux;
+using Orchestrator.Linux.Netlink;
+using Orchestrator.Runtime;
+using Orchestrator.Runtime.Cgroups;
+using Orchestrator.Runtime.Launch;
+using Orchestrator.Runtime.Spec;
+
+namespace Orchestrator.Worker.Network.WireGuard;
+
+/// <summary>
+/// wireguard-go, one process for each link. The process has a cgroup of its own and outlives the daemon. The next daemon needs only its
+/// control socket, and its link disappears when it ends.
+/// </summary>
+/// <param name="folder">Holds the processes' logs.</param>
+/// <param name="group">The cgroup above those of the processes.</param>
+internal sealed class UserspaceDriver(string folder, string group) : IWireGuardDriver, IDisposable
+{
+    private const string Program = WireGuardProgram.Name;
+
+    /// <summary>The kind of its links.</summary>
+    internal const string Kind = "tun";
+
+    private const int TimeoutMilliseconds = 5000;
+    private const int PollMilliseconds = 5;
+
+    /// <summary>The processes that this daemon has started, and so has to collect.</summary>
+    private readonly Dictionary<string, SafeFileHandle> children = new(StringComparer.Ordinal);
+
+    public string Name => Program;
+
+    /// <summary>The process inherits the network namespace of the calling thread.</summary>
+    public bool TryCreate(string link)
+    {
+        if (WireGuardProgram.Find() is not { } program)
+            return false;
+        Remove(link);
+        try
+        {
+            var started = new DetachedProgram([program, "--foreground", link], ["LOG_LEVEL=error"], $"{group}/{link}", LogPath(link)).Start();
+            children[link] = started.PidFd;
+        }
+        catch (Exception failure) when (failure is LaunchFailedException or RuntimeException)
+        {
+            throw new IOException($"{program} cannot be started: {failure.Message}", failure);
+        }
+
+        for (var waited = 0; !File.Exists(SocketPath(link)); waited += PollMilliseconds)
+        {
+            if (PidFd.WaitForExit(children[link], TimeSpan.FromMilliseconds(PollMilliseconds)))
+                throw new IOException($"{program} has ended at its start: {Reason(link)}");
+            if (waited > TimeoutMilliseconds)
+                throw new IOException($"{program} has not opened its control socket {SocketPath(link)}");
+        }
+
+        return true;
+    }
+
+    public WireGuardDevice Read(string link) => Call(link, ControlProtocol.Get);
+
+    public void Change(string link, WireGuardChange change) => Call(link, ControlProtocol.Set(change));
+
+    public void Remove(string link)
+    {
+        GroupAt($"{group}/{link}").Remove();
+        if (children.Remove(link, out var child))
+        {
+            using (child)
+                PidFd.Wait(child);
+        }
+
+        foreach (var file in ((string[])[SocketPath(link), LogPath(link)]).Where(File.Exists))
+            File.Delete(file);
+    }
+
+    /// <summary>Ends all processes, also those whose links are gone.</summary>
+    internal void RemoveAll()
+    {
+        children.Keys.ToList().ForEach(Remove);
+        GroupAt(group).Remove();
+    }
+
+    public void Dispose()
+    {
+        foreach (var child in children.Values)
+            child.Dispose();
+    }
+
+    private static string SocketPath(string link) => $"/var/run/wireguard/{link}.sock";
+
+    private static Cgroup GroupAt(string path) => Cgroup.Adopt(CgroupPlan.For(CgroupLayout.Discover(), path, new OciResources()));
+
+    private static WireGuardDevice Call(string link, string request)
+    {
+        using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified)
+        {
+            SendTimeout = TimeoutMilliseconds, ReceiveTimeout = TimeoutMilliseconds,
+        };
+        try
+        {
+            socket.Connect(new UnixDomainSocketEndPoint(SocketPath(link)));
+        }
+        catch (SocketException failure)
+        {
+            throw new IOException($"{Program} does not respond at {SocketPath(link)}: {failure.Message}", failure);
+        }
+
+        using var stream = new NetworkStream(socket);
+        using var reader = new StreamReader(stream, Encoding.ASCII);
+        stream.Write(Encoding.ASCII.GetBytes(request));
+        return ControlProtocol.Parse(Lines(reader));
+
+        static IEnumerable<string> Lines(StreamReader from)
+        {
+            while (from.ReadLine() is { Length: > 0 } line)
+                yield return line;
+        }
+    }
+
+    private string LogPath(string link) => Path.Combine(folder, link + ".log");
+
+    /// <summary>The last line of the log without its time, so that a condition with it does not change at each attempt.</summary>
+    private string Reason(string link) => File.ReadLines(LogPath(link)).LastOrDefault() is not { } line ? "it gave no reason"
+        : line.Split(' ', 5) is ["ERROR:", _, _, _, var reason] ? reason : line;
+}

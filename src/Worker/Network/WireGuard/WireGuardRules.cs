@@ -1,0 +1,98 @@
+using System.Net;
+using Orchestrator.Linux.Netlink;
+using Orchestrator.Worker.Network.Firewalls;
+using Orchestrator.Worker.Network.Overlay;
+using Orchestrator.Worker.Network.Plan;
+
+namespace Orchestrator.Worker.Network.WireGuard;
+
+/// <summary>
+/// The rules that keep the addresses inside WireGuard on its links. So a packet with such an address was authenticated by its sender's
+/// key, and none leaves the host in the clear while a link is gone.
+/// <code>
+/// prerouting   drops packets from or to these addresses that come by another link, as those of containers do
+/// input        admits from the links only the tunnels, ICMP, replies and, on a node that can only call out, the cluster port
+/// postrouting  drops packets to these addresses that leave by another link
+/// </code>
+/// </summary>
+internal static class WireGuardRules
+{
+    /// <summary>The bytes that WireGuard adds to a packet over IPv6. IPv4 gets the same, so that all nodes have one MTU.</summary>
+    internal const int Overhead = 80;
+
+    /// <summary>The addresses inside WireGuard. The range is reserved (RFC 1112, section 4), so no network of a host uses it.</summary>
+    internal static IPNetwork Range { get; } = new(new IPAddress([241, 0, 0, 0]), 8);
+
+    /// <param name="clusterPort">Null: no node connects to this one inside WireGuard.</param>
+    internal static NetlinkBatch Rebuild(LinkNames names, int tunnelPort, int? clusterPort)
+    {
+        var batch = Deleting(names);
+        batch.AddTable();
+        batch.AddBaseChain("prerouting", "filter", NftHook.PreRouting, -310);
+        batch.AddBaseChain("input", "filter", NftHook.Input, -1);
+        batch.AddBaseChain("postrouting", "filter", NftHook.PostRouting, 0);
+        Action<NftExpressions>[] inRange = [rule => rule.SourceIn(Range), rule => rule.DestinationIn(Range)];
+        foreach (var match in inRange)
+        {
+            Add("prerouting", NftVerdict.Drop, rule =>
+            {
+                match(rule);
+                rule.InputNamePrefix(NftExpressions.NotEqual, names.WireGuardPrefix);
+                rule.InputName(NftExpressions.NotEqual, "lo");
+            });
+        }
+
+        Add("postrouting", NftVerdict.Drop, rule =>
+        {
+            rule.DestinationIn(Range);
+            rule.OutputNamePrefix(NftExpressions.NotEqual, names.WireGuardPrefix);
+            rule.OutputName(NftExpressions.NotEqual, "lo");
+        });
+        Add("input", NftVerdict.Accept, rule => rule.InputNamePrefix(NftExpressions.NotEqual, names.WireGuardPrefix));
+        Admit(NftExpressions.Udp, tunnelPort);
+        Add("input", NftVerdict.Accept, rule => rule.Established());
+        Add("input", NftVerdict.Accept, rule => rule.Protocol(NftExpressions.Icmp));
+        if (clusterPort is { } cluster)
+            Admit(NftExpressions.Tcp, cluster);
+        batch.AddRule("input", rule => rule.Verdict(NftVerdict.Drop));
+        return batch.Finish();
+
+        void Admit(byte protocol, int port) => Add("input", NftVerdict.Accept, rule =>
+        {
+            rule.Protocol(protocol);
+            rule.DestinationPort(port);
+        });
+
+        void Add(string chain, NftVerdict verdict, Action<NftExpressions> match) => batch.AddRule(chain, rule =>
+        {
+            match(rule);
+            rule.Verdict(verdict);
+        });
+    }
+
+    internal static NetlinkBatch Delete(LinkNames names) => Deleting(names).Finish();
+
+    internal static string Table(LinkNames names) => names.Table + "-wireguard";
+
+    /// <summary>
+    /// The packets from the links that other programs' firewalls have to admit. An operator's rules may name only the hosts' own addresses.
+    /// </summary>
+    internal static IEnumerable<Exemption> Exemptions(LinkNames names, TunnelTable table)
+    {
+        if (table.WireGuard is not { } own)
+            yield break;
+        var packet = new FirstPacket(names.WireGuard(0), Output: "", NftExpressions.Udp) { Source = Range.BaseAddress, Port = table.Port };
+        yield return new(NftField.InputName, names.WireGuardPrefix + "+", packet);
+        if (own.ClusterPort is { } port)
+            yield return new(NftField.InputName, names.WireGuardPrefix + "+", packet with { Protocol = NftExpressions.Tcp, Port = port });
+    }
+
+    /// <summary>Adding the table first prevents an error if it does not exist.</summary>
+    private static NftBatch Deleting(LinkNames names)
+    {
+        var batch = new NftBatch(Table(names));
+        batch.AddTable();
+        batch.DeleteTable();
+        return batch;
+    }
+}
