@@ -12,6 +12,7 @@ using Orchestrator.Daemon.Registry;
 using Orchestrator.Daemon.Roots;
 using Orchestrator.Daemon.Routes;
 using Orchestrator.Daemon.Settings;
+using Orchestrator.Daemon.Tracing;
 using Orchestrator.Daemon.Usage;
 using Orchestrator.Daemon.Users;
 using Orchestrator.Manager.Api;
@@ -325,6 +326,7 @@ public sealed class DaemonHost
         });
         new SnapshotApi(membership, new(options.DataRoot, time), time).Map(router);
         new ProxyApi(proxy, time).Map(router);
+        new NetworkTraceApi(membership, worker.NetworkProbes, time).Map(router);
         new UsageApi(membership, StartSampling(worker, membership), time).Map(router);
         var users = new UserAuthenticator(membership, router.DispatchAsync, time, log);
         var node = new SwarmNode(

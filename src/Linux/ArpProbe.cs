@@ -13,6 +13,7 @@ public sealed partial class ArpProbe : IDisposable
 {
     private const int AfPacket = 17;
     private const int SockDgram = 2;
+    private const int PollIn = 1;
     private const int LinkAddressLength = 20;
     private const int PacketLength = 28;
 
@@ -38,9 +39,11 @@ public sealed partial class ArpProbe : IDisposable
     }
 
     /// <summary>Asks the host with the MAC <paramref name="to"/> whether it has the address.</summary>
-    public void Send(PhysicalAddress from, PhysicalAddress to, IPAddress address)
+    /// <param name="size">The packet is padded to this length, which the other host's kernel ignores.</param>
+    public void Send(PhysicalAddress from, PhysicalAddress to, IPAddress address, int size = PacketLength)
     {
         byte[] request = [0, 1, 8, 0, 6, 4, 0, 1, .. from.GetAddressBytes(), 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, .. address.GetAddressBytes()];
+        Array.Resize(ref request, Math.Max(size, PacketLength));
         if (sendto(fd, request, request.Length, 0, LinkAddress(Link, to), LinkAddressLength) == -1)
             throw LinuxException.Last($"send ARP probe for {address}");
     }
@@ -49,14 +52,24 @@ public sealed partial class ArpProbe : IDisposable
     public HashSet<IPAddress> TakeReplies()
     {
         var found = new HashSet<IPAddress>();
+        while (Receive(TimeSpan.Zero) is { } address)
+            found.Add(address);
+        return found;
+    }
+
+    /// <summary>Blocks until a packet arrives. Returns the address of the first queued reply; null if only other packets came.</summary>
+    public IPAddress? Receive(TimeSpan timeout)
+    {
+        Span<int> wanted = [(int)fd.DangerousGetHandle(), PollIn]; // struct pollfd
+        _ = poll(wanted, 1, (int)Math.Ceiling(timeout.TotalMilliseconds)); // after a failure the queue is empty, as after a timeout
         var packet = new byte[PacketLength];
         while (recv(fd, packet, packet.Length, 0) is >= 0 and var length)
         {
             if (length == PacketLength && packet[7] == 2)
-                found.Add(new IPAddress(packet.AsSpan(14, 4)));
+                return new IPAddress(packet.AsSpan(14, 4));
         }
 
-        return found;
+        return null;
     }
 
     public void Dispose() => fd.Dispose();
@@ -71,6 +84,9 @@ public sealed partial class ArpProbe : IDisposable
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int socket(int domain, int type, int protocol);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int poll(Span<int> descriptors, nuint count, int milliseconds);
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int bind(SafeFileHandle fd, ReadOnlySpan<byte> address, int length);

@@ -33,10 +33,13 @@ public static class Errno
     public const int ELOOP = 40;
     public const int EXFULL = 54;
     public const int ENODATA = 61;
+    public const int EMSGSIZE = 90;
     public const int EOPNOTSUPP = 95;
     public const int EAFNOSUPPORT = 97;
     public const int EADDRINUSE = 98;
     public const int ENETDOWN = 100;
+    public const int ENETUNREACH = 101;
     public const int ENOBUFS = 105;
+    public const int EHOSTUNREACH = 113;
     public const int EDQUOT = 122;
 }

@@ -122,6 +122,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     public InstalledPlugins Plugins { get; }
     public ICsiController CsiController => new Csi.CsiController(clusterVolumes.Plugins);
     public INetworks Networks => networks;
+    public NetworkProbeRunner NetworkProbes => new(Containers, networks.Prober);
     public IBuildRunner BuildRunner { get; }
     public AppArmorHost AppArmor { get; }
     public CdiRegistry Cdi { get; }

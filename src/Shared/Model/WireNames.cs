@@ -22,6 +22,10 @@ public static class WireNames
 
     public static string ToWireName(this RebalanceMoveState state) => SnakeCase(state.ToString());
 
+    public static string ToWireName(this TraceHopKind kind) => SnakeCase(kind.ToString());
+
+    public static string ToWireName(this TraceStatus status) => SnakeCase(status.ToString());
+
     public static string ToWireName(this WhatIfVerdict verdict) => SnakeCase(verdict.ToString());
 
     public static string ToWireName(this WhatIfTaskOutcome outcome) => SnakeCase(outcome.ToString());

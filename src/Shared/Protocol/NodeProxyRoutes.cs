@@ -42,6 +42,7 @@ public static class NodeProxyRoutes
         new("POST", "/orch/swarm/snapshots"), // only a leader whose backups fail is asked
         new("GET", "/orch/proxy/traffic"), // only nodes that run a proxy are asked
         new("GET", "/orch/proxy/logs"),
+        new("POST", NetworkProbe.Route), // only nodes of release 0.11.0 and later are asked
         new("POST", "/containers/prune"), // nodes before release 0.11.0 respond to all prunes with 404
         new("POST", "/volumes/prune"),
         new("POST", "/build/prune"),

@@ -93,9 +93,12 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         setup = new SandboxSetup(kernel.Thread, sandboxes, ports, dns, plugged) { Publish = PublishAgainAsync };
         warm = new WarmNamespaces(options.WarmSandboxes, options.MakeOwned, time, log);
         Firewall = new FirewallMonitor(kernel, options, time, log);
+        Prober = new(state, kernel, Firewall, time);
     }
 
     internal FirewallMonitor Firewall { get; }
+
+    internal Tracing.NetworkProber Prober { get; }
 
     /// <summary>Opens the host's networks. <see cref="RecoverAsync"/> then takes over what an earlier daemon left.</summary>
     internal static async Task<HostNetworks> OpenAsync(

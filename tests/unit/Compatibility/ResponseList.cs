@@ -55,6 +55,8 @@ internal static class ResponseList
         ["PUT /orch/secrets/{name}/data"] = typeof(StackReply),
         ["PUT /orch/configs/{name}/data"] = typeof(StackReply),
         ["GET /orch/volumes/{name}/snapshots"] = typeof(Orchestrator.Shared.Model.Volumes.BackupSnapshotList),
+        ["POST /orch/network/check"] = typeof(NetworkCheckReport),
+        ["POST /orch/network/trace"] = typeof(TraceReport),
         ["POST /orch/prune"] = typeof(IReadOnlyList<NodePruneReport>),
         ["GET /orch/storage"] = typeof(IReadOnlyList<NodeStorage>),
         ["POST /orch/swarm/restore"] = typeof(SwarmRestoreReply),

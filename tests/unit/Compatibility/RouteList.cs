@@ -5,6 +5,7 @@ using Orchestrator.Daemon.Metrics;
 using Orchestrator.Daemon.NodeProxy;
 using Orchestrator.Daemon.Registry;
 using Orchestrator.Daemon.Routes;
+using Orchestrator.Daemon.Tracing;
 using Orchestrator.Daemon.Usage;
 using Orchestrator.Manager.Api;
 using Orchestrator.Shared.Http;
@@ -48,6 +49,7 @@ internal static class RouteList
         new ClusterVolumeApi(null!, time).Map(router);
         new StorageApi(null!, null!, time).Map(router);
         new SnapshotApi(null!, null!, time).Map(router);
+        new NetworkTraceApi(null!, null!, time).Map(router);
         new ProxyApi(null!, time).Map(router);
         new RouteTrafficApi(null!, null!, time).Map(router);
         new UsageApi(null!, null!, time).Map(router);

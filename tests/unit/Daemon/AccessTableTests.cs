@@ -83,6 +83,7 @@ public sealed class AccessTableTests
                 "POST /exec/{id}/resize",
                 "POST /exec/{id}/start taken over",
                 "POST /orch/images/prune",
+                "POST /orch/network/probe",
                 "POST /orch/networks/prune",
                 "POST /orch/snapshots/list",
                 "POST /orch/swarm/snapshots",

@@ -38,6 +38,8 @@ internal static class CompletionNames
                     [.. (await ListAsync("/orch/registry/images"))
                         .Select(i => i.GetProperty("Repository").GetString()
                             + (noun.Contains(':') && i.TryGetProperty("Tag", out var tag) ? $":{tag.GetString()}" : ""))],
+                "FROM" or "TO" => [.. await FetchAsync(call, "CONTAINER", stop), .. await FetchAsync(call, "SERVICE", stop),
+                    .. await FetchAsync(call, "NODE", stop)],
                 "USER" => await NamesAsync("/orch/users", "Spec", "Name"),
                 "TOKEN" => await NamesAsync("/orch/registry/tokens", "ID"),
                 "NAME" => [.. await FetchAsync(call, "CONTAINER", stop), .. await FetchAsync(call, "SERVICE", stop),

@@ -11,8 +11,9 @@ namespace Orchestrator.Cli.Commands.Networks;
 internal static class NetworkCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
-        "network", "Manage networks", ConnectionCommands.Connect(shell), Add(shell), ConnectionCommands.Disconnect(shell),
-        InspectCommand.For(shell, "network", "networks"), List(shell), Prune(shell), Remove(shell));
+        "network", "Manage networks", NetworkCheckCommand.Create(shell), ConnectionCommands.Connect(shell), Add(shell),
+        ConnectionCommands.Disconnect(shell), InspectCommand.For(shell, "network", "networks"), List(shell), Prune(shell), Remove(shell),
+        TraceCommand.Create(shell));
 
     private static Listing<Network> Listing(bool noTrunc) => new(
         [

@@ -148,6 +148,8 @@ public static class ClusterCapabilities
     /// <summary>An older node reports no epoch, and neither sends nor receives a copy.</summary>
     public static ClusterCapability VolumeRoles { get; } = Add(new("copying a volume", Release11, OneNode));
 
+    public static ClusterCapability NetworkProbes { get; } = Add(new("a probe of the network", Release11, OneNode));
+
     /// <summary>A service remembers the nodes of its slots' local volumes when their tasks are deleted.</summary>
     public static ClusterCapability VolumeLocations { get; } = Add(new("the locations of local volumes", Release11, Managers)
     {

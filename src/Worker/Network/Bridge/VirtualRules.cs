@@ -17,7 +17,7 @@ namespace Orchestrator.Worker.Network.Bridge;
 /// </summary>
 internal static class VirtualRules
 {
-    private const string Table = "orch-services";
+    internal const string Table = "orch-services";
     private const string Addresses = "addresses";
     private const string Shared = "shared";
     private const string Datagrams = "datagrams";

@@ -34,6 +34,8 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
     private TunnelTable tunnels = TunnelTable.None; // of the network thread
     private string? lastFailure;
 
+    internal IPEndPoint? ClusterPort => cluster;
+
     private FirewallSignal Changed => kernel.Bridges.Foreign.Changed;
 
     /// <summary>Sets the address and port at which other nodes connect to this one. Only IPv4 is checked.</summary>

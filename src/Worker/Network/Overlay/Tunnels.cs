@@ -72,6 +72,17 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
     /// <param name="bridges">The bridges of this host's networks, by network ID.</param>
     internal void Follow(IReadOnlyDictionary<string, string> bridges) => Attempt(() => Apply(bridges));
 
+    /// <summary>Reads the kernel's entries, and returns those that are missing or damaged.</summary>
+    /// <param name="bridges">The bridges of this host's networks, by network ID.</param>
+    internal TunnelEntries ReadMissing(IReadOnlyDictionary<string, string> bridges)
+    {
+        if (Table.Peers.IsEmpty)
+            return TunnelEntries.None;
+        var table = encryption.Possible(Table);
+        var intact = new TunnelDrift(names, table, kernel.Dump()).Classify(bridges, formerPeers).Intact;
+        return TunnelPlan.Diff(intact, TunnelEntries.Desired(table, bridges, intact)).Add;
+    }
+
     /// <summary>The next change writes the packet rules again, because another program has changed them.</summary>
     internal void InvalidateRules() => areRulesKnown = false;
 
