@@ -1,18 +1,18 @@
 # shellcheck shell=bash
-# Sourced by the proofs of what-if and of rebalancing: one lab in the directory $work, and a client of its manager $manager.
+# Sourced by the proofs of what-if, rebalancing and IPv6: one lab in the directory $work, and a client of its manager $manager.
 manager=host1
 
 lab() { "${binary:?}" lab "$1" --root "$work" --name "placement$lab_number" "${@:2}"; } # VERB ARGUMENTS…
 orch() { timeout 300 "$binary" -H "${sockets[$manager]}" "$@"; }
 api() { curl -fsS --max-time 20 --unix-socket "${sockets[$manager]#unix://}" "http://orch$1"; }
 
-start_lab() { # HOSTS
+start_lab() { # HOSTS [OPTION…]
     local number
     work=$(mktemp -d "${TMPDIR:-/tmp}/orch-placement-XXXXXX")
     lab_number=$BASHPID
     declare -gA sockets
     trap 'lab down >/dev/null; rm -rf "$work"' EXIT
-    lab up "$1" >/dev/null
+    lab up "$@" >/dev/null
     for number in 1 2 3; do sockets[host$number]=$(lab env "host$number" | grep -o -m 1 "unix://[^\"' ]*" | head -n 1); done
 }
 

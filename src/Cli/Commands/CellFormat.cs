@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands;
 
@@ -44,7 +45,10 @@ internal static class CellFormat
             else
                 ranges.Add((port, 1));
         }
-        return string.Join(", ", ranges.Select(r => $"{(string.IsNullOrEmpty(r.First.HostIp) ? "*" : r.First.HostIp)}:{Span(r.First.PublishedPort, r.Count)}->{Span(r.First.TargetPort, r.Count)}/{r.First.Protocol}"));
+        return string.Join(", ", ranges.Select(
+            r => $"{Host(r.First)}:{Span(r.First.PublishedPort, r.Count)}->{Span(r.First.TargetPort, r.Count)}/{r.First.Protocol}"));
+
+        static string Host(PortConfig port) => string.IsNullOrEmpty(port.HostIp) ? "*" : NetworkFamilies.BeforePort(port.HostIp);
     }
 
     private static string Span(int first, int count) => count == 1 ? $"{first}" : $"{first}-{first + count - 1}";

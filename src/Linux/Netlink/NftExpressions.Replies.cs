@@ -1,6 +1,8 @@
+using System.Net;
+
 namespace Orchestrator.Linux.Netlink;
 
-/// <summary>Expressions that track whether a backend replies to TCP connections.</summary>
+/// <summary>Expressions that track whether a backend replies to TCP connections, and that direct its replies.</summary>
 public readonly partial struct NftExpressions
 {
     public const byte Syn = 2;
@@ -18,6 +20,20 @@ public readonly partial struct NftExpressions
         Compare(Equal, IsIpv6 ? [0x86, 0xdd] : [8, 0]);
         Payload(NetworkHeader, IsIpv6 ? 6u : 9u, 1, Register);
         Compare(Equal, [Tcp]);
+    }
+
+    public void ConnectionMarkIs(uint mark)
+    {
+        Conntrack(ConnectionMark);
+        Compare(Equal, BitConverter.GetBytes(mark));
+    }
+
+    /// <summary>Sends an untracked copy of the packet to a neighbour, whatever the route of its destination is.</summary>
+    public void DuplicateTo(IPAddress neighbour)
+    {
+        Immediate(Register, neighbour.GetAddressBytes());
+        using (Expression("dup"))
+            batch.AttributeBig32(1, Register);
     }
 
     /// <summary>

@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
@@ -9,8 +8,8 @@ using Orchestrator.Shared.Model.Rules;
 namespace Orchestrator.Manager.Allocation;
 
 /// <summary>
-/// Gives every new task one address on each of its networks. A task without a network is on the ingress network if its service publishes
-/// ports or has routes.
+/// Gives every new task one address of each family on each of its networks. A task without a network is on the ingress network if its
+/// service publishes ports or has routes.
 /// </summary>
 /// <remarks>
 /// An address is free again when its task has been deleted or has ended on its node, never before. Only tasks of one slot can share one
@@ -69,16 +68,25 @@ internal static class AddressPlan
 
             if (!state.Networks.TryGetValue(id, out var network))
                 return ([], $"network {config.Target} not found");
-            var (address, problem) = SlotAddressPlan.Choose(state, task, config, network, pools)
-                ?? pools.Next(network, AddressFamily.InterNetwork);
-            if (address is null)
-                return ([], problem);
-            attachments.Add(new() { NetworkId = id, Addresses = [pools.For(network).Format(address.Value)], Aliases = config.Aliases });
+            var addresses = new List<string>(1);
+            foreach (var family in NetworkFamilies.From(network))
+            {
+                var (address, problem) = SlotAddressPlan.Choose(state, task, config, family, pools) ?? pools.Next(network, family);
+                if (address is null)
+                    return ([], problem);
+                addresses.Add(pools.For(network).Format(address.Value));
+            }
+
+            attachments.Add(new() { NetworkId = id, Addresses = addresses, Aliases = config.Aliases });
         }
 
         // Only a task that got all its addresses takes any.
-        foreach (var attachment in attachments.Where(a => a.Addresses.Count > 0))
-            pools.For(state.Networks[attachment.NetworkId]).Take(InetAddress.ParseHost(attachment.Addresses[0])!.Value);
+        foreach (var attachment in attachments)
+        {
+            foreach (var address in attachment.Addresses)
+                pools.For(state.Networks[attachment.NetworkId]).Take(InetAddress.ParseHost(address)!.Value);
+        }
+
         return (attachments, null);
     }
 }

@@ -32,7 +32,7 @@ internal sealed class AddressPool
         taken =
         [
             .. state.Attachments.Values.Where(a => a.Container.NetworkId == network)
-                .Select(a => InetAddress.ParseHost(a.Given.Address)).OfType<InetAddress>(),
+                .SelectMany(a => a.Given.ToList()).Select(InetAddress.ParseHost).OfType<InetAddress>(),
         ];
     }
 

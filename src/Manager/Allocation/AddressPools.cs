@@ -16,7 +16,7 @@ internal sealed class AddressPools(ClusterState state, DateTimeOffset now)
 {
     private readonly Dictionary<NetworkId, AddressPool> pools = [];
     private readonly Dictionary<NetworkId, Command> changed = [];
-    private readonly Dictionary<NetworkId, string> full = [];
+    private readonly Dictionary<(NetworkId, AddressFamily), string> full = [];
 
     private FreeRanges Free => field ??= new(state);
 
@@ -36,35 +36,36 @@ internal sealed class AddressPools(ClusterState state, DateTimeOffset now)
         var pool = For(network);
         if (pool.Peek(family) is { } address)
             return (address, null);
-        if (full.TryGetValue(network.Id, out var known))
+        if (full.TryGetValue((network.Id, family), out var known))
             return (null, known);
-        if (Widen(network, pool) is { } problem)
-            return (null, full[network.Id] = $"network {network.Name} {problem}");
+        if (Widen(network, pool, family) is { } problem)
+            return (null, full[(network.Id, family)] = $"network {network.Name} {problem}");
         return (pool.Peek(family), null);
     }
 
     /// <summary>
-    /// The network. It is moved to another range if hosts use the chosen one themselves and no container has an address in it. Services
-    /// then get new virtual addresses.
+    /// The network. It is moved to another IPv4 range if hosts use the chosen one themselves and no container has an address in it.
+    /// Services then get new virtual addresses.
     /// </summary>
     private Network Movable(Network network)
     {
-        var have = network.Ipam.Config.Select(c => IpSubnet.Parse(c.Subnet)).OfType<IpSubnet>();
+        var have = network.Ipam.Config.Select(c => IpSubnet.Parse(c.Subnet)).OfType<IpSubnet>().Where(subnet => !subnet.IsV6);
         if (!state.Tasks.IndexFor(network.Id).Held.IsEmpty || have.All(subnet => state.NodeIndex.UsedRanges.FindOverlap(subnet) is null)
             || !ChosenRanges.Are(state.Swarm!, network) || state.Attachments.Values.Any(a => a.Container.NetworkId == network.Id)
             || Free.TakeUnused() is not { } other)
             return network;
-        var moved = new AllocateNetwork(network.Id, [NetworkPlan.WithGateway(new(), other)]) { At = now };
+        var kept = network.Ipam.Config.Where(config => NetworkFamilies.IsV6(config.Subnet));
+        var moved = new AllocateNetwork(network.Id, [NetworkPlan.WithGateway(new(), other), .. kept]) { At = now };
         changed[network.Id] = moved;
         return network with { Ipam = network.Ipam with { Config = moved.Config } };
     }
 
-    private string? Widen(Network network, AddressPool pool)
+    private string? Widen(Network network, AddressPool pool, AddressFamily family)
     {
-        var have = pool.Subnets.ToList();
+        var have = pool.Subnets.Where(subnet => subnet.Family == family).ToList();
         if (have.Count == 0)
             return "has no subnet: the default address pools are used up";
-        if (!ChosenRanges.Are(state.Swarm!, network))
+        if (have[0].IsV6 || !ChosenRanges.Are(state.Swarm!, network))
             return $"has no free address: its subnet {have[0]} is full";
         var ranges = ClusterCapabilities.MultipleRanges;
         if (ranges.ListOutdated(state.NodeIndex.Outdated.Values) is { } outdated)

@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Allocation;
@@ -22,7 +23,7 @@ internal static class AttachmentPlan
         var pools = new AddressPools(state, now);
 
         // Containers that request a certain address come first: the others can take any.
-        var settled = waiting.OrderBy(a => a.Container.Address.Length == 0)
+        var settled = waiting.OrderBy(a => a.Container is { Address: "", Address6: null })
             .Select(a => new ContainerAddress(a.Key, Settle(state, a.Container, pools))).ToList();
         return new([.. pools.Changed, new AddressContainers(settled) { At = now }]);
     }
@@ -33,24 +34,43 @@ internal static class AttachmentPlan
             return Refused($"network {container.NetworkId} not found");
         if (Attachment.Refuse(network) is { } refusal)
             return Refused(refusal);
-        var pool = pools.For(network);
-        if (container.Address.Length > 0 && pool.Subnets.Any())
-            return TakeRequested(state, network, pool, container.Address);
-        var (free, problem) = pools.Next(network, AddressFamily.InterNetwork);
-        if (free is null)
-            return Refused(problem!);
-        pool.Take(free.Value);
-        return new() { Address = free.Value.ToString() };
+        var (families, addresses) = (NetworkFamilies.From(network), new List<InetAddress>());
+        foreach (var family in NetworkFamilies.Both)
+        {
+            var requested = family == AddressFamily.InterNetworkV6 ? container.Address6 ?? "" : container.Address;
+            if (!families.Contains(family))
+            {
+                if (requested.Length > 0)
+                    return Refused($"address {requested} cannot be used: network {network.Name} has no {NetworkFamilies.Name(family)}");
+                continue;
+            }
+
+            var (address, problem) = CheckRequested(state, network, pools.For(network), requested, family) ?? pools.Next(network, family);
+            if (address is null)
+                return Refused(problem!);
+            addresses.Add(address.Value);
+        }
+
+        // Only a container that got all its addresses takes any.
+        addresses.ForEach(pools.For(network).Take);
+        return new()
+        {
+            Address = addresses[0].IsV6 ? "" : addresses[0].ToString(), Address6 = addresses[^1].IsV6 ? addresses[^1].ToString() : null,
+        };
     }
 
-    private static AttachedAddress TakeRequested(ClusterState state, Network network, AddressPool pool, string address)
+    /// <summary>The requested address, or why the container cannot have it. Null: any free one will do.</summary>
+    private static (InetAddress? Address, string? Problem)? CheckRequested(
+        ClusterState state, Network network, AddressPool pool, string requested, AddressFamily family)
     {
-        if (InetAddress.Parse(address) is not { } number || !pool.Subnets.Any(s => s.Contains(number)))
-            return Refused($"address {address} is not in {string.Join(" or ", pool.Subnets)}, the subnet of network {network.Name}");
-        if (!pool.IsFree(number))
-            return Refused($"address {address} of network {network.Name} is in use by {Holder(state, network, number)}");
-        pool.Take(number);
-        return new() { Address = address };
+        var subnets = pool.Subnets.Where(subnet => subnet.Family == family).ToList();
+        if (requested.Length == 0 || subnets.Count == 0)
+            return null;
+        if (InetAddress.Parse(requested) is not { } address || !subnets.Exists(s => s.Contains(address)))
+            return (null, $"address {requested} is not in {string.Join(" or ", subnets)}, the subnet of network {network.Name}");
+        if (!pool.IsFree(address))
+            return (null, $"address {requested} of network {network.Name} is in use by {Holder(state, network, address)}");
+        return (address, null);
     }
 
     private static AttachedAddress Refused(string problem) => new() { Problem = problem };

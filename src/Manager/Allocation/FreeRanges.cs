@@ -28,6 +28,21 @@ internal sealed class FreeRanges(ClusterState state)
     /// <summary>As <see cref="Take()"/>, but only a range that every host can have.</summary>
     internal IpSubnet? TakeUnused() => TakeUnused(subnetSize);
 
+    /// <summary>Takes an IPv6 subnet from the cluster's own prefix of unique local addresses.</summary>
+    internal IpSubnet? TakeUniqueLocal()
+    {
+        for (var index = 0; index <= ushort.MaxValue; index++)
+        {
+            var candidate = IpSubnet.UniqueLocal(state.Swarm!.Id, (ushort)index);
+            if (taken.FindOverlap(candidate) is not null)
+                continue;
+            taken = taken.With([candidate], 1);
+            return candidate;
+        }
+
+        return null;
+    }
+
     /// <summary>Takes a further range for a network: twice the size of its largest one, or the largest that is free.</summary>
     internal IpSubnet? TakeAfter(IEnumerable<IpSubnet> have)
     {

@@ -1,8 +1,10 @@
+using System.Net.Sockets;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Allocation;
 
@@ -14,27 +16,16 @@ internal static class NetworkPlan
         if (state.Swarm is null)
             return Decision.Nothing;
         var commands = new List<Command>();
-        FreeRanges? ranges = null;
+        var ranges = new Lazy<FreeRanges>(() => new(state), LazyThreadSafetyMode.None);
         var tunnels = state.Networks.Values.Concat(state.LeavingNetworks.Values).Select(VxlanId.From).OfType<int>().ToHashSet();
         foreach (var network in state.Networks.Values.OrderByDescending(n => n.Ingress))
         {
             var (given, tunnel) = (network.Ipam.Config, VxlanId.From(network));
-            if (given.Count > 0 && given.All(c => !string.IsNullOrEmpty(c.Subnet) && !string.IsNullOrEmpty(c.Gateway))
-                && tunnel is not null)
+            if (given.All(c => !string.IsNullOrEmpty(c.Subnet) && !string.IsNullOrEmpty(c.Gateway)) && tunnel is not null
+                && NetworkFamilies.From(network).All(family => given.Any(c => NetworkFamilies.From(c.Subnet) == family)))
                 continue;
-            IReadOnlyList<IpamConfig> settled =
-            [
-                .. given.Select(c => (Config: c, Subnet: IpSubnet.Parse(c.Subnet))).Where(c => c.Subnet is not null)
-                    .Select(c => WithGateway(c.Config, c.Subnet!.Value))
-                    .Select(c => network.Ingress ? c : ChosenRanges.AskedFor(c)),
-            ];
-            if (settled.Count == 0)
-            {
-                if ((ranges ??= new(state)).Take() is not { } chosen)
-                    continue; // the pools are used up, which AddressPlan reports for every task that waits
-                settled = [WithGateway(given is [var only, ..] ? only : new(), chosen)];
-            }
-
+            if (Settle(network, ranges) is not { } settled)
+                continue; // the pools are used up, which AddressPlan reports for every task that waits
             tunnel ??= Enumerable.Range(VxlanId.First, VxlanId.Last - VxlanId.First + 1).First(id => !tunnels.Contains(id));
             tunnels.Add(tunnel.Value);
             commands.Add(new AllocateNetwork(network.Id, settled, tunnel.Value) { At = now });
@@ -51,7 +42,27 @@ internal static class NetworkPlan
     {
         var reserved = (config.AuxiliaryAddresses?.Values ?? []).Select(InetAddress.Parse).ToHashSet();
         var first = Enumerable.Range(1, reserved.Count + 1).Select(i => subnet.Address.Plus((uint)i))
-            .First(a => !reserved.Contains(a)).ToString();
-        return config with { Subnet = subnet.ToString(), Gateway = string.IsNullOrEmpty(config.Gateway) ? first : config.Gateway };
+            .First(a => !reserved.Contains(a));
+        return config with { Subnet = subnet.ToString(), Gateway = (InetAddress.Parse(config.Gateway) ?? first).ToString() };
+    }
+
+    /// <summary>The requested subnets, and a chosen one for each family without any, IPv4 first. Null if none is free.</summary>
+    private static List<IpamConfig>? Settle(Network network, Lazy<FreeRanges> ranges)
+    {
+        var settled = new List<IpamConfig>();
+        foreach (var family in NetworkFamilies.From(network))
+        {
+            var asked = network.Ipam.Config.Select(c => (Config: c, Subnet: IpSubnet.Parse(c.Subnet)))
+                .Where(c => c.Subnet?.Family == family).Select(c => WithGateway(c.Config, c.Subnet!.Value))
+                .Select(c => network.Ingress ? c : ChosenRanges.AskedFor(c)).ToList();
+            if (asked.Count > 0)
+                settled.AddRange(asked);
+            else if ((family == AddressFamily.InterNetworkV6 ? ranges.Value.TakeUniqueLocal() : ranges.Value.Take()) is { } chosen)
+                settled.Add(WithGateway(new(), chosen));
+            else
+                return null;
+        }
+
+        return settled;
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net.Sockets;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
@@ -28,11 +29,12 @@ internal static class SlotAddressPlan
 
     /// <summary>The address that the slot keeps on the network, or why the task cannot have it yet. Null: any free one will do.</summary>
     internal static (InetAddress? Address, string? Problem)? Choose(
-        ClusterState state, ServiceTask task, NetworkAttachmentConfig attachment, Network network, AddressPools pools)
+        ClusterState state, ServiceTask task, NetworkAttachmentConfig attachment, AddressFamily family, AddressPools pools)
     {
-        var named = KeptAddresses.Fixed(attachment);
-        if ((named ?? FindStable(state, task, network.Id)) is not { } text)
+        var named = KeptAddresses.Fixed(attachment, family);
+        if ((named ?? FindStable(state, task, attachment, family)) is not { } text)
             return null;
+        var network = state.Networks[new(attachment.Target)];
         var pool = pools.For(network);
         if (InetAddress.ParseHost(text) is not { } address || !pool.Subnets.Any(s => s.Contains(address)))
             return named is null ? null : (null, $"address {text} is outside the subnet of network {network.Name}");
@@ -55,38 +57,54 @@ internal static class SlotAddressPlan
         ? SharedAddresses.IsMeantToRun(other) && !task.AwaitsHandover
         : task.DesiredState == TaskState.Running && state.Nodes.GetValueOrDefault(other.NodeId) is { Status.State: not NodeState.Down };
 
-    private static string? FindStable(ClusterState state, ServiceTask task, NetworkId network)
+    private static string? FindStable(ClusterState state, ServiceTask task, NetworkAttachmentConfig attachment, AddressFamily family)
     {
-        if (!state.Services.TryGetValue(task.ServiceId, out var service) || !KeptAddresses.AreStable(service.Spec))
+        if (!state.Services.TryGetValue(task.ServiceId, out var service)
+            || !(KeptAddresses.AreStable(service.Spec) || KeepsMac(attachment)))
             return null;
-        var slot = SlotId.For(task);
-        return service.SlotAddresses?.FirstOrDefault(a => SlotOf(a) == slot && a.NetworkId == network)?.Addr
-            ?? FindPresent(state.Tasks.InSlot(service.Id, slot), network);
+        var (slot, network) = (SlotId.For(task), new NetworkId(attachment.Target));
+        var recorded = service.SlotAddresses?.FirstOrDefault(
+            a => SlotOf(a) == slot && a.NetworkId == network && NetworkFamilies.From(a.Addr) == family);
+        return recorded?.Addr ?? FindPresent(state.Tasks.InSlot(service.Id, slot), network, family);
     }
 
+    /// <summary>
+    /// Other containers remember the MAC of a fixed IPv6 address, and the MAC follows from the IPv4 address. So that one is stable.
+    /// </summary>
+    private static bool KeepsMac(NetworkAttachmentConfig attachment) =>
+        KeptAddresses.Fixed(attachment, AddressFamily.InterNetworkV6) is not null;
+
     /// <summary>The address of the task that stands for the slot: its newest live one, or else one that is still stopping.</summary>
-    private static string? FindPresent(ImmutableArray<ServiceTask> slot, NetworkId network) =>
+    private static string? FindPresent(ImmutableArray<ServiceTask> slot, NetworkId network, AddressFamily family) =>
         slot.Where(t => !t.IsGone && t.DesiredState < TaskState.Remove).OrderBy(t => t.IsLive)
-            .SelectMany(t => t.NetworksAttachments.Where(a => a.NetworkId == network)).SelectMany(a => a.Addresses).LastOrDefault();
+            .SelectMany(t => t.NetworksAttachments.Where(a => a.NetworkId == network)).SelectMany(a => a.Addresses)
+            .LastOrDefault(address => NetworkFamilies.From(address) == family);
 
     private static List<SlotAddress> Wanted(ClusterState state, Service service)
     {
-        if (!KeptAddresses.AreStable(service.Spec))
+        var (areStable, attachments) = (KeptAddresses.AreStable(service.Spec), service.Spec.TaskTemplate.Networks);
+        if (!areStable && !attachments.Any(KeepsMac))
             return [];
 
         // During an update the service may still have tasks on a network that its spec has left.
-        var (index, attachments) = (state.Tasks.IndexFor(service.Id), service.Spec.TaskTemplate.Networks);
-        var networks = attachments.Select(n => new NetworkId(n.Target)).Union(index.ByNetwork.Keys)
-            .Except(attachments.Where(n => KeptAddresses.Fixed(n) is not null).Select(n => new NetworkId(n.Target))).Order()
-            .Select(id => state.Networks.GetValueOrDefault(id)).OfType<Network>().Where(n => !n.Ingress).ToList();
-        var recorded = (service.SlotAddresses ?? []).ToLookup(a => (SlotOf(a), a.NetworkId), a => a.Addr);
+        var index = state.Tasks.IndexFor(service.Id);
+        var stable = (
+            from id in attachments.Select(n => new NetworkId(n.Target)).Union(index.ByNetwork.Keys).Order()
+            let network = state.Networks.GetValueOrDefault(id)
+            let attachment = attachments.FirstOrDefault(n => n.Target == id.Value)
+            where network is { Ingress: false } && (areStable || (attachment is not null && KeepsMac(attachment)))
+            from family in NetworkFamilies.From(network!)
+            where attachment is null || KeptAddresses.Fixed(attachment, family) is null
+            select (Network: network!, Family: family)).ToList();
+        var recorded = (service.SlotAddresses ?? []).ToLookup(a => (SlotOf(a), a.NetworkId, NetworkFamilies.From(a.Addr)), a => a.Addr);
         return
         [
             .. from slot in index.Slots
                where ServiceTasks.IsHeld(slot.Value) && (slot.Key.Number > 0 || state.Nodes.ContainsKey(slot.Key.Node))
-               from network in networks
-               let address = recorded[(slot.Key, network.Id)].FirstOrDefault(text => IsOn(network, text))
-                   ?? FindPresent(slot.Value, network.Id)
+               from kept in stable
+               let network = kept.Network
+               let address = recorded[(slot.Key, network.Id, kept.Family)].FirstOrDefault(text => IsOn(network, text))
+                   ?? FindPresent(slot.Value, network.Id, kept.Family)
                where address is not null
                select new SlotAddress
                {

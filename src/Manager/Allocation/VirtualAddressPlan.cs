@@ -3,12 +3,13 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Allocation;
 
 /// <summary>
-/// Gives each service of mode <c>vip</c> one address on each of its networks, which it keeps through updates. Tasks come first: on a full
-/// network the service gets none, and its name resolves to the addresses of its tasks.
+/// Gives each service of mode <c>vip</c> one address of each family on each of its networks, which it keeps through updates. Tasks come
+/// first: on a full network the service gets none, and its name resolves to the addresses of its tasks.
 /// </summary>
 internal static class VirtualAddressPlan
 {
@@ -34,9 +35,9 @@ internal static class VirtualAddressPlan
     private static List<VirtualIp> Addresses(ClusterState state, Service service, AddressPools pools)
     {
         var addresses = service.Endpoint.VirtualIps.Where(v => IsKept(state, service, v)).ToList();
-        foreach (var network in Lacking(state, service, addresses))
+        foreach (var (network, family) in Lacking(state, service, addresses))
         {
-            if (pools.Next(network, AddressFamily.InterNetwork).Address is not { } address)
+            if (pools.Next(network, family).Address is not { } address)
                 continue;
             pools.For(network).Take(address);
             addresses.Add(new() { NetworkId = network.Id, Addr = pools.For(network).Format(address) });
@@ -47,10 +48,13 @@ internal static class VirtualAddressPlan
 
     private static bool NeedsAddresses(Service service) => service.Spec.EndpointSpec?.Mode != "dnsrr";
 
-    /// <summary>The service's networks on which it has none of these addresses. The hosts' own networks need none.</summary>
-    private static IEnumerable<Network> Lacking(ClusterState state, Service service, IReadOnlyList<VirtualIp> addresses) =>
+    /// <summary>The service's networks, each with a family that these addresses lack there. The hosts' own networks need none.</summary>
+    private static IEnumerable<(Network Network, AddressFamily Family)> Lacking(
+        ClusterState state, Service service, IReadOnlyList<VirtualIp> addresses) =>
         (NeedsAddresses(service) ? service.Spec.TaskTemplate.Networks : []).Select(n => state.Networks.GetValueOrDefault(new(n.Target)))
-            .OfType<Network>().Where(network => !network.Ingress && !addresses.Any(v => v.NetworkId == network.Id));
+            .OfType<Network>().Where(network => !network.Ingress)
+            .SelectMany(network => NetworkFamilies.From(network), (network, family) => (Network: network, Family: family))
+            .Where(wanted => !addresses.Any(v => v.NetworkId == wanted.Network.Id && NetworkFamilies.From(v.Addr) == wanted.Family));
 
     /// <summary>
     /// An update takes the service's tasks from a network one by one. The service keeps its address there until the last of them is gone.

@@ -108,20 +108,22 @@ internal sealed class NetworkApi(ClusterAccess access, IHostNetworks host)
         ClusterState state, Network network, IReadOnlyDictionary<string, NetworkContainer> here)
     {
         var all = here.ToDictionary(StringComparer.Ordinal);
-        foreach (var attachment in state.Attachments.Values.Where(a => a.Container.NetworkId == network.Id && a.Given.Address.Length > 0))
+        foreach (var attachment in state.Attachments.Values.Where(a => a.Container.NetworkId == network.Id && a.HasAddress))
         {
             all.TryAdd(attachment.Container.ContainerId, new()
             {
                 Name = attachment.Container.Name,
-                Ipv4Address = $"{attachment.Given.Address}/{PrefixLength(network, attachment.Given.Address)}",
+                Ipv4Address = WithPrefix(network, attachment.Given.Address),
+                Ipv6Address = WithPrefix(network, attachment.Given.Address6),
             });
         }
 
         return all;
     }
 
-    private static int? PrefixLength(Network network, string address) => network.Ipam.Config.Select(c => IpSubnet.Parse(c.Subnet))
-        .FirstOrDefault(s => InetAddress.Parse(address) is { } number && s?.Contains(number) == true)?.PrefixLength;
+    private static string WithPrefix(Network network, string? text) => InetAddress.Parse(text) is { } address
+        ? network.Ipam.Config.Select(c => IpSubnet.Parse(c.Subnet)).FirstOrDefault(s => s?.Contains(address) == true)?.Format(address) ?? ""
+        : "";
 
     private async Task CreateAsync(ApiRequest request)
     {

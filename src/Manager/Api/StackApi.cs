@@ -73,7 +73,7 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
                 Scope = n.Scope,
                 Internal = n.Internal,
                 Attachable = n.Attachable,
-                Ipam = ChosenRanges.Are(state.Swarm!, n) ? null : ChosenRanges.Shown(n).Ipam,
+                Ipam = ChosenRanges.Requested(state.Swarm!, n),
                 EnableIpv4 = n.EnableIpv4,
                 EnableIpv6 = n.EnableIpv6,
                 Options = n.Options.Where(o => o.Key != VxlanId.Option).ToDictionary(StringComparer.Ordinal), // the cluster chooses it

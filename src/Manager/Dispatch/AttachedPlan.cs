@@ -2,6 +2,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch;
@@ -37,7 +38,9 @@ internal static class AttachedPlan
             ?? (begun is [var only] ? only : null);
         return new()
         {
-            Network = found, Problem = found is null ? null : Attachment.Refuse(found) ?? EncryptedNetworks.Refuse(state, node, found),
+            Network = found,
+            Problem = found is null ? null
+                : Attachment.Refuse(found) ?? EncryptedNetworks.Refuse(state, node, found) ?? RefuseOutdated(state, node, found),
         };
     }
 
@@ -45,8 +48,12 @@ internal static class AttachedPlan
     internal static IEnumerable<Attachment> OnNode(ClusterState state, NodeId node) =>
         state.Attachments.From($"{node}/").Select(a => a.Value).TakeWhile(a => a.NodeId == node);
 
+    private static string? RefuseOutdated(ClusterState state, NodeId id, Network network) =>
+        network.EnableIpv6 && state.Nodes.TryGetValue(id, out var node) && !ClusterCapabilities.Ipv6.IsSupportedBy(node)
+            ? $"network {network.Name} has IPv6, which needs orch {ClusterCapabilities.Ipv6.Release} on this node"
+            : null;
+
     /// <summary>False for a container that was refused an address, so that it is tried again.</summary>
     private static bool IsKnown(Attachment? known, AttachedContainer container) =>
-        known is { Given.Problem: null } && known.Container.IsKnownAs(container)
-            && (container.Address.Length == 0 || container.Address == known.Given.Address);
+        known is { Given.Problem: null } && known.Container.IsKnownAs(container) && container.Accepts(known.Given);
 }

@@ -18,7 +18,7 @@ internal sealed class MessageSplitter
     // Generous sizes of a task without its spec, of an entry of a table, and of an address.
     private const int TaskBytes = 1500;
     private const int EntryBytes = 200;
-    private const int AddressBytes = 20;
+    private const int AddressSyntaxBytes = 5;
 
     /// <summary>The sizes of specs and of services' labels. Tasks share these, so each is measured once.</summary>
     private readonly ConditionalWeakTable<object, StrongBox<int>> sizes = [];
@@ -142,7 +142,8 @@ internal sealed class MessageSplitter
         };
     }
 
-    private static long Bytes(IReadOnlyList<string> addresses) => EntryBytes + ((long)AddressBytes * addresses.Count);
+    private static long Bytes(IReadOnlyList<string> addresses) =>
+        EntryBytes + addresses.Sum(address => address.Length + (long)AddressSyntaxBytes);
 
     /// <summary>Base64 makes the secrets a third larger.</summary>
     private static long Bytes(VolumeAssignment assignment) => TaskBytes + ModelJson.Write(assignment.Volume).Length

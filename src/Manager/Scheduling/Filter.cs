@@ -38,6 +38,7 @@ internal sealed record Filter(
         },
         new(HasPlatform, (_, n) => $"unsupported platform on {Nodes(n)}"),
         new(HasFreePorts, (task, n) => $"host-mode port already in use on {Nodes(n)}: {Ports(task)}"),
+        new(KnowsIpv6, (_, n) => $"an older release on {Nodes(n)}, which does not support networks with IPv6"),
         new(KnowsNetworks, (_, n) => $"an older release on {Nodes(n)}, which does not support networks with several subnets"),
         new(CanEncrypt, (_, n) => $"encrypted networks not possible on {Nodes(n)}, whose kernel has no IPsec"),
         new(CanHaveNetworks, (task, n) => $"network's addresses already in use on {Nodes(n)}: {Subnets(task)}"),
@@ -137,6 +138,11 @@ internal sealed record Filter(
 
     private static IEnumerable<NodeTest> HasFreePorts(ServiceTask task, CandidateSet set) =>
         task.HostPorts.Count == 0 ? [] : [(node, _) => !node.HasAnyHostPort(task.HostPorts)];
+
+    private static IEnumerable<NodeTest> KnowsIpv6(ServiceTask task, CandidateSet set) =>
+        set.State.NodeIndex.Outdated.Count > 0 && Networks(task, set).Any(network => network.EnableIpv6)
+            ? [Supports(ClusterCapabilities.Ipv6, set)]
+            : [];
 
     private static IEnumerable<NodeTest> KnowsNetworks(ServiceTask task, CandidateSet set) =>
         set.State.NodeIndex.Outdated.Count > 0 && Networks(task, set).Any(network => network.Ipam.Config.Count > 1)

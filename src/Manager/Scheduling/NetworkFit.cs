@@ -10,7 +10,7 @@ namespace Orchestrator.Manager.Scheduling;
 internal sealed class NetworkFit(ClusterState state, Func<ServiceTask, bool> isCounted)
 {
     private HashSet<(NodeId, NetworkId)> Attached =>
-        field ??= [.. state.Attachments.Values.Where(a => a.Given.Address.Length > 0).Select(a => (a.NodeId, a.Container.NetworkId))];
+        field ??= [.. state.Attachments.Values.Where(a => a.HasAddress).Select(a => (a.NodeId, a.Container.NetworkId))];
 
     /// <summary>The network's subnets that overlap a range of any host. The list is usually empty.</summary>
     internal List<IpSubnet> FindContested(Network network) =>

@@ -16,7 +16,9 @@ public sealed record Attachment(NodeId NodeId, AttachedContainer Container, Atta
 
     [JsonIgnore] internal string Key => KeyOf(NodeId, Container);
 
-    [JsonIgnore] internal bool IsWaiting => Given is { Address: "", Problem: null };
+    [JsonIgnore] internal bool IsWaiting => !HasAddress && Given.Problem is null;
+
+    [JsonIgnore] internal bool HasAddress => Given is not { Address: "", Address6: null };
 
     /// <summary>Contains the node's id, because two hosts that were cloned from one disk image have containers with the same ids.</summary>
     internal static string KeyOf(NodeId node, AttachedContainer container) => $"{node}/{container.ContainerId}/{container.NetworkId}";

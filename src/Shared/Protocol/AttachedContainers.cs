@@ -19,6 +19,13 @@ public sealed record AttachedContainer
     /// <summary>Plain IPv4: the container's address, or the one that it asks for. Empty: it has none yet and accepts any.</summary>
     public string Address { get => field ?? ""; init; } = "";
 
+    /// <summary>The same for IPv6; null: it accepts any, or its network has no IPv6.</summary>
+    public string? Address6 { get; init; }
+
+    /// <summary>Whether the container has these addresses, or asks for no others.</summary>
+    public bool Accepts(AttachedAddress given) =>
+        (Address.Length == 0 || Address == given.Address) && (Address6 is null || Address6 == given.Address6);
+
     /// <summary>Whether both are the same container with the same names. Addresses are not compared.</summary>
     public bool IsKnownAs(AttachedContainer other) =>
         ContainerId == other.ContainerId && NetworkId == other.NetworkId && Name == other.Name && Aliases.SequenceEqual(other.Aliases);
@@ -51,11 +58,17 @@ public sealed record AttachReply
 /// <summary>The response to a container's request for an address.</summary>
 public sealed record AttachedAddress
 {
-    /// <summary>Plain IPv4; empty if there is a problem.</summary>
+    /// <summary>Plain IPv4; empty if there is a problem, or if the network has no IPv4.</summary>
     public string Address { get => field ?? ""; init; } = "";
+
+    /// <summary>Plain IPv6; null if there is a problem, or if the network has no IPv6.</summary>
+    public string? Address6 { get; init; }
 
     /// <summary>The reason why the container has no address.</summary>
     public string? Problem { get; init; }
+
+    /// <summary>The addresses that it has, IPv4 first.</summary>
+    public IReadOnlyList<string> ToList() => [.. new[] { Address, Address6 }.OfType<string>().Where(address => address.Length > 0)];
 }
 
 /// <summary>Asks for a network to which a container is to be attached by hand.</summary>

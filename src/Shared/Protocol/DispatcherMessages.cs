@@ -178,6 +178,8 @@ public sealed record PublishedEndpoint
     public required int TargetPort { get; init; }
     /// <summary>The only host address on which the port is published; null: all addresses.</summary>
     public string? HostIp { get; init; }
+    /// <summary>The service has only internal networks, so the port is closed to other machines.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsInternal { get; init; }
     /// <summary>Addresses without a prefix length.</summary>
     public IReadOnlyList<string> Backends { get; init => field = value ?? []; } = [];
     /// <summary>The first spec version whose tasks have this target; null: all earlier ones have it too.</summary>

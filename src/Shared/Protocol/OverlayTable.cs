@@ -48,6 +48,8 @@ public sealed record OverlayNetwork([property: JsonPropertyName("NetworkID")] Ne
 {
     /// <summary>Whether the network's packets are encrypted between nodes.</summary>
     public bool Encrypted { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool HasIpv6 { get; init; }
 }
 
 /// <summary>The addresses at which a node's tunnels end, as an entry of an <c>OverlayTable</c>.</summary>
@@ -71,4 +73,8 @@ public sealed record PeerKey(string Peer, string Key);
 /// <param name="NetworkId">The network that the address belongs to.</param>
 /// <param name="Address">The task's address.</param>
 /// <param name="Peer">The number of the task's node.</param>
-public sealed record RemoteEndpoint([property: JsonPropertyName("NetworkID")] NetworkId NetworkId, string Address, string Peer);
+public sealed record RemoteEndpoint([property: JsonPropertyName("NetworkID")] NetworkId NetworkId, string Address, string Peer)
+{
+    /// <summary>For an IPv6 address: the IPv4 address of the same interface, from which its MAC follows. Null if it has none.</summary>
+    public string? Ipv4 { get; init; }
+}

@@ -18,7 +18,8 @@ public static class TableOrder
         a.NetworkId.CompareTo(b.NetworkId).Then(string.CompareOrdinal(a.Address, b.Address)));
 
     public static IComparer<RemoteEndpoint> Endpoints { get; } = Comparer<RemoteEndpoint>.Create(static (a, b) =>
-        a.NetworkId.CompareTo(b.NetworkId).Then(string.CompareOrdinal(a.Address, b.Address)).Then(string.CompareOrdinal(a.Peer, b.Peer)));
+        a.NetworkId.CompareTo(b.NetworkId).Then(string.CompareOrdinal(a.Address, b.Address)).Then(string.CompareOrdinal(a.Peer, b.Peer))
+            .Then(string.CompareOrdinal(a.Ipv4, b.Ipv4)));
 
     public static IComparer<PeerKey> Keys { get; } = Comparer<PeerKey>.Create(static (a, b) =>
         string.CompareOrdinal(a.Peer, b.Peer).Then(string.CompareOrdinal(a.Key, b.Key)));

@@ -1,4 +1,3 @@
-using System.Net;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
@@ -67,15 +66,16 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
             NetworkId = new(endpoint.NetworkId),
             Aliases = endpoint.Aliases,
             Address = endpoint.Address?.ToString() ?? "",
+            Address6 = endpoint.Address6?.ToString(),
         });
         lock (guard)
             pendingAttachments.Add(pending);
         Changed();
         try
         {
-            var (address, session, sequence) = await pending.Assigned.Task.WaitAsync(stop);
+            var (given, session, sequence) = await pending.Assigned.Task.WaitAsync(stop);
             await WaitUntilAppliedAsync(endpoint.NetworkId, session, sequence, stop);
-            return new AddressReservation(IPAddress.Parse(address), () => Forget(pending));
+            return new AddressReservation(given.Address, given.Address6, () => Forget(pending));
         }
         catch
         {
@@ -246,7 +246,7 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
     {
         internal AttachedContainer Container { get; private set; } = container;
 
-        internal TaskCompletionSource<(string Address, string Session, ulong Sequence)> Assigned { get; } = new(
+        internal TaskCompletionSource<(AttachedAddress Given, string Session, ulong Sequence)> Assigned { get; } = new(
             TaskCreationOptions.RunContinuationsAsynchronously);
 
         internal void Complete(AttachedAddress given, string session, ulong sequence)
@@ -257,8 +257,8 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
                 return;
             }
 
-            Container = Container with { Address = given.Address }; // later lists ask for this same address
-            Assigned.TrySetResult((given.Address, session, sequence));
+            Container = Container with { Address = given.Address, Address6 = given.Address6 }; // later lists ask for the same
+            Assigned.TrySetResult((given, session, sequence));
         }
     }
 }

@@ -18,6 +18,7 @@ internal static class AttachedList
             NetworkId = new(a.NetworkId),
             Aliases = a.Aliases,
             Address = a.Address,
+            Address6 = a.Address6,
         });
         return [.. recorded.Where(c => !asked.Contains((c.ContainerId, c.NetworkId))), .. pending];
     }

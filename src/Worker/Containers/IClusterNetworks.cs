@@ -1,4 +1,3 @@
-using System.Net;
 using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Worker.Containers;
@@ -27,9 +26,12 @@ public interface IClusterNetworks
 /// A new address that is not yet in the container's record. Until this is disposed, the agent reports to the managers that the container
 /// has the address.
 /// </summary>
-public sealed class AddressReservation(IPAddress address, Action recorded) : IDisposable
+/// <param name="address">Empty if the network has no IPv4.</param>
+public sealed class AddressReservation(string address, string? address6, Action recorded) : IDisposable
 {
-    internal IPAddress Address { get; } = address;
+    internal string Address { get; } = address;
+
+    internal string? Address6 { get; } = address6;
 
     public void Dispose() => recorded();
 }

@@ -154,6 +154,9 @@ public sealed record StoredState
 public sealed record StoredAttachment(string NetworkId, string Address, IReadOnlyList<string> Aliases)
 {
     public IReadOnlyList<string> Aliases { get; init => field = value ?? []; } = Aliases ?? [];
+
+    /// <summary>Null if the network has no IPv6. Without IPv4, <see cref="Address"/> is empty.</summary>
+    public string? Address6 { get; init; }
 }
 
 /// <summary>An interface that the container had or has.</summary>

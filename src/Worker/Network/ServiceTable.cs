@@ -37,6 +37,9 @@ public sealed record PublishedPort
     /// <summary>The host's port.</summary>
     public required int Port { get; init; }
 
+    /// <summary>The service has only internal networks, so the port is closed to other machines.</summary>
+    public bool IsInternal { get; init; }
+
     /// <summary>The only address on which the port is published, if the host has it; null: every address of the host.</summary>
     public IPAddress? HostIp { get; init; }
 

@@ -75,7 +75,8 @@ internal sealed class Invariants
         var seen = new Dictionary<(NetworkId, string), string>();
         var tasks = now.Tasks.Scan().Where(
             t => t.DesiredState <= TaskState.Running || t.Status.State is >= TaskState.Assigned and <= TaskState.Running)
-            .SelectMany(t => t.NetworksAttachments.Select(a => (a.NetworkId, Address: a.Addresses[0], Owner: $"task {t.Id}")));
+            .SelectMany(
+                t => t.NetworksAttachments.SelectMany(a => a.Addresses, (a, one) => (a.NetworkId, Address: one, Owner: $"task {t.Id}")));
         var services = now.Services.Values.SelectMany(
             s => s.Endpoint.VirtualIps.Select(v => (v.NetworkId, Address: v.Addr, Owner: $"service {s.Id}")));
         foreach (var (network, address, owner) in tasks.Concat(services))
@@ -90,8 +91,8 @@ internal sealed class Invariants
         var seen = new HashSet<(NetworkId, string)>();
         foreach (var attachment in agents.SelectMany(a => a.Running).SelectMany(t => t.NetworksAttachments))
         {
-            if (!seen.Add((attachment.NetworkId, attachment.Addresses[0])))
-                throw new InvalidOperationException($"two containers that run have address {attachment.Addresses[0]}");
+            if (attachment.Addresses.FirstOrDefault(address => !seen.Add((attachment.NetworkId, address))) is { } twice)
+                throw new InvalidOperationException($"two containers that run have address {twice}");
         }
     }
 

@@ -43,7 +43,8 @@ internal static class RandomOperator
         if (random.Chance(40))
         {
             var name = "net-" + random.Below(3);
-            plane.Send((at, ids) => new CreateNetwork(new(ids.Next()), new() { Name = name }) { At = at });
+            var network = new NetworkCreateRequest { Name = name, EnableIpv4 = name != "net-2", EnableIpv6 = name != "net-0" };
+            plane.Send((at, ids) => new CreateNetwork(new(ids.Next()), network) { At = at });
             spec = spec with { TaskTemplate = spec.TaskTemplate with { Networks = [new() { Target = name, Aliases = ["alias"] }] } };
         }
 

@@ -116,14 +116,20 @@ internal sealed class RandomEvents(SeededRandom random, IdSource ids)
         UpdateNode Update(NodeSpec spec) => new(node.Id, node.Version.Index, spec) { At = at };
     }
 
-    /// <summary>One of the two networks has five addresses, so it is often full.</summary>
+    /// <summary>One of the two networks has five addresses, so it is often full. Half of the networks have IPv6.</summary>
     internal Command ForNetwork(ClusterState state, DateTimeOffset at)
     {
         var number = random.Below(2);
         if (state.Networks.Values.FirstOrDefault(n => n.Name == $"net-{number}") is not { } network)
         {
-            var ipam = number == 0 ? null : new Ipam { Config = [new() { Subnet = "192.168.0.0/29" }] };
-            return new CreateNetwork(new(ids.Next()), new() { Name = $"net-{number}", Ipam = ipam, Attachable = true }) { At = at };
+            var hasIpv6 = random.Chance(50);
+            string[] subnets = number == 0 ? [] : hasIpv6 ? ["192.168.0.0/29", "fd00::/125"] : ["192.168.0.0/29"];
+            var spec = new NetworkCreateRequest
+            {
+                Name = $"net-{number}", Attachable = true, EnableIpv6 = hasIpv6, EnableIpv4 = !hasIpv6 || number > 0 || random.Chance(50),
+                Ipam = number == 0 ? null : new() { Config = [.. subnets.Select(subnet => new IpamConfig { Subnet = subnet })] },
+            };
+            return new CreateNetwork(new(ids.Next()), spec) { At = at };
         }
 
         var node = new NodeId("node-0");

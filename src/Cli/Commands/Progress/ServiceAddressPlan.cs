@@ -2,6 +2,7 @@ using System.Globalization;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Progress;
 
@@ -63,7 +64,8 @@ internal static class ServiceAddressPlan
     private static string Address(Node? node, PortConfig port)
     {
         var host = port.HostIp is { Length: > 0 } only ? only : node?.Status.Addr is { Length: > 0 } address ? address : "*";
-        return WithoutTcp(string.Create(CultureInfo.InvariantCulture, $"{host}:{port.PublishedPort}/{port.Protocol}"));
+        return WithoutTcp(
+            string.Create(CultureInfo.InvariantCulture, $"{NetworkFamilies.BeforePort(host)}:{port.PublishedPort}/{port.Protocol}"));
     }
 
     private static string WithoutTcp(string port) => port.EndsWith("/tcp", StringComparison.Ordinal) ? port[..^4] : port;

@@ -77,11 +77,14 @@ internal static class NetworkFlag
                 case "ip":
                     options[KeptAddresses.FixedOption] = value;
                     break;
+                case "ip6":
+                    options[KeptAddresses.FixedOption6] = value;
+                    break;
                 case "driver-opt" when value.IndexOf('=') is > 0 and var at:
                     options[value[..at]] = value[(at + 1)..];
                     break;
                 default:
-                    throw new CommandException($"invalid field '{field}' in --network '{text}': use name, alias, ip and driver-opt");
+                    throw new CommandException($"invalid field '{field}' in --network '{text}': use name, alias, ip, ip6 and driver-opt");
             }
         }
         return name is { Length: > 0 }

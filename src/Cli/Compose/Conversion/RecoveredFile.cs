@@ -61,6 +61,7 @@ internal sealed class RecoveredFile(StackSpec spec, string stack, Func<string, s
             .Add("driver", own.Driver == "overlay" ? null : own.Driver)
             .Add("driver_opts", own.Options.Where(o => o.Key != "com.docker.network.driver.overlay.vxlanid_list"))
             .Add("internal", own.Internal).Add("attachable", own.Attachable)
+            .AddDisabled("enable_ipv4", own.EnableIpv4 == false)
             .Add("enable_ipv6", own.EnableIpv6 == true)
             .Add("ipam", Ipam(own.Ipam))
             .Add("labels", Own(own.Labels));

@@ -151,7 +151,8 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
         var protocol = port.Protocol == "tcp" ? "" : $"/{port.Protocol}";
         var published = port.PublishedPort == 0
             ? ""
-            : string.IsNullOrEmpty(port.HostIp) ? $"{port.PublishedPort}:" : $"{port.HostIp}:{port.PublishedPort}:";
+            : string.IsNullOrEmpty(port.HostIp) ? $"{port.PublishedPort}:"
+            : $"{NetworkFamilies.BeforePort(port.HostIp)}:{port.PublishedPort}:";
         return port.PublishMode != "host" && port.Name is null
             ? YamlMap.Text($"{published}{port.TargetPort}{protocol}")
             : new YamlMap().Add("name", port.Name).Add("target", port.TargetPort)
@@ -176,7 +177,8 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
             : attached.Aggregate(new YamlMap(),
                 (map, a) => map.Add(a.Key, new YamlMap().Add("aliases", a.Aliases)
                     .Add("ipv4_address", a.DriverOpts.GetValueOrDefault(KeptAddresses.FixedOption))
-                    .Add("driver_opts", a.DriverOpts.Where(o => o.Key != KeptAddresses.FixedOption).ToDictionary(StringComparer.Ordinal))
+                    .Add("ipv6_address", a.DriverOpts.GetValueOrDefault(KeptAddresses.FixedOption6))
+                    .Add("driver_opts", a.DriverOpts.Where(o => !KeptAddresses.IsFixedOption(o.Key)).ToDictionary(StringComparer.Ordinal))
                     .Node)).Node;
     }
 

@@ -44,6 +44,9 @@ internal sealed class YamlMap
     /// <summary>Adds <c>true</c>, or nothing.</summary>
     internal YamlMap Add(string key, bool isSet) => Add(key, isSet ? Plain("true") : null);
 
+    /// <summary>For a key whose default is true.</summary>
+    internal YamlMap AddDisabled(string key, bool isDisabled) => Add(key, isDisabled ? Plain("false") : null);
+
     /// <summary>Adds a number unless it is zero.</summary>
     internal YamlMap Add(string key, decimal number) => Add(key, number == 0 ? null : Number(number));
 

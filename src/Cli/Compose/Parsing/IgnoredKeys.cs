@@ -14,7 +14,7 @@ internal static class IgnoredKeys
     /// Keys of a service's attachment to a network for which Swarm has no field. A container's default route goes through the network
     /// whose name sorts first.
     /// </summary>
-    internal static readonly string[] AttachmentKeys = ["gw_priority", "ipv6_address", "link_local_ips", "mac_address", "priority"];
+    internal static readonly string[] AttachmentKeys = ["gw_priority", "link_local_ips", "mac_address", "priority"];
 
     internal static readonly KeyValuePair<string, string>[] Deprecated =
     [

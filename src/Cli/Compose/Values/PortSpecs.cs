@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 
@@ -57,12 +56,9 @@ internal static class PortSpecs
     internal static Parsed<string?> HostAddress(string text)
     {
         var bare = text is ['[', .. var inner, ']'] ? inner : text;
-        if (InetAddress.Parse(bare) is { IsV6: false } address)
-            return new(address.IsAny ? null : address.ToString(), null);
-        return !bare.Contains(':') || !AddressText.TryRead(bare, out var other)
-            ? Parsed<string?>.Not($"'{text}' is not an IP address of the host")
-            : other.Equals(IPAddress.IPv6Any) ? new(null, null)
-            : Parsed<string?>.Not($"'{text}' does not work yet: ports are published on one IPv4 address or on all addresses");
+        return InetAddress.Parse(bare) is { } address
+            ? new(address.IsAny ? null : address.ToString(), null)
+            : Parsed<string?>.Not($"'{text}' is not an IP address of the host");
     }
 
     /// <summary>A port number from 1 to 65535.</summary>

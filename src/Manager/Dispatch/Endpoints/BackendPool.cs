@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;
@@ -102,11 +103,26 @@ internal sealed class BackendPool(ServiceBackends service, HashOrderedSet<NodeEn
     }
 
     private static IEnumerable<RemoteEndpoint> Routes(PlacedTask task) =>
-        task.Attachments.SelectMany(a => a.Addresses, (a, cidr) => new RemoteEndpoint(a.NetworkId, PlacedTask.Plain(cidr), task.Peer!));
+        task.Attachments.SelectMany(
+            a => a.Addresses, (a, cidr) => EndpointLocations.ToEndpoint(a.NetworkId, EndpointLocations.Key(a.Addresses, cidr), task.Peer!));
 
-    /// <summary>A published port prefers a network that is not internal, because those cannot be reached from outside.</summary>
-    private IEnumerable<string> Backends(PlacedTask task, ClusterState state) => Address is { } own
-        ? task.Attachments.Where(a => a.NetworkId == own.NetworkId).SelectMany(a => a.Addresses)
-        : task.Attachments.OrderBy(a => state.Networks.GetValueOrDefault(a.NetworkId)?.Internal ?? false).SelectMany(a => a.Addresses)
-            .Take(1);
+    /// <summary>
+    /// A virtual address leads to the addresses of its family. A published port leads to the task's first address of each family, and uses
+    /// internal networks only if the task has no others, because those cannot be reached from outside.
+    /// </summary>
+    private IEnumerable<string> Backends(PlacedTask task, ClusterState state)
+    {
+        if (Address is { } own)
+        {
+            return task.Attachments.Where(a => a.NetworkId == own.NetworkId).SelectMany(a => a.Addresses)
+                .Where(cidr => NetworkFamilies.IsV6(cidr) == NetworkFamilies.IsV6(own.Address));
+        }
+
+        if (task.Attachments is [var only])
+            return only.Addresses;
+        var isInternal = task.Attachments.All(a => a.Addresses.Count == 0 || IsInternal(a));
+        return task.Attachments.Where(a => IsInternal(a) == isInternal).SelectMany(a => a.Addresses).DistinctBy(NetworkFamilies.IsV6);
+
+        bool IsInternal(NetworkAttachment attachment) => state.Networks.GetValueOrDefault(attachment.NetworkId)?.Internal ?? false;
+    }
 }

@@ -85,6 +85,8 @@ internal sealed class EndpointMap
             return;
         var endpoints = Edit(id);
         endpoints.SetService(service is { PendingDelete: false } ? service : null);
+        endpoints.IsInternal = service?.Spec.TaskTemplate.Networks is [_, ..] attached
+            && attached.All(network => state.Networks.GetValueOrDefault(new(network.Target))?.Internal == true);
         redefined.Add(endpoints);
     }
 
@@ -122,17 +124,19 @@ internal sealed class EndpointMap
     /// <summary>A container keeps its names while it runs or is started again by its policy: its node reports when it is gone.</summary>
     internal void CountContainer(Attachment attachment, NodeLocation location, int sign)
     {
-        if (attachment.Given.Address is not { Length: > 0 } address)
-            return;
-        var network = Edit(attachment.Container.NetworkId);
-        if (location.Address is { } peer)
-            network.CountLocation(address, peer, sign);
-        foreach (var name in attachment.Container.Aliases)
+        var addresses = attachment.Given.ToList();
+        foreach (var address in addresses)
         {
-            if (location.IsUp)
-                network.CountName(name, address, sign);
-            else if (location.IsSilent)
-                network.CountStandbyName(name, address, sign);
+            var network = Edit(attachment.Container.NetworkId);
+            if (location.Address is { } peer)
+                network.CountLocation(EndpointLocations.Key(addresses, address), peer, sign);
+            foreach (var name in attachment.Container.Aliases)
+            {
+                if (location.IsUp)
+                    network.CountName(name, address, sign);
+                else if (location.IsSilent)
+                    network.CountStandbyName(name, address, sign);
+            }
         }
     }
 

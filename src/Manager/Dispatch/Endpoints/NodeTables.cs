@@ -16,6 +16,7 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node)
     private readonly bool getsPortsOnOneAddress = Supports(map, node, ClusterCapabilities.PortsOnOneAddress);
     private readonly bool getsFormerTargets = Supports(map, node, ClusterCapabilities.TargetsByVersion);
 
+    private readonly bool getsIpv6 = Supports(map, node, ClusterCapabilities.Ipv6);
     private RouteScope scope = new(null, []);
     private PeerPlan peers = PeerPlan.None;
 
@@ -31,7 +32,7 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node)
     /// <param name="pools">The pools in which the node's subset may have changed.</param>
     internal (EndpointChanges? Endpoints, OverlayChanges? Overlay) Update(FeedParts parts, IEnumerable<BackendPool> pools)
     {
-        var (edits, former, isFirst) = (new TableEdits(), scope, header is null);
+        var (edits, former, isFirst) = (new TableEdits(getsIpv6), scope, header is null);
         if (parts.HasFlag(FeedParts.Networks))
         {
             List<Network> used = [.. node.Networks.Keys.Order().Select(map.FindNetwork).OfType<Network>()];
@@ -82,7 +83,7 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node)
         void Count(IEnumerable<EndpointRow> locations, RouteScope by, int sign)
         {
             foreach (var location in locations.Where(location => by.IsRemote(location.Value)))
-                edits.CountRoute(new(id, location.Key, location.Value), sign);
+                edits.CountRoute(EndpointLocations.ToEndpoint(id, location.Key, location.Value), sign);
         }
     }
 
@@ -111,7 +112,8 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node)
     /// <summary>A node that knows only one target for a port gets the present one, with all backends.</summary>
     private void CompareBackends(BackendPool pool, BackendSubset? before, BackendSubset? now, TableEdits edits)
     {
-        var ports = pool.Ports.Where(port => port.HostIp is null || getsPortsOnOneAddress);
+        var ports = pool.Ports.Where(
+            port => port.HostIp is null || (NetworkFamilies.IsV6(port.HostIp) ? getsIpv6 : getsPortsOnOneAddress));
         if (!getsFormerTargets || (now ?? before)?.Versions is null)
         {
             var present = ports.Where(port => port.UntilVersion is null).Select(port => port with { SinceVersion = null });
@@ -150,7 +152,9 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node)
     }
 
     private static OverlayNetwork? Tunnel(Network network) =>
-        VxlanId.From(network) is { } id ? new(network.Id, id) { Encrypted = NetworkEncryption.IsOn(network.Options) } : null;
+        VxlanId.From(network) is { } id
+            ? new(network.Id, id) { Encrypted = NetworkEncryption.IsOn(network.Options), HasIpv6 = network.EnableIpv6 }
+            : null;
 
     /// <summary>Decides which routes a node gets. Each route has one source: its network if that is meshed, else its pool.</summary>
     /// <param name="Address">The node's number; null: it gets no routes.</param>

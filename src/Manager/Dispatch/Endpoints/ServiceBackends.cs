@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;
@@ -32,6 +33,9 @@ internal sealed class ServiceBackends(ServiceId id, Func<NetworkId, NetworkEndpo
     /// <summary>The pool of its published ports and routes.</summary>
     internal BackendPool? PortPool => Pools.Find(pool => pool.Address is null);
 
+    /// <summary>See <see cref="PublishedEndpoint.IsInternal"/>.</summary>
+    internal bool IsInternal { get; set; }
+
     /// <summary>Null unless a route leads to its tasks.</summary>
     internal BackendRule? Rule { get; set; }
 
@@ -49,6 +53,7 @@ internal sealed class ServiceBackends(ServiceId id, Func<NetworkId, NetworkEndpo
         {
             ServiceId = Id, ServiceName = service!.Spec.Name, Protocol = p.Port.Protocol, PublishedPort = p.Port.PublishedPort,
             TargetPort = p.Port.TargetPort, HostIp = p.Port.HostIp, SinceVersion = p.Since, UntilVersion = p.Until,
+            IsInternal = IsInternal,
         }).Distinct().Order(TableOrder.Ports),
     ];
 
@@ -124,7 +129,7 @@ internal sealed class ServiceBackends(ServiceId id, Func<NetworkId, NetworkEndpo
             foreach (var attachment in task.Attachments)
             {
                 foreach (var cidr in attachment.Addresses)
-                    edit(attachment.NetworkId).CountLocation(PlacedTask.Plain(cidr), peer, sign);
+                    edit(attachment.NetworkId).CountLocation(EndpointLocations.Key(attachment.Addresses, cidr), peer, sign);
             }
         }
 
@@ -164,9 +169,11 @@ internal sealed class ServiceBackends(ServiceId id, Func<NetworkId, NetworkEndpo
         }
     }
 
-    /// <summary>The addresses of the service's name: its virtual address on the network, or else those of its tasks.</summary>
+    /// <summary>The addresses of the service's name: in each family its virtual address on the network, or else its tasks'.</summary>
     private List<string> ServiceAddresses(NetworkEndpoints network, List<string> tasks) =>
-        VirtualAddresses.Where(v => v.NetworkId == network.Id).Select(v => v.Address).ToList() is { Count: > 0 } own ? own : tasks;
+        VirtualAddresses.Where(v => v.NetworkId == network.Id).Select(v => v.Address).ToList() is { Count: > 0 } own
+            ? [.. own, .. tasks.Where(task => task.Length > 0 && !own.Exists(v => NetworkFamilies.From(v) == NetworkFamilies.From(task)))]
+            : tasks;
 
     private static void CountRows(NetworkEndpoints network, string prefix, List<string> names, List<string> addresses, int sign)
     {

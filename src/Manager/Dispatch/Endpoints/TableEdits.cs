@@ -1,10 +1,12 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;
 
 /// <summary>Collects the differences in one node's names, backends and routes, and puts them into the form of the protocol.</summary>
-internal sealed class TableEdits
+/// <param name="withIpv6">False for a node of an earlier release. It has no network with IPv6, but would get such backends.</param>
+internal sealed class TableEdits(bool withIpv6)
 {
     private readonly Entries removed = new();
     private readonly Entries added = new();
@@ -24,7 +26,11 @@ internal sealed class TableEdits
         new() { Removed = removed.IsEmpty ? null : removed.ToTable(version), Added = added.ToTable(version) };
 
     /// <param name="sign">1 to add the route, -1 to take it out.</param>
-    internal void CountRoute(RemoteEndpoint route, int sign) => routes[route] = routes.GetValueOrDefault(route) + sign;
+    internal void CountRoute(RemoteEndpoint route, int sign)
+    {
+        if (withIpv6 || !NetworkFamilies.IsV6(route.Address))
+            routes[route] = routes.GetValueOrDefault(route) + sign;
+    }
 
     internal void CompareNames(NetworkId network, NetworkRows before, NetworkRows now)
     {
@@ -54,11 +60,15 @@ internal sealed class TableEdits
     {
         var less = before is null || now is null ? [] : SortedLists.Except(before.Backends, now.Backends, StringComparer.Ordinal);
         var more = now is null ? [] : SortedLists.Except(now.Backends, before?.Backends ?? [], StringComparer.Ordinal);
+        if (!withIpv6)
+            (less, more) = (WithoutIpv6(less), WithoutIpv6(more));
         if (now is null || less.Count > 0)
             removed.Add(ports, address, less);
         if (before is null || more.Count > 0)
             added.Add(ports, address, more);
     }
+
+    private static List<string> WithoutIpv6(IReadOnlyList<string> addresses) => [.. addresses.Where(a => !NetworkFamilies.IsV6(a))];
 
     private sealed class Entries
     {

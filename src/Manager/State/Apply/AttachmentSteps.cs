@@ -17,7 +17,7 @@ internal static class AttachmentSteps
         {
             // A container keeps its address, unless it reports another one.
             var given = draft.Attachments.GetValueOrDefault(Attachment.KeyOf(command.NodeId, container))?.Given ?? Attachment.Waits;
-            var keeps = given.Problem is null && (container.Address.Length == 0 || container.Address == given.Address);
+            var keeps = given.Problem is null && container.Accepts(given);
             draft.Put(StoredKinds.Attachments, new Attachment(command.NodeId, container, keeps ? given : Attachment.Waits));
         }
     }

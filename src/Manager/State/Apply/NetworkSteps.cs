@@ -27,12 +27,15 @@ internal static class NetworkSteps
 
         if (draft.Refused is not null)
             return;
+        var hasIpv6 = spec.EnableIpv6 == true && draft.Has(ClusterCapabilities.Ipv6Allocation);
         draft.Put(new Network
         {
             Id = id,
             Name = spec.Name,
             Created = draft.At,
             Driver = string.IsNullOrEmpty(spec.Driver) ? "overlay" : spec.Driver,
+            EnableIpv4 = !hasIpv6 || spec.EnableIpv4 != false,
+            EnableIpv6 = hasIpv6,
             Internal = spec.Internal,
             Attachable = spec.Attachable,
             Ingress = ingress,

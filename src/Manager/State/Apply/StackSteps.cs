@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -133,6 +134,8 @@ internal static class StackSteps
         if (existing.Attachable != wanted.Attachable)
             return "setting of attachable";
         var given = wanted.Ipam is { Config: [var first, ..] } ? first.Subnet : null;
+        if (IpSubnet.Parse(given) is { IsV6: true } subnet)
+            given = subnet.ToString(); // the form in which it is stored
         return given is not null && existing.Ipam.Config.All(c => c.Subnet != given) ? "subnet" : null;
     }
 

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
@@ -16,7 +17,7 @@ internal static class FixedAddressAdmission
     /// <summary>For a command that creates or updates this service.</summary>
     internal static IReadOnlyList<Problem> Check(ClusterState state, Command command, ServiceId id, ServiceSpec spec)
     {
-        if (!(KeptAddresses.HasFixed(spec.TaskTemplate) || spec.Networks.Any(n => KeptAddresses.Fixed(n) is not null))
+        if (!(KeptAddresses.HasFixed(spec.TaskTemplate) || spec.Networks.Any(KeptAddresses.HasFixed))
             || CommandApplier.DryRun(state, command) is not { Outcome.Refusal: null, State: var after })
             return [];
         return [.. FindProblems(state, after, after.Services[id], []).Select(
@@ -31,17 +32,17 @@ internal static class FixedAddressAdmission
         if (!deploy.Spec.Services.Any(s => KeptAddresses.HasFixed(s.TaskTemplate))
             || CommandApplier.DryRun(state, deploy) is not { Outcome.Refusal: null, State: var after })
             return deploy;
-        var (services, removed) = (deploy.Spec.Services.ToArray(), new HashSet<(ServiceId, NetworkId)>());
+        var (services, removed) = (deploy.Spec.Services.ToArray(), new HashSet<(ServiceId, NetworkId, AddressFamily)>());
 
         // Of two services that ask for one address, the first one gets it.
         for (var i = services.Length - 1; i >= 0; i--)
         {
             var service = after.ServiceIndex.Named(services[i].Name)!;
-            foreach (var (network, subject, reason) in FindProblems(state, after, service, removed))
+            foreach (var (network, family, subject, reason) in FindProblems(state, after, service, removed))
             {
                 warnings.Add($"{service.Spec.Name}: {subject} is ignored: {reason}");
-                removed.Add((service.Id, network.Id));
-                services[i] = Without(services[i], network);
+                removed.Add((service.Id, network.Id, family));
+                services[i] = Without(services[i], network, KeptAddresses.OptionOf(family));
             }
         }
 
@@ -49,18 +50,23 @@ internal static class FixedAddressAdmission
     }
 
     /// <param name="removed">The requests that were given up, which hold no address.</param>
-    private static IEnumerable<(Network Network, string Subject, string Reason)> FindProblems(
-        ClusterState before, ClusterState after, Service service, HashSet<(ServiceId, NetworkId)> removed)
+    private static IEnumerable<(Network Network, AddressFamily Family, string Subject, string Reason)> FindProblems(
+        ClusterState before, ClusterState after, Service service, HashSet<(ServiceId, NetworkId, AddressFamily)> removed)
     {
         var stored = before.Services.GetValueOrDefault(service.Id)?.Spec.TaskTemplate.Networks ?? [];
-        foreach (var attachment in service.Spec.TaskTemplate.Networks)
+        foreach (var (attachment, family) in service.Spec.TaskTemplate.Networks.SelectMany(_ => NetworkFamilies.Both, (n, f) => (n, f)))
         {
-            if (KeptAddresses.Fixed(attachment) is not { } text)
+            if (KeptAddresses.Fixed(attachment, family) is not { } text)
                 continue;
             var network = after.Networks.GetValueOrDefault(new(attachment.Target)) ?? PredefinedNetworks.Find(attachment.Target)!;
-            var isNew = !stored.Any(n => n.Target == attachment.Target && KeptAddresses.Fixed(n) == text);
-            if ((OfService(before, service.Spec) ?? (isNew ? OfAddress(after, service.Id, network, text, removed) : null)) is { } reason)
-                yield return (network, $"ipv4_address {text} on network {network.Name}", reason);
+            var isNew = !stored.Any(n => n.Target == attachment.Target && KeptAddresses.Fixed(n, family) == text);
+            var reason = OfService(before, service.Spec) ?? (!isNew ? null
+                : InetAddress.Parse(text) is { } address && address.Family == family
+                    ? OfAddress(after, service.Id, network, address, removed)
+                    : $"it is not an {NetworkFamilies.Name(family)} address");
+            var key = family == AddressFamily.InterNetworkV6 ? "ipv6_address" : "ipv4_address";
+            if (reason is not null)
+                yield return (network, family, $"{key} {text} on network {network.Name}", reason);
         }
     }
 
@@ -74,13 +80,14 @@ internal static class FixedAddressAdmission
     };
 
     private static string? OfAddress(
-        ClusterState state, ServiceId service, Network network, string text, HashSet<(ServiceId, NetworkId)> removed)
+        ClusterState state, ServiceId service, Network network, InetAddress address, HashSet<(ServiceId, NetworkId, AddressFamily)> removed)
     {
-        if (InetAddress.Parse(text) is not { IsV6: false } address)
-            return "it is not an IPv4 address";
         if (!state.Networks.ContainsKey(network.Id))
             return "each host gives out the addresses of that network itself";
-        var subnets = network.Ipam.Config.Select(c => IpSubnet.Parse(c.Subnet)).OfType<IpSubnet>().ToList();
+        if (!NetworkFamilies.From(network).Contains(address.Family))
+            return $"the network has no {NetworkFamilies.Name(address.Family)}";
+        var subnets = network.Ipam.Config.Select(c => IpSubnet.Parse(c.Subnet)).OfType<IpSubnet>().Where(s => s.IsV6 == address.IsV6)
+            .ToList();
         if (!subnets.Exists(subnet => subnet.Contains(address)))
         {
             return subnets.Count == 0
@@ -89,18 +96,18 @@ internal static class FixedAddressAdmission
         }
 
         return AddressHolders.Find(state, network, address).FirstOrDefault(h => !h.IsLeaving && h.Service != service
-            && !(h is { Task: null, Service: { } other } && removed.Contains((other, network.Id)))) is { } holder
+            && !(h is { Task: null, Service: { } other } && removed.Contains((other, network.Id, address.Family)))) is { } holder
             ? $"it is in use by {holder.Name}"
             : null;
     }
 
-    private static ServiceSpec Without(ServiceSpec spec, Network network) => spec with
+    private static ServiceSpec Without(ServiceSpec spec, Network network, string option) => spec with
     {
         TaskTemplate = spec.TaskTemplate with
         {
             Networks = [.. spec.TaskTemplate.Networks.Select(n => n.Target != network.Name && n.Target != network.Id.Value ? n : n with
             {
-                DriverOpts = n.DriverOpts.Where(o => o.Key != KeptAddresses.FixedOption).ToDictionary(StringComparer.Ordinal),
+                DriverOpts = n.DriverOpts.Where(o => o.Key != option).ToDictionary(StringComparer.Ordinal),
             })],
         },
     };

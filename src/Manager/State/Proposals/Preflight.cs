@@ -3,6 +3,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Model.Volumes;
@@ -116,6 +117,7 @@ internal static class Preflight
         [
             (ClusterCapabilities.EncryptedNetworks, $"Options.{NetworkEncryption.Option}", NetworkEncryption.IsOn(spec.Options)),
             (ClusterCapabilities.CustomIngress, "Ingress", spec.Ingress),
+            (ClusterCapabilities.Ipv6, "EnableIPv6", spec.EnableIpv6 == true),
             (ClusterCapabilities.CustomIpam, "IPAM.Config", config.Count > 1),
             (ClusterCapabilities.CustomIpam, "IPAM.Config.AuxiliaryAddresses", config.Any(c => c.AuxiliaryAddresses?.Count > 0)),
         ];
@@ -139,6 +141,16 @@ internal static class Preflight
             : NetworkEncryption.IsOn(wanted) ? "without encryption" : "with encryption";
     }
 
+    private static string? Difference(Network existing, NetworkCreateRequest wanted)
+    {
+        var (has, wants) = (NetworkFamilies.From(existing), NetworkFamilies.From(wanted));
+        if (NetworkFamilies.Both.Where(one => has.Contains(one) != wants.Contains(one)).ToList() is [var family, ..])
+            return $"{(has.Contains(family) ? "with" : "without")} {NetworkFamilies.Name(family)}";
+        var subnets = existing.Ipam.Config.Select(c => IpSubnet.Parse(c.Subnet));
+        return existing.EnableIpv6 && (wanted.Ipam?.Config ?? []).Select(c => IpSubnet.Parse(c.Subnet)).Except(subnets)
+            .FirstOrDefault(subnet => subnet is not null) is { } other ? $"without subnet {other}" : null;
+    }
+
     private static IReadOnlyList<Problem> SingleService(ClusterState state, ServiceSpec spec, Service? stored) =>
         Service(state, spec, stored, new(state, new() { Services = [spec] }));
 
@@ -154,7 +166,8 @@ internal static class Preflight
         foreach (var network in deploy.Spec.Networks)
         {
             problems.AddRange(Network(state, network).Select(p => p with { Where = $"networks.{network.Name}.{p.Where}" }));
-            if (state.NetworkNamed(network.Name) is { } existing && Difference(existing.Options, network.Options) is { } difference)
+            if (state.NetworkNamed(network.Name) is { } existing
+                && (Difference(existing.Options, network.Options) ?? Difference(existing, network)) is { } difference)
                 problems.Add(
                     new($"networks.{network.Name}",
                         $"network {network.Name} exists {difference}: networks can't be changed, remove it first"));

@@ -27,7 +27,7 @@ internal static class AddressHolders
     {
         if (network.Ipam.Config.Any(config => IsOfNetwork(config, address)))
             yield return new("the network itself");
-        foreach (var attachment in state.Attachments.Values.Where(a => a.Container.NetworkId == network.Id && IsIt(a.Given.Address)))
+        foreach (var attachment in state.Attachments.Values.Where(a => a.Container.NetworkId == network.Id && a.Given.ToList().Any(IsIt)))
             yield return new(attachment.Describe(state.Nodes));
         var index = state.ServiceIndex.Endpoints;
         foreach (var service in ServicesIfIn(index.VirtualAddresses))

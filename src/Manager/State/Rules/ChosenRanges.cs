@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Rules;
 
@@ -28,9 +29,20 @@ internal static class ChosenRanges
     internal static IpamConfig AskedFor(IpamConfig config) =>
         config with { IpRange = string.IsNullOrEmpty(config.IpRange) ? config.Subnet : config.IpRange };
 
+    /// <summary>Whether the cluster chose the network's IPv4 ranges, which come first.</summary>
     internal static bool Are(Swarm swarm, Network network) => network.Ingress
         || (network.Ipam.Config is [var first, ..] && string.IsNullOrEmpty(first.IpRange) && IpSubnet.Parse(first.Subnet) is { } subnet
             && subnet.PrefixLength == (int)swarm.SubnetSize && Pools(swarm).Any(pool => pool.Contains(subnet)));
+
+    /// <summary>The address settings that a user asked for; null if the cluster chose all subnets.</summary>
+    internal static Ipam? Requested(Swarm swarm, Network network)
+    {
+        var isChosen = Are(swarm, network);
+        List<IpamConfig> asked = [.. network.Ipam.Config.Where(c => NetworkFamilies.IsV6(c.Subnet) ? c.IpRange is not null : !isChosen)];
+        return asked.Count == 0 && network.Ipam.Config.Count > 0
+            ? null
+            : Shown(network with { Ipam = network.Ipam with { Config = asked } }).Ipam;
+    }
 
     /// <summary>The network as the API shows it: without the marks.</summary>
     internal static Network Shown(Network network) => network.Ipam.Config.Any(c => c.IpRange is not null && c.IpRange == c.Subnet)

@@ -16,12 +16,13 @@ internal static class RouteTargets
     /// <summary>Of several open ports only these are taken. Any other one may be for administration, and must not become public.</summary>
     private static readonly int[] UsualPorts = [80, 8080];
 
-    /// <summary>A task on its host's network has its node's address. Null if the task has none that the proxies reach.</summary>
+    /// <summary>IPv4 is preferred. A task on its host's network has its node's address. Null if the proxies reach none.</summary>
     /// <param name="node">The data address of the task's node; null: no other node reaches it.</param>
     internal static string? AddressOf(ClusterState state, IReadOnlyList<NetworkAttachment> attachments, string? node) =>
         attachments.Any(a => a.NetworkId.Value == HostNetwork)
             ? node ?? Loopback
-            : attachments.Where(a => !IsInternal(state, a.NetworkId)).SelectMany(a => a.Addresses).FirstOrDefault()?.Split('/')[0];
+            : attachments.Where(a => !IsInternal(state, a.NetworkId)).SelectMany(a => a.Addresses)
+                .MinBy(NetworkFamilies.IsV6)?.Split('/')[0];
 
     /// <summary>The port for routes that name none; null if the program has opened none, or several.</summary>
     /// <param name="listens">See <see cref="ServiceTaskStatus.Listens"/>.</param>

@@ -40,7 +40,8 @@ internal sealed record ServiceEndpoints
     /// <summary>The service's part of <see cref="Reserved"/>.</summary>
     internal static IEnumerable<(NetworkId Network, InetAddress Address)> ReservedBy(Service service) => service.PendingDelete ? [] :
         from entry in (service.SlotAddresses ?? []).Select(a => (Network: a.NetworkId, Text: (string?)a.Addr))
-            .Concat(service.Spec.TaskTemplate.Networks.Select(n => (Network: new NetworkId(n.Target), Text: KeptAddresses.Fixed(n))))
+            .Concat(service.Spec.TaskTemplate.Networks.Where(KeptAddresses.HasFixed).SelectMany(
+                _ => NetworkFamilies.Both, (n, family) => (Network: new NetworkId(n.Target), Text: KeptAddresses.Fixed(n, family))))
         let address = InetAddress.ParseHost(entry.Text)
         where address is not null
         select (entry.Network, address.Value);

@@ -115,7 +115,8 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
         var text = number.ToString(CultureInfo.InvariantCulture);
 
         // A rule for any other address would take the connections that a host or its containers make to it.
-        if (port.HostIp is not (null or "" or "0.0.0.0" or "127.0.0.1") && after.Nodes.Values.All(node => node.Status.Addr != port.HostIp))
+        if (port.HostIp is not (null or "" or "0.0.0.0" or "127.0.0.1" or "::1")
+            && after.Nodes.Values.All(node => node.Status.Addr != port.HostIp))
             return UserGrants.Refuse(scope.User, $"a port on {port.HostIp}, which is no node's address,", $"{UserGrants.Port}:{text}");
         return number != 0 && isTaken
             ? UserGrants.Refuse(scope.User, $"port {text}, which the hosts or other stacks may use,", $"{UserGrants.Port}:{text}")

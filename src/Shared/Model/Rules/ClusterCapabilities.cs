@@ -350,6 +350,17 @@ public static class ClusterCapabilities
         StoredMembers = ["Orch.StableAddresses", "Service.SlotAddresses", "(kind=service-slot-addresses)"],
     });
 
+    /// <summary>An older node that joins later gets neither tasks of such a network nor IPv6 addresses in its tables.</summary>
+    public static ClusterCapability Ipv6 { get; } = Add(new("IPv6 on the cluster's networks and ports", Release11, AllNodes)
+    {
+        IsUsedBy = spec => spec.EndpointSpec?.Ports.Any(p => NetworkFamilies.IsV6(p.HostIp)) ?? false,
+    });
+
+    public static ClusterCapability Ipv6Allocation { get; } = Add(new("the allocation of IPv6 addresses", Release11, Managers)
+    {
+        StoredMembers = ["Address6"],
+    });
+
     public static ClusterCapability OomKills { get; } = Add(new("a task's processes that were killed for memory", Release11, Managers)
     {
         StoredMembers = ["Status.OomKills"],

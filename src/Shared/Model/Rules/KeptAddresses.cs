@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+
 namespace Orchestrator.Shared.Model.Rules;
 
 /// <summary>
@@ -13,15 +15,26 @@ public static class KeptAddresses
     /// <summary>The option of a network attachment that holds <c>ipv4_address</c>. Stock clients can set it, and send it back.</summary>
     public const string FixedOption = "orch.ipv4-address";
 
+    /// <summary>The same for <c>ipv6_address</c>.</summary>
+    public const string FixedOption6 = "orch.ipv6-address";
+
     /// <summary>The service's record lists the addresses of all slots, and is written again when one is added.</summary>
     public const int MaxReplicas = 1000;
 
     public static bool AreStable(ServiceSpec spec) => spec.Orch?.StableAddresses == true || spec.Labels.GetValueOrDefault(Label) == Stable;
 
     /// <summary>The address as the spec has it, which may be invalid; null if the cluster chooses.</summary>
-    public static string? Fixed(NetworkAttachmentConfig attachment) => attachment.DriverOpts.GetValueOrDefault(FixedOption);
+    public static string? Fixed(NetworkAttachmentConfig attachment, AddressFamily family) =>
+        attachment.DriverOpts.GetValueOrDefault(OptionOf(family));
 
-    public static bool HasFixed(TaskSpec template) => template.Networks.Any(static n => Fixed(n) is not null);
+    public static string OptionOf(AddressFamily family) => family == AddressFamily.InterNetworkV6 ? FixedOption6 : FixedOption;
+
+    public static bool IsFixedOption(string option) => option is FixedOption or FixedOption6;
+
+    public static bool HasFixed(NetworkAttachmentConfig attachment) =>
+        attachment.DriverOpts.ContainsKey(FixedOption) || attachment.DriverOpts.ContainsKey(FixedOption6);
+
+    public static bool HasFixed(TaskSpec template) => template.Networks.Any(static n => HasFixed(n));
 
     /// <summary>A slot's next task gets an address of the one before, so the two must not run at once.</summary>
     public static bool AreUsedBy(ServiceSpec spec) => AreStable(spec) || HasFixed(spec.TaskTemplate);

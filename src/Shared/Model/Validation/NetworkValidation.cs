@@ -28,8 +28,7 @@ public static class NetworkValidation
         found.When(spec.ConfigOnly, "ConfigOnly", "a configuration-only network belongs to one host: leave out the driver and the scope");
         found.When(spec.ConfigFrom is { Network.Length: > 0 }, "ConfigFrom",
             "a network of the cluster cannot have the settings of a host's configuration-only network");
-        found.Unsupported(spec.EnableIpv6 == true, "EnableIPv6", "IPv6 networks");
-        found.Unsupported(spec.EnableIpv4 == false, "EnableIPv4", "networks without IPv4");
+        Families(found, spec);
         foreach (var problem in spec.Options.OrderBy(o => o.Key, StringComparer.Ordinal).Select(o => Option(o.Key, o.Value))
             .OfType<string>())
             found.Add("Options", problem);
@@ -45,6 +44,31 @@ public static class NetworkValidation
         _ when name.StartsWith("com.docker.network.", StringComparison.Ordinal) =>
             $"network option '{name}' is for the bridge of one host: leave it out for a network of the cluster",
         _ => $"network option '{name}' is not supported yet",
+    };
+
+    private static void Families(ProblemCollector found, NetworkCreateRequest spec)
+    {
+        var hasIpv6 = spec.EnableIpv6 == true;
+        found.When(spec.EnableIpv4 == false && !hasIpv6, "EnableIPv4", "a network without IPv4 needs IPv6: add --ipv6, or enable_ipv6");
+        foreach (var subnet in (spec.Ipam?.Config ?? []).Select(c => IpSubnet.Parse(c.Subnet)).OfType<IpSubnet>())
+        {
+            found.When(subnet.IsV6 && !hasIpv6, "IPAM.Config.Subnet", $"subnet {subnet} needs IPv6: add --ipv6, or enable_ipv6");
+            found.When(!subnet.IsV6 && spec.EnableIpv4 == false, "IPAM.Config.Subnet", $"subnet {subnet} needs IPv4, which is disabled");
+        }
+
+        found.When(hasIpv6 && NetworkMtu.FromOptions(spec.Options) < NetworkFamilies.MinIpv6Mtu, "Options",
+            $"a network with IPv6 needs an MTU of at least {NetworkFamilies.MinIpv6Mtu}");
+    }
+
+    private static string? SubnetProblem(string text) => IpSubnet.Parse(text) switch
+    {
+        { IsV6: false, PrefixLength: >= 8 and <= 29 } => null,
+        { IsV6: true, PrefixLength: >= 16 and <= 125 } subnet => subnet.Overlaps(NetworkFamilies.MeshSubnet)
+            ? $"overlaps {NetworkFamilies.MeshSubnet}, which the nodes use in the routing mesh"
+            : (int)(subnet.Address.Number >> 120) is (>= 0x20 and <= 0x3f) or 0xfc or 0xfd ? null
+            : "has neither global (2000::/3) nor unique local (fc00::/7) addresses",
+        _ when NetworkFamilies.IsV6(text) => "is not an IPv6 network such as fd00:1::/64, between /16 and /125",
+        _ => "is not an IPv4 network such as 10.1.2.0/24, between /8 and /29",
     };
 
     private static void Addresses(ProblemCollector found, Ipam? ipam)
@@ -68,12 +92,13 @@ public static class NetworkValidation
                 continue;
             }
 
-            if (IpSubnet.Parse(config.Subnet) is not { IsV6: false, PrefixLength: >= 8 and <= 29 } subnet)
+            if (SubnetProblem(config.Subnet) is { } problem)
             {
-                found.Add("IPAM.Config.Subnet", $"subnet '{config.Subnet}' is not an IPv4 network such as 10.1.2.0/24, between /8 and /29");
+                found.Add("IPAM.Config.Subnet", $"subnet '{config.Subnet}' {problem}");
                 continue;
             }
 
+            var subnet = IpSubnet.Parse(config.Subnet)!.Value;
             if (!string.IsNullOrEmpty(config.Gateway))
             {
                 var usable = InetAddress.Parse(config.Gateway) is { } gateway && subnet.IsHost(gateway);
@@ -84,7 +109,7 @@ public static class NetworkValidation
             {
                 var inside = InetAddress.Parse(address) is { } number && subnet.Contains(number);
                 found.When(!inside, "IPAM.Config.AuxiliaryAddresses", $"auxiliary address '{name}={address}' is not in subnet {subnet}");
-                found.When(inside && address == config.Gateway, "IPAM.Config.AuxiliaryAddresses",
+                found.When(inside && InetAddress.Parse(address) == InetAddress.Parse(config.Gateway), "IPAM.Config.AuxiliaryAddresses",
                     $"auxiliary address '{name}={address}' is the gateway");
             }
 

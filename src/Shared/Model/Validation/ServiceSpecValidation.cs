@@ -113,11 +113,20 @@ public static class ServiceSpecValidation
         {
             found.When(network.Target.Length == 0, "TaskTemplate.Networks", "a network attachment needs the network's name or id");
             found.Unsupported(
-                network.DriverOpts.Keys.Any(option => option != KeptAddresses.FixedOption), "TaskTemplate.Networks.DriverOpts",
+                network.DriverOpts.Keys.Any(option => !KeptAddresses.IsFixedOption(option)), "TaskTemplate.Networks.DriverOpts",
                 "driver options of an attachment");
             found.Add(ResolverValidation.Check("TaskTemplate.Networks.Aliases", network.Aliases));
         }
     }
+
+    /// <summary>Ports are compared by the text of their addresses, so each address has one form.</summary>
+    private static string? HostAddress(string text) => InetAddress.Parse(text) switch
+    {
+        null => "is not an IP address",
+        { IsV6: true, IsAny: true } => "is not one address (leave it out for all addresses)",
+        { } address when address.ToString() != text => $"is not written in its usual form {address}",
+        _ => null,
+    };
 
     private static void Resources(ProblemCollector found, ResourceRequirements resources)
     {
@@ -203,9 +212,8 @@ public static class ServiceSpecValidation
             found.When(port.Protocol is not ("tcp" or "udp" or "sctp"), where, $"protocol '{port.Protocol}' is unknown: use tcp or udp");
             found.When(port.PublishMode is not ("ingress" or "host"), where,
                 $"publish mode '{port.PublishMode}' is unknown: use ingress or host");
-            found.When(
-                !string.IsNullOrEmpty(port.HostIp) && InetAddress.Parse(port.HostIp) is not { IsV6: false }, where,
-                $"'{port.HostIp}' is not an IPv4 address, so port {name} cannot be published on it");
+            if (!string.IsNullOrEmpty(port.HostIp) && HostAddress(port.HostIp) is { } problem)
+                found.Add(where, $"'{port.HostIp}' {problem}, so port {name} cannot be published on it");
             found.When(port.TargetPort is < 1 or > 65535, where, $"target port {port.TargetPort} is outside 1-65535");
             found.When(port.PublishedPort is < 0 or > 65535, where, $"published port {port.PublishedPort} is outside 0-65535");
         }

@@ -48,13 +48,20 @@ internal static class NetworkTables
         Peers = [.. Read(table.Peers)],
         Paths = [.. table.Paths.Select(From).OfType<TunnelPath>()],
         Probed = [.. Read(table.Probed)],
-        Networks = [.. table.Networks.Select(n => new TunnelNetwork(n.NetworkId.Value, n.Vxlan) { IsEncrypted = n.Encrypted })],
+        Networks =
+        [
+            .. table.Networks.Select(
+                n => new TunnelNetwork(n.NetworkId.Value, n.Vxlan) { HasIpv6 = n.HasIpv6, IsEncrypted = n.Encrypted }),
+        ],
         Keys = [.. table.Keys.SelectMany(k => Read([k.Peer]), (key, peer) => new TunnelPeerKey(peer, key.Key))],
         Endpoints =
         [
             .. table.Endpoints.SelectMany(
                 e => Read([e.Address])
-                    .Zip(Read([e.Peer]), (address, peer) => new Network.Overlay.TunnelEndpoint(e.NetworkId.Value, address, peer))),
+                    .Zip(Read([e.Peer]), (address, peer) => new Network.Overlay.TunnelEndpoint(e.NetworkId.Value, address, peer)
+                    {
+                        Ipv4 = AddressText.TryRead(e.Ipv4, out var same) ? same : null,
+                    })),
         ],
     };
 
@@ -93,6 +100,7 @@ internal static class NetworkTables
             Protocol = From(port.Protocol),
             Port = port.PublishedPort,
             TargetPort = port.TargetPort,
+            IsInternal = port.IsInternal,
             HostIp = port.HostIp is null ? null : IPAddress.Parse(port.HostIp),
             Backends =
             [

@@ -161,7 +161,11 @@ internal static class TaskContainerPlan
         {
             endpoints[IdOf(attachment)] = new EndpointSettings
             {
-                IpamConfig = attachment.Addresses is [var cidr, ..] ? new EndpointIpamConfig { Ipv4Address = cidr.Split('/')[0] } : null,
+                IpamConfig = attachment.Addresses.Count == 0 ? null : new EndpointIpamConfig
+                {
+                    Ipv4Address = attachment.Addresses.FirstOrDefault(cidr => !NetworkFamilies.IsV6(cidr))?.Split('/')[0],
+                    Ipv6Address = attachment.Addresses.FirstOrDefault(NetworkFamilies.IsV6)?.Split('/')[0],
+                },
             };
         }
 

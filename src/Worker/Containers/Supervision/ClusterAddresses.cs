@@ -20,7 +20,7 @@ internal sealed class ClusterAddresses(IClusterNetworks cluster, RecordedContain
             return endpoints;
         var addressed = ImmutableArray.CreateBuilder<EndpointRequest>();
         foreach (var endpoint in endpoints)
-            addressed.Add(HostNetwork.IsClusterId(endpoint.NetworkId) ? endpoint with { Address = await FindAsync(endpoint) } : endpoint);
+            addressed.Add(HostNetwork.IsClusterId(endpoint.NetworkId) ? Fill(endpoint, await FindAsync(endpoint)) : endpoint);
         return addressed.ToImmutable();
     }
 
@@ -38,20 +38,22 @@ internal sealed class ClusterAddresses(IClusterNetworks cluster, RecordedContain
         cluster.Changed();
     }
 
-    private async Task<IPAddress> FindAsync(EndpointRequest endpoint)
+    private static EndpointRequest Fill(EndpointRequest endpoint, StoredAttachment held) => endpoint with
+    {
+        Address = held.Address.Length == 0 ? null : IPAddress.Parse(held.Address),
+        Address6 = held.Address6 is null ? null : IPAddress.Parse(held.Address6),
+    };
+
+    private async Task<StoredAttachment> FindAsync(EndpointRequest endpoint)
     {
         if (recorded.State.Attached.FirstOrDefault(a => a.NetworkId == endpoint.NetworkId) is { } held
-            && (endpoint.Address is null || endpoint.Address.ToString() == held.Address))
-            return IPAddress.Parse(held.Address);
+            && (endpoint.Address is null || endpoint.Address.ToString() == held.Address)
+            && (endpoint.Address6 is null || endpoint.Address6.ToString() == held.Address6))
+            return held;
         using var given = await cluster.AttachAsync(recorded.Container, endpoint, CancellationToken.None);
-        recorded.Set(recorded.State with
-        {
-            Attached =
-            [
-                .. recorded.State.Attached.Where(a => a.NetworkId != endpoint.NetworkId),
-                new StoredAttachment(endpoint.NetworkId, given.Address.ToString(), endpoint.Aliases),
-            ],
-        });
-        return given.Address;
+        var attachment = new StoredAttachment(endpoint.NetworkId, given.Address, endpoint.Aliases) { Address6 = given.Address6 };
+        recorded.Set(
+            recorded.State with { Attached = [.. recorded.State.Attached.Where(a => a.NetworkId != endpoint.NetworkId), attachment] });
+        return attachment;
     }
 }

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Plan;
 
@@ -26,6 +28,12 @@ internal sealed class TunnelDrift(LinkNames names, TunnelTable table, TunnelDump
 
     private readonly PeerPathPlan paths = new(table);
 
+    /// <summary>The MAC of an interface with IPv6 alone is a hash of its address, so it can only be compared with known ones.</summary>
+    private readonly Dictionary<PhysicalAddress, IPAddress> ipv6ByMac = table.Endpoints.Select(endpoint => endpoint.Address)
+        .Concat(dump.Neighbours.Where(entry => entry is { Kind: NeighbourKind.Arp, IsStatic: true }).Select(entry => entry.Address))
+        .OfType<IPAddress>().Where(address => address.AddressFamily == AddressFamily.InterNetworkV6)
+        .DistinctBy(LinkNames.Mac).ToDictionary(LinkNames.Mac);
+
     /// <summary>Divides this instance's entries in the kernel.</summary>
     /// <param name="bridges">The bridges of this host's networks, by network ID.</param>
     /// <param name="formerPeers">
@@ -43,7 +51,7 @@ internal sealed class TunnelDrift(LinkNames names, TunnelTable table, TunnelDump
         var tunnels = devices.ToLookup(device => device.IsIntact, device => device.Tunnel);
         var peers = Peers(mesh.Link, formerPeers).ToLookup(peer => mesh.IsIntact && peer.IsIntact, peer => peer.Entry);
         var neighbours = devices.Where(device => device.Tunnel.Vxlan != TunnelEntries.MeshId)
-            .SelectMany(device => Neighbours(device.Link, device.Tunnel.Vxlan)
+            .SelectMany(device => Neighbours(device.Link, device.Tunnel.Vxlan).Concat(DualStack(device.Link, device.Tunnel.Vxlan))
                 .Select(neighbour => (neighbour.Entry, IsIntact: device.IsIntact && neighbour.IsIntact)))
             .ToLookup(neighbour => neighbour.IsIntact, neighbour => neighbour.Entry);
         var routes = dump.Routes.Where(route => route is { Table: RouteInfo.MainTable, Destination.PrefixLength: 32, Gateway: not null })
@@ -56,7 +64,9 @@ internal sealed class TunnelDrift(LinkNames names, TunnelTable table, TunnelDump
             new([.. tunnels[isIntact]], [.. peers[isIntact]], [.. neighbours[isIntact]], [.. routes[isIntact]]);
     }
 
-    private static bool IsDerived(NeighbourInfo entry) => entry.Mac is { } mac && mac.Equals(LinkNames.Mac(LinkNames.AddressOf(mac)));
+    private bool IsDerived(NeighbourInfo entry) => entry.Mac is { } mac && mac.Equals(LinkNames.Mac(AddressOf(mac)));
+
+    private IPAddress AddressOf(PhysicalAddress mac) => ipv6ByMac.GetValueOrDefault(mac) ?? LinkNames.AddressOf(mac);
 
     private static bool Resolves(NeighbourInfo arp) => arp.Address is { } address && LinkNames.Mac(address).Equals(arp.Mac);
 
@@ -76,7 +86,7 @@ internal sealed class TunnelDrift(LinkNames names, TunnelTable table, TunnelDump
 
     /// <summary>The hosts to which the device sends the frames for each address.</summary>
     private ILookup<IPAddress, IPAddress?> Remotes(int? link) => entries[(link ?? 0, NeighbourKind.Tunnel)].Where(IsDerived)
-        .ToLookup(entry => LinkNames.AddressOf(entry.Mac!), entry => entry.IsStatic ? entry.Address : null);
+        .ToLookup(entry => AddressOf(entry.Mac!), entry => entry.IsStatic ? entry.Address : null);
 
     private HashSet<IPAddress> Resolved(int? link) =>
         [.. entries[(link ?? 0, NeighbourKind.Arp)].Where(Resolves).Select(arp => arp.Address!)];
@@ -96,10 +106,16 @@ internal sealed class TunnelDrift(LinkNames names, TunnelTable table, TunnelDump
                     && rules[peer.Number].SequenceEqual([TunnelRouting.ToPeer(peer.Number)])));
     }
 
+    /// <summary>The IPv6 neighbours that have the MAC of an IPv4 address.</summary>
+    private IEnumerable<(TunnelNeighbour Entry, bool IsIntact)> DualStack(LinkInfo device, int vxlan) =>
+        from entry in entries[(device.Master, NeighbourKind.Arp)]
+        where entry.Address?.AddressFamily == AddressFamily.InterNetworkV6 && !Resolves(entry) && IsDerived(entry)
+        select (new TunnelNeighbour(vxlan, entry.Address!, IPAddress.None) { Ipv4 = AddressOf(entry.Mac!) }, true);
+
     private IEnumerable<(TunnelNeighbour Entry, bool IsIntact)> Neighbours(LinkInfo device, int vxlan)
     {
         var (remotes, resolved) = (Remotes(device.Index), Resolved(device.Master));
-        var bridged = entries[(device.Index, NeighbourKind.Bridge)].Where(IsDerived).Select(entry => LinkNames.AddressOf(entry.Mac!))
+        var bridged = entries[(device.Index, NeighbourKind.Bridge)].Where(IsDerived).Select(entry => AddressOf(entry.Mac!))
             .ToImmutableHashSet();
         return from address in remotes.Select(remote => remote.Key).Concat(resolved).Concat(bridged).Distinct()
                let peer = remotes[address].Count() == 1 ? remotes[address].First() : null

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Plan;
@@ -10,6 +11,8 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
 {
     /// <summary>A tunnel's port of a bridge learns nothing and gets only frames for known addresses.</summary>
     internal const BridgePortOptions PortOptions = BridgePortOptions.NeighbourSuppress;
+
+    internal Ipv6MeshKernel Ipv6 { get; } = new(names, route, netfilter);
 
     private string Mesh => names.Tunnel(TunnelEntries.MeshId);
 
@@ -31,7 +34,8 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
         return new(
             links,
             [
-                .. devices.Count == 0 ? [] : route.List(NeighbourMessages.DumpNeighbours, RouteParsers.Neighbour),
+                .. devices.Count == 0 ? []
+                    : route.List(batch => batch.DumpNeighbours(AddressFamily.Unspecified), RouteParsers.Neighbour),
                 .. devices.SelectMany(link => route.List(batch => batch.DumpForwarding(link.Index), RouteParsers.Neighbour)),
             ],
             mesh is null ? [] : route.List(batch => batch.DumpRoutes(mesh.Index), RouteParsers.RouteOfAnyTable),
@@ -130,10 +134,12 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
             if (!links.TryGetValue(names.Tunnel(entry.Vxlan), out var tunnel))
                 continue;
             var mac = LinkNames.Mac(entry.Address);
-            batch.DeleteTunnelEntry(tunnel.Index, mac);
+            if (entry.Ipv4 is null)
+                batch.DeleteTunnelEntry(tunnel.Index, mac);
             if (tunnel.Master == 0)
                 continue;
-            batch.DeleteBridgeEntry(tunnel.Index, mac);
+            if (entry.Ipv4 is null)
+                batch.DeleteBridgeEntry(tunnel.Index, mac);
             batch.DeleteNeighbour(tunnel.Master, entry.Address);
         }
 
@@ -206,8 +212,10 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
         foreach (var entry in more.Neighbours)
         {
             var tunnel = Device(entry.Vxlan);
-            var mac = LinkNames.Mac(entry.Address);
+            var mac = LinkNames.Mac(entry.Ipv4 ?? entry.Address);
             batch.SetNeighbour(tunnel.Master, entry.Address, mac);
+            if (entry.Ipv4 is not null)
+                continue;
             batch.SetBridgeEntry(tunnel.Index, mac);
             batch.SetTunnelEntry(tunnel.Index, mac, entry.Destination);
         }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.Sockets;
 
 namespace Orchestrator.Worker.Network.Overlay;
 
@@ -10,7 +11,14 @@ internal readonly record struct Tunnel(int Vxlan, string Bridge);
 internal readonly record struct TunnelPeer(IPAddress Number, IPAddress Destination);
 
 /// <summary>A container's address on another host, and the outer destination of its frames.</summary>
-internal readonly record struct TunnelNeighbour(int Vxlan, IPAddress Address, IPAddress Destination);
+internal readonly record struct TunnelNeighbour(int Vxlan, IPAddress Address, IPAddress Destination)
+{
+    /// <summary>
+    /// For an IPv6 address whose interface has IPv4 too: that address. Its entry has the MAC's forwarding entries, so this one is only a
+    /// neighbour of the bridge, and has no destination.
+    /// </summary>
+    internal IPAddress? Ipv4 { get; init; }
+}
 
 /// <summary>The route to a container on another host, for this host itself and for clients of published ports.</summary>
 internal readonly record struct TunnelRoute(IPAddress Address, IPAddress Peer);
@@ -61,9 +69,16 @@ internal sealed record TunnelEntries(
                    let vxlan = tunnels[endpoint.NetworkId].Vxlan
                    let destination = paths.DestinationOf(endpoint.Peer, vxlan)
                    where destination is not null
-                   select new TunnelNeighbour(vxlan, endpoint.Address, destination),
+                   select new TunnelNeighbour(vxlan, endpoint.Address, endpoint.Ipv4 is null ? destination : IPAddress.None)
+                   {
+                       Ipv4 = endpoint.Ipv4,
+                   },
             ],
-            [.. table.Endpoints.Select(endpoint => new TunnelRoute(endpoint.Address, endpoint.Peer))]);
+            [
+                .. from endpoint in table.Endpoints
+                   where endpoint.Address.AddressFamily == AddressFamily.InterNetwork // the others belong to Ipv6Mesh
+                   select new TunnelRoute(endpoint.Address, endpoint.Peer),
+            ]);
     }
 }
 

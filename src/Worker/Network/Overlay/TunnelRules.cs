@@ -19,12 +19,20 @@ internal static class TunnelRules
 {
     internal static NetlinkBatch Rebuild(LinkNames names, TunnelGuard guard)
     {
-        var mesh = names.Tunnel(TunnelEntries.MeshId);
         var batch = new NftBatch(Table(names));
         batch.AddTable();
         batch.DeleteTable();
         batch.AddTable();
         TunnelGuardRules.Write(batch, guard);
+        WriteMarks(batch, names);
+        WritePostrouting(batch, names, guard);
+        return batch.Finish();
+    }
+
+    /// <summary>The chains and the rules that are the same in both families. The table must have the chain "input".</summary>
+    internal static void WriteMarks(NftBatch batch, LinkNames names)
+    {
+        var mesh = names.Tunnel(TunnelEntries.MeshId);
         batch.AddBaseChain("prerouting", "filter", NftHook.PreRouting, -150);
         batch.AddBaseChain("routed", "filter", NftHook.Forward, -160);
         batch.AddBaseChain("unmark", "filter", NftHook.PostRouting, 0);
@@ -62,8 +70,6 @@ internal static class TunnelRules
             rule.OutputName(NftExpressions.Equal, mesh);
             rule.ClearMark();
         });
-        WritePostrouting(batch, names, guard);
-        return batch.Finish();
     }
 
     /// <summary>Changes rules that differ only in their peers. A new peer adds one rule; a lost one has one chain written again.</summary>
@@ -92,21 +98,27 @@ internal static class TunnelRules
 
     internal static string Table(LinkNames names) => names.Table + "-tunnels";
 
-    private static void WritePostrouting(NftBatch batch, LinkNames names, TunnelGuard guard)
+    /// <summary>Rewrites the source of connections from this host and its containers.</summary>
+    internal static void WriteOwnSources(NftBatch batch, LinkNames names, IPAddress local)
     {
         var mesh = names.Tunnel(TunnelEntries.MeshId);
         batch.AddRule("postrouting", rule =>
         {
             rule.OutputName(NftExpressions.Equal, mesh);
             rule.SourceIsLocal();
-            rule.RewriteSourceTo(guard.Local);
+            rule.RewriteSourceTo(local);
         });
         batch.AddRule("postrouting", rule =>
         {
             rule.OutputName(NftExpressions.Equal, mesh);
             rule.InputNamePrefix(NftExpressions.Equal, names.BridgePrefix);
-            rule.RewriteSourceTo(guard.Local);
+            rule.RewriteSourceTo(local);
         });
+    }
+
+    private static void WritePostrouting(NftBatch batch, LinkNames names, TunnelGuard guard)
+    {
+        WriteOwnSources(batch, names, guard.Local);
         WritePeers(batch, names, guard.Local, guard.Peers);
     }
 

@@ -66,6 +66,8 @@ public sealed record TunnelTable
 /// <summary>A network that can span hosts, and its VXLAN ID, which is the same on all of them.</summary>
 public sealed record TunnelNetwork(string NetworkId, int Vxlan)
 {
+    public bool HasIpv6 { get; init; }
+
     public bool IsEncrypted { get; init; }
 }
 
@@ -91,4 +93,8 @@ public sealed record TunnelPath(IPAddress Peer, IPAddress Endpoint)
 public sealed record TunnelPeerKey(IPAddress Peer, string Key);
 
 /// <summary>A container's address on a network, and the host that has it.</summary>
-public sealed record TunnelEndpoint(string NetworkId, IPAddress Address, IPAddress Peer);
+public sealed record TunnelEndpoint(string NetworkId, IPAddress Address, IPAddress Peer)
+{
+    /// <summary>For an IPv6 address: the IPv4 address of the same interface, from which its MAC follows. Null if it has none.</summary>
+    public IPAddress? Ipv4 { get; init; }
+}

@@ -13,6 +13,8 @@ namespace Orchestrator.Worker.Network.Overlay;
 /// </summary>
 internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryption encryption, NodeConditions conditions, ILogger log)
 {
+    private readonly Ipv6Mesh ipv6 = new(kernel.Ipv6);
+
     /// <summary>The kernel's entries; null: they must be read.</summary>
     private TunnelEntries? present;
 
@@ -23,6 +25,7 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
     private TunnelGuard? guard;
     private bool areRulesKnown;
     private string? failure;
+    private string? ipv6Failure;
 
     /// <summary>The source address of the devices, if <see cref="present"/> is known.</summary>
     private IPAddress? source;
@@ -31,7 +34,7 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
     internal TunnelTable Table { get; private set; } = TunnelTable.None;
 
     /// <summary>Whether the kernel's entries do not match the table, or the link between the hosts is not usable.</summary>
-    internal bool IsFailing => failure is not null;
+    internal bool IsFailing => failure is not null || ipv6Failure is not null;
 
     /// <summary>The size of the largest packet that fits; null while there are no other hosts.</summary>
     internal int? Mtu => Table.Local is null ? null : kernel.Mtu(new(Table));
@@ -41,6 +44,7 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
     {
         Table = table;
         formerPeers = [.. table.Peers];
+        ipv6.Adopt(table);
         encryption.Adopt(table);
     }
 
@@ -70,7 +74,11 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
 
     /// <summary>Changes the kernel's entries to match the table. A failure becomes a condition of the node.</summary>
     /// <param name="bridges">The bridges of this host's networks, by network ID.</param>
-    internal void Follow(IReadOnlyDictionary<string, string> bridges) => Attempt(() => Apply(bridges));
+    internal void Follow(IReadOnlyDictionary<string, string> bridges)
+    {
+        Attempt(() => Apply(bridges));
+        FollowIpv6();
+    }
 
     /// <summary>Reads the kernel's entries, and returns those that are missing or damaged.</summary>
     /// <param name="bridges">The bridges of this host's networks, by network ID.</param>
@@ -84,7 +92,11 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
     }
 
     /// <summary>The next change writes the packet rules again, because another program has changed them.</summary>
-    internal void InvalidateRules() => areRulesKnown = false;
+    internal void InvalidateRules()
+    {
+        areRulesKnown = false;
+        ipv6.InvalidateRules();
+    }
 
     /// <summary>Reads the kernel's entries again and corrects them. Returns whether some were wrong.</summary>
     /// <param name="bridges">The bridges of this host's networks, by network ID.</param>
@@ -107,11 +119,37 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
             if (!underlay.HasCarrier)
                 throw new NetworkException($"the link {underlay.Name} with the tunnel address {paths.Bound} is down");
         });
-        return isRepaired;
+        ipv6.Invalidate();
+        return FollowIpv6() || isRepaired;
     }
 
     /// <summary>Corrects the devices' sysctls. Returns whether one was wrong.</summary>
-    internal bool EnsureSettings() => guard is not null && kernel.EnsureSettings();
+    internal bool EnsureSettings() => guard is not null && (kernel.EnsureSettings() | ipv6.EnsureSettings());
+
+    private static string? Try(Action change)
+    {
+        try
+        {
+            change();
+            return null;
+        }
+        catch (Exception error) when (error is IOException or NetworkException)
+        {
+            return error.Message;
+        }
+    }
+
+    /// <summary>Returns whether it has changed an entry.</summary>
+    private bool FollowIpv6()
+    {
+        var isChanged = false;
+        ipv6Failure = Try(Change) is null ? null : Try(Change);
+        var reason = ipv6Failure ?? ipv6.Problem;
+        conditions.Set(ConditionTypes.TunnelDown, "ipv6", reason is null ? null : $"the tunnels to other nodes carry no IPv6: {reason}");
+        return isChanged;
+
+        void Change() => isChanged = ipv6.Apply(Table);
+    }
 
     private void Attempt(Action change)
     {
@@ -122,19 +160,6 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
         failure = error;
         conditions.Set(ConditionTypes.TunnelDown, "", error is null ? null : $"the tunnels to other nodes are down: {error}");
         conditions.Set(ConditionTypes.TunnelDown, "encryption", encryption.Fault(Table));
-
-        static string? Try(Action change)
-        {
-            try
-            {
-                change();
-                return null;
-            }
-            catch (Exception error) when (error is IOException or NetworkException)
-            {
-                return error.Message;
-            }
-        }
     }
 
     /// <summary>Returns whether it has changed an entry.</summary>

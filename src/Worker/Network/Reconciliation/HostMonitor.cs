@@ -60,7 +60,9 @@ internal sealed class HostMonitor(LinkNames names, NetlinkSocket route, NetlinkS
                 return true;
             if (RouteParsers.Neighbour(message) is not { } entry || table.Peers.IsEmpty)
                 return false;
-            remote ??= [.. table.Endpoints.Select(endpoint => endpoint.Address)];
+
+            // A forwarding entry has only a MAC, which for IPv6 alone stands for another address than the endpoint's.
+            remote ??= [.. table.Endpoints.SelectMany(e => new[] { e.Address, LinkNames.AddressOf(LinkNames.Mac(e.Ipv4 ?? e.Address)) })];
             var address = entry.Kind == NeighbourKind.Arp ? entry.Address : entry.Mac is { } mac ? LinkNames.AddressOf(mac) : null;
             return entry.IsStatic || entry.Kind == NeighbourKind.Tunnel || entry.Link == MeshIndex
                 || (address is not null && remote.Contains(address));

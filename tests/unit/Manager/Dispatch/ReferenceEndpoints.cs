@@ -44,6 +44,8 @@ internal static class ReferenceEndpoints
                     PublishedPort = port.PublishedPort,
                     TargetPort = port.TargetPort,
                     HostIp = port.HostIp,
+                    IsInternal = service.Spec.TaskTemplate.Networks is [_, ..] attached
+                        && attached.All(network => state.Networks.GetValueOrDefault(new(network.Target))?.Internal == true),
                     Backends = [.. tasks.Where(t => Serves(t) || t.Status.AwaitsListener)
                         .Select(t => Plain(Open(state, t).SelectMany(a => a.Addresses).FirstOrDefault())).Where(a => a.Length > 0)],
                 });

@@ -213,7 +213,9 @@ public sealed class ServiceSpecValidationTests
     [InlineData("127.0.0.1", "127.0.0.1", "published port 80/tcp is listed twice")]
     [InlineData("127.0.0.1", null, "published port 80/tcp is listed twice")]
     [InlineData("", "10.0.0.5", "published port 80/tcp is listed twice")]
-    [InlineData("::1", "10.0.0.5", "'::1' is not an IPv4 address, so port 80:80/tcp cannot be published on it")]
+    [InlineData("::1", "10.0.0.5", null)]
+    [InlineData("db", "10.0.0.5", "'db' is not an IP address, so port 80:80/tcp cannot be published on it")]
+    [InlineData("::01", "::1", "'::01' is not written in its usual form ::1, so port 80:80/tcp cannot be published on it")]
     public void Ports_meet_where_their_addresses_do(string? one, string? other, string? message)
     {
         var spec = Scene.Publishing(Scene.Spec("web"), new PortConfig { TargetPort = 80, PublishedPort = 80, HostIp = one },

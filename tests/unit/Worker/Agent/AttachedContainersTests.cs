@@ -1,4 +1,3 @@
-using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Unit.Worker.Containers;
@@ -35,7 +34,7 @@ public sealed class AttachedContainersTests : IAsyncDisposable
         using (var given = await attached.AttachAsync(
             Snapshot("new").Container, new EndpointRequest { NetworkId = Net, Aliases = ["new"] }, ends.Token))
         {
-            Assert.Equal(IPAddress.Parse("10.0.9.3"), given.Address);
+            Assert.Equal("10.0.9.3", given.Address);
             attached.Begin("another"); // until it is on record, it counts all the same
             await FakeHost.UntilAsync(
                 () => manager.Attached.GetValueOrDefault("new")?.Address == "10.0.9.3", "the next manager knows its address");

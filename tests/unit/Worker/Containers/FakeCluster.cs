@@ -28,7 +28,7 @@ internal sealed class FakeCluster : IClusterNetworks
         RefuseAway();
         var address = endpoint.Address ?? new IPAddress([10, 0, 9, (byte)Interlocked.Increment(ref given)]);
         Given.Enqueue(address.ToString());
-        return Task.FromResult(new AddressReservation(address, () => { }));
+        return Task.FromResult(new AddressReservation(address.ToString(), null, () => { }));
     }
 
     public void Changed()

@@ -59,14 +59,20 @@ internal static class AttachmentParser
         map.Refuse("interface_name", "does not work yet");
         var options = map.Labels("driver_opts");
 
-        // Older releases ignored the key whatever its value, so the manager only warns of an address that the service cannot have.
-        if (map.Take("ipv4_address") is ScalarNode { IsNull: false, Text.Length: > 0 } address)
-            options[KeptAddresses.FixedOption] = address.Text;
-        else if (map.Take("ipv4_address") is not null)
-            body.Problems.Ignore("ipv4_address");
+        FixedAddress(map, "ipv4_address", KeptAddresses.FixedOption, options);
+        FixedAddress(map, "ipv6_address", KeptAddresses.FixedOption6, options);
         var attachment = new ComposeAttachment(network.Key, network.At, map.Texts("aliases"), options);
         map.Close();
         return attachment;
+    }
+
+    /// <summary>Older releases ignored the key whatever its value, so the manager only warns of an address that cannot be used.</summary>
+    private static void FixedAddress(MapReader map, string key, string option, IDictionary<string, string> options)
+    {
+        if (map.Take(key) is ScalarNode { IsNull: false, Text.Length: > 0 } address)
+            options[option] = address.Text;
+        else if (map.Take(key) is not null)
+            map.Problems.Ignore(key);
     }
 
     private static ComposeAttachment Plain(string network, SourceLocation at) => new(network, at, [], new Dictionary<string, string>());

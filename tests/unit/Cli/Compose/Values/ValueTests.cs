@@ -62,6 +62,7 @@ public sealed class ValueTests
     [InlineData("0.0.0.0:8080:80", "80>8080/tcp")]
     [InlineData("[::]:8080:80/udp", "80>8080/udp")]
     [InlineData(":::8080:80", "80>8080/tcp")]
+    [InlineData("[FD00:0::1]:81:80", "80>81/tcp on fd00::1")]
     [InlineData("0.0.0.0::80", "80>0/tcp")]
     [InlineData("0.0.0.0:8000-8001:80-81", "80>8000/tcp 81>8001/tcp")]
     [InlineData("127.0.0.1:8080:80", "80>8080/tcp on 127.0.0.1")]
@@ -82,7 +83,6 @@ public sealed class ValueTests
     [InlineData("localhost:80:80", "'localhost' is not an IP address")]
     [InlineData("1:80:80", "'1' is not an IP address")]
     [InlineData("[::1:80:80", "is not an IP address")]
-    [InlineData("[::1]:80:80", "'[::1]' does not work yet: ports are published on one IPv4 address or on all addresses")]
     public void Other_ports_are_refused_with_the_part_that_is_wrong(string text, string part) =>
         Assert.Contains(part, PortSpecs.Parse(text).Error, StringComparison.Ordinal);
 
