@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net.Sockets;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Daemon;
@@ -11,10 +10,14 @@ internal sealed record AddressRange(string Base, uint Size);
 /// <summary>Parses <c>base=10.0.0.0/8,size=24</c> and plain CIDR.</summary>
 internal static class AddressPoolParser
 {
-    internal static AddressRange? Parse(string text)
+    /// <summary>Reads a pool of the cluster, which is IPv4.</summary>
+    internal static AddressRange? Parse(string text) => ParseLocal(text) is { } pool && !pool.Base.Contains(':') ? pool : null;
+
+    /// <summary>Reads a pool of the host's own networks, of either family.</summary>
+    internal static AddressRange? ParseLocal(string text)
     {
         string? range = null;
-        uint size = 24;
+        var size = text.Contains(':') ? 64u : 24u;
         foreach (var part in text.Split(','))
         {
             if (part.StartsWith("base=", StringComparison.Ordinal))
@@ -28,10 +31,8 @@ internal static class AddressPoolParser
                 return null;
         }
 
-        return range is not null && AddressText.TryReadNetwork(range, out var prefix)
-            && prefix.BaseAddress.AddressFamily == AddressFamily.InterNetwork
-            && size >= prefix.PrefixLength && size <= 29
-            ? new(range, size)
-            : null;
+        if (!AddressText.TryReadNetwork(range, out var prefix) || size < prefix.PrefixLength || prefix.BaseAddress.IsIPv6LinkLocal)
+            return null;
+        return (range.Contains(':') ? size <= 125 && Worker.Network.Subnet.IsUsable(prefix) : size <= 29) ? new(range, size) : null;
     }
 }

@@ -191,7 +191,7 @@ public sealed class DaemonHost
                 ShimCommand = options.Self ?? SelfCommand(),
                 EngineVersion = Release.Version,
                 Settings = options.Engine,
-                AddressPools = [.. options.LocalAddressPools.Select(AddressPoolParser.Parse).OfType<AddressRange>()
+                AddressPools = [.. options.LocalAddressPools.Select(AddressPoolParser.ParseLocal).OfType<AddressRange>()
                     .Select(p => new SubnetRange(IPNetwork.Parse(p.Base), (int)p.Size))],
                 Remap = Remap(),
                 CdiDirectories = options.Devices.CdiDirectories,
@@ -200,6 +200,9 @@ public sealed class DaemonHost
                 Defaults = options.Containers.AddTo(options.Defaults) with { HostAddress = options.HostAddress },
                 DefaultBridge = options.DefaultBridge,
                 DefaultSubnet = options.DefaultNetwork.Subnet,
+                DefaultHasIpv6 = options.DefaultNetwork.HasIpv6,
+                DefaultSubnet6 = options.DefaultNetwork.Subnet6,
+                Routing = options.DefaultNetwork.Routing,
                 DefaultMtu = options.DefaultNetwork.Mtu > 0 ? options.DefaultNetwork.Mtu : null,
                 ApiSockets = options.SocketPaths,
                 Time = time,

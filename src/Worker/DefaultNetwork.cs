@@ -18,14 +18,16 @@ internal static class DefaultNetwork
         var present = (await networks.ListNetworksAsync(stop)).FirstOrDefault(n => n.Name == name) ?? new() { Id = id, Name = name };
         var wanted = present with
         {
-            Subnets = options.DefaultSubnet is { } subnet ? [subnet] : [], Mtu = options.DefaultMtu, Bridge = options.DefaultBridge,
+            Subnets = [.. new[] { options.DefaultSubnet, options.DefaultHasIpv6 ? options.DefaultSubnet6 : null }.OfType<Subnet>()],
+            WantsIpv4 = options.DefaultHasIpv6, WantsIpv6 = options.DefaultHasIpv6,
+            Mtu = options.DefaultMtu, Bridge = options.DefaultBridge,
         };
         var kept = present with { Subnets = [], Bridge = options.DefaultBridge with { Name = present.Bridge.Name } };
         string? problem = null;
 
         // An existing network keeps its MTU and its range unless it is created again.
-        var isReplaced = present.Mtu != wanted.Mtu || (wanted.Subnets.IsEmpty && present.Subnets.Any(s => s.Range is not null));
-        if (isReplaced || !wanted.Subnets.IsEmpty || wanted.Bridge.Name != present.Bridge.Name)
+        var isReplaced = present.Mtu != wanted.Mtu || present.Subnets.Any(s => s.Range is not null && wanted.Lacks(s.Family));
+        if (isReplaced || !wanted.Subnets.IsEmpty || wanted.Bridge.Name != present.Bridge.Name || wanted.WantsIpv6 != present.WantsIpv6)
         {
             try
             {
@@ -36,7 +38,12 @@ internal static class DefaultNetwork
             }
             catch (Exception refused) when (refused is NetworkException or IOException)
             {
-                problem = $"the settings bip, fixed-cidr, bridge and mtu have not taken effect: {refused.Message}";
+                var settings = wanted.WantsIpv6 || present.WantsIpv6 ? "ipv6, bip6, fixed-cidr-v6, bip" : "bip";
+                problem = $"the settings {settings}, fixed-cidr, bridge and mtu have not taken effect: {refused.Message}";
+
+                // If it was removed already, the daemon starts with IPv4 alone, because the host may refuse IPv6.
+                if ((await networks.ListNetworksAsync(stop)).All(n => n.Id != present.Id))
+                    kept = kept with { WantsIpv4 = false, WantsIpv6 = false };
             }
         }
 

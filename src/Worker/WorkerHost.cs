@@ -190,7 +190,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 HostNetnsPath = options.HostNetnsPath, Conditions = conditions,
                 InstanceGroup = HostReader.CgroupRoot(options.CgroupParent, InstanceId.FromDataRoot(options.DataRoot)),
                 MakeOwned = UserNamespaces.MakeNetwork, Pools = options.AddressPools, Plugins = found,
-                HostAddress = options.Defaults.HostAddress,
+                HostAddress = options.Defaults.HostAddress, Routing = options.Routing,
             },
             shim, options.Time, logs.CreateLogger<HostNetworks>());
         var host = new WorkerHost(options, logs, new(opened, found, images, builds, backoff, events, runtime, shim, shimLink, conditions));

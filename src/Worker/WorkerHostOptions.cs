@@ -38,6 +38,14 @@ public sealed record WorkerHostOptions
     /// <summary>The addresses of the default network; null: a free range of <see cref="AddressPools"/>.</summary>
     public Subnet? DefaultSubnet { get; init; }
 
+    /// <summary>Whether the default network has IPv6 too.</summary>
+    public bool DefaultHasIpv6 { get; init; }
+
+    /// <summary>The IPv6 addresses of the default network; null: a free range.</summary>
+    public Subnet? DefaultSubnet6 { get; init; }
+
+    public RoutingSettings Routing { get; init; } = new();
+
     /// <summary>The MTU of the default network; null: the uplink's.</summary>
     public int? DefaultMtu { get; init; }
 

@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
@@ -12,9 +10,6 @@ namespace Orchestrator.Daemon.Settings;
 /// <summary>The addresses and the MTU of the default network, as the operator wrote them.</summary>
 public sealed record DefaultNetworkOptions
 {
-    private const int WidestPrefix = 8;
-    private const int NarrowestPrefix = 30;
-
     internal static ImmutableArray<DaemonSetting> Settings { get; } =
     [
         new("--bip", "bip", SettingKind.Text, "Address and prefix length of the default network's bridge (such as 172.30.0.1/16)",
@@ -27,6 +22,24 @@ public sealed record DefaultNetworkOptions
         {
             HelpName = "cidr",
         },
+        new("--ipv6", "ipv6", SettingKind.Switch, "Give the default network IPv6 addresses too, and open all published ports to IPv6",
+            (o, v) => o with { DefaultNetwork = o.DefaultNetwork with { HasIpv6 = v[0] == "true" } }),
+        new("--bip6", "bip6", SettingKind.Text, "With ipv6: IPv6 address and prefix length of the default network's bridge",
+            (o, v) => o with { DefaultNetwork = o.DefaultNetwork with { BridgeAddress6 = v[0] } })
+        {
+            HelpName = "cidr",
+        },
+        new("--fixed-cidr-v6", "fixed-cidr-v6", SettingKind.Text, "With ipv6: IPv6 range for the containers of the default network",
+            (o, v) => o with { DefaultNetwork = o.DefaultNetwork with { Range6 = v[0] } })
+        {
+            HelpName = "cidr",
+        },
+        new("--ip6tables", "ip6tables", SettingKind.Switch,
+            "Masquerade the IPv6 addresses of local networks, and close them to other machines (default true)",
+            (o, v) => o with { DefaultNetwork = o.DefaultNetwork with { OpensIpv6 = v[0] != "true" } }),
+        new("--allow-direct-routing", "allow-direct-routing", SettingKind.Switch,
+            "Let other machines reach the published ports of local networks at the containers' own addresses",
+            (o, v) => o with { DefaultNetwork = o.DefaultNetwork with { AllowsDirectRouting = v[0] == "true" } }),
         new("--bridge", "bridge", SettingKind.Text, "Bridge of the default network; an existing one keeps its address",
             (o, v) => o with { DefaultBridge = o.DefaultBridge with { Name = v[0].Length > 0 ? v[0] : null } })
         {
@@ -45,29 +58,35 @@ public sealed record DefaultNetworkOptions
     /// <summary>The part of the subnet for containers. Without <see cref="BridgeAddress"/> it is the subnet.</summary>
     public string Range { get; init; } = "";
 
+    public bool HasIpv6 { get; init; }
+
+    /// <summary>As <see cref="BridgeAddress"/>, for IPv6.</summary>
+    public string BridgeAddress6 { get; init; } = "";
+
+    /// <summary>As <see cref="Range"/>, for IPv6.</summary>
+    public string Range6 { get; init; } = "";
+
+    /// <summary>Whether <c>ip6tables</c> is off, which holds for all local networks.</summary>
+    public bool OpensIpv6 { get; init; }
+
+    public bool AllowsDirectRouting { get; init; }
+
     /// <summary>0: the uplink's.</summary>
     public int Mtu { get; init; }
 
     /// <summary>Null: the host chooses one.</summary>
-    internal Subnet? Subnet => (Read(BridgeAddress), Read(Range)) switch
-    {
-        ({ } bridge, var range) => bridge with { Range = range?.Prefix },
-        (null, { } range) => range with { Gateway = FirstHost(range.Prefix) },
-        _ => null,
-    };
+    internal Subnet? Subnet => Join(Read(BridgeAddress, isV6: false), Read(Range, isV6: false));
+
+    internal Subnet? Subnet6 => Join(Read(BridgeAddress6, isV6: true), Read(Range6, isV6: true));
+
+    internal RoutingSettings Routing => new() { OpensIpv6 = OpensIpv6, AllowsDirectRouting = AllowsDirectRouting, RelaysIpv6 = HasIpv6 };
 
     /// <param name="bridgeName">Null: orch names the bridge.</param>
     internal IEnumerable<Problem> Check(string? bridgeName)
     {
-        var (bridge, range) = (Read(BridgeAddress), Read(Range));
-        var sizes = $"a prefix length from {WidestPrefix} to {NarrowestPrefix}";
-        if (BridgeAddress.Length > 0 && (bridge is null || bridge.Gateway.Equals(bridge.Prefix.BaseAddress)))
-            yield return new("--bip", $"'{BridgeAddress}' is not a host's IPv4 address with {sizes}, such as 172.30.0.1/16");
-        if (Range.Length > 0 && range is null)
-            yield return new("--fixed-cidr", $"'{Range}' is not an IPv4 range with {sizes}, such as 172.30.1.0/24");
-        if (bridge is not null && range is not null
-            && (range.Prefix.PrefixLength < bridge.Prefix.PrefixLength || !bridge.Prefix.Contains(range.Prefix.BaseAddress)))
-            yield return new("--fixed-cidr", $"'{Range}' is not a part of {bridge.Prefix}, the subnet of bip");
+        foreach (var problem in CheckAddresses(BridgeAddress, Range, isV6: false)
+            .Concat(CheckAddresses(BridgeAddress6, Range6, isV6: true)))
+            yield return problem;
         if (Mtu != 0 && NetworkMtu.Problem(Mtu.ToString(CultureInfo.InvariantCulture)) is { } wrong)
             yield return new("--mtu", wrong);
         if (bridgeName == "none")
@@ -78,17 +97,29 @@ public sealed record DefaultNetworkOptions
             yield return new("--fixed-cidr", $"on the bridge {bridgeName} a range needs the bridge's address: give it with bip");
     }
 
-    /// <summary>Reads <c>ADDRESS/LENGTH</c> as a subnet with that address as its gateway.</summary>
-    private static Subnet? Read(string text) =>
-        IpSubnet.FromHostAddress(text) is { PrefixLength: >= WidestPrefix and <= NarrowestPrefix } subnet
-        && AddressText.TryRead(text.Split('/')[0], out var address) && address.AddressFamily == AddressFamily.InterNetwork
-            ? new(IPNetwork.Parse(subnet.ToString()), address)
-            : null;
-
-    private static IPAddress FirstHost(IPNetwork prefix)
+    private static IEnumerable<Problem> CheckAddresses(string bridgeText, string rangeText, bool isV6)
     {
-        var bytes = prefix.BaseAddress.GetAddressBytes();
-        bytes[^1]++;
-        return new(bytes);
+        var (bridge, range) = (Read(bridgeText, isV6), Read(rangeText, isV6));
+        var (bip, cidr, family, sizes) = isV6
+            ? ("bip6", "--fixed-cidr-v6", "IPv6 unicast", "a prefix length from 8 to 126")
+            : ("bip", "--fixed-cidr", "IPv4", "a prefix length from 8 to 30");
+        var (host, part) = isV6 ? ("fd00:1::1/64", "fd00:1::/64") : ("172.30.0.1/16", "172.30.1.0/24");
+        if (bridgeText.Length > 0 && (bridge is null || bridge.Gateway.Equals(bridge.Prefix.BaseAddress)))
+            yield return new($"--{bip}", $"'{bridgeText}' is not a host's {family} address with {sizes}, such as {host}");
+        if (rangeText.Length > 0 && range is null)
+            yield return new(cidr, $"'{rangeText}' is not an {family} range with {sizes}, such as {part}");
+        if (bridge is not null && range is not null && !IpSubnet.From(bridge.Prefix).Contains(IpSubnet.From(range.Prefix)))
+            yield return new(cidr, $"'{rangeText}' is not a part of {bridge.Prefix}, the subnet of {bip}");
     }
+
+    private static Subnet? Join(Subnet? bridge, Subnet? range) =>
+        bridge is not null ? bridge with { Range = range?.Prefix }
+        : range is not null ? range with { Gateway = InetAddress.From(range.Prefix.BaseAddress).Plus(1).ToIPAddress() }
+        : null;
+
+    /// <summary>Reads <c>ADDRESS/LENGTH</c> as a subnet with that address as its gateway.</summary>
+    private static Subnet? Read(string text, bool isV6) =>
+        IpSubnet.FromHostAddress(text) is { } subnet && subnet.IsV6 == isV6 && Worker.Network.Subnet.IsUsable(subnet.ToIPNetwork())
+            ? new(subnet.ToIPNetwork(), InetAddress.ParseHost(text)!.Value.ToIPAddress())
+            : null;
 }

@@ -23,7 +23,6 @@ internal static class IgnoredDockerSettings
 {
     private const string OwnRuntime = "orch runs every container with its own runtime";
     private const string NoContainerd = "orch does not use containerd";
-    private const string NoIpv6 = "networks of containers have IPv4 addresses";
     private const string OwnRules = "orch always sets its own packet rules";
 
     private static readonly ImmutableDictionary<string, DockerKey> all = new DockerKey[]
@@ -41,10 +40,8 @@ internal static class IgnoredDockerSettings
         new("storage-opts", "orch always uses overlay file systems, without a limit for a container's size",
             ["overlay2.override_kernel_check=true"], value => value.Items.Any(i => i.Text.Contains("size=", StringComparison.Ordinal))),
         new("selinux-enabled", "orch does not label containers for SELinux", ["false"], Always),
-        new("allow-direct-routing", "the host's routes decide which other machines reach a container's address", ["false"]),
         new("allow-nondistributable-artifacts", "orch pushes all layers of an image", []),
         new("api-cors-header", "Docker no longer has it either", []),
-        new("bip6", NoIpv6, []),
         new("bridge-accept-fwmark", OwnRules, []),
         new("containerd", NoContainerd, []),
         new("containerd-namespace", NoContainerd, []),
@@ -53,18 +50,15 @@ internal static class IgnoredDockerSettings
         new("cpu-rt-runtime", "orch does not set real-time limits of the CPU", ["0"]),
         new("cri-containerd", NoContainerd, ["false"]),
         new("default-gateway", "the gateway of the default network is its bridge, whose address is bip", []),
-        new("default-gateway-v6", NoIpv6, []),
+        new("default-gateway-v6", "the gateway of the default network is its bridge, whose address is bip6", []),
         new("deprecated-key-path", "Docker no longer has it either", []),
         new("exec-opts", "orch manages cgroups by itself, without systemd", ["native.cgroupdriver=cgroupfs"]),
         new("experimental", "orch has no experimental features to switch on", ["false"]),
         new("features", "orch has no features to switch on or off", []),
         new("firewall-backend", "orch sets its packet rules with nf_tables", ["nftables"]),
-        new("fixed-cidr-v6", NoIpv6, []),
         new("host-gateway-ips", "give one address with host-gateway-ip", []),
         new("init-path", "orch has its own init", []),
         new("ip-forward-no-drop", OwnRules, []),
-        new("ip6tables", OwnRules, ["true"]),
-        new("ipv6", NoIpv6, ["false"]),
         new("live-restore", "containers always keep running while the daemon is down", ["true"]),
         new("network-control-plane-mtu", "nodes find their MTU by themselves", ["0", "1500"]),
         new("network-diagnostic-port", "orch has no diagnostic server", ["0"]),
@@ -96,7 +90,7 @@ internal static class IgnoredDockerSettings
         "encrypted" or "internal" => true,
         "enable_icc" or "enable_ip_masquerade" => option.Value.Text is not ("1" or "t" or "T" or "true" or "True" or "TRUE"),
         "host_binding_ipv4" => option.Value.Text != "0.0.0.0",
-        "gateway_mode_ipv4" => option.Value.Text is "isolated" or "routed",
+        "gateway_mode_ipv4" or "gateway_mode_ipv6" => option.Value.Text is "isolated" or "routed",
         "inhibit_ipv4" => option.Value.Text != "false",
         _ => false,
     };

@@ -30,9 +30,10 @@ internal sealed class OptionsCheck(DaemonOptions options)
             Add("--metrics-addr", $"'{metrics}' {misread}");
         if (options.CgroupParent is { } parent && (!parent.StartsWith('/') || parent.Split('/').Contains("..")))
             Add("--cgroup-parent", $"'{parent}' must be a path from the cgroup root, such as /orch");
-        foreach (var (flag, pools) in new[] { ("--default-addr-pool", options.DefaultAddressPools),
-            ("--default-address-pool", options.LocalAddressPools) })
-            Add(flag, pools.Where(p => AddressPoolParser.Parse(p) is null).Select(p => $"'{p}' is not base=10.0.0.0/8,size=24"));
+        Add("--default-addr-pool", options.DefaultAddressPools.Where(p => AddressPoolParser.Parse(p) is null)
+            .Select(p => $"'{p}' is not base=10.0.0.0/8,size=24"));
+        Add("--default-address-pool", options.LocalAddressPools.Where(p => AddressPoolParser.ParseLocal(p) is null)
+            .Select(p => $"'{p}' is not base=10.0.0.0/8,size=24 or base=fd00:1::/48,size=64"));
         if (options.Journal is not null)
             Add("--journal", JournalAddress.ProblemsOnThisHost(options.Journal));
         if (options.LogLevel is not ("debug" or "info" or "warn" or "error" or "fatal"))

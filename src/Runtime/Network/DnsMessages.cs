@@ -56,7 +56,13 @@ public sealed record DnsNetwork(string Id, ImmutableArray<DnsName> Names)
 }
 
 /// <summary>A name on one network, with the addresses that the embedded DNS server returns for it.</summary>
-public sealed record DnsName(string Name, ImmutableArray<IPAddress> Addresses);
+public sealed record DnsName(string Name, ImmutableArray<IPAddress> Addresses)
+{
+    /// <summary>
+    /// Further addresses. The daemon sends those of IPv6 here, because a shim of an earlier release would put them into A records.
+    /// </summary>
+    public ImmutableArray<IPAddress>? Addresses6 { get; init; }
+}
 
 /// <summary>The complete state, for a shim that may have restarted. Listeners that are missing here end.</summary>
 public sealed record DnsSync(ImmutableArray<DnsListen> Listeners, DnsTable Table);

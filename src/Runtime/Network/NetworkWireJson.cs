@@ -18,4 +18,5 @@ namespace Orchestrator.Runtime.Network;
 [JsonSerializable(typeof(PortHeld))]
 [JsonSerializable(typeof(PortRelease))]
 [JsonSerializable(typeof(PortSync))]
+[JsonSerializable(typeof(RelayedPorts))]
 public sealed partial class NetworkWireJson : JsonSerializerContext;

@@ -23,7 +23,17 @@ public sealed record PortHeld(ImmutableArray<HeldPort> Ports, ImmutableArray<Hel
 public sealed record PortRelease(string Owner, ImmutableArray<HeldPort>? Ports);
 
 /// <summary>The complete state, for a shim that may have restarted.</summary>
-public sealed record PortSync(ImmutableArray<PortHold> Holds);
+public sealed record PortSync(ImmutableArray<PortHold> Holds)
+{
+    public ImmutableArray<RelayedPort> Relays { get => field.IsDefault ? [] : field; init; } = [];
+}
+
+/// <summary>One destination of a reserved port that the shim relays. A port with several has an entry for each.</summary>
+/// <param name="From">The port, with the address of the socket that gets its clients.</param>
+public sealed record RelayedPort(HeldPort From, IPAddress Address, int Port);
+
+/// <summary>All relays, in place of the former ones.</summary>
+public sealed record RelayedPorts(ImmutableArray<RelayedPort> Relays);
 
 /// <summary>A transport that ports are published for.</summary>
 public enum PortProtocol

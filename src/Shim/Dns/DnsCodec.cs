@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 
 namespace Orchestrator.Shim.Dns;
@@ -40,12 +41,14 @@ internal static class DnsCodec
     internal const int HeaderLength = 12;
     internal const ushort TypeA = 1;
     internal const ushort TypePtr = 12;
+    internal const ushort TypeAaaa = 28;
     internal const ushort TypeAny = 255;
     internal const ushort ClassInternet = 1;
     internal const int PlainDatagram = 512;
 
     private const ushort TypeOpt = 41;
     private const int OptLength = 11;
+    private const int RecordHeaderLength = 12;
     private const ushort EdnsDatagram = 1232;
     private const ushort FlagResponse = 0x8000;
     private const ushort FlagTruncated = 0x0200;
@@ -127,15 +130,17 @@ internal static class DnsCodec
     internal static int WriteAddresses(
         ReadOnlySpan<byte> request, in DnsQuery query, ReadOnlySpan<IPAddress> addresses, int limit, Span<byte> response)
     {
-        const int recordLength = 16;
         var available = limit - query.QuestionEnd - (query.EdnsSize is null ? 0 : OptLength);
-        var count = Math.Min(addresses.Length, Math.Max(0, available / recordLength));
+        var count = 0;
+        while (count < addresses.Length && (available -= RecordHeaderLength + Record(addresses[count]).Length) >= 0)
+            count++;
         var end = Start(request, query, DnsResponseCode.Ok, count, response);
         if (count < addresses.Length)
             response[2] |= FlagTruncated >> 8;
         for (var i = 0; i < count; i++)
         {
-            end = WriteRecordHeader(response, end, TypeA, 4);
+            var (type, length) = Record(addresses[i]);
+            end = WriteRecordHeader(response, end, type, length);
             addresses[i].TryWriteBytes(response[end..], out var written);
             end += written;
         }
@@ -193,6 +198,10 @@ internal static class DnsCodec
     /// </summary>
     internal static bool IsFailure(ReadOnlySpan<byte> response) => (response[3] & 0x0f) is 2 or 4 or 5;
 
+    /// <summary>The type of an address's record, and the length of its data.</summary>
+    internal static (ushort Type, ushort Length) Record(IPAddress address) =>
+        address.AddressFamily == AddressFamily.InterNetworkV6 ? (TypeAaaa, (ushort)16) : (TypeA, (ushort)4);
+
     /// <summary>Only the ASCII letters of the name may differ in case (RFC 4343). Type and class follow it.</summary>
     private static bool IsSameQuestion(ReadOnlySpan<byte> a, ReadOnlySpan<byte> b)
     {
@@ -236,7 +245,7 @@ internal static class DnsCodec
         BinaryPrimitives.WriteUInt16BigEndian(response[(at + 4)..], ClassInternet);
         BinaryPrimitives.WriteUInt32BigEndian(response[(at + 6)..], 0);
         BinaryPrimitives.WriteUInt16BigEndian(response[(at + 10)..], length);
-        return at + 12;
+        return at + RecordHeaderLength;
     }
 
     // In practice the OPT record is the only additional record of a query. Any record before it is skipped.

@@ -10,11 +10,13 @@ namespace Orchestrator.Shim.Dns;
 internal sealed class NameIndex
 {
     private const string ReverseZone = ".in-addr.arpa";
+    private const string ReverseZone6 = ".ip6.arpa";
 
     private readonly FrozenDictionary<string, Entry> networks;
 
     internal NameIndex(DnsTable table) =>
-        networks = table.Networks.ToFrozenDictionary(network => network.Id, Entry.From, StringComparer.Ordinal);
+        networks = table.Networks.ToFrozenDictionary(network => network.Id, network => Entry.From(Joined(network)),
+            StringComparer.Ordinal);
 
     /// <summary>
     /// The addresses of the name on the first of the networks that has it; null when none does. <c>NAME.NETWORK</c> asks one network; both
@@ -42,15 +44,12 @@ internal sealed class NameIndex
     }
 
     /// <summary>
-    /// The name, as <c>NAME.NETWORK</c>, for the address in a <c>d.c.b.a.in-addr.arpa</c> question; null when the address is not on these
-    /// networks.
+    /// The name, as <c>NAME.NETWORK</c>, for the address in a question below <c>in-addr.arpa</c> or <c>ip6.arpa</c>; null when the address
+    /// is not on these networks.
     /// </summary>
     internal string? FindReverse(ImmutableArray<string> seenNetworks, string question)
     {
-        if (!question.EndsWith(ReverseZone, StringComparison.OrdinalIgnoreCase))
-            return null;
-        var labels = question[..^ReverseZone.Length].Split('.');
-        if (labels.Length != 4 || !AddressText.TryRead(string.Join('.', labels.Reverse()), out var address))
+        if (ReadReverse(question) is not { } address)
             return null;
         foreach (var id in seenNetworks)
         {
@@ -68,6 +67,28 @@ internal sealed class NameIndex
         for (var i = 0; i < rotated.Length; i++)
             rotated[i] = addresses[(int)((turn + (uint)i) % (uint)rotated.Length)];
         return rotated;
+    }
+
+    private static DnsNetwork Joined(DnsNetwork network) => network.Names.Any(name => name.Addresses6 is not null)
+        ? network with { Names = [.. network.Names.Select(name => new DnsName(name.Name, name.Addresses.AddRange(name.Addresses6 ?? [])))] }
+        : network;
+
+    /// <summary>The labels are an address's four numbers, or its 32 hex digits (RFC 3596, section 2.5), from last to first.</summary>
+    private static IPAddress? ReadReverse(string question)
+    {
+        if (question.EndsWith(ReverseZone6, StringComparison.OrdinalIgnoreCase))
+        {
+            var digits = question[..^ReverseZone6.Length].Split('.');
+            return digits.Length == 32 && Array.TrueForAll(digits, label => label is [var digit] && char.IsAsciiHexDigit(digit))
+                ? new IPAddress(Convert.FromHexString(string.Concat(digits.Reverse())))
+                : null;
+        }
+
+        return question.EndsWith(ReverseZone, StringComparison.OrdinalIgnoreCase)
+            && question[..^ReverseZone.Length].Split('.') is { Length: 4 } labels
+            && AddressText.TryRead(string.Join('.', labels.Reverse()), out var address)
+            ? address
+            : null;
     }
 
     private sealed record Entry(

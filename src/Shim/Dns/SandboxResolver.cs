@@ -31,6 +31,7 @@ internal sealed class SandboxResolver : IAsyncDisposable
     private readonly Task running;
     private volatile DnsListen listen;
     private uint turn;
+    private uint turn6;
 
     internal SandboxResolver(
         DnsListen listen, ResolverSockets sockets, Func<NameIndex> names, DnsForwarder forwarder, LoopServices services)
@@ -66,9 +67,13 @@ internal sealed class SandboxResolver : IAsyncDisposable
         var index = names();
         if (index.Find(Listen.Networks, query.Name) is { } addresses)
         {
-            return query.Type is DnsCodec.TypeA or DnsCodec.TypeAny
-                ? DnsCodec.WriteAddresses(request, query, NameIndex.Rotate(addresses, Interlocked.Increment(ref turn)), limit, response)
-                : DnsCodec.WriteEmpty(request, query, DnsResponseCode.Ok, response);
+            // A name without a record of the type gets an empty response: NXDOMAIN would deny its other records too.
+            var type = query.Type;
+            var asked = addresses.RemoveAll(address => type != DnsCodec.TypeAny && type != DnsCodec.Record(address).Type);
+
+            // Clients ask for both families in turn, which would skip every second address with one counter.
+            var next = type == DnsCodec.TypeAaaa ? Interlocked.Increment(ref turn6) : Interlocked.Increment(ref turn);
+            return DnsCodec.WriteAddresses(request, query, NameIndex.Rotate(asked, next), limit, response);
         }
 
         return query.Type == DnsCodec.TypePtr && index.FindReverse(Listen.Networks, query.Name) is { } name

@@ -14,7 +14,7 @@ internal static class UpstreamPlan
 {
     /// <summary>
     /// The container's own servers are asked from its namespace, so they may be on its networks. A loopback or IPv6 address is tried from
-    /// the host next: the daemon's setting <c>dns</c> may name the host's own resolver, and containers have no IPv6 routes.
+    /// the host next: the daemon's setting <c>dns</c> may name the host's own resolver, and the container may have no IPv6 route.
     /// </summary>
     /// <param name="hosts">The host's resolvers.</param>
     internal static IEnumerable<DnsUpstream> Plan(DnsListen listen, ImmutableArray<IPAddress> hosts)

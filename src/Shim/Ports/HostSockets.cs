@@ -11,7 +11,7 @@ namespace Orchestrator.Shim.Ports;
 /// </summary>
 internal sealed class HostSockets : IDisposable
 {
-    private const int Backlog = 16;
+    private const int Backlog = 1024;
 
     private readonly NamespaceThread? thread;
     private readonly Task entered = Task.CompletedTask;

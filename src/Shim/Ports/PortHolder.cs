@@ -1,45 +1,55 @@
+using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Shim.Ports;
 
-/// <summary>One reserved port: its socket, and the relay from [::1].</summary>
-internal sealed class PortHolder : IAsyncDisposable
+/// <summary>
+/// One reserved port. A port on all addresses has a second socket for IPv6: on [::] if it is open to IPv6 clients, else on [::1].
+/// </summary>
+internal sealed class PortHolder(PortProtocol protocol, Socket first, Socket? second, HostSockets host, LoopServices services)
+    : IAsyncDisposable
 {
-    private readonly Socket main;
-    private readonly Socket? loopback;
-    private readonly CancellationTokenSource stop = new();
-    private readonly Task running;
+    private readonly RelayedSocket main = new(first, host, services);
+    private RelayedSocket? ipv6 = second is null ? null : new(second, host, services);
 
-    internal PortHolder(PortProtocol protocol, Socket main, Socket? loopback, HostSockets? host, LoopServices services)
+    /// <summary>Takes the port's destinations. Without any, [::1] leads to 127.0.0.1.</summary>
+    internal async Task FollowAsync(ILookup<HeldPort, RelayedPort> relays)
     {
-        var (time, log) = services;
-        this.main = main;
-        this.loopback = loopback;
-        var refusing = protocol == PortProtocol.Tcp ? RefuseAsync(new LoopWork("held ports", time, log)) : Task.CompletedTask;
-        var relaying = (loopback, host) switch
+        main.RelayTo(From(main.Address.Address));
+        var open = From(IPAddress.IPv6Any);
+        var wanted = open.Length > 0 ? IPAddress.IPv6Any : IPAddress.IPv6Loopback;
+        if (ipv6 is not null && !ipv6.Address.Address.Equals(wanted))
         {
-            ({ } from, { } by) when protocol == PortProtocol.Tcp =>
-                new TcpRelay(from, by).RunAsync(new LoopWork("relay", time, log), stop.Token),
-            ({ } from, { } by) => new UdpRelay(from, by).RunAsync(new LoopWork("relay", time, log), stop.Token),
-            _ => Task.CompletedTask,
-        };
-        running = Task.WhenAll(refusing, relaying);
+            await ipv6.DisposeAsync();
+            ipv6 = null;
+            ipv6 = await TryBindAsync(wanted) ?? await TryBindAsync(IPAddress.IPv6Loopback);
+        }
+
+        ipv6?.RelayTo(open.Length > 0 ? open : [new(IPAddress.Loopback, main.Address.Port)]);
+
+        IPEndPoint[] From(IPAddress address) =>
+            [.. relays[new(protocol, address, main.Address.Port)].Select(relay => new IPEndPoint(relay.Address, relay.Port))];
     }
 
     public async ValueTask DisposeAsync()
     {
-        await stop.CancelAsync();
-        main.Dispose();
-        loopback?.Dispose();
-        await running;
-        stop.Dispose();
+        await main.DisposeAsync();
+        if (ipv6 is not null)
+            await ipv6.DisposeAsync();
     }
 
-    private Task RefuseAsync(LoopWork work) => work.ForeverAsync("refusing a connection to a held port", async () =>
+    private async Task<RelayedSocket?> TryBindAsync(IPAddress address)
     {
-        using var stray = await main.AcceptAsync(stop.Token);
-        stray.LingerState = new LingerOption(enable: true, seconds: 0);
-    }, stop.Token);
+        try
+        {
+            return new(await host.BindAsync(protocol, address, main.Address.Port), host, services);
+        }
+        catch (SocketException error)
+        {
+            services.Log.PortNotRelayed(main.Address.Port, address, error.Message);
+            return null;
+        }
+    }
 }

@@ -12,8 +12,8 @@ namespace Orchestrator.Shim.Ports;
 /// Reserves published ports in the shim, so that they stay reserved while the daemon does not run. A holder listens on its port: other
 /// programs cannot bind to it, and <c>ss -ltn</c> shows its owner. A socket that is only bound would not be shown, and without
 /// SO_REUSEADDR it would fail if connections of an earlier owner are in TIME_WAIT. Connections do not normally reach a holder, because the
-/// packet rules rewrite or refuse them first. If somebody has flushed the rules, the holder resets them. On [::1] the holder relays to
-/// 127.0.0.1, because the kernel does not rewrite ::1.
+/// packet rules rewrite or refuse them first. If somebody has flushed the rules, the holder resets them. The holder relays what the kernel
+/// cannot forward: clients on ::1, and clients whose family the backends do not have.
 /// </summary>
 internal sealed class PortShimService(string? hostNetnsPath, TimeProvider time, ILogger<PortShimService> log)
     : IShimService, IAsyncDisposable
@@ -23,6 +23,7 @@ internal sealed class PortShimService(string? hostNetnsPath, TimeProvider time, 
     private readonly SemaphoreSlim turn = new(1, 1);
     private readonly HostSockets host = new(hostNetnsPath);
     private readonly Dictionary<string, Dictionary<HeldPort, PortHolder>> held = new(StringComparer.Ordinal);
+    private ILookup<HeldPort, RelayedPort> relays = Array.Empty<RelayedPort>().ToLookup(relay => relay.From);
 
     public string Name => PortOperations.ServiceName;
 
@@ -40,6 +41,9 @@ internal sealed class PortShimService(string? hostNetnsPath, TimeProvider time, 
                     break;
                 case "release":
                     await ReleaseAsync(Read(request, NetworkWireJson.Default.PortRelease));
+                    break;
+                case "relay":
+                    await RelayAsync(Read(request, NetworkWireJson.Default.RelayedPorts).Relays);
                     break;
                 case "sync":
                     await SyncAsync(Read(request, NetworkWireJson.Default.PortSync));
@@ -108,10 +112,12 @@ internal sealed class PortShimService(string? hostNetnsPath, TimeProvider time, 
                 var onLoopback = port.HostIp is null && Socket.OSSupportsIPv6
                     ? await host.TryBindLoopback6Async(port.Protocol, chosen.Port)
                     : null;
-                var upstream = onLoopback is null ? null : host;
-                return (chosen, new PortHolder(port.Protocol, main, onLoopback, upstream, new(time, log)));
+                var holder = new PortHolder(port.Protocol, main, onLoopback, host, new(time, log));
+                await holder.FollowAsync(relays);
+                return (chosen, holder);
             }
-            catch (SocketException error) when (error.SocketErrorCode is SocketError.AddressAlreadyInUse or SocketError.AddressNotAvailable)
+            catch (SocketException error) when (error.SocketErrorCode is SocketError.AddressAlreadyInUse or SocketError.AddressNotAvailable
+                or SocketError.AddressFamilyNotSupported)
             {
                 main?.Dispose();
                 if (port.Port != 0)
@@ -136,8 +142,16 @@ internal sealed class PortShimService(string? hostNetnsPath, TimeProvider time, 
             held.Remove(release.Owner);
     }
 
+    private async Task RelayAsync(ImmutableArray<RelayedPort> all)
+    {
+        relays = all.ToLookup(relay => relay.From);
+        foreach (var holder in held.Values.SelectMany(mine => mine.Values))
+            await holder.FollowAsync(relays);
+    }
+
     private async Task SyncAsync(PortSync sync)
     {
+        await RelayAsync(sync.Relays);
         var wanted = sync.Holds.ToDictionary(hold => hold.Owner, hold => hold.Ports.ToHashSet(), StringComparer.Ordinal);
         foreach (var (owner, mine) in held.ToList())
         {

@@ -4,34 +4,41 @@ using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Shim.Ports;
 
-/// <summary>Relays connections from a listener on [::1] to the same port of 127.0.0.1, including half-closed ones.</summary>
-internal sealed class TcpRelay(Socket listener, HostSockets host)
+/// <summary>Relays connections to the destinations in turn, including half-closed ones. Resets them if it has no destination.</summary>
+internal sealed class TcpRelay(Socket listener, HostSockets host, Func<IPEndPoint[]> destinations)
 {
     private const int BufferBytes = 16 * 1024;
 
-    private readonly int port = ((IPEndPoint)listener.LocalEndPoint!).Port;
+    private uint turn;
 
     internal async Task RunAsync(LoopWork work, CancellationToken stop)
     {
         var open = new List<Task>();
-        await work.ForeverAsync($"accepting a connection to port {port} of [::1]", async () =>
+        await work.ForeverAsync($"accepting a connection to {listener.LocalEndPoint}", async () =>
         {
             var client = await listener.AcceptAsync(stop);
             open.RemoveAll(carrying => carrying.IsCompleted);
-            open.Add(CarryAsync(client, stop));
+            if (destinations() is [_, ..] all)
+            {
+                open.Add(CarryAsync(client, all[turn++ % (uint)all.Length], stop));
+                return;
+            }
+
+            using (client)
+                client.LingerState = new LingerOption(enable: true, seconds: 0);
         }, stop);
         await Task.WhenAll(open).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async Task CarryAsync(Socket client, CancellationToken stop)
+    private async Task CarryAsync(Socket client, IPEndPoint destination, CancellationToken stop)
     {
         using (client)
         {
-            using var server = await host.CreateAsync(AddressFamily.InterNetwork, SocketType.Stream);
+            using var server = await host.CreateAsync(destination.AddressFamily, SocketType.Stream);
             try
             {
                 client.NoDelay = server.NoDelay = true;
-                await server.ConnectAsync(new IPEndPoint(IPAddress.Loopback, port), stop);
+                await server.ConnectAsync(destination, stop);
                 await Task.WhenAll(CopyAsync(client, server, stop), CopyAsync(server, client, stop));
             }
             catch (Exception error) when (error is SocketException or OperationCanceledException)

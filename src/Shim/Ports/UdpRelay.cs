@@ -5,25 +5,28 @@ using Orchestrator.Shared.Hosting;
 namespace Orchestrator.Shim.Ports;
 
 /// <summary>
-/// Relays datagrams from [::1] to the same port of 127.0.0.1. Each client has its own socket, so that replies reach it. When there are too
-/// many clients, the oldest one is dropped.
+/// Relays datagrams. Each client has its own socket, so that replies reach it, and keeps its destination while that exists. When there are
+/// too many clients, the oldest one is dropped.
 /// </summary>
-internal sealed class UdpRelay(Socket listener, HostSockets host)
+internal sealed class UdpRelay(Socket listener, HostSockets host, Func<IPEndPoint[]> destinations)
 {
     private const int MaxDatagramSize = 65535;
     private const int MaxClients = 256;
 
     private readonly Dictionary<EndPoint, (Socket Socket, Task Replies)> clients = [];
     private readonly Queue<EndPoint> order = new();
-    private readonly int port = ((IPEndPoint)listener.LocalEndPoint!).Port;
+    private readonly EndPoint own = listener.LocalEndPoint!;
+    private uint turn;
 
     internal async Task RunAsync(LoopWork work, CancellationToken stop)
     {
         var buffer = new byte[MaxDatagramSize];
-        await work.ForeverAsync($"passing on a datagram to port {port} of [::1]", async () =>
+        await work.ForeverAsync($"passing on a datagram to {own}", async () =>
         {
-            var received = await listener.ReceiveFromAsync(buffer, new IPEndPoint(IPAddress.IPv6Any, 0), stop);
-            var server = await ClientAsync(received.RemoteEndPoint, stop);
+            var received = await listener.ReceiveFromAsync(buffer, own, stop);
+            if (destinations() is not [_, ..] all)
+                return;
+            var server = await ClientAsync(received.RemoteEndPoint, all, stop);
             await server.SendAsync(buffer.AsMemory(0, received.ReceivedBytes), stop);
         }, stop);
         foreach (var (socket, _) in clients.Values)
@@ -31,20 +34,33 @@ internal sealed class UdpRelay(Socket listener, HostSockets host)
         await Task.WhenAll(clients.Values.Select(client => client.Replies)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async Task<Socket> ClientAsync(EndPoint client, CancellationToken stop)
+    private async Task<Socket> ClientAsync(EndPoint client, IPEndPoint[] all, CancellationToken stop)
     {
-        if (clients.TryGetValue(client, out var known))
+        var isKnown = clients.TryGetValue(client, out var known);
+        if (isKnown && Array.Exists(all, destination => destination.Equals(known.Socket.RemoteEndPoint)))
             return known.Socket;
-        if (clients.Count >= MaxClients && order.TryDequeue(out var oldest) && clients.Remove(oldest, out var old))
+        var chosen = all[turn++ % (uint)all.Length];
+        var socket = await host.CreateAsync(chosen.AddressFamily, SocketType.Dgram);
+        try
+        {
+            await socket.ConnectAsync(chosen, stop);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+
+        var dropped = isKnown ? client : clients.Count >= MaxClients ? order.Dequeue() : null;
+        if (dropped is not null && clients.Remove(dropped, out var old))
         {
             old.Socket.Dispose();
             await old.Replies;
         }
 
-        var socket = await host.CreateAsync(AddressFamily.InterNetwork, SocketType.Dgram);
-        await socket.ConnectAsync(new IPEndPoint(IPAddress.Loopback, port), stop);
         clients.Add(client, (socket, RelayRepliesAsync(socket, client, stop)));
-        order.Enqueue(client);
+        if (!isKnown)
+            order.Enqueue(client);
         return socket;
     }
 

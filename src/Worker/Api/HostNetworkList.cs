@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Shared.Hosting;
@@ -47,7 +48,8 @@ public sealed class HostNetworkList(
                 Name = names.GetValueOrDefault(container, ""),
                 EndpointId = Hash($"{id}/{container}"),
                 MacAddress = string.Join(':', endpoint.Mac.GetAddressBytes().Select(b => b.ToString("x2"))),
-                Ipv4Address = $"{endpoint.Address}/{endpoint.PrefixLength}",
+                Ipv4Address = endpoint.Address is null ? "" : $"{endpoint.Address}/{endpoint.PrefixLength}",
+                Ipv6Address = endpoint.Address6 is null ? "" : $"{endpoint.Address6}/{endpoint.PrefixLength6}",
             };
         }
 
@@ -151,6 +153,8 @@ public sealed class HostNetworkList(
             Created = metadata?.Created ?? default,
             Scope = "local",
             Driver = network.Driver,
+            EnableIpv4 = network.Has(AddressFamily.InterNetwork) || !network.Has(AddressFamily.InterNetworkV6),
+            EnableIpv6 = network.Has(AddressFamily.InterNetworkV6),
             Internal = network.Internal,
             Attachable = metadata?.Attachable ?? false,
             ConfigFrom = metadata?.ConfigFrom is { } from ? new NetworkReference { Network = from } : null,
@@ -158,12 +162,15 @@ public sealed class HostNetworkList(
             {
                 Driver = metadata?.Ipam?.Driver is { Length: > 0 } driver ? driver : "default",
                 Options = metadata?.Ipam?.Options,
-                Config = [.. network.Subnets.Select((s, i) => Shown(s, metadata?.Ipam?.Config.ElementAtOrDefault(i)))],
+                Config = [.. network.Subnets.Select(s => Shown(s, metadata?.Ipam?.Config.FirstOrDefault(c => IsFor(c, s))))],
             },
             Options = metadata?.Options ?? [],
             Labels = metadata?.Labels ?? [],
         };
     }
+
+    private static bool IsFor(IpamConfig asked, Subnet subnet) =>
+        AddressText.TryReadNetwork(asked.Subnet, out var prefix) && prefix == subnet.Prefix;
 
     private static IpamConfig Shown(Subnet subnet, IpamConfig? asked) => new()
     {
@@ -181,6 +188,8 @@ public sealed class HostNetworkList(
         Scope = "local",
         Driver = "null",
         ConfigOnly = true,
+        EnableIpv4 = metadata.Template.EnableIpv4 ?? true,
+        EnableIpv6 = metadata.Template.EnableIpv6 ?? false,
         Internal = metadata.Template.Internal,
         Ipam = metadata.Template.Ipam ?? new Ipam(),
         Options = metadata.Options,

@@ -1,11 +1,12 @@
-using System.Buffers.Binary;
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Api;
 
@@ -29,10 +30,10 @@ internal static class HostNetworkRequest
         if (request.Ingress)
             problems.Add(
                 new Problem("Ingress", "a network of this host cannot carry the cluster's published ports: use the driver overlay"));
-        if (request.EnableIpv6 ?? false)
-            problems.Add(new Problem("EnableIPv6", "IPv6 networks are not supported yet"));
-        if (request.EnableIpv4 is false)
-            problems.Add(new Problem("EnableIPv4", "networks without IPv4 are not supported yet"));
+        var subnets = Subnets(request.Ipam, problems);
+        var (ipv4, ipv6) = RequestedFamilies.Read(request, subnets, problems);
+        if (ipv6 && (isOfPlugin || !NetworkPlugins.IsOwn(request.Ipam?.Driver ?? "")))
+            problems.Add(new Problem("EnableIPv6", "the networks of plugins have only IPv4"));
         return new HostNetwork
         {
             Id = id,
@@ -40,8 +41,10 @@ internal static class HostNetworkRequest
             Driver = driver,
             Internal = request.Internal,
             Mtu = isOfPlugin ? null : NetworkMtu.FromOptions(request.Options),
-            Subnets = Subnets(request.Ipam, problems),
-            Bridge = isOfPlugin ? new() : BridgeOptions.Read(request.Options, problems),
+            Subnets = subnets,
+            WantsIpv4 = ipv4 && ipv6,
+            WantsIpv6 = ipv6,
+            Bridge = isOfPlugin ? new() : BridgeOptions.Read(RequestedFamilies.OtherOptions(request), problems),
             Plugins = isOfPlugin || !NetworkPlugins.IsOwn(request.Ipam?.Driver ?? "")
                 ? new() { Options = request.Options, Ipam = request.Ipam ?? new() }
                 : null,
@@ -54,7 +57,7 @@ internal static class HostNetworkRequest
             return [];
         if (ipam.Config.Count > 1 && ipam.Config.Any(c => string.IsNullOrEmpty(c.Subnet)))
             problems.Add(new Problem("IPAM.Config", "each of several address ranges needs its subnet"));
-        return [.. ipam.Config.Select((c, i) => Subnet(c, $"IPAM.Config[{i}]", problems)).OfType<Subnet>()];
+        return [.. ipam.Config.Select((c, i) => Subnet(c, $"IPAM.Config[{i}]", problems)).OfType<Subnet>().OrderBy(s => s.Family)];
     }
 
     private static Subnet? Subnet(IpamConfig config, string where, List<Problem> problems)
@@ -67,10 +70,16 @@ internal static class HostNetworkRequest
             return null;
         }
 
-        if (!AddressText.TryReadNetwork(text, out var prefix) || prefix.BaseAddress.AddressFamily != AddressFamily.InterNetwork
-            || prefix.PrefixLength > 30)
+        if (!AddressText.TryReadNetwork(text, out var prefix) || prefix.PrefixLength > InetAddress.From(prefix.BaseAddress).Bits - 2)
         {
-            problems.Add(new Problem($"{where}.Subnet", $"'{text}' is not an IPv4 subnet such as 10.1.2.0/24, with room for two hosts"));
+            problems.Add(
+                new Problem($"{where}.Subnet", $"'{text}' is not a subnet such as 10.1.2.0/24 or fd00:1::/64, with room for two hosts"));
+            return null;
+        }
+
+        if (prefix.BaseAddress.AddressFamily == AddressFamily.InterNetworkV6 && SubnetPlan.Check(prefix) is { } reason)
+        {
+            problems.Add(new Problem($"{where}.Subnet", $"'{text}' {reason}"));
             return null;
         }
 
@@ -81,7 +90,7 @@ internal static class HostNetworkRequest
         };
         if (config.Gateway is not { Length: > 0 } gateway)
             return subnet;
-        if (!AddressText.TryRead(gateway, out var address) || !prefix.Contains(address))
+        if (!TryReadIn(prefix, gateway, out var address))
             problems.Add(new Problem($"{where}.Gateway", $"'{gateway}' is not an address in {text}"));
         else if (reserved.Contains(address))
             problems.Add(new Problem($"{where}.AuxiliaryAddresses", $"{address} is the gateway"));
@@ -106,7 +115,7 @@ internal static class HostNetworkRequest
         var reserved = ImmutableArray.CreateBuilder<IPAddress>();
         foreach (var (name, text) in config.AuxiliaryAddresses ?? new Dictionary<string, string>())
         {
-            if (AddressText.TryRead(text, out var address) && prefix.Contains(address))
+            if (TryReadIn(prefix, text, out var address))
                 reserved.Add(address);
             else
                 problems.Add(new Problem($"{where}.AuxiliaryAddresses.{name}", $"'{text}' is not an address in {prefix}"));
@@ -115,18 +124,18 @@ internal static class HostNetworkRequest
         return reserved.ToImmutable();
     }
 
+    private static bool TryReadIn(IPNetwork prefix, string text, [NotNullWhen(true)] out IPAddress? address)
+    {
+        address = InetAddress.Parse(text)?.ToIPAddress();
+        return address is not null && prefix.Contains(address);
+    }
+
     /// <summary>The first address of a host that is not reserved.</summary>
     private static IPAddress First(IPNetwork prefix, ImmutableArray<IPAddress> reserved)
     {
-        var number = BinaryPrimitives.ReadUInt32BigEndian(prefix.BaseAddress.GetAddressBytes());
-        var bytes = new byte[4];
-        for (var tried = 0; tried <= reserved.Length; tried++)
-        {
-            BinaryPrimitives.WriteUInt32BigEndian(bytes, ++number);
-            if (!reserved.Contains(new IPAddress(bytes)))
-                break;
-        }
-
-        return new IPAddress(bytes);
+        var address = InetAddress.From(prefix.BaseAddress).Plus(1);
+        while (reserved.Contains(address.ToIPAddress()))
+            address = address.Plus(1);
+        return address.ToIPAddress();
     }
 }

@@ -88,10 +88,10 @@ internal sealed class BuildStepRunner(ContainerServices services, string scratch
         var (host, hostname) = (defaults.ForStart(step.Host with { CgroupnsMode = defaults.CgroupnsMode }), Hostname(step));
         var config = new ContainerConfig { Hostname = hostname, Cmd = step.Argv, Env = step.Env, WorkingDir = step.Cwd, User = step.User };
         IPAddress[] addresses = sandbox is null ? [] : [.. sandbox.Endpoints.SelectMany(e => e.Addresses)];
-        var gateway = sandbox is { Endpoints: [var first, ..] } ? first.Gateway : null;
+        var gateways = sandbox is { Endpoints: [var first, ..] } ? first.Gateways : [];
         var hosts = sandbox is null
             ? HostsFile.BuildForHostNetwork(await File.ReadAllTextAsync("/etc/hosts", stop), host.ExtraHosts)
-            : HostsFile.Build(hostname, null, addresses, gateway, host.ExtraHosts);
+            : HostsFile.Build(hostname, null, addresses, gateways, host.ExtraHosts);
         await File.WriteAllTextAsync(Path.Combine(directory, "hosts"), hosts, stop);
         await File.WriteAllTextAsync(Path.Combine(directory, "hostname"), hostname + "\n", stop);
         await File.WriteAllTextAsync(

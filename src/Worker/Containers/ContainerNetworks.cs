@@ -63,6 +63,8 @@ internal static class ContainerNetworks
                 Address6 = e.Address6?.ToString(),
                 PrefixLength6 = e.PrefixLength6,
                 Gateway6 = e.Gateway6?.ToString(),
+                IsRouted = known.GetValueOrDefault(e.NetworkId)?.Bridge.Ipv4Mode == GatewayMode.Routed,
+                IsRouted6 = known.GetValueOrDefault(e.NetworkId)?.Bridge.Ipv6Mode == GatewayMode.Routed,
             }),
         ];
     }

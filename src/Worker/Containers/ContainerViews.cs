@@ -138,6 +138,9 @@ internal static class ContainerViews
             Gateway = defaultEndpoint?.Gateway ?? "",
             IpAddress = defaultEndpoint?.IpAddress ?? "",
             IpPrefixLen = defaultEndpoint?.IpPrefixLen ?? 0,
+            Ipv6Gateway = defaultEndpoint?.Ipv6Gateway ?? "",
+            GlobalIpv6Address = defaultEndpoint?.GlobalIpv6Address ?? "",
+            GlobalIpv6PrefixLen = defaultEndpoint?.GlobalIpv6PrefixLen ?? 0,
             MacAddress = defaultEndpoint?.MacAddress ?? "",
             Networks = networks,
         };
@@ -172,6 +175,9 @@ internal static class ContainerViews
                 Gateway = running ? endpoint.Gateway : "",
                 IpAddress = running ? endpoint.Address : "",
                 IpPrefixLen = running ? endpoint.PrefixLength : 0,
+                Ipv6Gateway = running ? endpoint.Gateway6 ?? "" : "",
+                GlobalIpv6Address = running ? endpoint.Address6 ?? "" : "",
+                GlobalIpv6PrefixLen = running ? endpoint.PrefixLength6 : 0,
                 MacAddress = running ? endpoint.Mac : "",
                 DnsNames = ContainerNetworkPlan.NamesOf(snapshot.Container.Name, snapshot.Id, snapshot.Container.Config.Hostname),
             };
@@ -184,9 +190,8 @@ internal static class ContainerViews
     {
         if (!snapshot.IsRunning || !snapshot.HasAddress)
             return [];
-        var published = snapshot.Ports
-            .Select(p =>
-                new PortSummary { Ip = p.HostIp ?? "0.0.0.0", PrivatePort = p.ContainerPort, PublicPort = p.HostPort, Type = p.Protocol })
+        var published = ShownPorts.Of(snapshot.Ports, snapshot.State.Endpoints)
+            .Select(p => new PortSummary { Ip = p.HostIp, PrivatePort = p.ContainerPort, PublicPort = p.HostPort, Type = p.Protocol })
             .ToList();
         var listed = snapshot.Ports.Select(p => (p.ContainerPort, p.Protocol)).ToHashSet();
         foreach (var exposed in snapshot.Container.Config.ExposedPorts.Keys)
@@ -206,14 +211,14 @@ internal static class ContainerViews
             return map;
         foreach (var exposed in snapshot.Container.Config.ExposedPorts.Keys)
             map[exposed] = null;
-        foreach (var group in snapshot.Ports.GroupBy(p => $"{p.ContainerPort}/{p.Protocol}"))
+        foreach (var group in ShownPorts.Of(snapshot.Ports, snapshot.State.Endpoints).GroupBy(p => $"{p.ContainerPort}/{p.Protocol}"))
         {
             map[group.Key] =
             [
                 .. group.Select(p => new PortBinding
                 {
-                    HostIp = p.HostIp ?? "0.0.0.0",
-                    HostPort = p.HostPort.ToString(CultureInfo.InvariantCulture),
+                    HostIp = p.HostIp,
+                    HostPort = p.HostPort == 0 ? "" : p.HostPort.ToString(CultureInfo.InvariantCulture),
                 }),
             ];
         }

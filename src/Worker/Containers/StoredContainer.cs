@@ -170,11 +170,21 @@ public sealed record StoredEndpoint(
 
     public string? Gateway6 { get; init; }
 
+    /// <summary>Ports are open at the container's IPv4 address, and not at the host's.</summary>
+    public bool IsRouted { get; init; }
+
+    /// <summary>The same for IPv6.</summary>
+    public bool IsRouted6 { get; init; }
+
     internal IEnumerable<string> Addresses => new[] { Address, Address6 }.OfType<string>().Where(address => address.Length > 0);
 }
 
 /// <summary>A port that was published for the container.</summary>
-public sealed record StoredPort(string Protocol, string? HostIp, int HostPort, int ContainerPort);
+public sealed record StoredPort(string Protocol, string? HostIp, int HostPort, int ContainerPort)
+{
+    /// <summary><c>0.0.0.0</c> or <c>::</c>, if the port is on every address of that family alone.</summary>
+    public string? Wildcard { get; init; }
+}
 
 [JsonSourceGenerationOptions(
     GenerationMode = JsonSourceGenerationMode.Metadata, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]

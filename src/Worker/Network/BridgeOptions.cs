@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
@@ -16,14 +15,20 @@ internal static class BridgeOptions
     private const string Masquerade = Prefix + "enable_ip_masquerade";
     private const string HostAddress = Prefix + "host_binding_ipv4";
     private const string DefaultBridge = Prefix + "default_bridge";
-    private const string GatewayMode = Prefix + "gateway_mode_ipv4";
+    private const string Ipv4Mode = Prefix + "gateway_mode_ipv4";
+    private const string Ipv6Mode = Prefix + "gateway_mode_ipv6";
+    private const string Ipv4Source = "com.docker.network.host_ipv4";
+    private const string Ipv6Source = "com.docker.network.host_ipv6";
+    private const string TrustedLinks = Prefix + "trusted_host_interfaces";
     private const string InterfacePrefix = "com.docker.network.container_iface_prefix";
 
     /// <summary>The kernel's limit.</summary>
     private const int MaxNameLength = 15;
     private const int MaxNumberLength = 2;
 
-    private static readonly string[] Supported = [Name, Icc, Masquerade, HostAddress, InterfacePrefix, NetworkMtu.Option];
+    private static readonly string[] Supported =
+        [Name, Icc, Masquerade, HostAddress, Ipv4Mode, Ipv6Mode, Ipv4Source, Ipv6Source, TrustedLinks, InterfacePrefix, NetworkMtu.Option];
+
     private static readonly string[] True = ["1", "t", "T", "TRUE", "true", "True"];
     private static readonly string[] False = ["0", "f", "F", "FALSE", "false", "False"];
 
@@ -40,6 +45,11 @@ internal static class BridgeOptions
             Name = Given(Name),
             Isolated = False.Contains(Given(Icc)),
             KeepsSources = False.Contains(Given(Masquerade)),
+            Ipv4Mode = ModeOf(Given(Ipv4Mode)) ?? GatewayMode.Nat,
+            Ipv6Mode = ModeOf(Given(Ipv6Mode)) ?? GatewayMode.Nat,
+            Ipv4Source = InetAddress.Parse(Given(Ipv4Source))?.ToIPAddress(),
+            Ipv6Source = InetAddress.Parse(Given(Ipv6Source))?.ToIPAddress(),
+            TrustedLinks = Given(TrustedLinks),
             HostAddress = AddressText.TryRead(Given(HostAddress) ?? "", out var address) && !address.Equals(IPAddress.Any) ? address : null,
             InterfacePrefix = Given(InterfacePrefix),
         };
@@ -54,22 +64,32 @@ internal static class BridgeOptions
             ? null
             : $"'{value}' is not a name for an interface: use 1 to {MaxNameLength} characters without '/', ':' and spaces",
         Icc or Masquerade => Switch(value),
-        HostAddress => AddressText.TryRead(value, out var address) && address.AddressFamily == AddressFamily.InterNetwork
+        HostAddress => InetAddress.Parse(value) is null ? $"'{value}' is not an IP address of this host" : null,
+        Ipv4Source => InetAddress.Parse(value) is { IsV6: false, IsAny: false } ? null : $"'{value}' is not an IPv4 address of this host",
+        Ipv6Source => InetAddress.Parse(value) is { IsV6: true, IsAny: false } ? null : $"'{value}' is not an IPv6 address of this host",
+        TrustedLinks => value.Length == 0 || value.Split(':').All(link => IsLinkName(link, MaxNameLength))
             ? null
-            : $"'{value}' is not an IPv4 address of this host",
+            : $"'{value}' is not a list of interfaces such as eth1:wg0",
         InterfacePrefix => IsValidPrefix(value)
             ? null
             : $"'{value}' cannot begin the name of an interface: use 1 to {MaxNameLength - MaxNumberLength} characters, of which the last is not a digit",
         DefaultBridge => Switch(value)
             ?? (True.Contains(value) ? "the default network is 'bridge', and no other can take its place: leave the option out" : null),
-        GatewayMode =>
-            value is "" or "nat" ? null : $"the mode '{value}' is not supported: containers are reached by their published ports (nat)",
+        Ipv4Mode or Ipv6Mode => ModeOf(value) is null ? $"the mode '{value}' is not supported: use nat, routed or nat-unprotected" : null,
         _ => "this option is not supported; supported are " + string.Join(", ", Supported),
     };
 
     /// <summary>Whether a name of an interface can consist of this text and a number.</summary>
     internal static bool IsValidPrefix(string prefix) =>
         IsLinkName(prefix, MaxNameLength - MaxNumberLength) && !char.IsAsciiDigit(prefix[^1]);
+
+    private static GatewayMode? ModeOf(string? value) => value switch
+    {
+        null or "" or "nat" => GatewayMode.Nat,
+        "routed" => GatewayMode.Routed,
+        "nat-unprotected" => GatewayMode.NatUnprotected,
+        _ => null,
+    };
 
     private static string? Switch(string value) =>
         True.Contains(value) || False.Contains(value) ? null : $"'{value}' is neither true nor false";

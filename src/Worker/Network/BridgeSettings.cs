@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 
 namespace Orchestrator.Worker.Network;
 
@@ -17,6 +18,19 @@ public sealed record BridgeSettings
     /// <summary>Packets leave the host with the container's address, not with the host's.</summary>
     public bool KeepsSources { get; init; }
 
+    public GatewayMode Ipv4Mode { get; init; }
+
+    public GatewayMode Ipv6Mode { get; init; }
+
+    /// <summary>The source of masqueraded IPv4 packets; null: the address of the link by which they leave.</summary>
+    public IPAddress? Ipv4Source { get; init; }
+
+    /// <summary>The same for IPv6.</summary>
+    public IPAddress? Ipv6Source { get; init; }
+
+    /// <summary>Links of the host, separated by colons, from which published ports are open at the containers' own addresses.</summary>
+    public string? TrustedLinks { get; init; }
+
     /// <summary>The host's address for published ports that name none; null: every address.</summary>
     public IPAddress? HostAddress { get; init; }
 
@@ -28,4 +42,8 @@ public sealed record BridgeSettings
 
     /// <summary>The reason why the text cannot be a <see cref="Name"/>; null if it can.</summary>
     public static string? CheckName(string name) => BridgeOptions.Validate(BridgeOptions.Name, name);
+
+    internal GatewayMode ModeOf(AddressFamily family) => family == AddressFamily.InterNetworkV6 ? Ipv6Mode : Ipv4Mode;
+
+    internal IPAddress? SourceOf(AddressFamily family) => family == AddressFamily.InterNetworkV6 ? Ipv6Source : Ipv4Source;
 }

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Orchestrator.Linux;
 using Orchestrator.Worker.Network.Bridge;
 using Orchestrator.Worker.Network.Overlay;
@@ -48,8 +49,9 @@ internal sealed class HostCleanUp(HostState state, HostKernel kernel, TimeProvid
         kernel.Tunnels.Use(TunnelTable.None, state.Bridges);
         if (kernel.WireGuard.Exists)
             work.Remove("WireGuard", kernel.WireGuard.RemoveAll);
-        work.Remove($"nft table {kernel.Names.Table}", () => kernel.Bridges.Apply(RuleSet.Delete(kernel.Names)));
-        work.Remove("notes about answers", kernel.Outliers.Delete);
+        work.Remove($"nft table {kernel.Names.Table}",
+            () => kernel.Bridges.Apply(RuleSet.Delete(kernel.Names, AddressFamily.InterNetwork)));
+        work.Remove("notes about answers", kernel.Outliers[AddressFamily.InterNetwork].Delete);
         work.Remove("accepts in other rule sets", kernel.Bridges.WithdrawFromForeignRules);
         foreach (var path in Namespaces.PinnedBelow(kernel.NetnsFolder))
             work.Remove($"namespace {path}", () => Namespaces.Unpin(path));

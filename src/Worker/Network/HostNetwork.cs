@@ -21,6 +21,9 @@ public sealed record Subnet(IPNetwork Prefix, IPAddress Gateway)
     public ImmutableArray<IPAddress>? Reserved { get; init; }
 
     internal AddressFamily Family => Gateway.AddressFamily;
+
+    /// <summary>Whether a network can have a range of this size and kind.</summary>
+    public static bool IsUsable(IPNetwork prefix) => Plan.SubnetPlan.Check(prefix) is null;
 }
 
 /// <summary>The settings of a network for its plugins.</summary>
@@ -58,6 +61,12 @@ public sealed record HostNetwork
     /// </summary>
     public ImmutableArray<Subnet> Subnets { get => field.IsDefault ? [] : field; init; } = [];
 
+    /// <summary>The host chooses an IPv6 subnet if the network has none.</summary>
+    public bool WantsIpv6 { get; init; }
+
+    /// <summary>The same for IPv4. A network that has no subnet and wants no family gets an IPv4 subnet too.</summary>
+    public bool WantsIpv4 { get; init; }
+
     /// <summary>Containers cannot reach anything outside the network and cannot be reached from outside.</summary>
     public bool Internal { get; init; }
 
@@ -73,6 +82,10 @@ public sealed record HostNetwork
     internal bool IsOfCluster => IsClusterId(Id);
 
     internal bool Has(AddressFamily family) => Subnets.Any(subnet => subnet.Family == family);
+
+    /// <summary>Whether the host has to choose a subnet of the family.</summary>
+    internal bool Lacks(AddressFamily family) =>
+        !Has(family) && (family == AddressFamily.InterNetworkV6 ? WantsIpv6 : WantsIpv4 || (Subnets.IsEmpty && !WantsIpv6));
 
     internal IEnumerable<Subnet> SubnetsOf(AddressFamily family) => Subnets.Where(subnet => subnet.Family == family);
 

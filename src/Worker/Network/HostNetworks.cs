@@ -32,7 +32,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
 
     private readonly ILogger<HostNetworks> log;
     private readonly HostKernel kernel;
-    private readonly HostState state = new();
+    private readonly HostState state;
     private readonly NetworkStore store;
     private readonly DnsShimClient dns;
     private readonly PortForwarding forwarding;
@@ -64,6 +64,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         this.kernel = kernel;
         this.log = log;
         this.time = time;
+        state = new() { Routing = options.Routing };
         keepsRecords = options.KeepsRecords;
         hostAddress = options.HostAddress;
         store = new NetworkStore(
@@ -156,8 +157,8 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         => kernel.Thread.RunAsync<IReadOnlyDictionary<string, Sandbox>>(
             () => state.Sandboxes.ToDictionary(file => file.Key, file => file.Value.Sandbox, StringComparer.Ordinal));
 
-    public Task<ImmutableHashSet<ContainerPort>> ListListeningPortsAsync(string sandboxId, CancellationToken stop) =>
-        sockets.ListeningPortsAsync(kernel.NetnsPath(sandboxId));
+    public async Task<ImmutableHashSet<ContainerPort>> ListListeningPortsAsync(string sandboxId, CancellationToken stop) =>
+        await sockets.ListeningPortsAsync(kernel.NetnsPath(sandboxId), await kernel.Thread.RunAsync(() => state.HasOnlyIpv6(sandboxId)));
 
     public Task<ImmutableHashSet<ContainerPort>> ListLocalOnlyPortsAsync(string sandboxId, CancellationToken stop) =>
         sockets.LocalOnlyPortsAsync(kernel.NetnsPath(sandboxId));
@@ -326,7 +327,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
 
     private async Task RetryContainersAsync(CancellationToken stop)
     {
-        if (await kernel.Thread.RunAsync(() => !state.ContainerFaults.IsEmpty))
+        if (await kernel.Thread.RunAsync(() => !state.ContainerFaults.IsEmpty || ports.AreRelaysOutdated))
             await PublishAgainAsync(stop);
     }
 
@@ -334,6 +335,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     private async Task<ServiceTableResult> PublishAsync(ServiceTable? table)
     {
         var result = table is null ? null : await ports.PublishAsync(table);
+        await ports.RelayAsync();
         await addresses.RedirectAsync(); // before the names, so that clients can reach the addresses that they look up
         var (names, version) = await kernel.Thread.RunAsync(() => (Names(), state.Services.Version));
         await dns.SetTableAsync(names, CancellationToken.None);
@@ -388,6 +390,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
 
         networks.Recover(file, work);
         tunnels.Recovered();
+        state.LacksIpv4 = kernel.Bridges.LacksIpv4(kernel.Bridges.Links());
         var endpoints = state.Sandboxes.Values.SelectMany(sandbox => sandbox.Sandbox.Endpoints).Select(endpoint => endpoint.HoldId)
             .ToHashSet();
         holds.Recover(hold => hold.IsNetwork ? state.Networks.ContainsKey(hold.Id) : endpoints.Contains(hold.Id));
@@ -399,6 +402,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     private void Remove(CleanUpWork work)
     {
         kernel.Tunnels.Adopt(store.LoadTunnels() ?? kernel.Tunnels.Table); // a teardown has not recovered
+        work.Remove("IPv6 forwarding and rules", forwarding.RemoveIpv6);
         cleanUp.RemoveAll(work);
         state.Clear();
         addresses.Clear();

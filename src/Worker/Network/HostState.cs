@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.Sockets;
+using Orchestrator.Linux.Netlink;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Worker.Network.Bridge;
 using Orchestrator.Worker.Network.Plan;
@@ -13,6 +15,10 @@ internal sealed record NetworkState(HostNetwork Network, string Bridge, int Brid
     internal string Ranges => string.Join(" and ", Network.Subnets.Select(subnet => subnet.Prefix));
 
     internal RuledNetwork Rules => new(Bridge, [.. Network.Subnets.Select(subnet => subnet.Prefix)], Network.Internal, Network.Bridge);
+
+    /// <summary>Gives an endpoint's addresses back to the pool.</summary>
+    internal NetworkState Release(EndpointInfo endpoint) =>
+        this with { Pool = endpoint.Addresses.Aggregate(Pool, (pool, address) => pool.Release(address)) };
 
     /// <summary>Returns the subnet of an address that the pool contains.</summary>
     internal Subnet SubnetOf(IPAddress address) => Network.Subnets.First(subnet => subnet.Prefix.Contains(address));
@@ -55,10 +61,19 @@ internal sealed class HostState
     /// <summary>The running containers whose rules for virtual addresses could not be written, each with the error.</summary>
     internal ImmutableArray<(string Subject, string Message)> ContainerFaults { get; set; } = [];
 
-    /// <summary>The host's other links, as the rules know them.</summary>
-    internal ForeignLinks Foreign { get; set; } = ForeignLinks.Routed;
+    internal RoutingSettings Routing { get; init; } = new();
 
-    internal IReadOnlyList<RuledNetwork> RuledNetworks => [.. Bridged.Select(network => network.Rules)];
+    /// <summary>Other machines can reach the host only over IPv6.</summary>
+    internal bool LacksIpv4 { get; set; }
+
+    /// <summary>See <see cref="RoutingSettings.RelaysIpv6"/>.</summary>
+    internal bool RelaysIpv6 => Routing.RelaysIpv6 || LacksIpv4;
+
+    /// <summary>Whether the host has to forward IPv6 packets: for its own networks, or to the backends of published ports.</summary>
+    internal bool UsesIpv6 => Bridged.Any(network => network.Network.Has(AddressFamily.InterNetworkV6))
+        || Services.Ports.Any(port => port.Backends.Any(backend => backend.Address.AddressFamily == AddressFamily.InterNetworkV6));
+
+    internal IReadOnlyList<RuledNetwork> RuledNetworks => [.. Bridged.Select(RulesOf)];
 
     /// <summary>The bridges whose names the user has chosen.</summary>
     internal ImmutableArray<string> NamedBridges =>
@@ -80,7 +95,7 @@ internal sealed class HostState
     [
         .. from endpoint in endpoints
            from subnet in Networks.GetValueOrDefault(endpoint.NetworkId)?.Network is { IsOfPlugin: false } network ? network.Subnets : []
-           where !subnet.Prefix.Contains(endpoint.Address!)
+           where endpoint.AddressOf(subnet.Family) is { } own && !subnet.Prefix.Contains(own)
            select new LinkRange(endpoint.InterfaceName, subnet.Prefix),
         .. from endpoint in endpoints
            from route in endpoint.Routes
@@ -88,22 +103,31 @@ internal sealed class HostState
            select new LinkRange(endpoint.InterfaceName, route.Destination),
     ];
 
-    internal ForwardedPorts WantedPorts() => PortForwardingPlan.Desired(
-        from file in Sandboxes.Values
-        let address = PublishedAddress(file)
-        where address is not null
-        from port in file.Sandbox.Ports
-        select (address, port),
-        HealthyServices.Ports);
+    /// <summary>The ports that the kernel forwards in one family.</summary>
+    internal ForwardedPorts WantedPorts(AddressFamily family = AddressFamily.InterNetwork) =>
+        PortForwardingPlan.Desired(ContainerPorts().SelectMany(published => published.Forwarded), HealthyServices.Ports, family);
+
+    /// <summary>The ports that are open at the containers' own addresses of one family.</summary>
+    internal ImmutableArray<DirectPort> WantedDirectPorts(AddressFamily family) =>
+        [.. ContainerPorts().SelectMany(published => published.Direct).Where(port => port.Address.AddressFamily == family).Distinct()];
+
+    /// <summary>The ports that the shim relays, because the kernel cannot forward them.</summary>
+    internal ImmutableArray<RelayedPort> WantedRelays() => PortRelayPlan.Build(ContainerPorts(), HealthyServices.Ports, RelaysIpv6);
 
     /// <summary>
-    /// The endpoint that has the default route; null if all networks are internal, or their plugins have named no gateway.
+    /// The endpoint that has the family's default route; null if all networks with the family are internal, or their plugins have named no
+    /// gateway.
     /// </summary>
-    internal EndpointInfo? DefaultRouteEndpoint(IEnumerable<EndpointRequest> requests, IEnumerable<EndpointInfo> endpoints) =>
+    internal EndpointInfo? DefaultRouteEndpoint(
+        IEnumerable<EndpointRequest> requests, IEnumerable<EndpointInfo> endpoints, AddressFamily family = AddressFamily.InterNetwork) =>
         DefaultRoutePlan.Choose(
         requests.Zip(
             endpoints, (wanted, endpoint) => (endpoint, wanted,
-                endpoint.Gateway is null ? null : Networks.GetValueOrDefault(endpoint.NetworkId)?.Network)));
+                endpoint.GatewayOf(family) is null ? null : Networks.GetValueOrDefault(endpoint.NetworkId)?.Network)));
+
+    /// <summary>A container's default gateways, at most one of each family.</summary>
+    internal ImmutableArray<IPAddress> Gateways(ImmutableArray<EndpointRequest> requests, ImmutableArray<EndpointInfo> endpoints) =>
+        [.. IpFamilies.Both.Select(family => DefaultRouteEndpoint(requests, endpoints, family)?.GatewayOf(family)).OfType<IPAddress>()];
 
     /// <summary>
     /// Whether a plugin leaves it to orch to give the container a default gateway, and none of its other networks has one.
@@ -148,6 +172,9 @@ internal sealed class HostState
                 $"network {network.Name}: the record of what its plugins hold for it is lost: remove the network and create it again");
     }
 
+    internal bool HasOnlyIpv6(string sandboxId) =>
+        Sandboxes.GetValueOrDefault(sandboxId)?.Sandbox.Endpoints is [_, ..] endpoints && endpoints.All(one => one.Address is null);
+
     internal void RemoveNetwork(string id)
     {
         Networks.Remove(id);
@@ -176,7 +203,37 @@ internal sealed class HostState
     /// <summary>Whether the same port on both addresses conflicts; null means every address.</summary>
     internal static bool Overlaps(IPAddress? a, IPAddress? b) => a is null || b is null || a.Equals(b);
 
-    // The address that has the default route, so that replies come back through this host. Null: the container has no network any more.
-    private IPAddress? PublishedAddress(SandboxFile file)
-        => (DefaultRouteEndpoint(file.Request.Endpoints, file.Sandbox.Endpoints) ?? file.Sandbox.Endpoints.FirstOrDefault())?.Address;
+    private RuledNetwork RulesOf(NetworkState network) => network.Network.IsOfCluster ? network.Rules : network.Rules with
+    {
+        Settings = Routing.OpensIpv6 ? network.Network.Bridge with { Ipv6Mode = GatewayMode.NatUnprotected } : network.Network.Bridge,
+        KeepsIpv6Sources = Routing.OpensIpv6,
+        AllowsDirectRouting = Routing.AllowsDirectRouting,
+    };
+
+    /// <summary>Ports lead to the addresses that have the default routes, so that replies come back through this host.</summary>
+    private IEnumerable<PublishedContainerPort> ContainerPorts()
+    {
+        foreach (var file in Sandboxes.Values.Where(file => !file.Sandbox.Ports.IsEmpty))
+        {
+            var (request, sandbox) = (file.Request, file.Sandbox);
+            ImmutableArray<PortDestination> routed =
+            [
+                .. from family in IpFamilies.Both
+                   let endpoint = DefaultRouteEndpoint(request.Endpoints, sandbox.Endpoints, family)
+                   where endpoint?.AddressOf(family) is not null
+                   select Destination(Networks[endpoint!.NetworkId].Network.Bridge, endpoint.AddressOf(family)!),
+            ];
+            ImmutableArray<PortDestination> destinations = routed.IsEmpty
+                ? [.. sandbox.Endpoints.Take(1).SelectMany(endpoint => endpoint.Addresses, (_, address) => new PortDestination(address))]
+                : routed;
+            foreach (var port in sandbox.Ports)
+                yield return new(port, destinations, IsInternal: routed.IsEmpty);
+        }
+    }
+
+    private PortDestination Destination(BridgeSettings settings, IPAddress address)
+    {
+        var isRouted = settings.ModeOf(address.AddressFamily) == GatewayMode.Routed;
+        return new(address, IsDirect: isRouted || settings.TrustedLinks is not null || Routing.AllowsDirectRouting, isRouted);
+    }
 }

@@ -11,6 +11,9 @@ internal static partial class NetworkLog
     [LoggerMessage(2, LogLevel.Warning, "The shim could not reserve or release published ports: {Reason}")]
     internal static partial void PortsNotHeld(this ILogger log, string reason);
 
+    [LoggerMessage(60, LogLevel.Warning, "The shim does not relay published ports to backends of another family: {Reason}")]
+    internal static partial void PortsNotRelayed(this ILogger log, string reason);
+
     [LoggerMessage(3, LogLevel.Warning, "Could not publish a port of service table {Version}: {Reason}")]
     internal static partial void PortNotPublished(this ILogger log, ulong version, string reason);
 

@@ -41,6 +41,8 @@ internal sealed record NetworkOptions
     /// <summary>The ranges from which networks without a subnet get one; empty: Docker's default ranges.</summary>
     public IReadOnlyList<SubnetRange> Pools { get; init; } = [];
 
+    public RoutingSettings Routing { get; init; } = new();
+
     /// <summary>The host's address for the ports of services that name none; null: every address.</summary>
     public IPAddress? HostAddress { get; init; }
 

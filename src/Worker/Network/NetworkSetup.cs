@@ -1,5 +1,7 @@
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
+using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Bridge;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Network.Ports;
@@ -13,6 +15,9 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
     /// <summary>The ranges for networks without a subnet; empty: Docker's.</summary>
     internal IReadOnlyList<SubnetRange> Pools { get; init; } = [];
 
+    /// <summary>A text that differs between hosts, from which the host's unique local IPv6 range follows.</summary>
+    private string HostId => $"{kernel.Names.InstanceId}/{Environment.MachineName}/{KernelFile.ReadOrNull("/etc/machine-id")}";
+
     internal RangesInUse Ranges { get; } = new(state, kernel);
 
     internal HostNetwork Ensure(HostNetwork network)
@@ -22,7 +27,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
             if (existing.IsWidenedBy(network))
                 return Widen(existing, network);
             var same = existing.Network with { Subnets = network.Subnets, Mtu = network.Mtu } == network
-                && (network.Subnets.IsEmpty || network.Subnets.SequenceEqual(existing.Network.Subnets));
+                && network.Subnets.SequenceEqual(existing.Network.Subnets.Where(subnet => !network.Lacks(subnet.Family)));
             if (!same && state.Sandboxes.Values.Any(file => file.Uses(network.Id)))
                 throw new NetworkException($"network {network.Name} is in use with subnet {existing.Ranges} and cannot be changed now");
             var collision = same && network.Subnets.IsEmpty ? Collision(existing) : null;
@@ -48,16 +53,24 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         var bridge = BridgeOf(network);
         if (!network.IsOfPlugin && state.Networks.Values.FirstOrDefault(other => other.Bridge == bridge) is { } user)
             throw new NetworkException($"network {network.Name}: the bridge {bridge} belongs to network {user.Network.Name}: choose another name with {BridgeOptions.Name}");
+        var hasIpv6 = network.WantsIpv6 || network.Has(AddressFamily.InterNetworkV6);
+        if (hasIpv6 && Ipv6Bridge.Refuse(network, MtuOf(network)) is { } refusal)
+            throw new NetworkException(refusal);
         // A plugin may well connect containers to a network that the host is on, if the user names its subnet.
-        var taken = network.IsOfPlugin && !network.Subnets.IsEmpty ? Ranges.OfOthers(network.Id) : Ranges.BesideNetwork(network.Id, bridge);
+        var taken = network.IsOfPlugin && !network.Subnets.IsEmpty
+            ? Ranges.OfOthers(network.Id)
+            : Ranges.BesideNetwork(network.Id, bridge, hasIpv6);
         Demand(network, taken);
-        if (network.Subnets.IsEmpty)
-        {
-            var chosen = (network.Bridge.Name is null ? null : kernel.Bridges.SubnetOf(bridge)) ?? SubnetPlan.Choose(taken, Pools) ?? throw new NetworkException($"network {network.Name}: every default subnet overlaps another network or a route of this host; choose a subnet with --subnet");
-            network = network with { Subnets = [chosen] };
-        }
+        var chosen = IpFamilies.Both.Where(network.Lacks).Select(family => Free(family) ?? throw new NetworkException(
+            $"network {network.Name}: every default subnet overlaps another network or a route of this host; "
+            + "choose a subnet with --subnet")).ToList();
+        return chosen.Count == 0
+            ? network
+            : network with { Subnets = [.. network.Subnets.Concat(chosen).OrderBy(subnet => subnet.Family)] };
 
-        return network;
+        Subnet? Free(AddressFamily family) => family == AddressFamily.InterNetworkV6
+            ? SubnetPlan.ChooseIpv6(taken, Pools, HostId)
+            : (network.Bridge.Name is null ? null : kernel.Bridges.SubnetOf(bridge)) ?? SubnetPlan.Choose(taken, Pools);
     }
 
     private static void Demand(HostNetwork network, IReadOnlyList<TakenRange> taken)
@@ -81,7 +94,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
             return;
         }
 
-        ports.Change(RuleSet.ReplaceNetworks(kernel.Names, state.RuledNetworks));
+        ports.FollowNetworks();
         kernel.Tunnels.Follow(state.Bridges);
         kernel.Bridges.DeleteBridge(existing.Bridge);
         if (existing.Network.Bridge.Name is not null)
@@ -141,7 +154,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         else
         {
             ports.EnableForwarding();
-            ports.Change(RuleSet.ReplaceNetworks(kernel.Names, state.RuledNetworks));
+            ports.FollowNetworks();
         }
 
         kernel.Bridges.AdmitThroughForeignRules(state.NamedBridges, log);
@@ -153,7 +166,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         var pool = new LocalAddressPool(network.Subnets.AsSpan());
         foreach (var endpoint in state.Sandboxes.Values.SelectMany(sandbox => sandbox.Sandbox.Endpoints)
             .Where(endpoint => endpoint.NetworkId == network.Id))
-            pool = pool.Reserve(endpoint.Address!);
+            pool = endpoint.Addresses.Aggregate(pool, (left, address) => left.Reserve(address));
         if (network.IsOfPlugin)
         {
             state.Networks[network.Id] = Plugged(network, pool);
@@ -178,10 +191,10 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
     private HostNetwork Widen(NetworkState existing, HostNetwork wider)
     {
         var more = wider.Subnets[existing.Network.Subnets.Length..];
-        Demand(wider with { Subnets = more }, Ranges.BesideNetwork(wider.Id, existing.Bridge));
+        Demand(wider with { Subnets = more }, Ranges.BesideNetwork(wider.Id, existing.Bridge, wider.Has(AddressFamily.InterNetworkV6)));
         kernel.Bridges.EnsureBridge(existing.Bridge, wider, existing.Mtu);
         state.Networks[wider.Id] = existing with { Network = wider, Pool = existing.Pool.Widen(more) };
-        ports.Change(RuleSet.ReplaceNetworks(kernel.Names, state.RuledNetworks));
+        ports.FollowNetworks();
         foreach (var file in state.Sandboxes.Values.Where(file => file.Uses(wider.Id)))
             AddLinkRoutes(file, wider.Name);
 

@@ -57,13 +57,16 @@ public sealed record EndpointRequest
     /// <summary>The same for IPv6.</summary>
     public IPAddress? Address6 { get; init; }
 
+    /// <summary>The container's sysctls switch IPv6 off, so it gets no IPv6 address.</summary>
+    public bool SkipsIpv6 { get; init; }
+
     /// <summary>Names, besides those in the service table, by which other containers on the network find this endpoint.</summary>
     public ImmutableArray<string> Aliases { get => field.IsDefault ? [] : field; init; } = [];
 
     /// <summary>Names that only this container can look up.</summary>
     public ImmutableArray<LinkName> Links { get => field.IsDefault ? [] : field; init; } = [];
 
-    /// <summary>Further IPv4 addresses of the interface, in 169.254.0.0/16.</summary>
+    /// <summary>Further addresses of the interface, in 169.254.0.0/16 or fe80::/10.</summary>
     public ImmutableArray<IPAddress> LinkLocal { get => field.IsDefault ? [] : field; init; } = [];
 
     /// <summary>The endpoint only gives the container a default gateway. The user has not asked for it and does not see it.</summary>
@@ -99,6 +102,9 @@ public sealed record PortRequest(PortProtocol Protocol, IPAddress? HostIp, int H
     /// <summary>The port that the host chose the last time. If it is free, the host chooses it again.</summary>
     public int Former { get; init; }
 
+    /// <summary>See <see cref="BoundPort.Wildcard"/>.</summary>
+    public IPAddress? Wildcard { get; init; }
+
     /// <summary>Whether the host chooses a port from a range.</summary>
     internal bool IsRange => LastHostPort > HostPort;
 }
@@ -123,7 +129,11 @@ public enum ClientActivity
 }
 
 /// <summary>A published host port with the number that the host has chosen.</summary>
-public sealed record BoundPort(PortProtocol Protocol, IPAddress? HostIp, int HostPort, int ContainerPort);
+public sealed record BoundPort(PortProtocol Protocol, IPAddress? HostIp, int HostPort, int ContainerPort)
+{
+    /// <summary><c>0.0.0.0</c> or <c>::</c>: every address, but of that family alone. Null: the port is not limited to a family.</summary>
+    public IPAddress? Wildcard { get; init; }
+}
 
 /// <summary>A container's interface.</summary>
 public sealed record EndpointInfo
@@ -158,6 +168,8 @@ public sealed record EndpointInfo
 
     /// <summary>One or two addresses, IPv4 first.</summary>
     internal ImmutableArray<IPAddress> Addresses => [.. new[] { Address, Address6 }.OfType<IPAddress>()];
+
+    internal ImmutableArray<IPAddress> Gateways => [.. new[] { Gateway, Gateway6 }.OfType<IPAddress>()];
 
     internal IPAddress? AddressOf(AddressFamily family) => family == AddressFamily.InterNetworkV6 ? Address6 : Address;
 

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text.Json;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Wire;
@@ -23,7 +25,7 @@ internal sealed class DnsShimClient(IShimCaller shim)
 
     internal Task SetTableAsync(DnsTable table, CancellationToken stop)
         => shim.CallAsync(
-            DnsOperations.ServiceName, "table", JsonSerializer.SerializeToUtf8Bytes(table, NetworkWireJson.Default.DnsTable), stop);
+            DnsOperations.ServiceName, "table", JsonSerializer.SerializeToUtf8Bytes(Split(table), NetworkWireJson.Default.DnsTable), stop);
 
     internal Task ForgetAsync(string sandboxId, CancellationToken stop)
         => shim.CallAsync(DnsOperations.ServiceName, "forget",
@@ -31,5 +33,15 @@ internal sealed class DnsShimClient(IShimCaller shim)
 
     internal Task SyncAsync(DnsSync sync, CancellationToken stop)
         => shim.CallAsync(
-            DnsOperations.ServiceName, "sync", JsonSerializer.SerializeToUtf8Bytes(sync, NetworkWireJson.Default.DnsSync), stop);
+            DnsOperations.ServiceName, "sync",
+            JsonSerializer.SerializeToUtf8Bytes(sync with { Table = Split(sync.Table) }, NetworkWireJson.Default.DnsSync), stop);
+
+    /// <summary>Moves the IPv6 addresses to <see cref="DnsName.Addresses6"/>.</summary>
+    internal static DnsTable Split(DnsTable table) => new([.. table.Networks.Select(network =>
+        network.Names.Any(name => name.Addresses.Any(IsIpv6)) ? network with { Names = [.. network.Names.Select(Split)] } : network)]);
+
+    private static DnsName Split(DnsName name) =>
+        new(name.Name, name.Addresses.RemoveAll(IsIpv6)) { Addresses6 = [.. name.Addresses.Where(IsIpv6)] };
+
+    private static bool IsIpv6(IPAddress address) => address.AddressFamily == AddressFamily.InterNetworkV6;
 }

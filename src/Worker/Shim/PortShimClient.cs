@@ -20,6 +20,10 @@ internal sealed class PortShimClient(IShimCaller shim)
         => shim.CallAsync(PortOperations.ServiceName, "release",
             JsonSerializer.SerializeToUtf8Bytes(new PortRelease(owner, ports), NetworkWireJson.Default.PortRelease), stop);
 
+    internal Task RelayAsync(RelayedPorts relays, CancellationToken stop)
+        => shim.CallAsync(
+            PortOperations.ServiceName, "relay", JsonSerializer.SerializeToUtf8Bytes(relays, NetworkWireJson.Default.RelayedPorts), stop);
+
     internal Task SyncAsync(PortSync sync, CancellationToken stop)
         => shim.CallAsync(
             PortOperations.ServiceName, "sync", JsonSerializer.SerializeToUtf8Bytes(sync, NetworkWireJson.Default.PortSync), stop);

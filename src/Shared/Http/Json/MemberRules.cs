@@ -46,7 +46,7 @@ internal sealed class MemberRules
         [typeof(DeviceRequest)] = "* DeviceIDs=null Capabilities=null Options=null",
         [typeof(LogConfig)] = "*",
         [typeof(PortBinding)] = "*",
-        [typeof(EndpointSettings)] = """* Aliases=null DNSNames=null Links=null DriverOpts=null IPv6Gateway="" GlobalIPv6Address="" GlobalIPv6PrefixLen=0""",
+        [typeof(EndpointSettings)] = "* Aliases=null DNSNames=null Links=null DriverOpts=null",
         [typeof(EndpointIpamConfig)] = "-IPv6Address -LinkLocalIPs",
         [typeof(Mount)] = "-ImageOptions -ClusterOptions",
         [typeof(ContainerCreateReply)] = "*",
@@ -65,7 +65,6 @@ internal sealed class MemberRules
         [typeof(ContainerNetworkSettings)] =
             """
             * Bridge="" HairpinMode=false LinkLocalIPv6Address="" LinkLocalIPv6PrefixLen=0 SecondaryIPAddresses=null SecondaryIPv6Addresses=null
-            IPv6Gateway="" GlobalIPv6Address="" GlobalIPv6PrefixLen=0
             """,
         [typeof(ContainerStats)] = "storage_stats={}",
         [typeof(BlkioUsage)] =

@@ -181,6 +181,9 @@ public sealed record EndpointSettings
     public string Gateway { get => field ?? ""; init; } = "";
     [JsonPropertyName("IPAddress")] public string IpAddress { get => field ?? ""; init; } = "";
     [JsonPropertyName("IPPrefixLen")] public int IpPrefixLen { get; init; }
+    [JsonPropertyName("IPv6Gateway")] public string Ipv6Gateway { get => field ?? ""; init; } = "";
+    [JsonPropertyName("GlobalIPv6Address")] public string GlobalIpv6Address { get => field ?? ""; init; } = "";
+    [JsonPropertyName("GlobalIPv6PrefixLen")] public int GlobalIpv6PrefixLen { get; init; }
     public string MacAddress { get => field ?? ""; init; } = "";
     [JsonPropertyName("DNSNames")] public IReadOnlyList<string> DnsNames { get; init => field = value ?? []; } = [];
 

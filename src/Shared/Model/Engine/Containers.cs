@@ -145,6 +145,9 @@ public sealed record ContainerNetworkSettings
     /// </summary>
     [JsonPropertyName("IPAddress")] public string IpAddress { get => field ?? ""; init; } = "";
     [JsonPropertyName("IPPrefixLen")] public int IpPrefixLen { get; init; }
+    [JsonPropertyName("IPv6Gateway")] public string Ipv6Gateway { get => field ?? ""; init; } = "";
+    [JsonPropertyName("GlobalIPv6Address")] public string GlobalIpv6Address { get => field ?? ""; init; } = "";
+    [JsonPropertyName("GlobalIPv6PrefixLen")] public int GlobalIpv6PrefixLen { get; init; }
     public string Gateway { get => field ?? ""; init; } = "";
     public string MacAddress { get => field ?? ""; init; } = "";
     public IReadOnlyDictionary<string, EndpointSettings> Networks { get; init => field = value ?? NoNetworks; } = NoNetworks;

@@ -27,7 +27,8 @@ internal static class ConnectionPlan
         else
             return (With(container, Others(container, network, networks).Append(new(found.Name, settings))),
                 ContainerNetworkPlan.Endpoint(
-                    found, settings, ContainerNetworkPlan.NamesOf(container.Name, container.Id, container.Config.Hostname), problems));
+                    found, settings, ContainerNetworkPlan.NamesOf(container.Name, container.Id, container.Config.Hostname), problems)
+                    with { SkipsIpv6 = ContainerNetworkPlan.DisablesIpv6(container.HostConfig) });
         return null;
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
+using System.Net.Sockets;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -127,18 +128,12 @@ internal sealed record ContainerNetworkPlan
                 new Problem("NetworkingConfig", "links on the default network are set when the container is created, in HostConfig.Links"));
         foreach (var option in network.IsOfPlugin ? [] : settings?.DriverOpts.Keys ?? [])
             problems.Add(new Problem("NetworkingConfig", $"driver option '{option}' is not supported for an endpoint: leave it out"));
-        if (!string.IsNullOrEmpty(settings?.IpamConfig?.Ipv6Address))
-            problems.Add(
-                new Problem(
-                    "NetworkingConfig", $"IPv6 address {settings.IpamConfig.Ipv6Address}: network {network.Name} has no IPv6 subnet"));
         problems.AddRange(ResolverValidation.Check("NetworkingConfig.Aliases", settings?.Aliases ?? []));
-        var address = Address(settings, problems);
-        if (address is not null && !network.Subnets.IsEmpty && !network.Subnets.Any(subnet => subnet.Prefix.Contains(address)))
-            problems.Add(new Problem("NetworkingConfig", $"address {address} is not in {string.Join(" or ", network.Subnets.Select(subnet => subnet.Prefix))}, the subnet of network {network.Name}"));
         return new EndpointRequest
         {
             NetworkId = network.Id,
-            Address = address,
+            Address = Address(settings?.IpamConfig?.Ipv4Address, AddressFamily.InterNetwork, network, problems),
+            Address6 = Address(settings?.IpamConfig?.Ipv6Address, AddressFamily.InterNetworkV6, network, problems),
             Mac = Mac(settings, problems),
             Links = Links(settings, problems),
             LinkLocal = LinkLocal(settings, problems),
@@ -151,12 +146,18 @@ internal sealed record ContainerNetworkPlan
         };
     }
 
+    internal static bool DisablesIpv6(HostConfig host) => host.Sysctls.GetValueOrDefault("net.ipv6.conf.all.disable_ipv6") == "1";
+
     private static ContainerNetworkPlan Joined(
         ImmutableArray<EndpointRequest> endpoints, HostConfig host, IReadOnlyList<HostNetwork> networks, List<Problem> problems)
     {
         var first = DefaultRoutePlan.Choose(endpoints.Select(e => (e, e, networks.FirstOrDefault(n => n.Id == e.NetworkId))));
         var address = networks.FirstOrDefault(n => n.Id == first?.NetworkId)?.Bridge.HostAddress;
-        return new ContainerNetworkPlan { Endpoints = endpoints, Ports = Published(host.PortBindings, address, problems) };
+        return new ContainerNetworkPlan
+        {
+            Endpoints = [.. endpoints.Select(endpoint => endpoint with { SkipsIpv6 = DisablesIpv6(host) })],
+            Ports = Published(host.PortBindings, address, problems),
+        };
     }
 
     private static ImmutableArray<EndpointRequest> Requested(
@@ -186,15 +187,20 @@ internal sealed record ContainerNetworkPlan
 
     internal static Problem NotFound(string reference) => new("NetworkingConfig", $"network {reference} not found");
 
-    private static IPAddress? Address(EndpointSettings? settings, List<Problem> problems)
+    private static IPAddress? Address(string? text, AddressFamily family, HostNetwork network, List<Problem> problems)
     {
-        var text = settings?.IpamConfig?.Ipv4Address;
         if (string.IsNullOrEmpty(text))
             return null;
-        if (AddressText.TryRead(text, out var address))
-            return address;
-        problems.Add(new Problem("NetworkingConfig", $"invalid IPv4 address: {text}"));
-        return null;
+        var name = family == AddressFamily.InterNetworkV6 ? "IPv6" : "IPv4";
+        var address = InetAddress.Parse(text)?.ToIPAddress();
+        var subnets = network.SubnetsOf(family).Select(subnet => subnet.Prefix).ToList();
+        var problem = address is null || address.AddressFamily != family ? $"invalid {name} address: {text}"
+            : network.Subnets.IsEmpty || subnets.Exists(subnet => subnet.Contains(address)) ? null
+            : subnets.Count == 0 ? $"{name} address {address}: network {network.Name} has no {name} subnet"
+            : $"address {address} is not in {string.Join(" or ", subnets)}, the subnet of network {network.Name}";
+        if (problem is not null)
+            problems.Add(new Problem("NetworkingConfig", problem));
+        return address;
     }
 
     private static ImmutableArray<LinkName> Links(EndpointSettings? settings, List<Problem> problems)
@@ -216,10 +222,11 @@ internal sealed record ContainerNetworkPlan
         var addresses = ImmutableArray.CreateBuilder<IPAddress>();
         foreach (var text in settings?.IpamConfig?.LinkLocalIps ?? [])
         {
-            if (AddressText.TryRead(text, out var address) && LinkLocalRange.Contains(address))
+            if (InetAddress.Parse(text)?.ToIPAddress() is { } address && (address.IsIPv6LinkLocal || LinkLocalRange.Contains(address)))
                 addresses.Add(address);
             else
-                problems.Add(new Problem("NetworkingConfig", $"invalid link-local address: '{text}': it must be in {LinkLocalRange}"));
+                problems.Add(
+                    new Problem("NetworkingConfig", $"invalid link-local address: '{text}': it must be in {LinkLocalRange} or fe80::/10"));
         }
 
         return addresses.ToImmutable();
@@ -256,16 +263,20 @@ internal sealed record ContainerNetworkPlan
                 continue;
             }
 
+            var transport = protocol == "tcp" ? PortProtocol.Tcp : PortProtocol.Udp;
             foreach (var binding in hosts is { Count: > 0 } ? hosts : [new PortBinding()])
             {
-                var address = string.IsNullOrEmpty(binding.HostIp) ? usual : null;
-                if (!string.IsNullOrEmpty(binding.HostIp) && binding.HostIp is not ("0.0.0.0" or "::")
-                    && !AddressText.TryRead(binding.HostIp, out address))
+                var given = InetAddress.Parse(binding.HostIp);
+                var address = given is { } named ? named.ToIPAddress() : usual;
+                var wildcard = address is not null && InetAddress.From(address).IsAny ? address : null;
+                if (given is null && !string.IsNullOrEmpty(binding.HostIp))
                     problems.Add(new Problem("HostConfig.PortBindings", $"invalid IP address: {binding.HostIp}"));
+                else if (address is { IsIPv6LinkLocal: true } or { IsIPv6Multicast: true })
+                    problems.Add(new Problem("HostConfig.PortBindings", $"{address} is link-local or multicast: no port can be on it"));
                 else if (!TryRange(binding.HostPort, out var outside, out var last))
                     problems.Add(new Problem("HostConfig.PortBindings", $"invalid port specification: \"{binding.HostPort}\""));
                 else
-                    ports.Add(new PortRequest(protocol == "tcp" ? PortProtocol.Tcp : PortProtocol.Udp, address, outside, inside, last));
+                    ports.Add(new PortRequest(transport, wildcard is null ? address : null, outside, inside, last) { Wildcard = wildcard });
             }
         }
 

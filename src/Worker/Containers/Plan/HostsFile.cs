@@ -8,30 +8,39 @@ namespace Orchestrator.Worker.Containers.Plan;
 /// <summary>The text of a container's <c>/etc/hosts</c>.</summary>
 internal static class HostsFile
 {
+    private const string Ipv6Lines = "::1\tlocalhost ip6-localhost ip6-loopback\nfe00::\tip6-localnet\nff00::\tip6-mcastprefix\n"
+        + "ff02::1\tip6-allnodes\nff02::2\tip6-allrouters\n";
+
     internal static string Build(
-        string hostname, string? domainname, IReadOnlyList<IPAddress> addresses, IPAddress? gateway, IReadOnlyList<string> extraHosts)
+        string hostname, string? domainname, IReadOnlyList<IPAddress> addresses, IReadOnlyList<IPAddress> gateways,
+        IReadOnlyList<string> extraHosts)
     {
-        var text = new StringBuilder(
-            "127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\nfe00::\tip6-localnet\nff00::\tip6-mcastprefix\n" +
-            "ff02::1\tip6-allnodes\nff02::2\tip6-allrouters\n");
-        text.Append(Extra(extraHosts, gateway));
+        var text = new StringBuilder("127.0.0.1\tlocalhost\n" + Ipv6Lines);
+        text.Append(Extra(extraHosts, gateways));
         foreach (var address in addresses)
             text.Append(Own(address.ToString(), hostname, domainname));
         return text.ToString();
     }
 
+    /// <summary>For a container that has switched IPv6 off: otherwise its programs would try <c>::1</c> for <c>localhost</c>.</summary>
+    internal static string WithoutIpv6(string text) => text.Replace(Ipv6Lines, "", StringComparison.Ordinal);
+
     /// <summary>The text for a container on the host's network: the host's own file and the added lines.</summary>
     internal static string BuildForHostNetwork(string text, IReadOnlyList<string> extraHosts) =>
         extraHosts.Count == 0 || text.Length == 0 || text.EndsWith('\n')
-            ? text + Extra(extraHosts, gateway: null)
-            : text + "\n" + Extra(extraHosts, gateway: null);
+            ? text + Extra(extraHosts, gateways: [])
+            : text + "\n" + Extra(extraHosts, gateways: []);
 
     /// <summary>Replaces <c>host-gateway</c> by an address.</summary>
     internal static IReadOnlyList<string> WithGateway(IReadOnlyList<string> extraHosts, string address) =>
         [.. extraHosts.Select(extra => Split(extra) is (var name, ContainerSpec.HostGateway) ? $"{name}:{address}" : extra)];
 
-    private static string Extra(IReadOnlyList<string> extraHosts, IPAddress? gateway) => string.Concat(extraHosts.Select(Split).Select(
-        extra => $"{(extra.Address == ContainerSpec.HostGateway ? gateway?.ToString() ?? "127.0.0.1" : extra.Address)}\t{extra.Name}\n"));
+    private static string Extra(IReadOnlyList<string> extraHosts, IReadOnlyList<IPAddress> gateways) => string.Concat(
+        from extra in extraHosts.Select(Split)
+        from address in extra.Address == ContainerSpec.HostGateway
+            ? gateways.DefaultIfEmpty(IPAddress.Loopback).Select(gateway => gateway.ToString())
+            : [extra.Address]
+        select $"{address}\t{extra.Name}\n");
 
     /// <summary>Replaces a running container's own addresses in the text. Lines that the container wrote are kept.</summary>
     internal static string Change(string text, string hostname, string? domainname, IReadOnlyList<string> gone, IReadOnlyList<string> come)

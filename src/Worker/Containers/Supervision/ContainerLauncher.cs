@@ -149,11 +149,11 @@ internal sealed class ContainerLauncher(
             return;
         }
 
-        var gateway = sandbox is { Endpoints: [var first, ..] } ? first.Gateway : null;
+        var gateways = sandbox is { Endpoints: [var first, ..] } ? first.Gateways : [];
+        var hosts = HostsFile.Build(
+            hostname, container.Config.Domainname, [.. sandbox.Endpoints.SelectMany(e => e.Addresses)], gateways, host.ExtraHosts);
         File.WriteAllText(directory.File("hosts"), HostsFile.Link(
-            HostsFile.Build(
-                hostname, container.Config.Domainname, [.. sandbox.Endpoints.SelectMany(e => e.Addresses)], gateway, host.ExtraHosts),
-            LinkPlan.Running(container, find)));
+            ContainerNetworkPlan.DisablesIpv6(host) ? HostsFile.WithoutIpv6(hosts) : hosts, LinkPlan.Running(container, find)));
         File.WriteAllText(directory.File("resolv.conf"), sandbox.ResolvConf);
     }
 

@@ -66,7 +66,10 @@ internal sealed class RunResources(
                 await ContainerNetworks.DescribeAsync(services.Networks, sandbox),
                 [.. (sandbox?.Ports.AddRange(sandbox.PluginPorts) ?? [])
                     .Select(p => new StoredPort(
-                        p.Protocol == PortProtocol.Udp ? "udp" : "tcp", p.HostIp?.ToString(), p.HostPort, p.ContainerPort))]));
+                        p.Protocol == PortProtocol.Udp ? "udp" : "tcp", p.HostIp?.ToString(), p.HostPort, p.ContainerPort)
+                    {
+                        Wildcard = p.Wildcard?.ToString(),
+                    })]));
         }
         catch (Exception e) when (!LoopWork.EndsProcess(e))
         {

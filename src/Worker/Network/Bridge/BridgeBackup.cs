@@ -21,7 +21,8 @@ internal sealed class BridgeBackup(string folder, BridgeKernel kernel, LinkNames
     {
         if (network.Bridge.Name is not { } name || FindForeign(name) is not { } link || File.Exists(FileOf(link)))
             return;
-        var present = kernel.Addresses().Where(address => address.Link == link.Index).Select(address => address.Address).ToHashSet();
+        var present = kernel.Addresses(withIpv6: true).Where(address => address.Link == link.Index)
+            .Select(address => address.Address).ToHashSet();
         Save(FileOf(link),
         [
             .. BridgeSysctls.Select(sysctl => $"{sysctl} {NetSysctl.Read(NetSysctl.OfLink(name, sysctl))}"),
@@ -59,7 +60,8 @@ internal sealed class BridgeBackup(string folder, BridgeKernel kernel, LinkNames
 
     private void DeleteAddress(LinkInfo link, IPAddress gateway)
     {
-        if (kernel.Addresses().FirstOrDefault(address => address.Link == link.Index && address.Address.Equals(gateway)) is not { } added)
+        var all = kernel.Addresses(withIpv6: true);
+        if (all.FirstOrDefault(address => address.Link == link.Index && address.Address.Equals(gateway)) is not { } added)
             return;
         var batch = new NetlinkBatch();
         batch.DeleteAddress(added);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.NetworkInformation;
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
@@ -39,9 +40,23 @@ internal sealed class BridgeKernel(LinkNames names, NetlinkSocket route, Netlink
 
     internal IReadOnlyList<AddressInfo> Addresses() => route.List(AddressMessages.DumpAddresses, RouteParsers.Address);
 
+    internal IReadOnlyList<RouteInfo> Routes(bool withIpv6) => withIpv6 && NetSysctl.HasIpv6
+        ? [.. Routes(), .. route.List(batch => batch.DumpRoutes(AddressFamily.InterNetworkV6), RouteParsers.Route)]
+        : Routes();
+
+    internal IReadOnlyList<AddressInfo> Addresses(bool withIpv6) => withIpv6 && NetSysctl.HasIpv6
+        ? [.. Addresses(), .. route.List(batch => batch.DumpAddresses(AddressFamily.InterNetworkV6), RouteParsers.Address)]
+        : Addresses();
+
     /// <summary>Whether the host has the address; null means every address.</summary>
     internal bool HasAddress(IPAddress? address) =>
-        address is null || IPAddress.IsLoopback(address) || Addresses().Any(own => own.Address.Equals(address));
+        address is null || IPAddress.IsLoopback(address)
+        || Addresses(address.AddressFamily == AddressFamily.InterNetworkV6).Any(own => own.Address.Equals(address));
+
+    /// <summary>Whether other machines can reach the host over IPv6, and not over IPv4.</summary>
+    internal bool LacksIpv4(IReadOnlyList<LinkInfo> links) =>
+        !new HostLinks(links, Addresses(), []).Has(AddressFamily.InterNetwork)
+        && new HostLinks(links, Addresses(withIpv6: true), []).Has(AddressFamily.InterNetworkV6);
 
     /// <summary>The MTU of the link that the default route uses.</summary>
     internal int UplinkMtu() => Uplink()?.Mtu ?? DefaultMtu;
@@ -65,7 +80,14 @@ internal sealed class BridgeKernel(LinkNames names, NetlinkSocket route, Netlink
             throw new NetworkException(
                 $"network {network.Name}: the host's interface {name} is not a bridge: choose another name with {BridgeOptions.Name}");
 
-        var there = Addresses().Where(address => address.Link == link.Index).Select(address => address.Address).ToHashSet();
+        var (isOwn, hasIpv6) = (names.IsOwn(link.Name, link.Alias), network.Has(AddressFamily.InterNetworkV6));
+        if (isOwn)
+            Ipv6Bridge.IgnoreAdvertisements(name);
+        if (hasIpv6)
+            Ipv6Bridge.Enable(name, network, mtu);
+        var there = Addresses(hasIpv6).Where(address => address.Link == link.Index).Select(address => address.Address).ToHashSet();
+        if (isOwn && Ipv6Bridge.NeedsLinkLocal(network) && !there.Contains(Ipv6Bridge.LinkLocal))
+            Change(batch => batch.AddAddress(link.Index, Ipv6Bridge.LinkLocal, Ipv6Bridge.LinkLocalPrefix));
         foreach (var subnet in network.Subnets.Where(subnet => !there.Contains(subnet.Gateway)))
         {
             var address = new NetlinkBatch();
@@ -81,6 +103,9 @@ internal sealed class BridgeKernel(LinkNames names, NetlinkSocket route, Netlink
     /// <summary>Repairs a bridge of this instance, whatever is wrong with it, and returns its interface index.</summary>
     internal int RepairBridge(string name, HostNetwork network, int mtu)
     {
+        var hasIpv6 = network.Has(AddressFamily.InterNetworkV6);
+        if (hasIpv6 && FindLink(name) is { Kind: "bridge", Mtu: < Ipv6Bridge.MinMtu })
+            Change(first => first.SetMtu(name, mtu)); // the link takes no IPv6 address before
         var index = EnsureBridge(name, network, mtu);
         var batch = new NetlinkBatch();
         batch.SetMtu(name, mtu);
@@ -91,7 +116,7 @@ internal sealed class BridgeKernel(LinkNames names, NetlinkSocket route, Netlink
         foreach (var subnet in network.Subnets)
             batch.AddAddress(index, subnet.Gateway, subnet.Prefix.PrefixLength, Broadcast(subnet.Prefix));
         route.Execute(batch, Errno.EEXIST);
-        var routed = Routes().Where(entry => entry.Link == index && entry.Gateway is null).Select(entry => entry.Destination);
+        var routed = Routes(hasIpv6).Where(entry => entry.Link == index && entry.Gateway is null).Select(entry => entry.Destination);
         foreach (var prefix in network.Subnets.Select(subnet => subnet.Prefix).Except(routed))
             Change(more => more.PrependLinkRoute(prefix, index));
         return index;
@@ -183,7 +208,7 @@ internal sealed class BridgeKernel(LinkNames names, NetlinkSocket route, Netlink
     internal uint RulesGeneration() => NftDump.Generation(netfilter);
 
     /// <summary>Whether this instance's rules exist. Loading a firewall again often begins with the removal of all rules.</summary>
-    internal bool HasRules() => NftDump.Chains(netfilter).Any(chain => chain.Table == names.Table);
+    internal bool HasRules(AddressFamily family) => NftDump.Chains(netfilter, family).Any(chain => chain.Table == names.Table);
 
     /// <summary>Lets the bridges' packets pass other programs' firewalls.</summary>
     /// <param name="named">Bridges whose names the user has chosen.</param>
@@ -196,24 +221,25 @@ internal sealed class BridgeKernel(LinkNames names, NetlinkSocket route, Netlink
     /// Deletes the conntrack entries of UDP flows to the ports that lead to a removed backend, or to the host itself from before the port
     /// was published. The rules then decide again.
     /// </summary>
-    internal void FlushUdpFlows(ImmutableArray<LostBackends> ports)
+    internal void FlushUdpFlows(ImmutableArray<LostBackends> ports, AddressFamily family)
     {
         var changed = ports.Where(port => port.Port.Protocol == PortProtocol.Udp)
             .ToDictionary(port => port.Port.Port, port => port.Backends);
         if (changed.Count == 0)
             return;
-        var own = Addresses().Select(address => address.Address).ToHashSet();
+        var own = Addresses(family == AddressFamily.InterNetworkV6).Select(address => address.Address).ToHashSet();
         Conntrack.Flush(netfilter, flow => flow.Protocol == NftExpressions.Udp
-            && changed.TryGetValue(flow.OriginalPort, out var gone) && (gone.Contains(flow.ReplySource) || own.Contains(flow.ReplySource)));
+            && changed.TryGetValue(flow.OriginalPort, out var gone) && (gone.Contains(flow.ReplySource) || own.Contains(flow.ReplySource)),
+            family);
     }
 
     /// <summary>
     /// Deletes the conntrack entries of TCP connections to the ports that a removed backend never replied to, so that the rules decide
     /// again.
     /// </summary>
-    internal void FlushUnreplied(ImmutableDictionary<int, ImmutableHashSet<IPAddress>> ports) => Conntrack.FlushUnreplied(
-        netfilter, flow =>
-            flow.Protocol == NftExpressions.Tcp && ports.TryGetValue(flow.OriginalPort, out var gone) && gone.Contains(flow.ReplySource));
+    internal void FlushUnreplied(ImmutableDictionary<int, ImmutableHashSet<IPAddress>> ports, AddressFamily family) =>
+        Conntrack.FlushUnreplied(netfilter, flow => flow.Protocol == NftExpressions.Tcp
+            && ports.TryGetValue(flow.OriginalPort, out var gone) && gone.Contains(flow.ReplySource), family);
 
     internal void Apply(NetlinkBatch rules) => netfilter.Execute(rules);
 
@@ -227,9 +253,13 @@ internal sealed class BridgeKernel(LinkNames names, NetlinkSocket route, Netlink
         route.Execute(batch, Errno.EAFNOSUPPORT);
     }
 
-    private LinkInfo? Uplink() => Routes().FirstOrDefault(candidate => candidate.Destination.PrefixLength == 0)?.Link is { } uplink
-        ? Links().FirstOrDefault(link => link.Index == uplink)
-        : null;
+    private LinkInfo? Uplink() => UplinkOf(Routes()) ?? UplinkOf(Routes(withIpv6: true));
+
+    /// <summary>Routes that refuse packets name the loopback in IPv6.</summary>
+    private LinkInfo? UplinkOf(IEnumerable<RouteInfo> routes) =>
+        routes.FirstOrDefault(candidate => candidate.Destination.PrefixLength == 0)?.Link is { } uplink
+            ? Links().FirstOrDefault(link => link.Index == uplink && link.Name != "lo")
+            : null;
 
     private static IPNetwork NetworkOf(AddressInfo address)
     {
@@ -239,8 +269,10 @@ internal sealed class BridgeKernel(LinkNames names, NetlinkSocket route, Netlink
         return new IPNetwork(new IPAddress(bytes), address.PrefixLength);
     }
 
-    private static IPAddress Broadcast(IPNetwork network)
+    private static IPAddress? Broadcast(IPNetwork network)
     {
+        if (network.BaseAddress.AddressFamily == AddressFamily.InterNetworkV6)
+            return null;
         var bytes = network.BaseAddress.GetAddressBytes();
         for (var bit = network.PrefixLength; bit < 32; bit++)
             bytes[bit / 8] |= (byte)(0x80 >> (bit % 8));

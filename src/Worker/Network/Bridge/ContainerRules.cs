@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.Sockets;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
@@ -27,7 +28,7 @@ internal sealed class ContainerRules : IDisposable
     private readonly NamespaceThread thread = new("orch services");
     private Task closing = Task.CompletedTask;
 
-    /// <summary>Changes each container in one transaction. Returns the error of each, or null.</summary>
+    /// <summary>Changes each container in one transaction for each family. Returns the error of each, or null.</summary>
     internal Task<IReadOnlyList<LinuxException?>> ChangeAsync(IReadOnlyList<VirtualRulesChange> containers)
         => VisitAsync([.. containers.Select(container => new Visit(container.Namespace, socket => Change(socket, container)))]);
 
@@ -49,16 +50,28 @@ internal sealed class ContainerRules : IDisposable
 
     private static void Change(NetlinkSocket netfilter, VirtualRulesChange container)
     {
+        foreach (var family in IpFamilies.Both)
+        {
+            var desired = VirtualRulesPlan.InFamily(container.Desired, family);
+            ImmutableArray<VirtualAddress>? actual = container.Actual is { } known ? VirtualRulesPlan.InFamily(known, family) : null;
+            var isUnused = family == AddressFamily.InterNetworkV6 && actual is null && desired.IsEmpty && !NetSysctl.HasIpv6;
+            if (!isUnused && (actual is not { } present || !VirtualRulesPlan.Same(present, desired)))
+                Change(netfilter, family, container with { Actual = actual, Desired = desired });
+        }
+    }
+
+    private static void Change(NetlinkSocket netfilter, AddressFamily family, VirtualRulesChange container)
+    {
         var gone = VirtualRulesPlan.Lost(container.Actual ?? [], container.Desired);
         // A program in the container may have changed the rules. Then all of them are written again.
-        if (netfilter.TryExecute(VirtualRules.Change(container.Actual, container.Desired, container.Rotation)) is not null)
-            netfilter.Execute(VirtualRules.Change(actual: null, container.Desired, container.Rotation));
+        if (netfilter.TryExecute(VirtualRules.Change(family, container.Actual, container.Desired, container.Rotation)) is not null)
+            netfilter.Execute(VirtualRules.Change(family, actual: null, container.Desired, container.Rotation));
         else if (!container.Desired.IsEmpty)
             gone = VirtualRules.WithDatagrams(netfilter, gone);
         foreach (var lost in Conntrack.Known(netfilter, gone))
         {
             Conntrack.FlushTo(netfilter, NftExpressions.Udp, lost);
-            Conntrack.FlushTo(netfilter, NftExpressions.Icmp, lost);
+            Conntrack.FlushTo(netfilter, family.Icmp(), lost);
         }
     }
 

@@ -34,10 +34,15 @@ internal sealed class HostForwarding(string recordPath)
         routing ??= ReadRecord() ?? WriteRecord();
         foreach (var link in Links())
             NetSysctl.Ensure(Switch(link), "1");
-        var containers = links().Where(link => link.Kind == "bridge" && !LinkNames.IsBridge(link.Name)
-            && (named.Contains(link.Name) || LinkNames.IsOfAny(link.Name, link.Alias)));
-        return new(IsRouter: false, routing.Value, [.. containers.Select(link => link.Name)]);
+        return new(IsRouter: false, routing.Value, NamedBridges(named, links()));
     }
+
+    /// <summary>The bridges of containers, of any instance, whose names do not show that.</summary>
+    internal static ImmutableArray<string> NamedBridges(ImmutableArray<string> own, IEnumerable<LinkInfo> links) =>
+    [
+        .. links.Where(link => link.Kind == "bridge" && !LinkNames.IsBridge(link.Name)
+            && (own.Contains(link.Name) || LinkNames.IsOfAny(link.Name, link.Alias))).Select(link => link.Name),
+    ];
 
     /// <summary>Undoes <see cref="Enable"/>.</summary>
     /// <param name="wasSwitchedOn">See <see cref="WasSwitchedOn"/>.</param>

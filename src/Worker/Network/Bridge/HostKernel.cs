@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
@@ -28,6 +29,7 @@ internal sealed class HostKernel : IAsyncDisposable
         Bridges = new BridgeKernel(Names, route, netfilter);
         Backup = new BridgeBackup(Path.Combine(options.ExecRoot, "bridges"), Bridges, Names, route);
         Forwarding = new HostForwarding(Path.Combine(options.ExecRoot, "forwarding"));
+        Ipv6Forwarding = new Ipv6Forwarding(Path.Combine(options.ExecRoot, "forwarding6"));
         Encryption = new TunnelEncryption(Path.Combine(options.ExecRoot, "tunnel.key"), TunnelKey, log);
         Tunnels = new Tunnels(Names, new TunnelKernel(Names, route, netfilter), Encryption, options.Conditions, log);
         var keys = Path.Combine(options.ExecRoot, "wireguard");
@@ -38,7 +40,7 @@ internal sealed class HostKernel : IAsyncDisposable
         };
         WireGuard = new WireGuardLinks(Names, links, keys, options.Conditions);
         Probe = new TunnelProbe(options.Conditions);
-        Outliers = new OutlierRules(Names, netfilter, log);
+        Outliers = IpFamilies.Both.ToDictionary(family => family, family => new OutlierRules(Names, netfilter, family, log));
         Monitor = new HostMonitor(Names, route, netfilter, Encryption);
     }
 
@@ -62,7 +64,9 @@ internal sealed class HostKernel : IAsyncDisposable
 
     internal HostForwarding Forwarding { get; }
 
-    internal OutlierRules Outliers { get; }
+    internal Ipv6Forwarding Ipv6Forwarding { get; }
+
+    internal IReadOnlyDictionary<AddressFamily, OutlierRules> Outliers { get; }
 
     internal HostMonitor Monitor { get; }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
@@ -17,7 +18,7 @@ namespace Orchestrator.Worker.Network.Bridge;
 /// between     the same records for connections between containers, which only a bridge sees
 /// </code>
 /// </summary>
-internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, ILogger log)
+internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, AddressFamily addresses, ILogger log)
 {
     internal const string Refused = "refused-once";
     private const string Asked = "asked";
@@ -35,7 +36,8 @@ internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, ILo
     private ImmutableHashSet<HostPort> shared = [];
     private ImmutableArray<NftFamily> present = [];
 
-    private string Table => names.Table + "-answers";
+    /// <summary>The tables of the bridge family need a name for each family of addresses.</summary>
+    private string Table => names.Table + (addresses == AddressFamily.InterNetworkV6 ? "-answers6" : "-answers");
 
     /// <summary>Creates the rules, or creates them again. A host without a part of them goes on without that part.</summary>
     /// <param name="ports">The published ports that have several backends.</param>
@@ -44,7 +46,7 @@ internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, ILo
         shared = ports;
         present = [];
         if (netfilter.TryExecute(Routed(withTimeouts: true)) is null || netfilter.TryExecute(Routed(withTimeouts: false)) is null)
-            present = [NftFamily.Ipv4];
+            present = [addresses.ToNft()];
         if (netfilter.TryExecute(Bridged()) is { } error)
             log.OutlierDetectionFailed(error.Message);
         else
@@ -54,9 +56,9 @@ internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, ILo
     /// <summary>Follows the published ports.</summary>
     internal void SetBalancedPorts(ImmutableHashSet<HostPort> ports)
     {
-        if (!present.Contains(NftFamily.Ipv4) || shared.SetEquals(ports))
+        if (!present.Contains(addresses.ToNft()) || shared.SetEquals(ports))
             return;
-        var batch = new NftBatch(Table);
+        var batch = new NftBatch(Table, addresses);
         foreach (var port in shared.Except(ports))
             batch.DeletePortElement(Shared, (byte)port.Protocol, port.Port);
         foreach (var port in ports.Except(shared))
@@ -95,13 +97,14 @@ internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, ILo
 
     internal void Delete()
     {
-        foreach (var family in (ReadOnlySpan<NftFamily>)[NftFamily.Ipv4, NftFamily.Bridge])
+        present = [];
+        foreach (var family in (ReadOnlySpan<NftFamily>)[addresses.ToNft(), NftFamily.Bridge])
         {
             var batch = new NftBatch(Table, family);
             batch.AddTable(); // prevents an error if it does not exist
             batch.DeleteTable();
             if (netfilter.TryExecute(batch.Finish()) is { } error && family == NftFamily.Ipv4)
-                throw error; // a kernel without rules for bridges has no table to delete
+                throw error; // a kernel without rules for bridges or IPv6 has no table to delete
         }
     }
 
@@ -136,7 +139,7 @@ internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, ILo
 
     private NetlinkBatch Routed(bool withTimeouts)
     {
-        var batch = Begin(NftFamily.Ipv4);
+        var batch = Begin(addresses.ToNft());
         batch.AddDynamicAddressPortSet(Refused, EntryTimeout);
         batch.AddPortSet(Shared);
         foreach (var port in shared)
@@ -179,16 +182,16 @@ internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, ILo
         batch.AddRule("between", rule =>
         {
             rule.InputNamePrefix(NftExpressions.Equal, names.Prefix);
-            rule.IsTcpFrame();
+            rule.Of(addresses).IsTcpFrame();
             rule.TcpFlags(NftExpressions.Syn);
-            rule.RememberDestinationAddress(Asked);
+            rule.Of(addresses).RememberDestinationAddress(Asked);
         });
         batch.AddRule("between", rule =>
         {
             rule.InputNamePrefix(NftExpressions.Equal, names.Prefix);
-            rule.IsTcpFrame();
+            rule.Of(addresses).IsTcpFrame();
             rule.TcpFlags(NftExpressions.Syn | NftExpressions.Ack);
-            rule.ForgetSourceAddress(Asked);
+            rule.Of(addresses).ForgetSourceAddress(Asked);
         });
         return batch.Finish();
     }
@@ -199,7 +202,7 @@ internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, ILo
         batch.AddTable();
         batch.DeleteTable();
         batch.AddTable();
-        batch.AddDynamicAddressSet(Asked, EntryTimeout);
+        batch.AddDynamicAddressSet(Asked, EntryTimeout, addresses);
         return batch;
     }
 }

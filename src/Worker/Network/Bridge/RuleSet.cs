@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.Sockets;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Worker.Network.Plan;
@@ -7,7 +8,17 @@ using Orchestrator.Worker.Network.Plan;
 namespace Orchestrator.Worker.Network.Bridge;
 
 /// <summary>A network as the rules see it.</summary>
-internal readonly record struct RuledNetwork(string Bridge, ImmutableArray<IPNetwork> Prefixes, bool Internal, BridgeSettings Settings);
+internal readonly record struct RuledNetwork(string Bridge, ImmutableArray<IPNetwork> Prefixes, bool Internal, BridgeSettings Settings)
+{
+    /// <summary>See <see cref="RoutingSettings.OpensIpv6"/>.</summary>
+    internal bool KeepsIpv6Sources { get; init; }
+
+    /// <summary>See <see cref="RoutingSettings.AllowsDirectRouting"/>.</summary>
+    internal bool AllowsDirectRouting { get; init; }
+
+    internal bool IsMasqueraded(AddressFamily family) => !Internal && !Settings.KeepsSources
+        && Settings.ModeOf(family) != GatewayMode.Routed && !(KeepsIpv6Sources && family == AddressFamily.InterNetworkV6);
+}
 
 /// <summary>The links on the host that belong to no instance of this program.</summary>
 /// <param name="IsRouter">The operator has switched ip_forward on, so packets between them may pass.</param>
@@ -25,7 +36,7 @@ internal sealed record ForeignLinks(bool IsRouter, ImmutableArray<string> Routin
 }
 
 /// <summary>
-/// The instance's nf_tables table. Established connections live in conntrack, so replacing rules never breaks one.
+/// The instance's nf_tables table of one family. Established connections live in conntrack, so replacing rules never breaks one.
 /// <code>
 /// raw         drops packets to 127.0.0.0/8 that do not come from lo: the bridges' route_localnet must not open the host's loopback
 /// prerouting  for a local destination: protocol . port -> chain of the port, which picks a backend and rewrites the destination
@@ -48,10 +59,15 @@ internal static class RuleSet
     private const string SameBridge = "same-bridge";
     private static readonly IPNetwork Loopback = new(new IPAddress([127, 0, 0, 0]), 8);
 
+    /// <summary>Packets to these addresses cannot leave their link, so they are not rewritten, and the shim relays them.</summary>
+    private static readonly (string Chain, IPNetwork Range)[] Relayed =
+        [("output", new(IPAddress.IPv6Loopback, 128)), ("output", SubnetPlan.LinkLocal), ("prerouting", SubnetPlan.LinkLocal)];
+
     /// <summary>Replaces the whole table in one transaction, whether or not it exists.</summary>
-    internal static NetlinkBatch Rebuild(LinkNames names, IReadOnlyList<RuledNetwork> networks, ForeignLinks foreign, ForwardedPorts ports)
+    internal static NetlinkBatch Rebuild(
+        LinkNames names, AddressFamily family, IReadOnlyList<RuledNetwork> networks, ForeignLinks foreign, ForwardedPorts ports)
     {
-        var batch = new NftBatch(names.Table);
+        var batch = new NftBatch(names.Table, family);
         batch.AddTable();
         batch.DeleteTable();
         batch.AddTable();
@@ -59,19 +75,14 @@ internal static class RuleSet
         batch.AddPortSet(Refused);
         batch.AddAddressPortSet(RefusedOnAddress);
         batch.AddDynamicLinkPairSet(SameBridge, TimeSpan.FromHours(1));
-        batch.AddBaseChain("raw", "filter", NftHook.PreRouting, -300);
         batch.AddBaseChain("prerouting", "nat", NftHook.PreRouting, -100);
         batch.AddBaseChain("output", "nat", NftHook.Output, -100);
         batch.AddBaseChain(Others, "filter", NftHook.Forward, -1);
         batch.AddBaseChain("forward", "filter", NftHook.Forward, 0);
         batch.AddBaseChain("postrouting", "nat", NftHook.PostRouting, 100);
         batch.AddBaseChain("input", "filter", NftHook.Input, 0);
-        batch.AddRule("raw", rule =>
-        {
-            rule.InputName(NftExpressions.NotEqual, "lo");
-            rule.DestinationIn(Loopback);
-            rule.Verdict(NftVerdict.Drop);
-        });
+        batch.AddChain(DirectAccessRules.Chain);
+        WriteLoopback(batch);
         foreach (var chain in (ReadOnlySpan<string>)["prerouting", "output"])
         {
             batch.AddRule(chain, rule =>
@@ -105,26 +116,26 @@ internal static class RuleSet
     }
 
     /// <summary>Replaces the rules of all networks; ports stay as they are.</summary>
-    internal static NetlinkBatch ReplaceNetworks(LinkNames names, IReadOnlyList<RuledNetwork> networks)
+    internal static NetlinkBatch ReplaceNetworks(LinkNames names, AddressFamily family, IReadOnlyList<RuledNetwork> networks)
     {
-        var batch = new NftBatch(names.Table);
+        var batch = new NftBatch(names.Table, family);
         batch.FlushChain("forward");
         batch.FlushChain("postrouting");
         WriteNetworks(batch, names, networks);
         return batch.Finish();
     }
 
-    internal static NetlinkBatch ReplaceForeign(LinkNames names, ForeignLinks foreign)
+    internal static NetlinkBatch ReplaceForeign(LinkNames names, AddressFamily family, ForeignLinks foreign)
     {
-        var batch = new NftBatch(names.Table);
+        var batch = new NftBatch(names.Table, family);
         batch.FlushChain(Others);
         WriteForeign(batch, foreign);
         return batch.Finish();
     }
 
-    internal static NetlinkBatch Change(LinkNames names, PortForwardingPlan plan, ForwardedPorts have)
+    internal static NetlinkBatch Change(LinkNames names, AddressFamily family, PortForwardingPlan plan, ForwardedPorts have)
     {
-        var batch = new NftBatch(names.Table);
+        var batch = new NftBatch(names.Table, family);
         foreach (var port in plan.Remove)
         {
             batch.DeletePortElement(Ports, (byte)port.Protocol, port.Port);
@@ -145,13 +156,38 @@ internal static class RuleSet
         return batch.Finish();
     }
 
-    internal static NetlinkBatch Delete(LinkNames names)
+    internal static NetlinkBatch Delete(LinkNames names, AddressFamily family)
     {
-        var batch = new NftBatch(names.Table);
+        var batch = new NftBatch(names.Table, family);
         // Adding the table first prevents an error if it does not exist.
         batch.AddTable();
         batch.DeleteTable();
         return batch.Finish();
+    }
+
+    private static void WriteLoopback(NftBatch batch)
+    {
+        if (batch.Addresses == AddressFamily.InterNetworkV6)
+        {
+            foreach (var (chain, range) in Relayed)
+            {
+                batch.AddRule(chain, rule =>
+                {
+                    rule.DestinationIn(range);
+                    rule.Verdict(NftVerdict.Accept);
+                });
+            }
+
+            return;
+        }
+
+        batch.AddBaseChain("raw", "filter", NftHook.PreRouting, -300);
+        batch.AddRule("raw", rule =>
+        {
+            rule.InputName(NftExpressions.NotEqual, "lo");
+            rule.DestinationIn(Loopback);
+            rule.Verdict(NftVerdict.Drop);
+        });
     }
 
     private static void WriteForeign(NftBatch batch, ForeignLinks foreign)
@@ -230,6 +266,7 @@ internal static class RuleSet
             rule.OutputNamePrefix(NftExpressions.Equal, names.TunnelPrefix);
             rule.Verdict(NftVerdict.Drop);
         });
+        DirectAccessRules.Write(batch, networks);
         foreach (var network in networks)
         {
             batch.AddRule("forward", rule =>
@@ -248,26 +285,33 @@ internal static class RuleSet
                 });
             }
 
-            batch.AddRule("postrouting", rule =>
+            if (batch.Addresses == AddressFamily.InterNetwork)
             {
-                rule.SourceIn(Loopback);
-                rule.OutputName(NftExpressions.Equal, network.Bridge);
-                rule.Masquerade();
-            });
-            foreach (var prefix in network.Prefixes)
+                batch.AddRule("postrouting", rule =>
+                {
+                    rule.SourceIn(Loopback);
+                    rule.OutputName(NftExpressions.Equal, network.Bridge);
+                    rule.Masquerade();
+                });
+            }
+
+            foreach (var prefix in network.Prefixes.Where(prefix => prefix.BaseAddress.AddressFamily == batch.Addresses))
                 WriteSources(batch, network, prefix);
         }
     }
 
     private static void WriteSources(NftBatch batch, RuledNetwork network, IPNetwork prefix)
     {
-        if (!network.Internal && !network.Settings.KeepsSources)
+        if (network.IsMasqueraded(batch.Addresses))
         {
             batch.AddRule("postrouting", rule =>
             {
                 rule.SourceIn(prefix);
                 rule.OutputName(NftExpressions.NotEqual, network.Bridge);
-                rule.Masquerade();
+                if (network.Settings.SourceOf(batch.Addresses) is { } source)
+                    rule.RewriteSourceTo(source);
+                else
+                    rule.Masquerade();
             });
         }
 
@@ -317,7 +361,9 @@ internal static class RuleSet
     {
         foreach (var target in targets)
         {
-            Action<NftExpressions>? match = target.HostIp is { } ip ? rule => rule.DestinationIn(new IPNetwork(ip, 32)) : null;
+            Action<NftExpressions>? match = target.HostIp is { } ip
+                ? rule => rule.DestinationIn(new IPNetwork(ip, ip.AddressFamily.Bits()))
+                : null;
             if (target.Backends.IsEmpty)
                 continue;
             if (target.BackendPorts.Length > 1)

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
+using Orchestrator.Worker.Network.Plan;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
@@ -52,8 +54,7 @@ internal sealed class SandboxNamespace : IDisposable
         {
             if (make is not null)
                 Namespaces.EnterNetwork(handle);
-            // Bridges here are IPv4: without this every eth0 spends its first seconds on duplicate address detection and router
-            // solicitation.
+            // Only an interface that gets an IPv6 address has IPv6. See EnableIpv6.
             NetSysctl.Ensure("ipv6/conf/default/disable_ipv6", "1");
             NetSysctl.Ensure(
                 "netfilter/nf_conntrack_tcp_timeout_close_wait",
@@ -106,12 +107,13 @@ internal sealed class SandboxNamespace : IDisposable
         }
     }
 
-    /// <summary>Sets addresses, brings links up, adds routes, and sets the default route (null: unchanged). The links must exist.</summary>
+    /// <summary>Sets addresses, brings links up, adds routes, and sets the gateways' default routes. The links must exist.</summary>
     /// <param name="beside">Further ranges on the links.</param>
     /// <param name="remote">Ranges that are reached by way of other hosts.</param>
     internal void Configure(IReadOnlyList<SandboxInterface> interfaces, ImmutableArray<LinkRange> beside,
-        ImmutableArray<PluginRoute> remote, IPAddress? gateway)
+        ImmutableArray<PluginRoute> remote, IEnumerable<IPAddress> gateways)
     {
+        EnableIpv6([.. interfaces.Where(item => item.Address.AddressFamily == AddressFamily.InterNetworkV6).Select(item => item.Name)]);
         var batch = new NetlinkBatch();
         foreach (var item in interfaces)
         {
@@ -123,7 +125,7 @@ internal sealed class SandboxNamespace : IDisposable
         AddRoutes(batch, beside);
         foreach (var way in remote)
             batch.SetRoute(way.Destination, way.NextHop!);
-        if (gateway is not null)
+        foreach (var gateway in gateways)
             batch.SetDefaultRoute(gateway);
         route.Execute(batch);
     }
@@ -157,8 +159,11 @@ internal sealed class SandboxNamespace : IDisposable
     /// <summary>Writes the first rules for virtual addresses. Only for a namespace from <see cref="Create"/>.</summary>
     internal void AddVirtualAddresses(ImmutableArray<VirtualAddress> addresses, int turn)
     {
-        if (!addresses.IsEmpty)
-            netfilter!.Execute(VirtualRules.Change(actual: [], addresses, turn));
+        foreach (var family in IpFamilies.Both)
+        {
+            if (VirtualRulesPlan.InFamily(addresses, family) is { IsEmpty: false } own)
+                netfilter!.Execute(VirtualRules.Change(family, actual: [], own, turn));
+        }
     }
 
     public void Dispose()
@@ -166,6 +171,32 @@ internal sealed class SandboxNamespace : IDisposable
         route.Dispose();
         netfilter?.Dispose();
         Handle.Dispose();
+    }
+
+    /// <summary>
+    /// Addresses and routes come from the host, so an interface neither searches for duplicates, which takes a second, nor follows the
+    /// advertisements of another container. It announces its MAC, because neighbours may know another one for its address.
+    /// </summary>
+    private void EnableIpv6(HashSet<string> links)
+    {
+        if (links.Count == 0)
+            return;
+        using var home = Namespaces.OpenCurrent();
+        Namespaces.EnterNetwork(Handle);
+        try
+        {
+            foreach (var link in links)
+            {
+                NetSysctl.Ensure(Ipv6Bridge.Setting(link, "accept_dad"), "0");
+                NetSysctl.Ensure(Ipv6Bridge.Setting(link, "accept_ra"), "0");
+                NetSysctl.Ensure(Ipv6Bridge.Setting(link, "ndisc_notify"), "1");
+                NetSysctl.Ensure(Ipv6Bridge.Setting(link, "disable_ipv6"), "0");
+            }
+        }
+        finally
+        {
+            Namespaces.EnterNetwork(home);
+        }
     }
 
     private void AddRoutes(NetlinkBatch batch, ImmutableArray<LinkRange> beside)

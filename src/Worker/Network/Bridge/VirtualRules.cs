@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.Sockets;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Plan;
 
@@ -25,12 +26,13 @@ internal static class VirtualRules
     /// <summary>Packets do not prolong an entry; the first one after it has expired makes a new one. So it has to expire seldom.</summary>
     private static readonly TimeSpan DatagramEntryTimeout = TimeSpan.FromDays(7);
 
-    /// <summary>Changes the rules in one transaction. A namespace without virtual addresses has no table.</summary>
+    /// <summary>Changes the rules of a family in one transaction. A namespace without virtual addresses of it has no table.</summary>
     /// <param name="actual">The addresses in the rules now; null: unknown.</param>
     /// <param name="rotation">Differs between containers on a network, so that each begins with another backend.</param>
-    internal static NetlinkBatch Change(ImmutableArray<VirtualAddress>? actual, ImmutableArray<VirtualAddress> desired, int rotation)
+    internal static NetlinkBatch Change(
+        AddressFamily family, ImmutableArray<VirtualAddress>? actual, ImmutableArray<VirtualAddress> desired, int rotation)
     {
-        var batch = new NftBatch(Table);
+        var batch = new NftBatch(Table, family);
         if (actual is { IsEmpty: false } existing && !desired.IsEmpty)
         {
             Write(batch, VirtualRulesPlan.Diff(existing, desired), rotation);
@@ -68,12 +70,13 @@ internal static class VirtualRules
     }
 
     /// <summary>
-    /// Those of the backends to which the container may have sent datagrams. Only their flows have to be searched for, and each search goes
-    /// through the tracked connections of the whole machine.
+    /// Those of the backends, which have one family, to which the container may have sent datagrams. Only their flows have to be searched
+    /// for, and each search goes through the tracked connections of the whole machine.
     /// </summary>
     internal static ImmutableArray<IPAddress> WithDatagrams(NetlinkSocket netfilter, ImmutableArray<IPAddress> backends) => backends.IsEmpty
         ? []
-        : [.. backends.Intersect(NftDump.DynamicElements(netfilter, NftFamily.Ipv4, Table, Datagrams).Select(noted => noted.Address))];
+        : [.. backends.Intersect(NftDump.DynamicElements(netfilter, backends[0].AddressFamily.ToNft(), Table, Datagrams)
+            .Select(noted => noted.Address))];
 
     /// <param name="unknown">Backends that may have got datagrams under former rules.</param>
     private static void WriteDatagrams(NftBatch batch, IEnumerable<IPAddress> unknown)
@@ -82,7 +85,7 @@ internal static class VirtualRules
         foreach (var backend in unknown.Distinct())
             batch.AddAddressElement(Datagrams, backend, goTo: null);
         batch.AddBaseChain(Datagrams, "filter", NftHook.Output, 0);
-        foreach (var protocol in (byte[])[NftExpressions.Udp, NftExpressions.Icmp])
+        foreach (var protocol in (byte[])[NftExpressions.Udp, batch.Addresses.Icmp()])
         {
             batch.AddRule(Datagrams, rule =>
             {
@@ -141,5 +144,5 @@ internal static class VirtualRules
         batch.AddRule(chain, rule => rule.RewriteTo(backends[0], port: null));
     }
 
-    private static string Chain(IPAddress address) => $"to-{address}";
+    private static string Chain(IPAddress address) => $"to-{address}".Replace(':', '-');
 }

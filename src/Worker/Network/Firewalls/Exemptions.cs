@@ -21,8 +21,6 @@ internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, str
     /// <summary>Docker keeps the rules in this chain when it writes its others again.</summary>
     private const string DockerChain = "DOCKER-USER";
 
-    private const string UfwLogChains = "ufw-after-logging-";
-
     /// <summary>The protocol of the rules for ports: UDP for decrypted datagrams, or TCP for the proxy. The other's rules stay.</summary>
     internal byte Protocol { get; init; } = NftExpressions.Udp;
 
@@ -102,7 +100,7 @@ internal sealed class Exemptions(NetlinkSocket netfilter, Firewall firewall, str
         var key = (exemption.Field, exemption.Value);
         if (drop.Path.FirstOrDefault(chain => chain.Name == DockerChain) is { } docker)
             return new(docker, Before: null, key);
-        if (drop.Path.FirstOrDefault(chain => chain.Name.StartsWith(UfwLogChains, StringComparison.Ordinal)) is { } log
+        if (drop.Path.FirstOrDefault(chain => Firewall.IsOfUfw(chain, "after-logging-")) is { } log
             && firewall.Rules(drop.Path[0]).FirstOrDefault(rule => rule.Target == log.Name) is { } jump)
             return new(drop.Path[0], jump.Handle, key);
         var earlier = firewall.Rules(drop.Chain).Where(rule => !Firewall.IsOwn(rule.Comment)).TakeWhile(rule => rule.Handle != drop.Rule);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net.Sockets;
 using Orchestrator.Linux.Netlink;
 
 namespace Orchestrator.Worker.Network.Firewalls;
@@ -50,7 +51,8 @@ public sealed class Firewall
             .ToList();
         var found = tables.Count == 0
             ? []
-            : NftDump.Chains(netfilter).Where(chain => tables.Exists(table => table.Family == chain.Family && table.Name == chain.Table));
+            : NftDump.Chains(netfilter).Concat(NftDump.Chains(netfilter, AddressFamily.InterNetworkV6))
+                .Where(chain => tables.Exists(table => table.Family == chain.Family && table.Name == chain.Table));
         return new(found, chain => NftDump.Rules(netfilter, chain), (chain, name) => NftSet.Read(netfilter, chain, name))
         {
             Owned = [.. tables.Where(table => table.HasOwner).Select(table => (table.Family, table.Name))],
@@ -60,10 +62,17 @@ public sealed class Firewall
     /// <summary>Whether a table's name or a rule's comment belongs to a daemon of this program.</summary>
     internal static bool IsOwn(string name) => name.StartsWith(OwnPrefix, StringComparison.Ordinal);
 
+    /// <summary>Whether it is one of ufw's chains, of either family, whose name goes on with this text.</summary>
+    internal static bool IsOfUfw(NftChainInfo chain, string kind = "") =>
+        chain.Name.StartsWith((chain.Family == NftFamily.Ipv6 ? "ufw6-" : "ufw-") + kind, StringComparison.Ordinal);
+
     /// <summary>Each place where the packet is dropped. A packet passes only if every base chain at the hook accepts it.</summary>
     /// <param name="without">Leaves out the rules with this comment.</param>
     internal IReadOnlyList<FirewallDrop> Drops(NftHook hook, FirstPacket packet, string? without = null) =>
-        [.. BaseChains(hook).Select(chain => new ChainEvaluation(this, packet, without).Run(chain)).OfType<FirewallDrop>()];
+    [
+        .. BaseChains(hook).Where(chain => chain.Family == NftFamily.Inet || chain.Family == packet.Family.ToNft())
+            .Select(chain => new ChainEvaluation(this, packet, without).Run(chain)).OfType<FirewallDrop>(),
+    ];
 
     internal IEnumerable<NftChainInfo> BaseChains(NftHook hook) => chains.Values.Where(chain => chain.Hook == hook);
 
@@ -84,6 +93,6 @@ public sealed class Firewall
     internal bool HasOwner(NftChainInfo chain) => Owned.Contains((chain.Family, chain.Table));
 
     /// <summary>Whether iptables-nft manages the chain's table. It has base chains with fixed names.</summary>
-    internal bool IsOfIptables(NftChainInfo chain) => chain.Family == NftFamily.Ipv4 && chain.Table is "filter" or "mangle" or "security"
+    internal bool IsOfIptables(NftChainInfo chain) => chain.Family != NftFamily.Inet && chain.Table is "filter" or "mangle" or "security"
         && (Beside(chain, "INPUT") ?? Beside(chain, "FORWARD")) is not null;
 }

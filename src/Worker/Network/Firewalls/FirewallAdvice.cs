@@ -47,7 +47,7 @@ internal static class FirewallAdvice
 
     private static Tool ToolOf(Firewall firewall, FirewallDrop drop) =>
         drop.Chain.Table == Firewall.FirewalldTable ? Tool.Firewalld
-        : drop.Path.Any(chain => chain.Name.StartsWith("ufw-", StringComparison.Ordinal)) ? Tool.Ufw
+        : drop.Path.Any(chain => Firewall.IsOfUfw(chain)) ? Tool.Ufw
         : firewall.IsOfIptables(drop.Chain) ? Tool.Iptables
         : Tool.Nft;
 
@@ -55,11 +55,14 @@ internal static class FirewallAdvice
 
     /// <summary>ufw appends a rule, which would come after the operator's rule that denies.</summary>
     private static string Ufw(FirewallDrop drop) =>
-        drop.Chain.Name.StartsWith("ufw-user-", StringComparison.Ordinal) ? "ufw prepend allow" : "ufw allow";
+        Firewall.IsOfUfw(drop.Chain, "user-") ? "ufw prepend allow" : "ufw allow";
 
     private static string Iptables(FirewallDrop drop) =>
-        $"iptables{(drop.Chain.Table == "filter" ? "" : $" -t {drop.Chain.Table}")} -I {drop.Path[0].Name}";
+        (drop.Chain.Family == NftFamily.Ipv6 ? "ip6tables" : "iptables")
+        + $"{(drop.Chain.Table == "filter" ? "" : $" -t {drop.Chain.Table}")} -I {drop.Path[0].Name}";
 
     private static string Nft(FirewallDrop drop) =>
-        $"nft insert rule {(drop.Chain.Family == NftFamily.Inet ? "inet" : "ip")} {drop.Chain.Table} {drop.Path[0].Name}";
+        $"nft insert rule {Family(drop.Chain.Family)} {drop.Chain.Table} {drop.Path[0].Name}";
+
+    private static string Family(NftFamily family) => family == NftFamily.Inet ? "inet" : family == NftFamily.Ipv6 ? "ip6" : "ip";
 }

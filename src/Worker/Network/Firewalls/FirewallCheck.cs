@@ -39,13 +39,25 @@ public sealed class FirewallCheck(Firewall firewall, HostLinks host)
     }
 
     /// <param name="links">The bridge's name, or a beginning of names and a plus sign.</param>
-    internal IEnumerable<BlockedTraffic> Forwarded(string bridge, string links)
+    internal IEnumerable<BlockedTraffic> Forwarded(string bridge, string links) => Merge(
+        host.HasIpv6Containers ? IpFamilies.Both : [AddressFamily.InterNetwork], family => Forwarded(bridge, links, family));
+
+    /// <summary>Leaves out a drop of IPv6 that the command for the drop of IPv4 ends too.</summary>
+    private static IEnumerable<BlockedTraffic> Merge(
+        IEnumerable<AddressFamily> families, Func<AddressFamily, IEnumerable<BlockedTraffic>> check) =>
+        families.SelectMany(check, (family, found) => (Family: family, Found: found))
+            .DistinctBy(one => (one.Found.Subject, one.Found.Command))
+            .Select(one => one.Family == AddressFamily.InterNetworkV6
+                ? one.Found with { Subject = one.Found.Subject + " IPv6", What = one.Found.What + " over IPv6" }
+                : one.Found);
+
+    private IEnumerable<BlockedTraffic> Forwarded(string bridge, string links, AddressFamily family)
     {
         var (suffix, of) = bridge == links ? ($" {bridge}", $" on bridge {bridge}") : ("", "");
-        if (Sure(NftHook.Forward, FirstPacket.Outbound(bridge, host.Uplink)) is { } outbound)
+        if (Sure(NftHook.Forward, FirstPacket.Outbound(bridge, host.Uplink) with { Family = family }) is { } outbound)
             yield return new("outbound" + suffix, $"what containers{of} send to other hosts",
                 FirewallAdvice.Forwarding(firewall, outbound, links));
-        if (Sure(NftHook.Forward, FirstPacket.Published(bridge, host.Uplink)) is { } inbound)
+        if (Sure(NftHook.Forward, FirstPacket.Published(bridge, host.Uplink) with { Family = family }) is { } inbound)
         {
             // Only StrictForwardPorts makes firewalld drop a rewritten packet, and no zone changes that.
             var command = inbound.Chain is { Table: Firewall.FirewalldTable, Name: "filter_FORWARD_dnat" }
@@ -56,7 +68,7 @@ public sealed class FirewallCheck(Firewall firewall, HostLinks host)
     }
 
     /// <summary>Checks the traffic from the cluster's other hosts.</summary>
-    /// <param name="cluster">The address and port at which other nodes connect to this one, if that is known and IPv4.</param>
+    /// <param name="cluster">The address and port at which other nodes connect to this one, if that is known.</param>
     internal IEnumerable<BlockedTraffic> FromPeers(TunnelTable tunnels, IPEndPoint? cluster)
     {
         if (tunnels.Peers.IsEmpty)
@@ -104,13 +116,18 @@ public sealed class FirewallCheck(Firewall firewall, HostLinks host)
 
     /// <summary>The connections of clients to the proxy's ports.</summary>
     internal IEnumerable<FirstPacket> ProxyClients(IEnumerable<int> ports) =>
-        ports.SelectMany(port => Packets(ProxyFlow(port), source: null, destination: null));
+        from family in host.Families
+        from port in ports
+        from packet in Packets(ProxyFlow(port, family), source: null, destination: null)
+        select packet;
 
-    internal IEnumerable<BlockedTraffic> ToProxy(IEnumerable<int> ports) => ports.Select(ProxyFlow)
-        .Select(flow => Dropped(flow, source: null, destination: null) is { } drop ? Report(flow, drop, "") : null)
-        .OfType<BlockedTraffic>();
+    internal IEnumerable<BlockedTraffic> ToProxy(IEnumerable<int> ports) => Merge(
+        host.Families, family => ports.Select(port => ProxyFlow(port, family))
+            .Select(flow => Dropped(flow, source: null, destination: null) is { } drop ? Report(flow, drop, "") : null)
+            .OfType<BlockedTraffic>());
 
-    private static Flow ProxyFlow(int port) => new("tcp", NftExpressions.Tcp, port, $"connections to port {port}/tcp", "routes need it");
+    private static Flow ProxyFlow(int port, AddressFamily family) =>
+        new("tcp", NftExpressions.Tcp, port, $"connections to port {port}/tcp", "routes need it") { Family = family };
 
     private static Flow EspFlow => new("esp", NftExpressions.Esp, Port: null, "ESP packets", "encrypted networks need them");
 
@@ -136,11 +153,15 @@ public sealed class FirewallCheck(Firewall firewall, HostLinks host)
         return drops.Contains(null) ? null : drops.FirstOrDefault();
     }
 
-    private IEnumerable<FirstPacket> Packets(Flow flow, IPAddress? source, IPAddress? destination) =>
-        host.Inputs(source, destination).Select(link => new FirstPacket(link.Name, Output: "", flow.Protocol)
+    private IEnumerable<FirstPacket> Packets(Flow flow, IPAddress? source, IPAddress? destination)
+    {
+        var family = (source ?? destination)?.AddressFamily ?? flow.Family ?? host.Families[0];
+        return host.Inputs(source, destination, family).Select(link => new FirstPacket(link.Name, Output: "", flow.Protocol)
         {
+            Family = family,
             InputIndex = link.Index, Source = source, Destination = destination, Port = flow.Port, IsDecrypted = flow.IsDecrypted,
         });
+    }
 
     private FirewallDrop? Sure(NftHook hook, FirstPacket packet) => firewall.Drops(hook, packet).FirstOrDefault(drop => drop.IsSure);
 
@@ -152,5 +173,8 @@ public sealed class FirewallCheck(Firewall firewall, HostLinks host)
     private sealed record Flow(string Name, byte Protocol, int? Port, string What, string Purpose)
     {
         internal bool IsDecrypted { get; init; }
+
+        /// <summary>Null: that of the addresses, or the host's first.</summary>
+        internal AddressFamily? Family { get; init; }
     }
 }

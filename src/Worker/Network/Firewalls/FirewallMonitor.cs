@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Net;
-using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Shared.Hosting;
@@ -38,10 +37,10 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
 
     private FirewallSignal Changed => kernel.Bridges.Foreign.Changed;
 
-    /// <summary>Sets the address and port at which other nodes connect to this one. Only IPv4 is checked.</summary>
+    /// <summary>Sets the address and port at which other nodes connect to this one.</summary>
     internal void UseClusterPort(string address, int port)
     {
-        cluster = IPAddress.TryParse(address, out var own) && own.AddressFamily == AddressFamily.InterNetwork ? new(own, port) : null;
+        cluster = IPAddress.TryParse(address, out var own) ? new(own, port) : null;
         Changed.Set();
     }
 

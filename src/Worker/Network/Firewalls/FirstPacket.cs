@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using Orchestrator.Linux.Netlink;
 
@@ -14,6 +15,8 @@ internal sealed record FirstPacket(string Input, string Output, byte Protocol)
     private const uint DestinationRewritten = 1 << 5;
     private const uint UnicastAddress = 1;
     private const uint LocalAddress = 2;
+
+    internal AddressFamily Family { get; init; } = AddressFamily.InterNetwork;
 
     internal int? InputIndex { get; init; }
 
@@ -41,7 +44,7 @@ internal sealed record FirstPacket(string Input, string Output, byte Protocol)
         NftField.InputName => Name(Input),
         NftField.InputIndex when InputIndex is { } index => BitConverter.GetBytes(index),
         NftField.OutputName => Name(Output),
-        NftField.Family => [(byte)NftFamily.Ipv4],
+        NftField.Family => [(byte)Family.ToNft()],
         NftField.Protocol => [Protocol],
         NftField.SourceAddress => Source?.GetAddressBytes(),
         NftField.DestinationAddress => Destination?.GetAddressBytes(),

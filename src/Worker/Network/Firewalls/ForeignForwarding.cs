@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
@@ -25,6 +26,9 @@ internal sealed class ForeignForwarding(NetlinkSocket netfilter, LinkNames names
     /// <summary>Bridges whose names the user has chosen.</summary>
     internal ImmutableArray<string> Named { get; private set; } = [];
 
+    /// <summary>Whether the host forwards IPv6 packets, which then have to pass too.</summary>
+    internal bool HasIpv6 { get; set; }
+
     /// <param name="uplink">The interface that leads out of the host.</param>
     /// <param name="named">Bridges whose names the user has chosen.</param>
     internal void Admit(string uplink, ImmutableArray<string> named, ILogger log)
@@ -37,6 +41,8 @@ internal sealed class ForeignForwarding(NetlinkSocket netfilter, LinkNames names
                 new(NftField.InputName, link.Links, FirstPacket.Outbound(link.Bridge, uplink)),
                 new(NftField.OutputName, link.Links, FirstPacket.Published(link.Bridge, uplink)),
             })];
+        if (HasIpv6)
+            wanted.AddRange(wanted.ConvertAll(one => one with { Packet = one.Packet with { Family = AddressFamily.InterNetworkV6 } }));
         var firewall = Firewall.Read(netfilter);
         if (!firewall.IsEmpty && Reconcile(firewall, wanted, log) is not null)
         {
@@ -59,12 +65,24 @@ internal sealed class ForeignForwarding(NetlinkSocket netfilter, LinkNames names
     }
 
     /// <summary>Deletes all rules of this instance from other programs' tables.</summary>
-    internal void Withdraw()
+    internal void Withdraw() => Withdraw(NftDump.Chains(netfilter).Concat(Ipv6Chains()), static _ => true);
+
+    /// <summary>Deletes the rules for the bridges from tables that see only IPv6 packets.</summary>
+    internal void WithdrawIpv6()
     {
-        foreach (var chain in NftDump.Chains(netfilter).Where(chain => !Firewall.IsOwn(chain.Table)))
+        HasIpv6 = false;
+        Withdraw(Ipv6Chains(), rule => rule.Conditions.All(condition => condition.Field is NftField.InputName or NftField.OutputName));
+    }
+
+    private IEnumerable<NftChainInfo> Ipv6Chains() =>
+        NftDump.Chains(netfilter, AddressFamily.InterNetworkV6).Where(chain => chain.Family == NftFamily.Ipv6);
+
+    private void Withdraw(IEnumerable<NftChainInfo> chains, Predicate<NftRuleInfo> pick)
+    {
+        foreach (var chain in chains.Where(chain => !Firewall.IsOwn(chain.Table)))
         {
             var ours = NftDump.Rules(netfilter, chain)
-                .Where(rule => rule.Comment == names.Table || rule.Comment == WireGuardRules.Table(names)).ToList();
+                .Where(rule => (rule.Comment == names.Table || rule.Comment == WireGuardRules.Table(names)) && pick(rule)).ToList();
             if (ours.Count == 0)
                 continue;
             var batch = new NftBatch(chain.Table, chain.Family);

@@ -3,42 +3,56 @@ using System.Net.Sockets;
 
 namespace Orchestrator.Worker.Network.Plan;
 
-/// <summary>Chooses the address of a container's interface.</summary>
+/// <summary>Chooses the addresses of a container's interface.</summary>
 internal static class AddressChoice
 {
     /// <param name="index">The interface's number.</param>
     /// <param name="holder">Describes the container that has an address, for the error message.</param>
-    /// <returns>The interface, and the network's pool without the address.</returns>
+    /// <returns>The interface, and the network's pool without the addresses.</returns>
     /// <exception cref="NetworkException">The network has no free address, or the requested one cannot be used.</exception>
     internal static (LocalAddressPool Pool, EndpointInfo Endpoint) Choose(
         string hostname, EndpointRequest wanted, NetworkState network, int index, Func<IPAddress, string> holder)
     {
-        var (pool, address) = Take(hostname, wanted, network, holder);
-        var subnet = network.SubnetOf(address);
+        var (pool, address) = Take(hostname, AddressFamily.InterNetwork, wanted.Address, network, holder);
+        IPAddress? address6 = null;
+        if (!wanted.SkipsIpv6)
+            (pool, address6) = Take(hostname, AddressFamily.InterNetworkV6, wanted.Address6, network with { Pool = pool }, holder);
+
+        // A requested address comes back with the next container, so its MAC has to stay the same.
+        var first = wanted.Address ?? (wanted.Address6 is null ? null : address6) ?? address ?? address6 ?? throw new NetworkException(
+            $"container {hostname}: its sysctls switch IPv6 off, and network {network.Network.Name} has no IPv4 subnet");
+        var (subnet, subnet6) = (address is null ? null : network.SubnetOf(address), address6 is null ? null : network.SubnetOf(address6));
         return (pool, new()
         {
             NetworkId = wanted.NetworkId,
             InterfaceName = EndpointInfo.Name(index, network.Network.Bridge.InterfacePrefix),
             Address = address,
-            PrefixLength = subnet.Prefix.PrefixLength,
-            Gateway = subnet.Gateway,
-            Mac = wanted.Mac ?? LinkNames.Mac(address),
+            PrefixLength = subnet?.Prefix.PrefixLength ?? 0,
+            Gateway = subnet?.Gateway,
+            Address6 = address6,
+            PrefixLength6 = subnet6?.Prefix.PrefixLength ?? 0,
+            Gateway6 = address6 is { IsIPv6LinkLocal: false } ? subnet6?.Gateway : null, // a link-local source is never forwarded
+            Mac = wanted.Mac ?? LinkNames.Mac(first),
             LinkLocal = wanted.LinkLocal,
             HoldId = wanted.HoldId,
             IsGatewayOnly = wanted.IsGatewayOnly,
         });
     }
 
-    private static (LocalAddressPool Pool, IPAddress Address) Take(
-        string hostname, EndpointRequest wanted, NetworkState network, Func<IPAddress, string> holder)
+    private static (LocalAddressPool Pool, IPAddress? Address) Take(
+        string hostname, AddressFamily family, IPAddress? wanted, NetworkState network, Func<IPAddress, string> holder)
     {
-        if (wanted.Address is not { } address)
+        if (wanted is not { } address)
         {
-            return network.Pool.Allocate()
-                ?? throw new NetworkException($"network {network.Network.Name} has no free address left in {network.Ranges}");
+            if (!network.Network.Has(family))
+                return (network.Pool, null);
+            var (pool, free) = network.Pool.Allocate(family) ?? throw new NetworkException(
+                $"network {network.Network.Name} has no free address left in "
+                + string.Join(" and ", network.Network.SubnetsOf(family).Select(subnet => subnet.Prefix)));
+            return (pool, free);
         }
 
-        if (address.AddressFamily != AddressFamily.InterNetwork || !network.Pool.Contains(address))
+        if (address.AddressFamily != family || !network.Pool.Contains(address))
             throw new NetworkException(
                 $"container {hostname}: address {address} is not a host address of {network.Ranges} (network {network.Network.Name})");
         if (address.Equals(network.SubnetOf(address).Gateway))

@@ -38,17 +38,14 @@ internal sealed record EjectionPlan(ImmutableDictionary<IPAddress, Ejection> Kno
         return new(known, [.. known.Where(one => now < one.Value.Until).Select(one => one.Key)]);
     }
 
-    /// <summary>The backends without the ejected ones. If none would remain, all of them stay.</summary>
+    /// <summary>The backends without the ejected ones. If none of a family would remain, all of that family stay.</summary>
     internal static ImmutableArray<IPAddress> WithoutEjected(ImmutableArray<IPAddress> backends, ImmutableHashSet<IPAddress> silent) =>
-        silent.IsEmpty || !backends.Any(silent.Contains) || backends.All(silent.Contains) ? backends : backends.RemoveAll(silent.Contains);
+        silent.IsEmpty ? backends : Without(backends, address => address, silent);
 
     internal static ServiceTable WithoutEjected(ServiceTable services, ImmutableHashSet<IPAddress> silent) =>
         silent.IsEmpty ? services : services with
     {
-        Ports = [.. services.Ports.Select(
-            port => port.Backends.RemoveAll(backend => silent.Contains(backend.Address)) is { IsEmpty: false } left
-                ? port with { Backends = left }
-                : port)],
+        Ports = [.. services.Ports.Select(port => port with { Backends = Without(port.Backends, backend => backend.Address, silent) })],
         Names = [.. services.Names.Select(name => name with { Addresses = WithoutEjected(name.Addresses, silent) })],
         VirtualAddresses = WithoutEjected(services.VirtualAddresses, silent),
     };
@@ -56,4 +53,10 @@ internal sealed record EjectionPlan(ImmutableDictionary<IPAddress, Ejection> Kno
     internal static ImmutableArray<VirtualAddress> WithoutEjected(
         ImmutableArray<VirtualAddress> addresses, ImmutableHashSet<IPAddress> silent) =>
         silent.IsEmpty ? addresses : [.. addresses.Select(address => address with { Backends = WithoutEjected(address.Backends, silent) })];
+
+    private static ImmutableArray<T> Without<T>(ImmutableArray<T> backends, Func<T, IPAddress> address, ImmutableHashSet<IPAddress> silent)
+    {
+        var served = backends.Select(address).Where(one => !silent.Contains(one)).Select(one => one.AddressFamily).ToHashSet();
+        return backends.RemoveAll(backend => silent.Contains(address(backend)) && served.Contains(address(backend).AddressFamily));
+    }
 }

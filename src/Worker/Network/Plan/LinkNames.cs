@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -75,16 +76,18 @@ internal readonly record struct LinkNames(string InstanceId)
 
     /// <summary>
     /// A MAC derived from the address, like Docker's 02:42…: the next container with the address has the same MAC, so other containers' ARP
-    /// entries stay valid.
+    /// entries stay valid. An IPv6 address does not fit, so its MAC has 40 bits of its hash.
     /// </summary>
     internal static PhysicalAddress Mac(IPAddress address)
     {
+        if (address.AddressFamily == AddressFamily.InterNetworkV6)
+            return new PhysicalAddress([0x06, .. SHA256.HashData(address.GetAddressBytes()).AsSpan(0, 5)]);
         Span<byte> mac = [0x02, 0x42, 0, 0, 0, 0];
         address.TryWriteBytes(mac[2..], out _);
         return new PhysicalAddress(mac.ToArray());
     }
 
-    /// <summary>The address that a MAC was made from.</summary>
+    /// <summary>The IPv4 address that a MAC was made from.</summary>
     internal static IPAddress AddressOf(PhysicalAddress mac) => new(mac.GetAddressBytes().AsSpan(2));
 
     private static bool IsOf(string link, char kind) =>

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Net;
-using System.Net.Sockets;
 using Orchestrator.Runtime.Network;
 
 namespace Orchestrator.Worker.Network.Plan;
@@ -17,9 +16,6 @@ internal static class PortChoice
         {
             if (port.Protocol is not (PortProtocol.Tcp or PortProtocol.Udp))
                 throw new NetworkException($"container {request.Hostname}: port {port.HostPort}: sctp is not supported; use tcp or udp");
-            if (port.HostIp is { AddressFamily: not AddressFamily.InterNetwork })
-                throw new NetworkException(
-                    $"container {request.Hostname}: host address {port.HostIp}: publishing on an IPv6 address is not supported yet");
             if (!port.IsRange && publishedBy(port.Protocol, port.HostIp, port.HostPort) is { } reason)
                 throw new NetworkException(request.IsTask ? reason : $"{reason}: port is already allocated"); // clients match these words
         }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.Sockets;
 using Orchestrator.Runtime.Network;
 
 namespace Orchestrator.Worker.Network.Plan;
@@ -59,23 +60,30 @@ internal sealed record PortForwardingPlan(
 
     /// <summary>
     /// All ports that the host must forward. If a container and a service publish a port on the same address, the container gets it. A
-    /// target for one host address comes before the one for all addresses.
+    /// target for one host address comes before the one for all addresses. A port whose backends have only the other family is left to
+    /// <see cref="PortRelayPlan"/>.
     /// </summary>
     internal static ForwardedPorts Desired(
-        IEnumerable<(IPAddress Container, BoundPort Port)> containers, IEnumerable<PublishedPort> services)
+        IEnumerable<(IPAddress Container, BoundPort Port)> containers, IEnumerable<PublishedPort> services,
+        AddressFamily family = AddressFamily.InterNetwork)
     {
         var ports = new SortedDictionary<HostPort, List<PortTarget>>();
-        foreach (var (container, port) in containers)
+        foreach (var (container, port) in containers.Where(one => one.Container.AddressFamily == family && IsOn(one.Port.HostIp)))
             Targets(new HostPort(port.Protocol, port.HostPort)).Add(new PortTarget(port.HostIp, port.ContainerPort, [container]));
-        foreach (var service in services)
+        foreach (var service in services.Where(service => IsOn(service.HostIp)))
         {
+            var backends = service.Backends.RemoveAll(backend => backend.Address.AddressFamily != family);
+            if (backends.IsEmpty && (family == AddressFamily.InterNetworkV6 || !service.Backends.IsEmpty))
+                continue;
             var targets = Targets(new HostPort(service.Protocol, service.Port));
             if (!targets.Exists(target => Equals(target.HostIp, service.HostIp)))
-                targets.Add(PortTarget.From(service));
+                targets.Add(PortTarget.From(backends == service.Backends ? service : service with { Backends = backends }));
         }
 
         return ports.ToImmutableSortedDictionary(
             port => port.Key, port => port.Value.OrderBy(target => target.HostIp is null).ToImmutableArray());
+
+        bool IsOn(IPAddress? hostIp) => hostIp is null || (hostIp.AddressFamily == family && !hostIp.Equals(IPAddress.IPv6Loopback));
 
         List<PortTarget> Targets(HostPort key)
         {

@@ -1,12 +1,20 @@
-using System.Buffers.Binary;
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Worker.Network.Plan;
 
 /// <summary>A range that is in use, and a description of its owner, for example <c>the host's route 10.0.0.0/16 on eth1</c>.</summary>
-internal readonly record struct TakenRange(IPNetwork Prefix, string Owner);
+internal readonly record struct TakenRange(IPNetwork Prefix, string Owner)
+{
+    /// <summary>A network may have a part of it, because providers put all of a server's /64 on its link.</summary>
+    internal bool IsDivisible { get; init; }
+
+    /// <summary>Every link has its own link-local addresses.</summary>
+    internal bool Excludes(IPNetwork subnet) => !subnet.BaseAddress.IsIPv6LinkLocal
+        && SubnetPlan.Overlap(Prefix, subnet) && !(IsDivisible && subnet.PrefixLength > Prefix.PrefixLength);
+}
 
 /// <summary>A range that is divided into subnets.</summary>
 /// <param name="Size">The prefix length of the subnets.</param>
@@ -16,8 +24,12 @@ public readonly record struct SubnetRange(IPNetwork Base, int Size);
 internal static class SubnetPlan
 {
     private const int WidestNetwork = 8;
-    private const int NarrowestNetwork = 30;
     private const int MaxRanges = 256;
+
+    /// <summary>The IPv6 ranges of loopback and IPv4-mapped addresses, and of multicast addresses.</summary>
+    private static readonly IPNetwork[] Special = [IPNetwork.Parse("::/8"), IPNetwork.Parse("ff00::/8")];
+
+    internal static IPNetwork LinkLocal { get; } = IPNetwork.Parse("fe80::/10");
 
     /// <summary>The first reason why the network cannot be created, or null.</summary>
     internal static string? Refuse(HostNetwork network, IReadOnlyList<TakenRange> taken)
@@ -26,17 +38,15 @@ internal static class SubnetPlan
             return $"network {network.Name}: driver '{network.Driver}' is not available on this host; use bridge or overlay";
         foreach (var subnet in network.Subnets)
         {
-            if (subnet.Prefix.BaseAddress.AddressFamily != AddressFamily.InterNetwork)
-                return $"network {network.Name}: IPv6 subnet {subnet.Prefix} is not supported yet";
-            if (subnet.Prefix.PrefixLength is < WidestNetwork or > NarrowestNetwork)
-                return $"network {network.Name}: subnet {subnet.Prefix} has an unsupported size; use /8 to /30";
+            if (Check(subnet.Prefix) is { } reason)
+                return $"network {network.Name}: subnet {subnet.Prefix} {reason}";
             if (!subnet.Prefix.Contains(subnet.Gateway))
                 return $"network {network.Name}: gateway {subnet.Gateway} is outside of subnet {subnet.Prefix}";
             if (network.Subnets.FirstOrDefault(own => own != subnet && Overlap(own.Prefix, subnet.Prefix)) is { } twin)
                 return $"network {network.Name}: its subnets {subnet.Prefix} and {twin.Prefix} overlap";
             foreach (var other in taken)
             {
-                if (Overlap(subnet.Prefix, other.Prefix))
+                if (other.Excludes(subnet.Prefix))
                     return $"network {network.Name}: subnet {subnet.Prefix} overlaps {other.Owner}";
             }
         }
@@ -44,22 +54,32 @@ internal static class SubnetPlan
         return null;
     }
 
-    /// <summary>The first subnet of the pools that overlaps nothing.</summary>
-    /// <param name="pools">Empty: 172.17.0.0/16 … 172.31.0.0/16, then 192.168.0.0/20 …, like Docker.</param>
+    /// <summary>The reason why no network can have the range, as the end of a sentence; null if one can.</summary>
+    internal static string? Check(IPNetwork prefix)
+    {
+        var narrowest = InetAddress.From(prefix.BaseAddress).Bits - 2;
+        if (Array.Exists(Special, special => Overlap(special, prefix))
+            || (Overlap(LinkLocal, prefix) && prefix.PrefixLength < LinkLocal.PrefixLength))
+            return "has multicast or reserved addresses; use a unique local range such as fd00:1::/64, or a global one";
+        return prefix.PrefixLength < WidestNetwork || prefix.PrefixLength > narrowest
+            ? $"has an unsupported size; use /{WidestNetwork} to /{narrowest}"
+            : null;
+    }
+
+    /// <summary>The first IPv4 subnet of the pools that overlaps nothing.</summary>
+    /// <param name="pools">Without IPv4 pools: 172.17.0.0/16 … 172.31.0.0/16, then 192.168.0.0/20 …, like Docker.</param>
     /// <remarks>
     /// Some stack files use ranges that only avoid Docker's default bridge. So the first network, this host's default bridge, has the same
     /// range.
     /// </remarks>
-    internal static Subnet? Choose(IReadOnlyList<TakenRange> taken, IReadOnlyList<SubnetRange> pools)
-    {
-        foreach (var candidate in pools.Count == 0 ? Defaults() : pools.SelectMany(Parts))
-        {
-            if (!taken.Any(range => Overlap(range.Prefix, candidate)))
-                return new Subnet(candidate, FirstHost(candidate));
-        }
+    internal static Subnet? Choose(IReadOnlyList<TakenRange> taken, IReadOnlyList<SubnetRange> pools) =>
+        Choose(taken, pools, AddressFamily.InterNetwork, Defaults());
 
-        return null;
-    }
+    /// <summary>The same for IPv6. Without IPv6 pools it is a /64 of the host's own range of unique local addresses.</summary>
+    /// <param name="hostId">A text that differs between hosts.</param>
+    internal static Subnet? ChooseIpv6(IReadOnlyList<TakenRange> taken, IReadOnlyList<SubnetRange> pools, string hostId) => Choose(
+        taken, pools, AddressFamily.InterNetworkV6,
+        Enumerable.Range(0, ushort.MaxValue + 1).Select(index => IpSubnet.UniqueLocal(hostId, (ushort)index).ToIPNetwork()));
 
     /// <summary>
     /// Whether a route makes its addresses unavailable to networks. A route that is wider than any network only leads out of the host, like
@@ -82,26 +102,33 @@ internal static class SubnetPlan
         return [.. disjoint.OrderBy(r => r.Prefix.PrefixLength).Take(MaxRanges).OrderBy(r => NumberOf(r.Prefix))];
     }
 
-    internal static bool Overlap(IPNetwork a, IPNetwork b) => a.Contains(b.BaseAddress) || b.Contains(a.BaseAddress);
+    internal static bool Overlap(IPNetwork a, IPNetwork b) =>
+        a.BaseAddress.AddressFamily == b.BaseAddress.AddressFamily && (a.Contains(b.BaseAddress) || b.Contains(a.BaseAddress));
 
-    private static uint NumberOf(IPNetwork network) => BinaryPrimitives.ReadUInt32BigEndian(network.BaseAddress.GetAddressBytes());
+    internal static IPAddress FirstHost(IPNetwork network) => NumberOf(network).Plus(1).ToIPAddress();
 
-    internal static IPAddress FirstHost(IPNetwork network)
+    private static InetAddress NumberOf(IPNetwork network) => InetAddress.From(network.BaseAddress);
+
+    private static Subnet? Choose(
+        IReadOnlyList<TakenRange> taken, IReadOnlyList<SubnetRange> pools, AddressFamily family, IEnumerable<IPNetwork> defaults)
     {
-        Span<byte> bytes = stackalloc byte[4];
-        network.BaseAddress.TryWriteBytes(bytes, out _);
-        BinaryPrimitives.WriteUInt32BigEndian(bytes, BinaryPrimitives.ReadUInt32BigEndian(bytes) + 1);
-        return new IPAddress(bytes);
-    }
+        var own = pools.Where(pool => pool.Base.BaseAddress.AddressFamily == family).ToList();
+        return (own.Count == 0 ? defaults.Where(candidate => !taken.Any(range => range.Excludes(candidate))) : own.SelectMany(Free))
+            .Select(free => new Subnet(free, FirstHost(free))).FirstOrDefault();
 
-    private static IEnumerable<IPNetwork> Parts(SubnetRange pool)
-    {
-        var first = NumberOf(pool.Base);
-        for (long part = 0; part < 1L << (pool.Size - pool.Base.PrefixLength); part++)
+        // Skips each taken range at once: an IPv6 pool can have more subnets than could ever be tried.
+        IEnumerable<IPNetwork> Free(SubnetRange pool)
         {
-            var bytes = new byte[4];
-            BinaryPrimitives.WriteUInt32BigEndian(bytes, first + (uint)(part << (32 - pool.Size)));
-            yield return new IPNetwork(new IPAddress(bytes), pool.Size);
+            var all = IpSubnet.From(pool.Base);
+            for (var at = all.Address; all.Contains(at);)
+            {
+                var candidate = new IpSubnet(at, pool.Size);
+                var ends = taken.Where(range => range.Excludes(candidate.ToIPNetwork())).Select(range => IpSubnet.From(range.Prefix).Last)
+                    .ToList();
+                if (ends.Count == 0)
+                    yield return candidate.ToIPNetwork();
+                at = ends.Append(candidate.Last).Max().Plus(1);
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.Sockets;
 using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Worker.Network.Plan;
@@ -13,6 +14,9 @@ internal sealed record VirtualRulesPlan(
 {
     internal static bool Same(ImmutableArray<VirtualAddress> a, ImmutableArray<VirtualAddress> b) =>
         a.AsSpan().SequenceEqual(b.AsSpan(), Comparer);
+
+    internal static ImmutableArray<VirtualAddress> InFamily(ImmutableArray<VirtualAddress> addresses, AddressFamily family) =>
+        addresses.RemoveAll(address => address.Address.AddressFamily != family);
 
     internal static VirtualRulesPlan Diff(ImmutableArray<VirtualAddress> actual, ImmutableArray<VirtualAddress> desired)
     {

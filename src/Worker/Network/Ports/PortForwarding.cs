@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.Sockets;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Runtime.Network;
@@ -14,63 +15,71 @@ namespace Orchestrator.Worker.Network.Ports;
 internal sealed class PortForwarding(HostState state, HostKernel kernel, NetworkStore store, Action whenLost)
 {
     private readonly List<LostBackends> lost = [];
-    private ForwardedPorts forwarded = ForwardedPorts.Empty;
 
-    /// <summary>Writes the whole nf_tables table again from the known state.</summary>
+    /// <summary>The tables that exist. That of IPv6, and IPv6 forwarding, exist only while the host uses them.</summary>
+    private readonly Dictionary<AddressFamily, RuleTable> tables = new() { [AddressFamily.InterNetwork] = new() };
+
+    /// <summary>The families for which the host has rules.</summary>
+    internal IReadOnlyCollection<AddressFamily> Families => tables.Keys;
+
+    internal bool HasIpv6 => tables.ContainsKey(AddressFamily.InterNetworkV6);
+
+    private bool NeedsIpv6 => state.UsesIpv6 && NetSysctl.HasIpv6;
+
+    /// <summary>Writes the whole nf_tables tables again from the known state.</summary>
     internal void Rebuild()
     {
-        var desired = state.WantedPorts();
-        state.Foreign = kernel.Forwarding.Enable(state.NamedBridges, kernel.Bridges.Links);
-        kernel.Bridges.Apply(RuleSet.Rebuild(kernel.Names, state.RuledNetworks, state.Foreign, desired));
-        kernel.Outliers.Create(PortForwardingPlan.Shared(desired));
-        forwarded = desired;
+        Rebuild(AddressFamily.InterNetwork);
+        if (NeedsIpv6)
+            Rebuild(AddressFamily.InterNetworkV6);
+        else
+            RemoveIpv6();
     }
 
-    /// <summary>The same after another program has changed the table. UDP flows that began without the rules get a backend.</summary>
+    /// <summary>The same after another program has changed a table. UDP flows that began without the rules get a backend.</summary>
     internal void Restore()
     {
         Rebuild();
-        kernel.Bridges.FlushUdpFlows([.. forwarded.Keys.Select(port => new LostBackends(port, []))]);
+        foreach (var (family, table) in tables)
+            kernel.Bridges.FlushUdpFlows([.. table.Ports.Keys.Select(port => new LostBackends(port, []))], family);
     }
 
-    /// <summary>Changes a part of the table. If the kernel refuses because another program has changed it, writes all of it.</summary>
-    internal void Change(NetlinkBatch part)
+    /// <summary>Changes the rules of the networks to match the state.</summary>
+    internal void FollowNetworks()
     {
-        try
-        {
-            kernel.Bridges.Apply(part);
-        }
-        catch (LinuxException damaged) when (damaged.Errno is Errno.ENOENT or Errno.EEXIST or Errno.EBUSY)
-        {
-            Restore();
-        }
+        if (HasIpv6 && !NeedsIpv6)
+            RemoveIpv6();
+        foreach (var family in Families.ToList())
+            Change(RuleSet.ReplaceNetworks(kernel.Names, family, state.RuledNetworks));
+        if (!HasIpv6 && NeedsIpv6)
+            Rebuild(AddressFamily.InterNetworkV6);
     }
 
     /// <summary>Lets the host forward its containers' packets, and no others than before.</summary>
     internal void EnableForwarding()
     {
-        var foreign = kernel.Forwarding.Enable(state.NamedBridges, kernel.Bridges.Links);
-        if (foreign == state.Foreign)
-            return;
-        Change(RuleSet.ReplaceForeign(kernel.Names, foreign));
-        state.Foreign = foreign;
+        foreach (var (family, table) in tables.ToList())
+        {
+            var foreign = EnableForwarding(family);
+            if (foreign == table.Foreign)
+                continue;
+            Change(RuleSet.ReplaceForeign(kernel.Names, family, foreign));
+            table.Foreign = foreign;
+        }
     }
 
     /// <summary>Changes the kernel's rules to match the state.</summary>
     internal void Apply()
     {
-        var desired = state.WantedPorts();
-        var plan = PortForwardingPlan.Diff(forwarded, desired);
-        if (plan.IsEmpty)
-            return;
-        var gone = plan.Lost(forwarded, desired);
-        Change(RuleSet.Change(kernel.Names, plan, forwarded));
-        kernel.Outliers.SetBalancedPorts(PortForwardingPlan.Shared(desired));
-        kernel.Bridges.FlushUdpFlows(gone);
-        forwarded = desired;
-        lost.AddRange(
-            gone.Where(port => port.Port.Protocol == PortProtocol.Tcp
-                && port.Backends.Any(backend => state.Ejected.Contains(backend) || kernel.Tunnels.LeadTo(backend))));
+        foreach (var (family, table) in tables.ToList())
+        {
+            Apply(family, table);
+            ApplyDirect(family, table);
+        }
+
+        // IPv6 stays on after its last backend, whose connections may still be open, until a network changes.
+        if (!HasIpv6 && NeedsIpv6)
+            Rebuild(AddressFamily.InterNetworkV6);
         if (lost.Count > 0)
             whenLost();
     }
@@ -78,17 +87,31 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
     /// <summary>Deletes the conntrack entries of connections that a removed backend never replied to.</summary>
     internal void FlushUnreplied()
     {
-        if (lost.Count == 0)
-            return;
-        var gone = lost.GroupBy(port => port.Port).ToImmutableDictionary(
-            port => port.Key.Port, port =>
-                port.SelectMany(one => one.Backends).Except(PortForwardingPlan.Backends(forwarded, port.Key)).ToImmutableHashSet());
+        foreach (var (family, table) in tables)
+        {
+            var gone = lost.GroupBy(port => port.Port).ToImmutableDictionary(
+                port => port.Key.Port, port => port.SelectMany(one => one.Backends).Where(backend => backend.AddressFamily == family)
+                    .Except(PortForwardingPlan.Backends(table.Ports, port.Key)).ToImmutableHashSet());
+            if (gone.Values.Any(backends => !backends.IsEmpty))
+                kernel.Bridges.FlushUnreplied(gone, family);
+        }
+
         lost.Clear();
-        kernel.Bridges.FlushUnreplied(gone);
     }
 
-    /// <summary>Forgets the rules, which were deleted.</summary>
-    internal void Clear() => forwarded = ForwardedPorts.Empty;
+    /// <summary>Forgets the rules of IPv4, which were deleted.</summary>
+    internal void Clear() => tables[AddressFamily.InterNetwork] = new();
+
+    /// <summary>Switches IPv6 forwarding off and deletes the rules of IPv6, also those of an earlier daemon.</summary>
+    internal void RemoveIpv6()
+    {
+        if (!tables.Remove(AddressFamily.InterNetworkV6) && !kernel.Ipv6Forwarding.IsEnabled)
+            return;
+        kernel.Ipv6Forwarding.Disable(); // first: without the rules it would connect the host's other links
+        kernel.Bridges.Apply(RuleSet.Delete(kernel.Names, AddressFamily.InterNetworkV6));
+        kernel.Outliers[AddressFamily.InterNetworkV6].Delete();
+        kernel.Bridges.Foreign.WithdrawIpv6();
+    }
 
     /// <summary>Decides which ports of the table to publish; null: a newer table is in force.</summary>
     internal ServicePortPlan? Plan(ServiceTable table) =>
@@ -125,4 +148,72 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
             ?? (port.HostIp is { } ip && !IPAddress.Any.Equals(ip)
                 ? $"port {new HostPort(port.Protocol, port.Port)} cannot be published on {ip}: it is in use, or the host does not have that address"
                 : $"port {new HostPort(port.Protocol, port.Port)} is already in use by another process");
+
+    private void Rebuild(AddressFamily family)
+    {
+        var (desired, direct, foreign) = (state.WantedPorts(family), state.WantedDirectPorts(family), EnableForwarding(family));
+        kernel.Bridges.Apply(RuleSet.Rebuild(kernel.Names, family, state.RuledNetworks, foreign, desired));
+        if (!direct.IsEmpty)
+            kernel.Bridges.Apply(DirectAccessRules.Replace(kernel.Names, family, direct));
+        kernel.Outliers[family].Create(PortForwardingPlan.Shared(desired));
+        if (tables.TryAdd(family, new()))
+        {
+            kernel.Monitor.FollowIpv6();
+            kernel.Bridges.Foreign.HasIpv6 = true;
+        }
+
+        (tables[family].Ports, tables[family].Foreign, tables[family].Direct) = (desired, foreign, direct);
+    }
+
+    private void ApplyDirect(AddressFamily family, RuleTable table)
+    {
+        var desired = state.WantedDirectPorts(family);
+        if (desired.SequenceEqual(table.Direct) || !tables.ContainsKey(family))
+            return;
+        Change(DirectAccessRules.Replace(kernel.Names, family, desired));
+        table.Direct = desired;
+    }
+
+    private void Apply(AddressFamily family, RuleTable table)
+    {
+        var desired = state.WantedPorts(family);
+        var plan = PortForwardingPlan.Diff(table.Ports, desired);
+        if (plan.IsEmpty || !tables.ContainsKey(family))
+            return;
+        var gone = plan.Lost(table.Ports, desired);
+        Change(RuleSet.Change(kernel.Names, family, plan, table.Ports));
+        kernel.Outliers[family].SetBalancedPorts(PortForwardingPlan.Shared(desired));
+        kernel.Bridges.FlushUdpFlows(gone, family);
+        table.Ports = desired;
+        lost.AddRange(
+            gone.Where(port => port.Port.Protocol == PortProtocol.Tcp
+                && port.Backends.Any(backend => state.Ejected.Contains(backend) || kernel.Tunnels.LeadTo(backend))));
+    }
+
+    /// <summary>Changes a part of a table. If the kernel refuses because another program has changed it, writes all of it.</summary>
+    private void Change(NetlinkBatch part)
+    {
+        try
+        {
+            kernel.Bridges.Apply(part);
+        }
+        catch (LinuxException damaged) when (damaged.Errno is Errno.ENOENT or Errno.EEXIST or Errno.EBUSY)
+        {
+            Restore();
+        }
+    }
+
+    private ForeignLinks EnableForwarding(AddressFamily family) => family == AddressFamily.InterNetworkV6
+        ? kernel.Ipv6Forwarding.Enable(state.NamedBridges, kernel.Bridges.Links)
+        : kernel.Forwarding.Enable(state.NamedBridges, kernel.Bridges.Links);
+
+    /// <summary>The contents of one family's table in the kernel.</summary>
+    private sealed class RuleTable
+    {
+        internal ForwardedPorts Ports { get; set; } = ForwardedPorts.Empty;
+
+        internal ImmutableArray<DirectPort> Direct { get; set; } = [];
+
+        internal ForeignLinks Foreign { get; set; } = ForeignLinks.Routed;
+    }
 }

@@ -18,6 +18,14 @@ internal sealed class PortReservations(HostState state, HostKernel kernel, PortF
 {
     private const string ServicesOwner = "services";
 
+    /// <summary>The relays that the shim has; null: unknown. Only the network thread uses this field.</summary>
+    private ImmutableArray<RelayedPort>? relayed = [];
+
+    private bool relayedIpv6;
+
+    /// <summary>Whether the host's addresses have changed the relays. Only the network thread reads it.</summary>
+    internal bool AreRelaysOutdated => relayedIpv6 != state.RelaysIpv6;
+
     internal required PortConflicts Conflicts { get; init; }
 
     /// <summary>Reserves a container's ports: all of them or none.</summary>
@@ -28,7 +36,7 @@ internal sealed class PortReservations(HostState state, HostKernel kernel, PortF
             ? await kernel.Thread.RunAsync(() => request.HostPorts.RemoveAll(port => kernel.Bridges.HasAddress(port.HostIp)))
             : [];
         var ports = request.HostPorts.RemoveRange(absent);
-        var bound = absent.Select(port => new BoundPort(port.Protocol, port.HostIp, port.HostPort, port.ContainerPort));
+        var bound = absent.Select(port => Bound(port, port.HostPort));
         if (ports.IsEmpty)
             return new([.. bound], null);
         var refused = new HashSet<HeldPort>();
@@ -48,8 +56,7 @@ internal sealed class PortReservations(HostState state, HostKernel kernel, PortF
         }
 
         return new(
-            [.. bound,
-                .. ports.Zip(held.Ports, (wanted, got) => new BoundPort(wanted.Protocol, wanted.HostIp, got.Port, wanted.ContainerPort))],
+            [.. bound, .. ports.Zip(held.Ports, (wanted, got) => Bound(wanted, got.Port))],
             new PortHold(request.Id, held.Ports));
     }
 
@@ -111,10 +118,40 @@ internal sealed class PortReservations(HostState state, HostKernel kernel, PortF
     /// <summary>Makes the shim hold exactly these ports.</summary>
     internal async Task SyncAsync(ImmutableArray<PortHold> holds, CancellationToken stop)
     {
-        await shim.SyncAsync(new PortSync(holds), stop);
+        var relays = await kernel.Thread.RunAsync(state.WantedRelays);
+        await shim.SyncAsync(new PortSync(holds) { Relays = relays }, stop);
+        await kernel.Thread.RunAsync(() => relayed = relays.IsEmpty ? relays : null); // a shim of an earlier release ignores them
         if (holds.Any(hold => hold is { Owner: ServicesOwner, Ports.IsEmpty: false }))
             await kernel.Thread.RunAsync(() => Conflicts.ReservationsUnchecked = true);
     }
+
+    /// <summary>Gives the shim the ports to relay, if they have changed. Only the publishing loop calls it.</summary>
+    internal async Task RelayAsync()
+    {
+        var (wanted, known) = await kernel.Thread.RunAsync(() =>
+        {
+            relayedIpv6 = state.RelaysIpv6;
+            return (state.WantedRelays(), relayed);
+        });
+        if (known is { } sent && sent.SequenceEqual(wanted))
+            return;
+        ImmutableArray<RelayedPort>? now = wanted;
+        try
+        {
+            await shim.RelayAsync(new RelayedPorts(wanted), CancellationToken.None);
+        }
+        catch (ShimException error)
+        {
+            // The kernel forwards the other ports without the shim, which gets the relays with the next change or resync.
+            log.PortsNotRelayed(error.Message);
+            now = wanted.IsEmpty ? wanted : null;
+        }
+
+        await kernel.Thread.RunAsync(() => relayed = now);
+    }
+
+    private static BoundPort Bound(PortRequest wanted, int port) =>
+        new(wanted.Protocol, wanted.HostIp, port, wanted.ContainerPort) { Wildcard = wanted.Wildcard };
 
     private PortHold Holdable(string owner, IEnumerable<HeldPort> ports) =>
         new(owner, [.. ports.Where(port => kernel.Bridges.HasAddress(port.HostIp))]);

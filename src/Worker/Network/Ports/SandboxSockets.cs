@@ -14,8 +14,8 @@ internal sealed class SandboxSockets : IDisposable
     private readonly NamespaceThread thread = new("orch sockets");
 
     /// <summary>None for a namespace that is gone.</summary>
-    internal Task<ImmutableHashSet<ContainerPort>> ListeningPortsAsync(string netnsPath) =>
-        thread.RunAsync(() => Read(netnsPath, diagnostics => Reachable(SocketDiagnostics.ReadListening(diagnostics))) ?? []);
+    internal Task<ImmutableHashSet<ContainerPort>> ListeningPortsAsync(string netnsPath, bool hasOnlyIpv6) =>
+        thread.RunAsync(() => Read(netnsPath, diagnostics => Reachable(SocketDiagnostics.ReadListening(diagnostics), hasOnlyIpv6)) ?? []);
 
     /// <summary>None for a namespace that is gone.</summary>
     internal Task<ImmutableHashSet<ContainerPort>> LocalOnlyPortsAsync(string netnsPath) =>
@@ -27,10 +27,10 @@ internal sealed class SandboxSockets : IDisposable
             Clients(SocketDiagnostics.ReadListening(diagnostics), TcpConnections.Read(diagnostics))) ?? ClientActivity.None);
 
     /// <summary>
-    /// Returns the ports that can be reached from outside the container, which is over IPv4 and not through its loopback.
+    /// Returns the ports that can be reached from outside the container, which is not through its loopback, and over IPv4 if it has IPv4.
     /// </summary>
-    internal static ImmutableHashSet<ContainerPort> Reachable(IEnumerable<BoundSocket> sockets) =>
-        [.. sockets.Where(s => !s.IsIpv6Only && !IPAddress.IsLoopback(s.Address))
+    internal static ImmutableHashSet<ContainerPort> Reachable(IEnumerable<BoundSocket> sockets, bool hasOnlyIpv6 = false) =>
+        [.. sockets.Where(s => (hasOnlyIpv6 || !s.IsIpv6Only) && !IPAddress.IsLoopback(s.Address))
             .Select(s => new ContainerPort((PortProtocol)s.Protocol, s.Port))];
 
     /// <summary>Other addresses of the loopback are left out, because the embedded resolver listens on one of them.</summary>

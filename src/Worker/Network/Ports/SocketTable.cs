@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Worker.Network.Plan;
@@ -36,7 +37,8 @@ internal sealed class SocketTable
     private static bool Meets(IPAddress bound, IPAddress? wanted)
     {
         var address = bound.IsIPv4MappedToIPv6 ? bound.MapToIPv4() : bound;
-        return wanted is null || address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any) || address.Equals(wanted);
+        return wanted is null || address.Equals(IPAddress.IPv6Any) || address.Equals(wanted)
+            || (address.Equals(IPAddress.Any) && wanted.AddressFamily == AddressFamily.InterNetwork);
     }
 
     private static (string Process, int Pid)? FindProcess(uint inode)

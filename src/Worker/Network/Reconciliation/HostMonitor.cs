@@ -29,6 +29,9 @@ internal sealed class HostMonitor(LinkNames names, NetlinkSocket route, NetlinkS
     /// <summary>The mesh device's interface index, or 0 without a mesh device. All its neighbours are static.</summary>
     internal int MeshIndex { get; set; }
 
+    /// <summary>From now on, changes of IPv6 addresses, routes and settings count too.</summary>
+    internal void FollowIpv6() => links.FollowIpv6();
+
     /// <summary>Tasks that complete when <see cref="Drain"/> has something to read. They may be awaited on any thread.</summary>
     internal Task[] Wait() => encryption.Monitor is { } ipsec
         ? [links.WaitAsync(), rules.WaitAsync(), ipsec.WaitAsync()]

@@ -61,7 +61,8 @@ internal sealed class HostReconciler(HostState state, HostKernel kernel, PortFor
 
             foreach (var network in state.Bridged)
                 report.Run($"a sysctl of bridge {network.Bridge}", () => BridgeKernel.EnsureSettings(network.Bridge));
-            report.Run("the size of the neighbour table", NeighbourTable.Raise);
+            foreach (var family in ports.Families)
+                report.Run("the size of the neighbour table", () => NeighbourTable.Raise(family));
         }
 
         if (isFull)
@@ -83,7 +84,7 @@ internal sealed class HostReconciler(HostState state, HostKernel kernel, PortFor
         var now = kernel.Bridges.RulesGeneration();
         if (now == generation && !areRulesDamaged)
             return false;
-        var isDamaged = areRulesDamaged || !kernel.Bridges.HasRules();
+        var isDamaged = areRulesDamaged || !ports.Families.All(kernel.Bridges.HasRules);
         if (isDamaged)
             ports.Restore();
         areRulesDamaged = false;

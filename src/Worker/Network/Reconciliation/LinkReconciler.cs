@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Bridge;
 using Orchestrator.Worker.Network.Plan;
@@ -25,8 +26,11 @@ internal sealed class LinkReconciler(HostState state, HostKernel kernel)
     {
         var links = RestoreNames(report).ToDictionary(link => link.Name, StringComparer.Ordinal);
         names = links.Values.Where(link => kernel.Names.IsOwn(link.Name, link.Alias)).ToDictionary(link => link.Index, link => link.Name);
-        var addresses = kernel.Bridges.Addresses().ToHashSet();
-        var routes = kernel.Bridges.Routes().Where(route => route.Gateway is null).Select(r => (r.Link, r.Destination)).ToHashSet();
+        state.LacksIpv4 = kernel.Bridges.LacksIpv4([.. links.Values]);
+        var withIpv6 = state.Bridged.Any(network => network.Network.Has(AddressFamily.InterNetworkV6));
+        var addresses = kernel.Bridges.Addresses(withIpv6).ToHashSet();
+        var routes = kernel.Bridges.Routes(withIpv6).Where(route => route.Gateway is null)
+            .Select(r => (r.Link, r.Destination)).ToHashSet();
         var tunnelMtu = kernel.Tunnels.Mtu;
         var usable = new HashSet<string>(StringComparer.Ordinal);
         foreach (var known in state.Bridged.ToList())
@@ -64,7 +68,9 @@ internal sealed class LinkReconciler(HostState state, HostKernel kernel)
         NetworkState network, LinkInfo link, HashSet<AddressInfo> addresses, HashSet<(int, IPNetwork)> routes) =>
         link.IsEnabled && link.Mtu == network.Mtu && LinkNames.Mac(network.Network.Subnets[0].Gateway).Equals(link.Mac)
         && network.Network.Subnets.All(subnet => addresses.Contains(new(link.Index, subnet.Gateway, subnet.Prefix.PrefixLength))
-            && routes.Contains((link.Index, subnet.Prefix)));
+            && routes.Contains((link.Index, subnet.Prefix)))
+        && (!Ipv6Bridge.NeedsLinkLocal(network.Network)
+            || addresses.Contains(new(link.Index, Ipv6Bridge.LinkLocal, Ipv6Bridge.LinkLocalPrefix)));
 
     /// <exception cref="NetworkException">The other program has deleted its bridge.</exception>
     private bool IsForeignBridge(NetworkState network, LinkInfo? link)
@@ -103,8 +109,9 @@ internal sealed class LinkReconciler(HostState state, HostKernel kernel)
             using var ns = SandboxNamespace.Open(sandbox.Sandbox.NetnsPath, sandbox.DnsPort);
             if (link is null)
             {
-                var isDefault = state.DefaultRouteEndpoint(sandbox.Request.Endpoints, sandbox.Sandbox.Endpoints) == endpoint;
-                sandboxLinks.Configure([sandboxLinks.Plug(sandbox.Request.Id, endpoint, ns)], ns, isDefault ? endpoint.Gateway : null);
+                var gateways = state.Gateways(sandbox.Request.Endpoints, sandbox.Sandbox.Endpoints)
+                    .Where(gateway => gateway.Equals(endpoint.GatewayOf(gateway.AddressFamily)));
+                sandboxLinks.Configure([sandboxLinks.Plug(sandbox.Request.Id, endpoint, ns)], ns, gateways);
                 return true;
             }
 

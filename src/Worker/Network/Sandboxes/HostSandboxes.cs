@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Net;
+using System.Net.Sockets;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Worker.Network.Bridge;
@@ -68,7 +70,7 @@ internal sealed class HostSandboxes(
         var reached = state.Beside(endpoints);
         endpoints = [.. endpoints.Select(endpoint => links.Plug(request.Id, endpoint, ns))];
         if (!endpoints.IsEmpty)
-            links.Configure(endpoints, ns, state.DefaultRouteEndpoint(request.Endpoints, endpoints)?.Gateway);
+            links.Configure(endpoints, ns, state.Gateways(request.Endpoints, endpoints));
         addresses.Add(request, endpoints, ns);
         var sandbox = new Sandbox
         {
@@ -127,10 +129,14 @@ internal sealed class HostSandboxes(
         {
             if (!state.Networks.TryGetValue(endpoint.NetworkId, out var network))
                 continue;
-            state.Networks[endpoint.NetworkId] = network with { Pool = network.Pool.Release(endpoint.Address!) };
-            if (!network.Network.IsOfPlugin)
-                state.FormerOwners[(endpoint.NetworkId, endpoint.Address!)] = (id, endpoint.Index);
+            state.Networks[endpoint.NetworkId] = network.Release(endpoint);
+            // Of an IPv6 subnet's countless addresses only a requested one is used again soon.
+            foreach (var address in endpoint.Addresses.Where(address => !network.Network.IsOfPlugin && MayReturn(address)))
+                state.FormerOwners[(endpoint.NetworkId, address)] = (id, endpoint.Index);
         }
+
+        bool MayReturn(IPAddress address) => address.AddressFamily == AddressFamily.InterNetwork
+            || file?.Request.Endpoints.Any(wanted => address.Equals(wanted.Address6)) == true;
     }
 
     /// <summary>Ends a removal, or the creation of a sandbox that failed.</summary>

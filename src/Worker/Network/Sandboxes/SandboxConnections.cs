@@ -33,7 +33,10 @@ internal sealed class SandboxConnections(HostState state, HostKernel kernel, Net
     internal void ReleaseAddress(EndpointInfo endpoint)
     {
         if (state.Networks.TryGetValue(endpoint.NetworkId, out var network))
-            state.Networks[endpoint.NetworkId] = network with { Pool = network.Pool.Return(endpoint.Address!) };
+            state.Networks[endpoint.NetworkId] = network with
+            {
+                Pool = endpoint.Addresses.Aggregate(network.Pool, (pool, address) => pool.Return(address)),
+            };
     }
 
     /// <summary>Makes the interface that <see cref="Choose"/> returned.</summary>
@@ -50,7 +53,7 @@ internal sealed class SandboxConnections(HostState state, HostKernel kernel, Net
         };
         try
         {
-            links.Configure([endpoint], ns, NewGateway(file, next));
+            links.Configure([endpoint], ns, NewGateways(file, next));
             store.SaveSandbox(next);
         }
         catch
@@ -76,14 +79,14 @@ internal sealed class SandboxConnections(HostState state, HostKernel kernel, Net
         };
         store.SaveSandbox(next); // first: the next daemon removes links that are on no record
         links.Delete(file.Request.Id, gone);
-        if (NewGateway(file, next) is { } gateway)
+        if (NewGateways(file, next) is { Count: > 0 } gateways)
         {
             using var ns = SandboxNamespace.Open(file.Sandbox.NetnsPath, file.DnsPort);
-            links.Configure([], ns, gateway);
+            links.Configure([], ns, gateways);
         }
 
         if (state.Networks.TryGetValue(networkId, out var network))
-            state.Networks[networkId] = network with { Pool = network.Pool.Release(gone.Address!) };
+            state.Networks[networkId] = network.Release(gone);
         return Store(next);
     }
 
@@ -99,10 +102,10 @@ internal sealed class SandboxConnections(HostState state, HostKernel kernel, Net
         return file;
     }
 
-    /// <summary>The new default gateway; null if it does not change, because the container may have changed its routes itself.</summary>
-    private IPAddress? NewGateway(SandboxFile before, SandboxFile after)
-        => state.DefaultRouteEndpoint(after.Request.Endpoints, after.Sandbox.Endpoints) is { } way
-            && way != state.DefaultRouteEndpoint(before.Request.Endpoints, before.Sandbox.Endpoints)
-            ? way.Gateway
-            : null;
+    /// <summary>Leaves out the default gateways that do not change, because the container may have changed its routes itself.</summary>
+    private List<IPAddress> NewGateways(SandboxFile before, SandboxFile after) =>
+    [
+        .. state.Gateways(after.Request.Endpoints, after.Sandbox.Endpoints)
+            .Except(state.Gateways(before.Request.Endpoints, before.Sandbox.Endpoints)),
+    ];
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Bridge;
@@ -64,9 +65,13 @@ internal sealed class SandboxLinks(HostState state, HostKernel kernel)
     private void Create(string sandboxId, EndpointInfo endpoint, SandboxNamespace ns)
     {
         var network = state.Networks[endpoint.NetworkId];
-        if (state.FormerOwners.Remove((endpoint.NetworkId, endpoint.Addresses[0]), out var left)
-            && !state.Sandboxes.ContainsKey(left.Sandbox) && !state.Busy.Contains(left.Sandbox))
-            kernel.Bridges.Unplug(kernel.Names.Veth(left.Sandbox, left.Interface));
+        foreach (var address in endpoint.Addresses)
+        {
+            if (state.FormerOwners.Remove((endpoint.NetworkId, address), out var left) && !state.Sandboxes.ContainsKey(left.Sandbox)
+                && !state.Busy.Contains(left.Sandbox))
+                kernel.Bridges.Unplug(kernel.Names.Veth(left.Sandbox, left.Interface));
+        }
+
         var link = kernel.Names.Veth(sandboxId, endpoint.Index);
         try
         {
@@ -80,12 +85,23 @@ internal sealed class SandboxLinks(HostState state, HostKernel kernel)
         }
     }
 
-    /// <summary>Sets the addresses of plugged interfaces, and the default route if it leads to the gateway (null: unchanged).</summary>
-    internal void Configure(IReadOnlyCollection<EndpointInfo> endpoints, SandboxNamespace ns, IPAddress? gateway) => ns.Configure(
-        [
-            .. endpoints.Select(endpoint => new SandboxInterface(endpoint.InterfaceName, endpoint.Address!, endpoint.PrefixLength)),
-            .. from endpoint in endpoints from address in endpoint.LinkLocal select new SandboxInterface(
-                endpoint.InterfaceName, address, LinkLocalPrefix),
-        ],
-        state.Beside(endpoints), [.. endpoints.SelectMany(endpoint => endpoint.Routes).Where(route => route.NextHop is not null)], gateway);
+    /// <summary>Sets the addresses of plugged interfaces, and the default routes by way of the gateways. Other routes stay.</summary>
+    internal void Configure(IReadOnlyCollection<EndpointInfo> endpoints, SandboxNamespace ns, IEnumerable<IPAddress> gateways) =>
+        ns.Configure(
+            [.. endpoints.SelectMany(Addresses)], state.Beside(endpoints),
+            [.. endpoints.SelectMany(endpoint => endpoint.Routes).Where(route => route.NextHop is not null)], gateways);
+
+    private static IEnumerable<SandboxInterface> Addresses(EndpointInfo endpoint)
+    {
+        if (endpoint.Address is { } address)
+            yield return new(endpoint.InterfaceName, address, endpoint.PrefixLength);
+        if (endpoint.Address6 is { } address6)
+            yield return new(endpoint.InterfaceName, address6, endpoint.PrefixLength6);
+        foreach (var local in endpoint.LinkLocal)
+        {
+            yield return new(
+                endpoint.InterfaceName, local,
+                local.AddressFamily == AddressFamily.InterNetworkV6 ? Ipv6Bridge.LinkLocalPrefix : LinkLocalPrefix);
+        }
+    }
 }

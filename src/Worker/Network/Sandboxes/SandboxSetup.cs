@@ -18,7 +18,7 @@ namespace Orchestrator.Worker.Network.Sandboxes;
 internal sealed class SandboxSetup(
     NamespaceThread thread, HostSandboxes sandboxes, PortReservations ports, DnsShimClient dns, PluginEndpoints plugins)
 {
-    /// <summary>Updates names and virtual addresses after containers have changed.</summary>
+    /// <summary>Updates names, virtual addresses and relays after containers have changed.</summary>
     internal required Func<CancellationToken, Task> Publish { get; init; }
 
     /// <param name="ns">An unused namespace.</param>
@@ -59,7 +59,7 @@ internal sealed class SandboxSetup(
             var published = wayOut is null ? [] : await plugins.PublishAsync(request, wayOut);
             if (endpoints.Any(endpoint => endpoint.NeedsDefaultGateway))
                 file = await thread.RunAsync(() => sandboxes.AddDefaultGateway(file));
-            if (outdated || HasNames(request))
+            if (outdated || HasNames(request) || !file.Sandbox.Ports.IsEmpty)
                 await Publish(stop);
             return file.Sandbox with { PluginPorts = published };
         }
@@ -130,7 +130,7 @@ internal sealed class SandboxSetup(
         await dns.ForgetAsync(request.Id, stop);
         if (!request.HostPorts.IsEmpty)
             await ports.ReleaseAsync(request.Id, stop);
-        if (HasNames(request))
+        if (HasNames(request) || !request.HostPorts.IsEmpty)
             await Publish(stop);
     }
 

@@ -29,13 +29,13 @@ internal sealed class EjectedBackends(HostState state, HostKernel kernel, TimePr
     /// </summary>
     internal bool Refresh()
     {
-        var unresponsive = kernel.Outliers.ListUnresponsive(ResponseTimeout);
+        var unresponsive = kernel.Outliers.Values.SelectMany(rules => rules.ListUnresponsive(ResponseTimeout)).ToList();
         if (unresponsive.Count == 0 && known.IsEmpty)
             return false;
         var backends = Backends();
         var silent = unresponsive.Where(backends.Contains).ToList();
         foreach (var address in silent)
-            kernel.Outliers.Forget(address);
+            kernel.Outliers[address.AddressFamily].Forget(address);
         // An address that no service has any more may soon be another task's.
         var plan =
             EjectionPlan.Build(known.RemoveRange(known.Keys.Where(address => !backends.Contains(address))), silent, time.GetUtcNow());

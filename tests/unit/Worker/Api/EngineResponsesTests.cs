@@ -73,12 +73,12 @@ public sealed class EngineResponsesTests
         {
             Name = "lan",
             Driver = "macvlan",
-            EnableIpv6 = true,
+            EnableIpv4 = false,
             Options = new Dictionary<string, string> { ["com.docker.network.driver.mtu"] = "fast", ["parent"] = "eth0" },
             Ipam = new Ipam { Config = [new IpamConfig { Subnet = "10.1.0.0/16", Gateway = "10.2.0.1", IpRange = "10.9.0.0/24" }] },
         }, problems);
         Assert.Equal(
-            ["Driver", "EnableIPv6", "IPAM.Config[0].Gateway", "IPAM.Config[0].IPRange", "Options.com.docker.network.driver.mtu",
+            ["Driver", "EnableIPv4", "IPAM.Config[0].Gateway", "IPAM.Config[0].IPRange", "Options.com.docker.network.driver.mtu",
                 "Options.parent"],
             problems.Select(p => p.Where).Order(StringComparer.Ordinal));
     }

@@ -16,7 +16,7 @@ internal sealed class NetworkFlags
         "--network-alias", "Add network-scoped alias for the container", "list", "--net-alias");
     private readonly Option<string?> ip = Flags.Text("--ip", "IPv4 address (e.g., 172.30.100.104)");
     private readonly Option<string?> ip6 = Flags.Text("--ip6", "IPv6 address (e.g., 2001:db8::33)");
-    private readonly Option<string[]> linkLocal = Flags.List("--link-local-ip", "Container IPv4 link-local addresses", "list");
+    private readonly Option<string[]> linkLocal = Flags.List("--link-local-ip", "Container IPv4/IPv6 link-local addresses", "list");
     private readonly Option<string[]> link = Flags.List("--link", "Add link to another container", "CONTAINER[:ALIAS]");
     private readonly Option<string?> mac = Flags.Text("--mac-address", "Container MAC address (e.g., 92:d0:c6:0a:29:33)");
     private readonly Option<string[]> addHost = Flags.List("--add-host", "Add a custom host-to-IP mapping (host:ip)", "list");

@@ -10,7 +10,7 @@ public sealed class HostsFileTests
     [InlineData("web", "example.org", "10.0.0.2\tweb.example.org web")]
     [InlineData("web.example.org", null, "10.0.0.2\tweb.example.org web")]
     public void A_name_of_several_labels_is_followed_by_its_first(string hostname, string? domainname, string line) =>
-        Assert.Equal(line, HostsFile.Build(hostname, domainname, [IPAddress.Parse("10.0.0.2")], null, []).TrimEnd('\n').Split('\n')[^1]);
+        Assert.Equal(line, HostsFile.Build(hostname, domainname, [IPAddress.Parse("10.0.0.2")], [], []).TrimEnd('\n').Split('\n')[^1]);
 
     [Fact]
     public void On_the_host_s_network_the_file_is_the_host_s_with_the_added_lines()
