@@ -142,7 +142,7 @@ public sealed class NamesTests
         return [.. Enumerable.Range(0, count).Select(i => new IPAddress(response.AsSpan(start + (i * 16) + 12, 4)).ToString())];
     }
 
-    private static byte[] Query(string name, ushort type) =>
+    internal static byte[] Query(string name, ushort type) =>
     [
         0x12, 0x34, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0,
         .. name.Split('.').SelectMany(label => (byte[])[(byte)label.Length, .. Encoding.ASCII.GetBytes(label)]),

@@ -106,7 +106,7 @@ internal sealed class NamespaceServer : IAsyncDisposable
             var buffer = new byte[2048];
             while (true)
             {
-                var from = await socket.ReceiveFromAsync(buffer, new IPEndPoint(IPAddress.Any, 0));
+                var from = await socket.ReceiveFromAsync(buffer, socket.LocalEndPoint!);
                 await socket.SendToAsync(Encoding.UTF8.GetBytes(name), from.RemoteEndPoint);
             }
         }

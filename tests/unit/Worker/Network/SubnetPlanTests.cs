@@ -11,7 +11,8 @@ public sealed class SubnetPlanTests
     [InlineData("overlay", "10.0.0.0/24", "10.0.0.1", null)]
     [InlineData("macvlan", "10.0.0.0/24", "10.0.0.1", "network web: driver 'macvlan' is not available on this host; use bridge or overlay")]
     [InlineData("bridge", "10.0.0.0/24", "10.0.1.1", "network web: gateway 10.0.1.1 is outside of subnet 10.0.0.0/24")]
-    [InlineData("bridge", "fd00::/64", "fd00::1", "network web: IPv6 subnet fd00::/64 is not supported yet")]
+    [InlineData("bridge", "fd00::/64", "fd00::1", null)]
+    [InlineData("bridge", "fd00::/127", "fd00::1", "network web: subnet fd00::/127 has an unsupported size; use /8 to /126")]
     [InlineData("bridge", "10.0.0.0/31", "10.0.0.1", "network web: subnet 10.0.0.0/31 has an unsupported size; use /8 to /30")]
     [InlineData("bridge", "10.9.0.0/16", "10.9.0.1", "network web: subnet 10.9.0.0/16 overlaps the host's route 10.9.8.0/24 on eth1")]
     [InlineData("bridge", "10.9.8.128/25", "10.9.8.129", "network web: subnet 10.9.8.128/25 overlaps the host's route 10.9.8.0/24 on eth1")]
@@ -23,6 +24,25 @@ public sealed class SubnetPlanTests
         };
         Assert.Equal(sentence, SubnetPlan.Refuse(network, [new(IPNetwork.Parse("10.9.8.0/24"), "the host's route 10.9.8.0/24 on eth1")]));
     }
+
+    [Fact]
+    public void An_IPv6_subnet_comes_from_the_hosts_own_range_or_from_a_pool_of_any_size()
+    {
+        var first = SubnetPlan.ChooseIpv6([], [], "host")!.Prefix;
+        Assert.Matches("^fd.*/64$", first.ToString());
+        Assert.NotEqual(first, SubnetPlan.ChooseIpv6([], [], "other")?.Prefix);
+        Assert.NotEqual(first, SubnetPlan.ChooseIpv6([new(first, "a")], [], "host")?.Prefix);
+        SubnetRange[] pools = [new(IPNetwork.Parse("10.8.0.0/15"), 16), new(IPNetwork.Parse("fd00::/16"), 112)];
+        Assert.Equal(
+            IPNetwork.Parse("fd00:8000::/112"), SubnetPlan.ChooseIpv6([new(IPNetwork.Parse("fd00::/17"), "a")], pools, "")?.Prefix);
+    }
+
+    [Theory]
+    [InlineData("2001:db8::/64", true)]
+    [InlineData("2001:db8:0:0:1::/80", false)]
+    [InlineData("fe80::/64", false)]
+    public void A_network_may_take_a_part_of_the_uplinks_IPv6_range(string subnet, bool isExcluded) => Assert.Equal(
+        isExcluded, new TakenRange(IPNetwork.Parse("2001:db8::/64"), "eth0") { IsDivisible = true }.Excludes(IPNetwork.Parse(subnet)));
 
     [Fact]
     public void The_operators_pools_replace_the_defaults()
