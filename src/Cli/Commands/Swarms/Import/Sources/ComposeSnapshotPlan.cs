@@ -3,6 +3,7 @@ using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Swarms.Import.Sources;
 
@@ -71,7 +72,7 @@ internal static class ComposeSnapshotPlan
     {
         var first = members[0];
         var (config, settings) = (first.Inspect.Config, first.Inspect.HostConfig);
-        var ports = Ports(first.Inspect, differs);
+        var ports = Ports(first.Inspect);
         var dependencies = Dependencies(config.Labels, project, created);
         return new()
         {
@@ -104,7 +105,8 @@ internal static class ComposeSnapshotPlan
         var attachments = new List<NetworkAttachmentConfig>();
         foreach (var (network, endpoint) in inspect.NetworkSettings.Networks.OrderBy(n => n.Key, StringComparer.Ordinal))
         {
-            if (endpoint.IpamConfig?.Ipv4Address is { Length: > 0 } address)
+            string?[] fixedAddresses = [endpoint.IpamConfig?.Ipv4Address, endpoint.IpamConfig?.Ipv6Address];
+            foreach (var address in fixedAddresses.Where(address => !string.IsNullOrEmpty(address)))
                 differs($"loses its fixed address {address}: other services have to use its name");
             if (endpoint.Links.Any(link => link.Split(':') is [var target, var alias] && !target.Contains(alias, StringComparison.Ordinal)))
                 differs("loses the names of its links: make them aliases of the other services");
@@ -121,7 +123,7 @@ internal static class ComposeSnapshotPlan
     }
 
     /// <summary>The ports that are open, so that one without a number keeps that which Docker chose.</summary>
-    private static List<PortConfig> Ports(ContainerInspect container, Action<string> differs)
+    private static List<PortConfig> Ports(ContainerInspect container)
     {
         var bound = container.State.Running
             ? container.NetworkSettings.Ports.SelectMany(p => p.Value ?? [], (p, binding) => (p.Key, Binding: binding))
@@ -129,12 +131,6 @@ internal static class ComposeSnapshotPlan
         var ports = new List<PortConfig>();
         foreach (var (key, binding) in bound.Where(b => b.Binding.HostIp != "::"))
         {
-            if (binding.HostIp?.Contains(':', StringComparison.Ordinal) == true)
-            {
-                differs($"loses its port {binding.HostPort} on the IPv6 address {binding.HostIp}");
-                continue;
-            }
-
             ports.Add(new()
             {
                 TargetPort = int.Parse(key.Split('/')[0], CultureInfo.InvariantCulture),
@@ -171,6 +167,10 @@ internal static class ComposeSnapshotPlan
         Name = network.Name,
         Driver = network.Driver == "bridge" ? "overlay" : network.Driver,
         Internal = network.Internal,
+        EnableIpv4 = network is { EnableIpv6: true, Ipam.Config: [_, ..] all } && all.All(c => NetworkFamilies.IsV6(c.Subnet))
+            ? false
+            : null,
+        EnableIpv6 = network.EnableIpv6 ? true : null,
         Ipam = network.Ipam.Config.Where(IsRequested).ToList() is [_, ..] subnets ? new() { Config = subnets } : null,
         Options = network.Options.Where(option => option.Key == "com.docker.network.driver.mtu").ToDictionary(StringComparer.Ordinal),
         Labels = ComposeLabels.ForStack(network.Labels, project),
