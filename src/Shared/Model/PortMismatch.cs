@@ -12,7 +12,7 @@ public sealed record PortMismatch
     /// <summary>The ports on which clients can reach the program, published or not.</summary>
     public IReadOnlyList<string> Open { get; init => field = value ?? []; } = [];
 
-    /// <summary>The closed ports on which the program listens only on the container's loopback address, or only on IPv6.</summary>
+    /// <summary>The closed ports on which the program listens only on the container's loopback address, or in the other family.</summary>
     public IReadOnlyList<string> LocalOnly { get; init => field = value ?? []; } = [];
 
     /// <summary>Every published port is closed.</summary>
@@ -26,7 +26,8 @@ public sealed record PortMismatch
 
     /// <summary>The mismatch as a predicate of the service or task: <c>listens on 80/tcp, not on 8000/tcp</c>.</summary>
     public string Describe() =>
-        LocalOnly.Count > 0 ? $"listens on {List(LocalOnly)} only on localhost or IPv6: it must listen on 0.0.0.0"
+        LocalOnly.Count > 0
+            ? $"listens on {List(LocalOnly)} only on localhost or in the other IP family: it must listen on 0.0.0.0, or on [::] if it has only IPv6"
         : Open.Count > 0 ? $"listens on {List(Open)}, not on {List(Closed)}"
         : $"does not listen on {List(Closed)}, nor on any other port";
 

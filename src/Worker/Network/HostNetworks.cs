@@ -160,8 +160,8 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     public async Task<ImmutableHashSet<ContainerPort>> ListListeningPortsAsync(string sandboxId, CancellationToken stop) =>
         await sockets.ListeningPortsAsync(kernel.NetnsPath(sandboxId), await kernel.Thread.RunAsync(() => state.HasOnlyIpv6(sandboxId)));
 
-    public Task<ImmutableHashSet<ContainerPort>> ListLocalOnlyPortsAsync(string sandboxId, CancellationToken stop) =>
-        sockets.LocalOnlyPortsAsync(kernel.NetnsPath(sandboxId));
+    public async Task<ImmutableHashSet<ContainerPort>> ListLocalOnlyPortsAsync(string sandboxId, CancellationToken stop) =>
+        await sockets.LocalOnlyPortsAsync(kernel.NetnsPath(sandboxId), await kernel.Thread.RunAsync(() => state.HasOnlyIpv6(sandboxId)));
 
     public Task<ClientActivity> ReadClientsAsync(string sandboxId, CancellationToken stop) =>
         sockets.ClientsAsync(kernel.NetnsPath(sandboxId));
@@ -390,7 +390,6 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
 
         networks.Recover(file, work);
         tunnels.Recovered();
-        state.LacksIpv4 = kernel.Bridges.LacksIpv4(kernel.Bridges.Links());
         var endpoints = state.Sandboxes.Values.SelectMany(sandbox => sandbox.Sandbox.Endpoints).Select(endpoint => endpoint.HoldId)
             .ToHashSet();
         holds.Recover(hold => hold.IsNetwork ? state.Networks.ContainsKey(hold.Id) : endpoints.Contains(hold.Id));

@@ -45,7 +45,7 @@ public interface INetworks
     /// </summary>
     Task<ImmutableHashSet<ContainerPort>> ListListeningPortsAsync(string sandboxId, CancellationToken stop);
 
-    /// <summary>The ports on which a container's programs listen on its loopback, or only on IPv6.</summary>
+    /// <summary>The ports on which a container's programs listen on its loopback, or only in the other family.</summary>
     Task<ImmutableHashSet<ContainerPort>> ListLocalOnlyPortsAsync(string sandboxId, CancellationToken stop);
 
     /// <summary>Whether clients are connected to a container's programs now, and whether one of them waits for a response.</summary>

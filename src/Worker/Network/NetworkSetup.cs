@@ -111,6 +111,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
     /// <summary>Takes over the networks of an earlier daemon. Their containers must be in the state.</summary>
     internal void Recover(NetworksFile file, CleanUpWork work)
     {
+        state.LacksIpv4 = kernel.Bridges.LacksIpv4(kernel.Bridges.Links()); // before the shim gets its relays, so that they stay open
         foreach (var network in file.Networks)
             work.Adopt($"network {network.Name}", () => Adopt(network));
 

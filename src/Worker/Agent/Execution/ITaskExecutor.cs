@@ -69,7 +69,7 @@ internal interface ITaskExecutor
     /// </summary>
     Task<ImmutableHashSet<ContainerPort>?> ReadListeningPortsAsync(TaskAssignment task, CancellationToken stop);
 
-    /// <summary>The ports on which the task's program listens where no client can reach it: on loopback, or only on IPv6.</summary>
+    /// <summary>The ports on which the task's program listens where no client can reach it: on loopback, or in the other family.</summary>
     Task<ImmutableHashSet<ContainerPort>> ReadLocalOnlyPortsAsync(TaskAssignment task, CancellationToken stop);
 
     /// <summary>The CPU time that the task's program has used so far.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.Sockets;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Runtime.Network;
@@ -18,8 +19,8 @@ internal sealed class SandboxSockets : IDisposable
         thread.RunAsync(() => Read(netnsPath, diagnostics => Reachable(SocketDiagnostics.ReadListening(diagnostics), hasOnlyIpv6)) ?? []);
 
     /// <summary>None for a namespace that is gone.</summary>
-    internal Task<ImmutableHashSet<ContainerPort>> LocalOnlyPortsAsync(string netnsPath) =>
-        thread.RunAsync(() => Read(netnsPath, diagnostics => LocalOnly(SocketDiagnostics.ReadListening(diagnostics))) ?? []);
+    internal Task<ImmutableHashSet<ContainerPort>> LocalOnlyPortsAsync(string netnsPath, bool hasOnlyIpv6) =>
+        thread.RunAsync(() => Read(netnsPath, diagnostics => LocalOnly(SocketDiagnostics.ReadListening(diagnostics), hasOnlyIpv6)) ?? []);
 
     /// <summary>None for a namespace that is gone.</summary>
     internal Task<ClientActivity> ClientsAsync(string netnsPath) => thread.RunAsync(() => Read<ClientActivity?>(
@@ -30,12 +31,14 @@ internal sealed class SandboxSockets : IDisposable
     /// Returns the ports that can be reached from outside the container, which is not through its loopback, and over IPv4 if it has IPv4.
     /// </summary>
     internal static ImmutableHashSet<ContainerPort> Reachable(IEnumerable<BoundSocket> sockets, bool hasOnlyIpv6 = false) =>
-        [.. sockets.Where(s => (hasOnlyIpv6 || !s.IsIpv6Only) && !IPAddress.IsLoopback(s.Address))
+        [.. sockets.Where(s => HasFamily(s, hasOnlyIpv6) && !IPAddress.IsLoopback(s.Address))
             .Select(s => new ContainerPort((PortProtocol)s.Protocol, s.Port))];
 
     /// <summary>Other addresses of the loopback are left out, because the embedded resolver listens on one of them.</summary>
-    internal static ImmutableHashSet<ContainerPort> LocalOnly(IEnumerable<BoundSocket> sockets) =>
-        [.. sockets.Where(s => s.IsIpv6Only || s.Address.Equals(IPAddress.IPv6Loopback) || s.Address.MapToIPv4().Equals(IPAddress.Loopback))
+    internal static ImmutableHashSet<ContainerPort> LocalOnly(IEnumerable<BoundSocket> sockets, bool hasOnlyIpv6 = false) =>
+        [.. sockets.Where(s => IPAddress.IsLoopback(s.Address)
+                ? s.Address.Equals(IPAddress.IPv6Loopback) || s.Address.MapToIPv4().Equals(IPAddress.Loopback)
+                : !HasFamily(s, hasOnlyIpv6))
             .Select(s => new ContainerPort((PortProtocol)s.Protocol, s.Port))];
 
     /// <summary>Counts only connections to listening ports: a program's own connections to others may stay open for ever.</summary>
@@ -47,6 +50,9 @@ internal sealed class SandboxSockets : IDisposable
     }
 
     public void Dispose() => thread.Dispose();
+
+    private static bool HasFamily(BoundSocket socket, bool ipv6) =>
+        ipv6 ? socket.Address is { AddressFamily: AddressFamily.InterNetworkV6, IsIPv4MappedToIPv6: false } : !socket.IsIpv6Only;
 
     private static T? Read<T>(string netnsPath, Func<NetlinkSocket, T> read)
     {

@@ -49,6 +49,18 @@ public sealed class ReadinessPlanTests
         reached, SandboxSockets.Reachable([new BoundSocket(6, IPAddress.Parse(address), 80, 1, onlyIpv6)])
             .Contains(new ContainerPort(PortProtocol.Tcp, 80)));
 
+    [Theory]
+    [InlineData("::", true, true)]
+    [InlineData("::", false, true)]
+    [InlineData("0.0.0.0", false, false)]
+    [InlineData("::1", false, false)]
+    public void A_container_without_IPv4_has_to_listen_on_IPv6(string address, bool onlyIpv6, bool reached)
+    {
+        BoundSocket[] sockets = [new(6, IPAddress.Parse(address), 80, 1, onlyIpv6)];
+        Assert.Equal(reached, !SandboxSockets.Reachable(sockets, hasOnlyIpv6: true).IsEmpty);
+        Assert.Equal(reached, SandboxSockets.LocalOnly(sockets, hasOnlyIpv6: true).IsEmpty);
+    }
+
     [Fact]
     public void Polls_are_frequent_at_first_and_few_in_ten_seconds()
     {
