@@ -21,7 +21,7 @@ public static class IpFamilies
     internal static byte Number(this AddressFamily family) => family == AddressFamily.Unspecified ? (byte)0 : (byte)family.ToNft();
 
     /// <summary>Null for a number that is neither AF_INET nor AF_INET6.</summary>
-    internal static AddressFamily? Of(byte number) => (NftFamily)number switch
+    internal static AddressFamily? FromNumber(byte number) => (NftFamily)number switch
     {
         NftFamily.Ipv4 => AddressFamily.InterNetwork,
         NftFamily.Ipv6 => AddressFamily.InterNetworkV6,

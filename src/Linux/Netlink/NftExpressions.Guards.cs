@@ -1,11 +1,32 @@
 using System.Buffers.Binary;
 using System.Net;
+using System.Net.Sockets;
 
 namespace Orchestrator.Linux.Netlink;
 
 /// <summary>Expressions that check where a packet comes from and where it goes.</summary>
 public readonly partial struct NftExpressions
 {
+    private bool IsIpv6 => family == AddressFamily.InterNetworkV6;
+
+    private uint AddressLength => family.Bits() / 8u;
+
+    /// <summary>The word that follows an address in the first register.</summary>
+    private uint AfterAddress => SecondWord - 1 + (AddressLength / 4);
+
+    private byte PortUnreachable => IsIpv6 ? (byte)4 : (byte)3;
+
+    /// <summary>The same rule for packets of one family, in a table that sees both. It does not check the packet's family.</summary>
+    public NftExpressions WithFamily(AddressFamily addresses) => new(batch, addresses);
+
+    public void SourceIn(IPNetwork network) => AddressIn(Equal, network, isSource: true);
+
+    public void SourceNotIn(IPNetwork network) => AddressIn(NotEqual, network, isSource: true);
+
+    public void DestinationIn(IPNetwork network) => AddressIn(Equal, network, isSource: false);
+
+    public void DestinationNotIn(IPNetwork network) => AddressIn(NotEqual, network, isSource: false);
+
     /// <summary>The source is not in the set of addresses.</summary>
     public void SourceNotIn(string set)
     {
@@ -27,7 +48,7 @@ public readonly partial struct NftExpressions
 
     public void DestinationIsNot(IPAddress address)
     {
-        Of(address.AddressFamily).LoadDestinationAddress();
+        WithFamily(address.AddressFamily).LoadDestinationAddress();
         Compare(NotEqual, address.GetAddressBytes());
     }
 
@@ -154,5 +175,28 @@ public readonly partial struct NftExpressions
             batch.AttributeBig32(2, 0);
             batch.Attribute(3, info);
         }
+    }
+
+    private void LoadSourceAddress() => Payload(NetworkHeader, IsIpv6 ? 8u : 12u, AddressLength, Register);
+
+    private void LoadDestinationAddress() => Payload(NetworkHeader, IsIpv6 ? 24u : 16u, AddressLength, Register);
+
+    private void AddressIn(uint op, IPNetwork network, bool isSource)
+    {
+        var packet = WithFamily(network.BaseAddress.AddressFamily);
+        if (isSource)
+            packet.LoadSourceAddress();
+        else
+            packet.LoadDestinationAddress();
+        var address = network.BaseAddress.GetAddressBytes();
+        if (network.PrefixLength < address.Length * 8)
+        {
+            var mask = new byte[address.Length];
+            for (var bit = 0; bit < network.PrefixLength; bit++)
+                mask[bit / 8] |= (byte)(0x80 >> (bit % 8));
+            Bitwise(mask);
+        }
+
+        Compare(op, address);
     }
 }

@@ -193,7 +193,7 @@ public readonly partial struct NftExpressions(NetlinkBatch batch, AddressFamily 
     public void RewriteTo(IPAddress address, int? port)
     {
         Immediate(Register, address.GetAddressBytes());
-        Of(address.AddressFamily).DestinationNat(port);
+        WithFamily(address.AddressFamily).DestinationNat(port);
     }
 
     public void RewriteSourceTo(IPAddress address)

@@ -49,7 +49,8 @@ public static class RouteParsers
 
     public static AddressInfo? Address(NetlinkReader.Message message)
     {
-        if (message.Type != AddressMessages.NewAddress || message.Body.Length < 8 || IpFamilies.Of(message.Body[0]) is not { } family)
+        if (message.Type != AddressMessages.NewAddress || message.Body.Length < 8
+            || IpFamilies.FromNumber(message.Body[0]) is not { } family)
             return null;
         // IPv6 has IFA_LOCAL only where IFA_ADDRESS is the peer's.
         var attributes = message.Body[8..];
@@ -66,7 +67,7 @@ public static class RouteParsers
 
     public static RouteInfo? RouteOfAnyTable(NetlinkReader.Message message)
     {
-        if (message.Type != AddressMessages.NewRoute || message.Body.Length < 12 || IpFamilies.Of(message.Body[0]) is not { } family
+        if (message.Type != AddressMessages.NewRoute || message.Body.Length < 12 || IpFamilies.FromNumber(message.Body[0]) is not { } family
             || message.Body[1] > family.Bits())
             return null;
         var attributes = message.Body[12..];
@@ -85,7 +86,7 @@ public static class RouteParsers
     public static NeighbourInfo? Neighbour(NetlinkReader.Message message)
     {
         if (message.Type is not (NeighbourMessages.NewNeighbour or NeighbourMessages.DeleteNeighbourType) || message.Body.Length < 12
-            || (message.Body[0] != NeighbourMessages.AfBridge && IpFamilies.Of(message.Body[0]) is null)
+            || (message.Body[0] != NeighbourMessages.AfBridge && IpFamilies.FromNumber(message.Body[0]) is null)
             || !NetlinkReader.Find(message.Body[12..], 5).IsEmpty)
             return null;
         var attributes = message.Body[12..];

@@ -76,7 +76,7 @@ public static class RoutingRuleMessages
 
     public static RoutingRule? Parse(NetlinkReader.Message message)
     {
-        if (message.Type != NewRule || message.Body.Length < HeaderLength || IpFamilies.Of(message.Body[0]) is not { } family)
+        if (message.Type != NewRule || message.Body.Length < HeaderLength || IpFamilies.FromNumber(message.Body[0]) is not { } family)
             return null;
         var rule = new RoutingRule(0, (RuleAction)message.Body[7]) { Family = family, IsKernelProtocol = false };
         var attributes = new NetlinkReader(message.Body[HeaderLength..]);

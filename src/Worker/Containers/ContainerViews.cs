@@ -190,7 +190,7 @@ internal static class ContainerViews
     {
         if (!snapshot.IsRunning || !snapshot.HasAddress)
             return [];
-        var published = ShownPorts.Of(snapshot.Ports, snapshot.State.Endpoints)
+        var published = ShownPorts.List(snapshot.Ports, snapshot.State.Endpoints)
             .Select(p => new PortSummary { Ip = p.HostIp, PrivatePort = p.ContainerPort, PublicPort = p.HostPort, Type = p.Protocol })
             .ToList();
         var listed = snapshot.Ports.Select(p => (p.ContainerPort, p.Protocol)).ToHashSet();
@@ -211,7 +211,7 @@ internal static class ContainerViews
             return map;
         foreach (var exposed in snapshot.Container.Config.ExposedPorts.Keys)
             map[exposed] = null;
-        foreach (var group in ShownPorts.Of(snapshot.Ports, snapshot.State.Endpoints).GroupBy(p => $"{p.ContainerPort}/{p.Protocol}"))
+        foreach (var group in ShownPorts.List(snapshot.Ports, snapshot.State.Endpoints).GroupBy(p => $"{p.ContainerPort}/{p.Protocol}"))
         {
             map[group.Key] =
             [

@@ -7,7 +7,7 @@ internal static class ShownPorts
     private const string AnyIpv6 = "::";
 
     /// <returns>Ports with an address. The host's port is 0 where clients connect to the container's own address.</returns>
-    internal static IEnumerable<StoredPort> Of(IEnumerable<StoredPort> ports, IReadOnlyList<StoredEndpoint> endpoints)
+    internal static IEnumerable<StoredPort> List(IEnumerable<StoredPort> ports, IReadOnlyList<StoredEndpoint> endpoints)
     {
         var ipv4 = endpoints.Where(endpoint => endpoint.Address.Length > 0).ToList();
         var ipv6 = endpoints.Where(endpoint => endpoint.Gateway6 is not null).ToList();

@@ -182,16 +182,16 @@ internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, Add
         batch.AddRule("between", rule =>
         {
             rule.InputNamePrefix(NftExpressions.Equal, names.Prefix);
-            rule.Of(addresses).IsTcpFrame();
+            rule.WithFamily(addresses).IsTcpFrame();
             rule.TcpFlags(NftExpressions.Syn);
-            rule.Of(addresses).RememberDestinationAddress(Asked);
+            rule.WithFamily(addresses).RememberDestinationAddress(Asked);
         });
         batch.AddRule("between", rule =>
         {
             rule.InputNamePrefix(NftExpressions.Equal, names.Prefix);
-            rule.Of(addresses).IsTcpFrame();
+            rule.WithFamily(addresses).IsTcpFrame();
             rule.TcpFlags(NftExpressions.Syn | NftExpressions.Ack);
-            rule.Of(addresses).ForgetSourceAddress(Asked);
+            rule.WithFamily(addresses).ForgetSourceAddress(Asked);
         });
         return batch.Finish();
     }

@@ -22,7 +22,8 @@ internal static class PortRelayPlan
            from relay in Relays(
                ServicePortPlan.Held(port),
                [.. port.Backends.Select(backend => new IPEndPoint(backend.Address, backend.TargetPort ?? port.TargetPort))],
-               servesIpv4: true, servesIpv6: true)
+               servesIpv4: true)
+           where !port.IsInternal || IsLocal(relay)
            select relay,
     ];
 
@@ -34,13 +35,15 @@ internal static class PortRelayPlan
             && !published.IsRouted(AddressFamily.InterNetworkV6);
         var relays = Relays(
             new(port.Protocol, port.HostIp, port.HostPort),
-            [.. published.Destinations.Select(to => new IPEndPoint(to.Address, port.ContainerPort))], servesIpv4, servesIpv6);
-
-        // The rules that close an internal network do not see a relay.
-        return relays.Where(relay => !published.IsInternal || IPAddress.IsLoopback(relay.From.HostIp!));
+            [.. published.Destinations.Select(to => new IPEndPoint(to.Address, port.ContainerPort))], servesIpv4);
+        return relays.Where(relay =>
+            (servesIpv6 || !IPAddress.IPv6Any.Equals(relay.From.HostIp)) && (!published.IsInternal || IsLocal(relay)));
     }
 
-    private static IEnumerable<RelayedPort> Relays(HeldPort port, List<IPEndPoint> backends, bool servesIpv4, bool servesIpv6)
+    /// <summary>An internal network gets only these relays, because the rules that close it do not see a relay.</summary>
+    private static bool IsLocal(RelayedPort relay) => IPAddress.IsLoopback(relay.From.HostIp!);
+
+    private static IEnumerable<RelayedPort> Relays(HeldPort port, List<IPEndPoint> backends, bool servesIpv4)
     {
         var (ipv4, ipv6) = (backends.FindAll(to => !IsIpv6(to.Address)), backends.FindAll(to => IsIpv6(to.Address)));
         if (port.HostIp is { } own)
@@ -53,7 +56,7 @@ internal static class PortRelayPlan
 
         // By way of 127.0.0.1 the kernel chooses the backend, so the shim need not follow their changes.
         List<IPEndPoint> forIpv6 = servesIpv4 && (ipv4.Count > 0 || ipv6.Count == 0) ? [new(IPAddress.Loopback, port.Port)] : ipv6;
-        return From(IPAddress.Any, servesIpv4 && ipv4.Count == 0 ? ipv6 : []).Concat(From(IPAddress.IPv6Any, servesIpv6 ? forIpv6 : []));
+        return From(IPAddress.Any, servesIpv4 && ipv4.Count == 0 ? ipv6 : []).Concat(From(IPAddress.IPv6Any, forIpv6));
 
         IEnumerable<RelayedPort> From(IPAddress address, List<IPEndPoint> destinations) =>
             destinations.Select(to => new RelayedPort(port with { HostIp = address }, to.Address, to.Port));

@@ -18,7 +18,7 @@ public sealed class ShownPortsTests
         {
             Gateway6 = hasIpv6 ? "fd00::1" : null, IsRouted6 = isRouted,
         };
-        var ports = ShownPorts.Of([new StoredPort("tcp", null, 8080, 80) { Wildcard = wildcard }], [endpoint]);
+        var ports = ShownPorts.List([new StoredPort("tcp", null, 8080, 80) { Wildcard = wildcard }], [endpoint]);
         Assert.Equal(shown, string.Join(", ", ports.Select(port => $"{port.HostIp} {port.HostPort}")));
     }
 }
