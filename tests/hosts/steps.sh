@@ -2,7 +2,7 @@
 # An administrator's steps, and the checks that the parts of the proof share. Sourced by scripts/prove-hosts. debian12 is the manager.
 
 # The ports of the table in docs/networking.md. ESP has no port.
-cluster_ports=(2377/tcp 4789/udp)
+cluster_ports=(2377/tcp 4789/udp 51820/udp 51821/udp)
 
 # both FUNCTION [ARGUMENT…]: calls it for both guests at the same time, with the guest first.
 both() {

@@ -14,7 +14,7 @@ namespace Orchestrator.Daemon.Members;
 /// <param name="found">Receives each result.</param>
 internal sealed class DialBack(MemberIdentity identity, ManagerLinks managers, Action<bool> found, TimeProvider time)
 {
-    /// <summary>Between checks while the node can only call out: its operator may forward the ports, or the manager's attempt was lost.</summary>
+    /// <summary>Between checks while the node can only call out: the ports may be forwarded later, or an attempt was lost.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
     /// <summary>The manager's side: whether the node responds at its advertised address.</summary>

@@ -122,7 +122,8 @@ internal sealed class SwarmMember : IAsyncDisposable
             token => parts.Worker.RunAgentAsync(
                 Managers.Dispatcher, own.NodeId, () => Managers.ImageSources, Managers.ToVolumePeerAsync, parts.RouteProxy, token),
             LoopFailurePolicy.Restart);
-        loops.Start("dial-back", new DialBack(Identity, Managers, parts.Worker.SetCallsOut, parts.Time).RunAsync, LoopFailurePolicy.Restart);
+        loops.Start("dial-back",
+            new DialBack(Identity, Managers, parts.Worker.SetCallsOut, parts.Time).RunAsync, LoopFailurePolicy.Restart);
         loops.Start("certificate", renewal.RunAsync, LoopFailurePolicy.Restart);
         loops.Start("registry", Registry.RunAsync, LoopFailurePolicy.Restart);
         loops.Start("roles", token => FollowRoleAsync(changeLock, token), LoopFailurePolicy.Restart);

@@ -48,7 +48,8 @@ public static class WireGuardMessages
         batch.End();
     }
 
-    public static ushort? ParseFamily(NetlinkReader.Message message) => message is { Type: ControlFamily, Body.Length: > GenericHeaderLength }
+    public static ushort? ParseFamily(NetlinkReader.Message message) =>
+        message is { Type: ControlFamily, Body.Length: > GenericHeaderLength }
         && NetlinkReader.Find(message.Body[GenericHeaderLength..], ControlFamilyId) is { Length: 2 } id
             ? BinaryPrimitives.ReadUInt16LittleEndian(id)
             : null;

@@ -24,8 +24,10 @@ internal static class WireGuardPlan
             return (null, null);
         if (status.Stage == WireGuardStage.Switching)
             return (next with { Stage = WireGuardStage.Settled, Current = status.Next, Next = null, Since = now }, null);
-        if (status.Stage != WireGuardStage.Settled)
-            return (next with { Stage = status.Stage == WireGuardStage.Keying ? WireGuardStage.Accepting : WireGuardStage.Switching }, null);
+        if (status.Stage == WireGuardStage.Accepting)
+            return (next with { Stage = WireGuardStage.Switching }, null);
+        if (status.Stage == WireGuardStage.Keying)
+            return (next with { Stage = WireGuardStage.Accepting }, null);
         if (WireGuardProgress.Matches(status, config) && now < status.Since + config.KeyExpiry)
             return (null, status.Since + config.KeyExpiry);
         return (Begin(next, config), null);

@@ -21,7 +21,7 @@ public sealed record WireGuardConfig
     public ulong ForceRotate { get; init; }
 }
 
-/// <summary>The stages of a change from one path between the nodes to the next. Each begins when all nodes have finished the last.</summary>
+/// <summary>The stages of a change from one path to the next. Each begins when all nodes have finished the last.</summary>
 [JsonConverter(typeof(StrictEnumConverter<WireGuardStage>))]
 public enum WireGuardStage
 {

@@ -28,7 +28,7 @@ internal sealed record NetworkOptions
     /// <summary>The network namespace to use as the host's; null: the process's own.</summary>
     public string? HostNetnsPath { get; init; }
 
-    /// <summary>The cgroup above those of the instance's processes; null: one that is named after the instance.</summary>
+    /// <summary>The cgroup above those of the instance's processes; null: each gets one at the top, named after the instance.</summary>
     public string? InstanceGroup { get; init; }
 
     /// <summary>The address of the D-Bus on which firewalld answers; null: the system's.</summary>

@@ -66,6 +66,7 @@ public sealed class LayeringTests
         "Orchestrator.Manager.Orchestration")]
     [InlineData("Orchestrator.Manager.WhatIf", "Orchestrator.Manager.State", "Orchestrator.Manager.Leadership",
         "Orchestrator.Manager.Orchestration")]
+    [InlineData("Orchestrator.Manager.Encryption", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Csi", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Acme", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Dispatch", "Orchestrator.Manager.State", "Orchestrator.Manager.Acme")]

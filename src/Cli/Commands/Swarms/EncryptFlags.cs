@@ -54,7 +54,9 @@ internal sealed class EncryptFlags
                 : throw new CommandException($"invalid argument \"{call.Get(expiry)}\" for {expiry.Name}: it must be more than 0");
         }
 
-        return spec with { WireGuard = call.Has(Rotate) && call.Get(Rotate) ? config with { ForceRotate = config.ForceRotate + 1 } : config };
+        if (call.Has(Rotate) && call.Get(Rotate))
+            config = config with { ForceRotate = config.ForceRotate + 1 };
+        return spec with { WireGuard = config };
     }
 
     /// <summary>Waits until the settings are in force on all nodes.</summary>
@@ -69,7 +71,8 @@ internal sealed class EncryptFlags
                 throw new CommandException("--encrypt had no effect: it needs orch 0.11.0 on every node");
             var status = swarm.WireGuard ?? new();
             var missing = WireGuardProgress.Missing(status, await call.Client.GetAsync<IReadOnlyList<Node>>("/nodes", stop)).ToList();
-            if (missing.Count == 0 && status.Stage == WireGuardStage.Settled && WireGuardProgress.Matches(status, swarm.Spec.WireGuard ?? new()))
+            if (missing.Count == 0 && status.Stage == WireGuardStage.Settled
+                && WireGuardProgress.Matches(status, swarm.Spec.WireGuard ?? new()))
             {
                 await call.Shell.Error.WriteLineAsync(status.Current is { } current
                     ? $"All traffic between the nodes is encrypted (WireGuard, UDP port {current.Port})."

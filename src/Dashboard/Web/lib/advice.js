@@ -57,6 +57,8 @@ const conditions = {
     BackupFailing: ['cannot back up the cluster', 'backUpCluster'],
     TunnelDown: ['has no tunnels to other nodes', 'drain'],
     NetworkBroken: ['has a broken container network', 'drain'],
+    EncryptionFailing: ['cannot encrypt its traffic to other nodes', 'drain'],
+    BehindNat: ['is behind NAT, and other nodes cannot reach it'],
     FirewallBlocks: ['has a firewall that drops traffic', 'drain'],
     AppArmorFailed: ['runs containers without AppArmor', 'drain'],
     CleanupBlocked: ['cannot free its disk'],

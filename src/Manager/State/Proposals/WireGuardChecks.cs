@@ -13,7 +13,8 @@ internal static class WireGuardChecks
     {
         UpdateSwarm { Spec.WireGuard: { Enabled: true } config } when config != state.Swarm?.Spec.WireGuard =>
         [
-            .. ClusterCapabilities.WireGuard.Check(state.NodeIndex.Outdated.Values.Where(n => !WireGuardNodes.HasLeft(n)), "WireGuard.Enabled"),
+            .. ClusterCapabilities.WireGuard.Check(
+                state.NodeIndex.Outdated.Values.Where(n => !WireGuardNodes.HasLeft(n)), "WireGuard.Enabled"),
             .. SwarmValidation.CheckPorts(config, state.Swarm?.DataPathPort ?? 0, "WireGuard.Port"),
             .. new[] { config.Port, config.Port + 1 }.SelectMany(port => Publishers(state, port)),
         ],

@@ -28,7 +28,8 @@ public static class WireGuardNodes
             }
             : null;
 
-    internal static WireGuardTable? TableFor(ClusterState state, NodeId id) => state.Swarm?.WireGuard is not { HasLinks: true } status ? null
+    internal static WireGuardTable? TableFor(ClusterState state, NodeId id) =>
+        state.Swarm?.WireGuard is not { HasLinks: true } status ? null
         : state.Nodes.GetValueOrDefault(id) is { Description.CallsOut: true } node
             ? new(status) { Relay = Relay(state), ClusterPort = ClusterPort(node) }
             : new(status);
@@ -39,7 +40,8 @@ public static class WireGuardNodes
     /// </summary>
     internal static string? Relay(ClusterState state) => state.Swarm?.WireGuard is not { HasLinks: true } ? null
         : state.NodeIndex.Managers.Values
-            .Where(node => node is { Status.State: NodeState.Ready, Description: { CallsOut: not true, WireGuard.Implementation: not null } })
+            .Where(node => node.Status.State == NodeState.Ready)
+            .Where(node => node.Description is { CallsOut: not true, WireGuard.Implementation: not null })
             .MinBy(node => node.Id)?.WireGuardAddr;
 
     /// <summary>The address at which other nodes connect to the node's cluster port, <c>host:port</c>; null if it is not known.</summary>

@@ -195,7 +195,8 @@ public static class ClusterCapabilities
     {
         StoredMembers =
         [
-            "(kind=wireguard-advance)", "Spec.WireGuard", "Swarm.WireGuard", "Description.WireGuard", "Description.CallsOut", "WireGuardAddr",
+            "(kind=wireguard-advance)", "Spec.WireGuard", "Swarm.WireGuard", "Description.WireGuard", "Description.CallsOut",
+            "WireGuardAddr",
         ],
     });
 

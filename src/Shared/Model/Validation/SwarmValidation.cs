@@ -55,7 +55,7 @@ public static class SwarmValidation
     /// <summary>WireGuard and the tunnels each have two adjacent UDP ports.</summary>
     public static IReadOnlyList<Problem> CheckPorts(WireGuardConfig config, uint dataPathPort, string where) =>
         Math.Abs(config.Port - dataPathPort) <= 1
-            ? [new(where, $"the tunnels use UDP port {dataPathPort} and the next one, so WireGuard cannot use {config.Port} and the next one")]
+            ? [new(where, $"the tunnels use UDP port {dataPathPort} and the next, and WireGuard would use {config.Port} and the next")]
             : [];
 
     private static void Spec(SwarmSpec spec, string path, ProblemCollector found)

@@ -33,7 +33,8 @@ internal sealed class HostKernel : IAsyncDisposable
         Encryption = new TunnelEncryption(Path.Combine(options.ExecRoot, "tunnel.key"), TunnelKey, log);
         Tunnels = new Tunnels(Names, new TunnelKernel(Names, route, netfilter), Encryption, options.Conditions, log);
         var keys = Path.Combine(options.ExecRoot, "wireguard");
-        userspace = new UserspaceDriver(keys, $"{options.InstanceGroup ?? $"/{Names.Table}"}/{ShimPaths.WireGuardGroupName}");
+        userspace = new UserspaceDriver(
+            keys, options.InstanceGroup is { } group ? $"{group}/{ShimPaths.WireGuardGroupName}" : $"/{WireGuardRules.Table(Names)}");
         var links = new WireGuardKernel(Names, route, netfilter, userspace)
         {
             UnderlayMtu = table => new TunnelKernel(Names, route, netfilter).Underlay(new PeerPathPlan(table).Bound)?.Mtu,

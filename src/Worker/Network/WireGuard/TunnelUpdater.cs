@@ -34,7 +34,7 @@ internal sealed class TunnelUpdater(HostKernel kernel, Action<TunnelTable> apply
             kernel.WireGuard.Finish(!kernel.Tunnels.IsFailing);
     }
 
-    /// <summary>Reports the links that the daemon has taken over, before its agent describes the node: peers would drop a missing key.</summary>
+    /// <summary>Reports the adopted links before the agent describes the node: its peers would drop a key that is missing.</summary>
     internal void Recovered() => Reconcile();
 
     internal Task RunAsync(CancellationToken stop) => new LoopWork("network", time, log).ForeverAsync("reconciling WireGuard", async () =>

@@ -39,8 +39,8 @@ internal sealed class UserspaceDriver(string folder, string group) : IWireGuardD
         Remove(link);
         try
         {
-            var started = new DetachedProgram([program, "--foreground", link], ["LOG_LEVEL=error"], $"{group}/{link}", LogPath(link)).Start();
-            children[link] = started.PidFd;
+            children[link] = new DetachedProgram([program, "--foreground", link], ["LOG_LEVEL=error"], $"{group}/{link}", LogPath(link))
+                .Start().PidFd;
         }
         catch (Exception failure) when (failure is LaunchFailedException or RuntimeException)
         {

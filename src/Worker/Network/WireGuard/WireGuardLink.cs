@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
@@ -29,10 +30,10 @@ internal sealed class WireGuardLink(WireGuardGeneration generation, string name,
     /// <summary>The interface index; 0 if the last <see cref="Reconcile"/> has failed.</summary>
     internal int Index { get; private set; }
 
-    /// <summary>See <see cref="WireGuardPeerPlan.Connected"/>.</summary>
+    /// <summary>See <see cref="WireGuardPeers.Connected"/>.</summary>
     internal ImmutableHashSet<IPAddress> Connected { get; private set; } = [];
 
-    /// <summary>See <see cref="WireGuardPeerPlan.Awaited"/>.</summary>
+    /// <summary>See <see cref="WireGuardPeers.Awaited"/>.</summary>
     internal ImmutableArray<TunnelPath> Awaited { get; private set; } = [];
 
     /// <summary>Creates the link or takes it over, and gives it its key, peers and address.</summary>
@@ -43,41 +44,48 @@ internal sealed class WireGuardLink(WireGuardGeneration generation, string name,
         privateKey ??= LoadOrCreateKey();
         var publicKey = Key?.PublicKey ?? PublicKeyOf(privateKey);
         var (driver, device) = kernel.Open(name);
-        var plan = new WireGuardPeerPlan(table, generation);
+        var peers = new WireGuardPeers(table, generation);
+        // The device changes some bits of a private key, so the public keys are compared.
+        var own = new WireGuardChange([], [])
+        {
+            PrivateKey = device.PrivateKey is { } used && PublicKeyOf(used) == publicKey ? null : privateKey,
+            Port = device.Port == generation.Port ? null : generation.Port,
+        };
+        if (own.Port is not null)
+            DemandFreePort();
+        if (!own.IsEmpty)
+            driver.Change(name, own);
+        var index = kernel.Configure(name, table); // before the peers: a link that is down begins no handshake
+        if (peers.Compare(device, given, learnt) is { IsEmpty: false } change)
+        {
+            driver.Change(name, change);
+            Remember(change);
+        }
+
+        var located = device.Peers.Where(peer => peer.Endpoint is not null);
+        if (device.Peers.Length > 0)
+            learnt = located.ToDictionary(peer => peer.PublicKey, peer => peer.Endpoint!, StringComparer.Ordinal);
+        (Index, Key, Implementation, Connected) = (index, new(generation.Id, publicKey), driver.Name, peers.Connected(device));
+        Awaited = peers.Awaited(Connected);
+    }
+
+    private static string PublicKeyOf(string key) => Convert.ToBase64String(X25519.DerivePublicKey(Convert.FromBase64String(key)));
+
+    /// <summary>wireguard-go opens the port when its link goes up, and only logs a failure.</summary>
+    private void DemandFreePort()
+    {
         try
         {
-            // The device changes some bits of a private key, so the public keys are compared.
-            var own = new WireGuardChange([], [])
-            {
-                PrivateKey = device.PrivateKey is { } used && PublicKeyOf(used) == publicKey ? null : privateKey,
-                Port = device.Port == generation.Port ? null : generation.Port,
-            };
-            if (!own.IsEmpty)
-                driver.Change(name, own);
-            // Before the peers: a link that is down begins no handshake.
-            var index = kernel.Configure(name, table);
-            if (plan.Compare(device, given, learnt) is { IsEmpty: false } change)
-            {
-                driver.Change(name, change);
-                Remember(change);
-            }
-
-            Index = index;
+            using var probe = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+            probe.Bind(new IPEndPoint(IPAddress.Any, generation.Port));
         }
-        catch (LinuxException taken) when (taken.Errno == Errno.EADDRINUSE)
+        catch (SocketException taken)
         {
             throw new IOException(
                 $"another program has UDP port {generation.Port}: stop it, or choose other ports with \"orch swarm update --encrypt-port\"",
                 taken);
         }
-
-        if (device.Peers.Length > 0)
-            learnt = device.Peers.Where(p => p.Endpoint is not null).ToDictionary(p => p.PublicKey, p => p.Endpoint!, StringComparer.Ordinal);
-        (Key, Implementation, Connected) = (new(generation.Id, publicKey), driver.Name, plan.Connected(device));
-        Awaited = plan.Awaited(Connected);
     }
-
-    private static string PublicKeyOf(string key) => Convert.ToBase64String(X25519.DerivePublicKey(Convert.FromBase64String(key)));
 
     private void Remember(WireGuardChange change)
     {

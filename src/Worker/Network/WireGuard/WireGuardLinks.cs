@@ -110,7 +110,8 @@ internal sealed class WireGuardLinks(LinkNames names, WireGuardKernel kernel, st
         }
 
         var isSwitchingOff = status is { Stage: not WireGuardStage.Settled, Next: null };
-        if (isSwitchingOff || table.Local is null || (failure is null && areTunnelsSet && table.Path?.Inner is not null && !AwaitsHandshake))
+        var isDone = failure is null && areTunnelsSet && table.Path?.Inner is not null && !AwaitsHandshake;
+        if (isDone || isSwitchingOff || table.Local is null)
             finished = status.Step;
         Report.SetStatus(new()
         {
@@ -122,10 +123,11 @@ internal sealed class WireGuardLinks(LinkNames names, WireGuardKernel kernel, st
     internal void ReportAwaited(bool isOverdue)
     {
         var awaited = isOverdue && Next is { } next ? next.Awaited : [];
+        var named = string.Join(", ", awaited.Take(MaxNamedPeers).Select(path => path.Endpoint));
         var more = awaited.Length > MaxNamedPeers ? $" and {awaited.Length - MaxNamedPeers} more" : "";
         conditions.Set(ConditionTypes.EncryptionFailing, "handshake", awaited.IsEmpty ? null
-            : $"no WireGuard handshake with {string.Join(", ", awaited.Take(MaxNamedPeers).Select(path => path.Endpoint))}{more}: allow UDP "
-                + $"port {table.WireGuard!.Status.Next!.Port} between the nodes, in both directions and in every firewall on the way");
+            : $"no WireGuard handshake with {named}{more}: allow UDP port {table.WireGuard!.Status.Next!.Port} between the nodes, "
+                + "in both directions and in every firewall on the way");
     }
 
     /// <summary>Another program may have changed a link, or a process may have ended.</summary>
@@ -158,7 +160,8 @@ internal sealed class WireGuardLinks(LinkNames names, WireGuardKernel kernel, st
         else if (links.Count > 0)
         {
             kernel.RemoveLinks([.. links.Values.Select(link => link.Name)]);
-            foreach (var key in Directory.GetFiles(folder, "*.key").Except(links.Values.Select(link => link.KeyPath), StringComparer.Ordinal))
+            var used = links.Values.Select(link => link.KeyPath);
+            foreach (var key in Directory.GetFiles(folder, "*.key").Except(used, StringComparer.Ordinal))
                 File.Delete(key);
         }
 

@@ -43,8 +43,9 @@ internal sealed class WireGuardReport(NodeConditions conditions)
                 return;
             current = next;
             conditions.Set(ConditionTypes.BehindNat, "", next is { CallsOut: true, Status: null }
-                ? "this node is behind NAT and can only call out, so networks across hosts, exec, logs and volume moves do not work with it: "
-                    + "run \"orch swarm update --encrypt\" on a manager, or forward the cluster's ports and join with --advertise-addr"
+                ? "this node is behind NAT and can only call out, so networks across hosts, exec, logs and volume moves do not work "
+                    + "with it: run \"orch swarm update --encrypt\" on a manager, or forward the cluster's ports and join with "
+                    + "--advertise-addr"
                 : null);
         }
 

@@ -31,7 +31,8 @@ public sealed class HostFindingsTests
             .Where(f => f.Level != FindingLevel.Good).ToList();
         Assert.Equal(["bridge", "cgroups", "namespaces", "nftables", "overlayfs", "seccomp", "socket lists", "system calls", "veth"],
             Subjects(failed, FindingLevel.Missing));
-        Assert.Equal(["AppArmor", "IPsec", "bridge rules", "user namespaces", "vxlan"], Subjects(failed, FindingLevel.Limited));
+        Assert.Equal(["AppArmor", "IPsec", "WireGuard", "bridge rules", "user namespaces", "vxlan"],
+            Subjects(failed, FindingLevel.Limited));
         Assert.All(failed, f => Assert.Equal(("refused", true), (f.Text, f.Advice is not null)));
     }
 

@@ -9,7 +9,7 @@ namespace Orchestrator.Worker.Network.WireGuard;
 
 /// <summary>The peers of this host's link of one generation.</summary>
 /// <param name="table">It has <see cref="TunnelTable.WireGuard"/>.</param>
-internal sealed class WireGuardPeerPlan(TunnelTable table, WireGuardGeneration generation)
+internal sealed class WireGuardPeers(TunnelTable table, WireGuardGeneration generation)
 {
     /// <summary>Shorter than the 30 s for which Linux keeps the mapping of a UDP flow that has had no reply.</summary>
     internal const int KeepaliveSeconds = 20;
@@ -66,7 +66,8 @@ internal sealed class WireGuardPeerPlan(TunnelTable table, WireGuardGeneration g
     }
 
     private static bool IsKey(string? text) =>
-        text is not null && Convert.TryFromBase64String(text, stackalloc byte[X25519.KeyLength], out var length) && length == X25519.KeyLength;
+        text is not null && Convert.TryFromBase64String(text, stackalloc byte[X25519.KeyLength], out var length)
+            && length == X25519.KeyLength;
 
     /// <summary>Null also for text that is not a key, so that one node's report does not cost the others their links.</summary>
     private string? KeyOf(TunnelPath path) => path.WireGuard?.KeyOf(generation.Id) is var key && IsKey(key) ? key : null;
