@@ -334,20 +334,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
 
     private Task<IReadOnlyList<string>> VolumeDriversAsync() => Volumes.DriversAsync(CancellationToken.None);
 
-    /// <summary>The user of a managed plugin, which keeps it from being disabled.</summary>
-    private async Task<string?> PluginUserAsync(string plugin)
-    {
-        bool Is(string driver) => Plugins.FindLocation(driver) is not null && Plugins.Find(driver).Name == plugin;
-
-        if (clusterVolumes.MountedBy(plugin) is { } mounted)
-            return $"cluster volume {mounted}";
-        if (Volumes.List().FirstOrDefault(volume => Is(volume.Volume.Driver)) is { } used)
-            return $"volume {used.Volume.Name}";
-        return (await networks.ListNetworksAsync(CancellationToken.None))
-            .FirstOrDefault(network => Is(network.Driver) || Is(network.Plugins?.Ipam.Driver ?? "")) is { } network
-            ? $"network {network.Name}"
-            : null;
-    }
+    private Task<string?> PluginUserAsync(string plugin) => PluginUsers.FindAsync(plugin, Plugins, clusterVolumes, Volumes, networks);
 
     private async Task<IReadOnlyList<UsedRange>> UsedRangesAsync() =>
         [.. (await networks.ListUsedRangesAsync()).Select(r => new UsedRange { Subnet = r.Prefix.ToString(), By = r.Owner })];

@@ -27,9 +27,6 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
-    /// <summary>Together with <see cref="EjectedBackends.ResponseTimeout"/> less than the second after which a client retries.</summary>
-    private static readonly TimeSpan OutlierPollInterval = TimeSpan.FromMilliseconds(250);
-
     private readonly ILogger<HostNetworks> log;
     private readonly HostKernel kernel;
     private readonly HostState state;
@@ -215,34 +212,13 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         }, stop),
         tunnels.RunAsync(stop),
         RepeatAsync("probing the tunnels", ProbeTunnelsAsync, stop),
-        new LoopWork("network", time, log).ForeverAsync("following who answers", async () =>
-        {
-            await Task.Delay(await kernel.Thread.RunAsync(() => ejected.HasChoice) ? OutlierPollInterval : PollInterval, time, stop);
-            await DetectOutliersAsync(stop);
-        }, stop));
+        new OutlierLoop(kernel, ejected, forwarding, addresses, PublishAgainAsync).RunAsync(time, log, stop));
 
     /// <summary>Reconciles what the kernel has reported as changed, without the delay of <see cref="WatchAsync"/>.</summary>
     internal Task FollowHostAsync() => kernel.Thread.RunAsync(() => reconciler.Reconcile(HostChanges.None));
 
     internal Task ProbeTunnelsAsync() =>
         kernel.Thread.RunAsync(() => kernel.Probe.Run(kernel.Tunnels.Table, kernel.Tunnels.IsFailing ? 0 : kernel.Monitor.MeshIndex));
-
-    /// <summary>Sends new connections, and those that wait for a reply, to backends that do respond.</summary>
-    internal async Task DetectOutliersAsync(CancellationToken stop)
-    {
-        var changed = await kernel.Thread.RunAsync(() =>
-        {
-            if (!ejected.Refresh())
-                return false;
-            forwarding.Apply();
-            forwarding.FlushUnreplied();
-            return true;
-        });
-        if (!changed)
-            return;
-        await PublishAgainAsync(stop);
-        await addresses.FlushUnrepliedAsync(await kernel.Thread.RunAsync(addresses.TakeUnreplied));
-    }
 
     public async Task<CleanUpReport> RecoverAsync(IReadOnlySet<string> liveSandboxIds, CancellationToken stop)
     {
