@@ -1,13 +1,17 @@
+using System.Buffers;
 using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Shim.Ports;
 
-/// <summary>Relays connections to the destinations in turn, including half-closed ones. Resets them if it has no destination.</summary>
+/// <summary>Relays connections to the destinations in turn, including half-closed ones. Resets those that it cannot carry.</summary>
 internal sealed class TcpRelay(Socket listener, HostSockets host, Func<IPEndPoint[]> destinations)
 {
     private const int BufferBytes = 16 * 1024;
+
+    /// <summary>Clients on other hosts must not use up the descriptors of the shim, which also holds the containers' output.</summary>
+    private const int MaxConnections = 4096;
 
     private uint turn;
 
@@ -18,7 +22,7 @@ internal sealed class TcpRelay(Socket listener, HostSockets host, Func<IPEndPoin
         {
             var client = await listener.AcceptAsync(stop);
             open.RemoveAll(carrying => carrying.IsCompleted);
-            if (destinations() is [_, ..] all)
+            if (open.Count < MaxConnections && destinations() is [_, ..] all)
             {
                 open.Add(CarryAsync(client, all[turn++ % (uint)all.Length], stop));
                 return;
@@ -35,11 +39,13 @@ internal sealed class TcpRelay(Socket listener, HostSockets host, Func<IPEndPoin
         using (client)
         {
             using var server = await host.CreateAsync(destination.AddressFamily, SocketType.Stream);
+            using var broken = CancellationTokenSource.CreateLinkedTokenSource(stop);
             try
             {
                 client.NoDelay = server.NoDelay = true;
+                client.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, optionValue: true);
                 await server.ConnectAsync(destination, stop);
-                await Task.WhenAll(CopyAsync(client, server, stop), CopyAsync(server, client, stop));
+                await Task.WhenAll(CopyAsync(client, server, broken), CopyAsync(server, client, broken));
             }
             catch (Exception error) when (error is SocketException or OperationCanceledException)
             {
@@ -49,16 +55,39 @@ internal sealed class TcpRelay(Socket listener, HostSockets host, Func<IPEndPoin
         }
     }
 
-    private static async Task CopyAsync(Socket from, Socket to, CancellationToken stop)
+    /// <param name="broken">A failure cancels it, which ends the other direction too.</param>
+    private static async Task CopyAsync(Socket from, Socket to, CancellationTokenSource broken)
     {
-        var buffer = new byte[BufferBytes];
-        while (await from.ReceiveAsync(buffer, stop) is var count && count > 0)
+        try
         {
-            var sent = 0;
-            while (sent < count)
-                sent += await to.SendAsync(buffer.AsMemory(sent, count - sent), stop);
+            bool isOpen;
+            do
+                isOpen = await CopyOnceAsync(from, to, broken.Token);
+            while (isOpen);
+            to.Shutdown(SocketShutdown.Send);
         }
+        catch (SocketException)
+        {
+            await broken.CancelAsync();
+            throw;
+        }
+    }
 
-        to.Shutdown(SocketShutdown.Send);
+    /// <summary>Waits for data without a buffer, so that an idle connection has none. Returns false at the end of the data.</summary>
+    private static async ValueTask<bool> CopyOnceAsync(Socket from, Socket to, CancellationToken stop)
+    {
+        await from.ReceiveAsync(Memory<byte>.Empty, stop);
+        var buffer = ArrayPool<byte>.Shared.Rent(BufferBytes);
+        try
+        {
+            var count = await from.ReceiveAsync(buffer, stop);
+            for (var sent = 0; sent < count;)
+                sent += await to.SendAsync(buffer.AsMemory(sent, count - sent), stop);
+            return count > 0;
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
+        }
     }
 }

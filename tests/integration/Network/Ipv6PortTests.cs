@@ -1,6 +1,8 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using Orchestrator.Runtime.Network;
+using Orchestrator.Shim.Ports;
 using Orchestrator.Worker.Network;
 using static Orchestrator.Tests.Integration.Network.Ipv6World;
 using static Orchestrator.Tests.Integration.Network.NamespaceClient;
@@ -59,6 +61,24 @@ public sealed class Ipv6PortTests
         await world.NewShimAsync();
         await world.Networks.RecoverAsync(new HashSet<string>(["a", "b"], StringComparer.Ordinal), Stop);
         Assert.Equal("a 10.77.0.1", await FetchAsync(world.OutsideNs, Host, 8080));
+    }
+
+    [Fact]
+    public async Task A_relay_passes_a_clients_reset_on_to_a_silent_backend()
+    {
+        await using var world = await CreateAsync();
+        await world.AddAsync(NetworkWith("six", "fd00:1::/64"));
+        var a = await world.ContainerAsync("a", "six", Port(8080));
+        using HostSockets inside = new(a.NetnsPath), host = new(world.HostNs);
+        using var listener = await inside.BindAsync(PortProtocol.Tcp, IPAddress.IPv6Any, 80);
+        using var client = await host.CreateAsync(AddressFamily.InterNetwork, SocketType.Stream);
+        using var deadline = new CancellationTokenSource(Deadline);
+        await client.ConnectAsync(IPAddress.Loopback, 8080, deadline.Token);
+        using var served = await listener.AcceptAsync(deadline.Token);
+
+        client.Close(timeout: 0);
+        var reset = await Assert.ThrowsAsync<SocketException>(async () => await served.ReceiveAsync(new byte[1], deadline.Token));
+        Assert.Equal(SocketError.ConnectionReset, reset.SocketErrorCode);
     }
 
     [Fact]
