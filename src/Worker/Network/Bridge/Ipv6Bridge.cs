@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Worker.Network.Bridge;
 
@@ -8,7 +9,7 @@ namespace Orchestrator.Worker.Network.Bridge;
 internal static class Ipv6Bridge
 {
     /// <summary>The kernel removes IPv6 from a link with a smaller MTU (RFC 8200, section 5).</summary>
-    internal const int MinMtu = 1280;
+    internal const int MinMtu = NetworkFamilies.MinIpv6Mtu;
 
     internal const int LinkLocalPrefix = 64;
 

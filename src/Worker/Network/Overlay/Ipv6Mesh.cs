@@ -57,8 +57,15 @@ internal sealed class Ipv6Mesh(Ipv6MeshKernel kernel)
         }
 
         var mesh = kernel.FindDevice();
-        if (!desired.IsEmpty && mesh?.Mtu < NetworkFamilies.MinIpv6Mtu)
-            Problem = $"they carry packets of {mesh.Mtu} bytes, and IPv6 needs {NetworkFamilies.MinIpv6Mtu}: raise the MTU of the link";
+        if (!desired.IsEmpty && mesh is { Mtu: < NetworkFamilies.MinIpv6Mtu })
+        {
+            Invalidate(); // the kernel removes IPv6 from such a device
+            if (Ipv6Mtu.Raise(table, TunnelEntries.MeshId, mesh.Mtu) is var mtu && mtu > mesh.Mtu)
+                kernel.SetMtu(mtu);
+            else
+                Problem = $"they carry packets of {mesh.Mtu} bytes, and IPv6 needs {NetworkFamilies.MinIpv6Mtu}: raise the MTU of the path";
+        }
+
         return Change(mesh is null || Problem is not null ? Ipv6MeshEntries.None : desired, mesh?.Index, table.Local);
     }
 

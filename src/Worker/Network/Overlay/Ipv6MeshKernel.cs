@@ -18,6 +18,13 @@ internal sealed class Ipv6MeshKernel(LinkNames names, NetlinkSocket route, Netli
 
     internal LinkInfo? FindDevice() => route.List(LinkMessages.DumpLinks, RouteParsers.Link).Find(link => link.Name == Mesh);
 
+    internal void SetMtu(int mtu)
+    {
+        var batch = new NetlinkBatch();
+        batch.SetMtu(Mesh, mtu);
+        route.Execute(batch);
+    }
+
     internal Ipv6MeshDrift Dump(int? mesh) => new(
         mesh is null ? [] : route.List(batch => batch.DumpNeighbours(Family), RouteParsers.Neighbour).FindAll(entry => entry.Link == mesh),
         mesh is not { } index ? [] : route.List(batch => batch.DumpRoutes(index, Family), RouteParsers.RouteOfAnyTable),

@@ -86,13 +86,14 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
         | NetSysctl.Ensure(NetSysctl.OfLink(Mesh, "arp_ignore"), "3");
 
     /// <summary>Gives each device the largest MTU that the link between the hosts and its bridge allow.</summary>
-    internal void FitMtus(int tunnelMtu)
+    internal void FitMtus(int tunnelMtu, TunnelTable table)
     {
         var links = Links();
         var batch = new NetlinkBatch();
         foreach (var device in links.Where(link => names.VxlanOf(link.Name) is not null))
         {
-            if (DeviceMtu(tunnelMtu, links.Find(link => link.Index == device.Master)) is var mtu && mtu != device.Mtu)
+            var max = Ipv6Mtu.Raise(table, names.VxlanOf(device.Name)!.Value, tunnelMtu);
+            if (DeviceMtu(max, links.Find(link => link.Index == device.Master)) is var mtu && mtu != device.Mtu)
                 batch.SetMtu(device.Name, mtu);
         }
 
@@ -118,7 +119,7 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
     internal void Add(TunnelEntries more, IPAddress local, TunnelTable table, PeerPathPlan paths)
     {
         foreach (var tunnel in more.Tunnels)
-            Create(tunnel, local, table.PortOf(tunnel.Vxlan), paths);
+            Create(tunnel, local, table, paths);
         Fill(more, local);
     }
 
@@ -165,9 +166,10 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
 
     private static int DeviceMtu(int tunnelMtu, LinkInfo? bridge) => Math.Min(tunnelMtu, bridge?.Mtu ?? int.MaxValue);
 
-    private void Create(Tunnel tunnel, IPAddress local, int port, PeerPathPlan paths)
+    private void Create(Tunnel tunnel, IPAddress local, TunnelTable table, PeerPathPlan paths)
     {
-        var mtu = Mtu(paths) ?? throw AddressMissing(paths.Bound);
+        var port = table.PortOf(tunnel.Vxlan);
+        var mtu = Ipv6Mtu.Raise(table, tunnel.Vxlan, Mtu(paths) ?? throw AddressMissing(paths.Bound));
         var name = names.Tunnel(tunnel.Vxlan);
         var bridge = tunnel.Bridge.Length == 0 ? null
             : Links().Find(link => link.Name == tunnel.Bridge) ?? throw new NetworkException($"bridge {tunnel.Bridge} no longer exists");

@@ -54,7 +54,7 @@ public sealed record TunnelTable
     /// <summary>The size of the largest packet on the network; null: unknown, or the network does not leave this host.</summary>
     /// <param name="tunnelMtu">The size of the largest packet that fits into a tunnel without encryption.</param>
     internal int? MtuOf(string networkId, int? tunnelMtu) => Networks.FirstOrDefault(n => n.NetworkId == networkId) is { } found
-        ? tunnelMtu - (found.IsEncrypted ? TunnelEncryption.Overhead : 0)
+        ? tunnelMtu is { } mtu ? Ipv6Mtu.Raise(this, found.Vxlan, mtu - (found.IsEncrypted ? TunnelEncryption.Overhead : 0)) : null
         : null;
 
     /// <summary>Whether the encrypted connections to other hosts are the same.</summary>

@@ -115,7 +115,7 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
             kernel.AddBypass();
             var paths = new PeerPathPlan(Table);
             var underlay = kernel.Underlay(paths.Bound) ?? throw TunnelKernel.AddressMissing(paths.Bound);
-            kernel.FitMtus(underlay.Mtu - paths.Overhead);
+            kernel.FitMtus(underlay.Mtu - paths.Overhead, Table);
             if (!underlay.HasCarrier)
                 throw new NetworkException($"the link {underlay.Name} with the tunnel address {paths.Bound} is down");
         });

@@ -36,6 +36,17 @@ public sealed class Ipv6MeshTests
     }
 
     [Fact]
+    public void On_a_narrow_IPv4_path_only_tunnels_with_IPv6_keep_its_smallest_MTU()
+    {
+        var table = Table with { Networks = [.. Table.Networks, new("back", 4098)] };
+        Assert.Equal(1280, table.MtuOf("front", 1230));
+        Assert.Equal(1450, table.MtuOf("front", 1450));
+        Assert.Equal(1230, table.MtuOf("back", 1230));
+        Assert.Equal(1280, Ipv6Mtu.Raise(table, TunnelEntries.MeshId, 1230));
+        Assert.Equal(1210, (table with { Path = new(Local, IPAddress.Parse("2001:db8::1")) }).MtuOf("front", 1210));
+    }
+
+    [Fact]
     public void A_peer_is_intact_only_with_its_neighbour_its_route_and_its_rule()
     {
         var hop = Ipv6MeshPlan.AddressOf(Peer);
