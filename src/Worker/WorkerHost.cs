@@ -344,7 +344,11 @@ public sealed partial class WorkerHost : IAsyncDisposable
         new TaskImages(new(Images.Has, (pullRequest, stop) =>
             Images.Registries.PullForTaskAsync(pullRequest.Image, managers(), pullRequest.Credentials, stop)),
             pulls, log) { Tags = new(Images.Registries.IsPulledTag, Images.Registries.RefreshAsync, log) },
-        epoch, log) { NodeHostname = Environment.MachineName, ClusterVolumes = clusterVolumes.Mounts };
+        epoch, log)
+    {
+        NodeHostname = Environment.MachineName, ClusterVolumes = clusterVolumes.Mounts,
+        Configure = network => Api.HostNetworkList.Configure(network, options.DataRoot, Unreadable),
+    };
 
     private async Task<ulong> VersionInForceAsync(CancellationToken stop) =>
         (await networks.ApplyServicesAsync(new ServiceTable { Version = 0 }, stop)).Version;

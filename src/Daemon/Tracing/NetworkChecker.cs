@@ -42,7 +42,7 @@ internal sealed class NetworkChecker(ProbeClient probes, ProbedCluster cluster)
 
     private static string? NumberOf(Node node) => node.DataPathAddr ?? node.Status.Addr;
 
-    private ProbePeer Peer(int node) => new(NumberOf(nodes[node]), TraceDirectory.ClusterPortOf(nodes[node])?.ToString());
+    private ProbePeer Peer(int node) => new(NumberOf(nodes[node]), TraceDirectory.DialAddressOf(nodes[node])?.ToString());
 
     private string NameOf(int node) => TraceDirectory.NodeOf(nodes[node]).Name;
 

@@ -2,6 +2,7 @@ using System.Net;
 using Orchestrator.Daemon.Members.Identity;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
@@ -16,14 +17,8 @@ internal sealed class TraceDirectory(ClusterState state)
     internal static TraceNode NodeOf(Node node) =>
         new(node.Id, node.Description is { Hostname.Length: > 0 } description ? description.Hostname : node.Id.Value);
 
-    /// <summary>The address at which other nodes connect to it.</summary>
-    internal static IPEndPoint? ClusterPortOf(Node node) =>
-        ClusterEndpoints.Parse(node.ClusterAddr ?? node.ManagerStatus?.Addr ?? "") switch
-        {
-            IPEndPoint endpoint => endpoint,
-            DnsEndPoint named when IPAddress.TryParse(node.Status.Addr, out var address) => new(address, named.Port),
-            _ => null,
-        };
+    /// <summary>The address at which other nodes connect to it. That of a node behind NAT is inside WireGuard.</summary>
+    internal static IPEndPoint? DialAddressOf(Node node) => Resolve(node, WireGuardNodes.DialAddress(node));
 
     internal TraceNode NodeOf(NodeId id) => state.Nodes.GetValueOrDefault(id) is { } node ? NodeOf(node) : new(id, id.Value);
 
@@ -93,7 +88,7 @@ internal sealed class TraceDirectory(ClusterState state)
         if (state.Tasks.Scan().Where(task => task.Status.State <= TaskState.Running && task.NodeId.Value is { Length: > 0 }
                 && task.NetworksAttachments.Any(one => one.Addresses.Any(Is))).MaxBy(task => task.Status.State) is { } holder)
             return new(NodeOf(holder.NodeId), NameOf(holder));
-        if (state.Attachments.Values.FirstOrDefault(one => Is(one.Given.Address)) is { } attached)
+        if (state.Attachments.Values.FirstOrDefault(one => Is(one.Given.Address) || Is(one.Given.Address6)) is { } attached)
             return new(NodeOf(attached.NodeId), $"container {attached.Container.Name}");
         return state.Nodes.Values
             .Where(node => Is(ClusterPortOf(node)?.Address.ToString()) || Is(node.DataPathAddr) || Is(node.Status.Addr))
@@ -105,6 +100,15 @@ internal sealed class TraceDirectory(ClusterState state)
     /// <summary>The name of the service with a virtual address.</summary>
     internal string? FindService(string address) =>
         Services().FirstOrDefault(service => service.Endpoint.VirtualIps.Any(one => WithoutLength(one.Addr) == address))?.Spec.Name;
+
+    private static IPEndPoint? ClusterPortOf(Node node) => Resolve(node, node.ClusterAddr ?? node.ManagerStatus?.Addr);
+
+    private static IPEndPoint? Resolve(Node node, string? text) => ClusterEndpoints.Parse(text ?? "") switch
+    {
+        IPEndPoint endpoint => endpoint,
+        DnsEndPoint named when IPAddress.TryParse(node.Status.Addr, out var address) => new(address, named.Port),
+        _ => null,
+    };
 
     private static string WithoutLength(string address) => address.Split('/')[0];
 

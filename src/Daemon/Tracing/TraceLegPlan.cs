@@ -14,9 +14,10 @@ internal static class TraceLegPlan
         var isConnected = leg.Sent.Attempt.Outcome == AttemptOutcome.Connected;
         var path = Path(leg).ToList();
         // The attempt has the last word: a fault that did not stop it is none. After the first real one, no later hop is reached.
-        var stop = isConnected ? -1 : path.FindIndex(IsFailed);
+        var isReached = isConnected || leg.Sent.Attempt.Outcome == AttemptOutcome.Stalled;
+        var stop = isReached ? -1 : path.FindIndex(IsFailed);
         var hops = stop < 0 ? path.FindAll(hop => !IsFailed(hop)) : path[..(stop + 1)];
-        if (TraceSocketPlan.Judge(leg) is { } socket && (IsFailed(socket) ? !isConnected : stop < 0))
+        if (TraceSocketPlan.Judge(leg) is { } socket && (IsFailed(socket) ? !isReached : stop < 0))
             hops.Add(socket);
         var backends = leg.Backends.Count > 0 && stop < 0 ? TracePlan.Combine(leg.Backends) : null;
         hops.AddRange(backends?.Hops ?? []);
@@ -94,7 +95,15 @@ internal static class TraceLegPlan
 
     private static TraceHop? Isolation(TraceLeg leg)
     {
-        if (leg is not { Sender: { } sender, Received: { Network: { } network, Container: { } receiver } } || sender.Id == receiver.Id)
+        if (leg.FromNode == leg.ToNode && leg is { Sender: null, Received.Network.IsMacvlan: true }
+            or { Sent.Route.Network.IsMacvlan: true, Received.IsHost: true })
+        {
+            return Failed(Rule, leg.FromNode, "the kernel passes no frames between a host and its own macvlan containers",
+                "connect the container to a bridge network too, and use the addresses of that one");
+        }
+
+        if (leg is not { Sender: { } sender, Received: { Network: { IsExternal: false } network, Container: { } receiver } }
+            || sender.Id == receiver.Id)
             return null;
         if (!sender.Networks.Any(own => own.Id == network.Id))
         {
@@ -115,7 +124,7 @@ internal static class TraceLegPlan
         if (leg.Received is { Network: { } network, Container: { } container })
         {
             var name = leg.Holder?.Name ?? $"container {container.Name}";
-            return leg.Sent is { IsOnHost: false, Tunnel: null }
+            return !network.IsExternal && leg.Sent is { IsOnHost: false, Tunnel: null }
                 ? Failed(Tunnel, leg.FromNode, $"this node has no tunnel entry for {address}, the address of {name} on {leg.ToNode}",
                     leg.Sender is null
                         ? "a host reaches only the tasks of published ports and of its own containers' networks: trace from a container"
@@ -192,6 +201,7 @@ internal static class TraceLegPlan
         var text = attempt.Outcome switch
         {
             AttemptOutcome.Refused => $"{target} refused the connection",
+            AttemptOutcome.Stalled => $"{target} completed the handshake, but later segments are lost",
             AttemptOutcome.TimedOut => $"{target} did not respond within {Duration(attempt.Milliseconds)}",
             _ => $"{target} is unreachable: {attempt.Error}",
         };
@@ -202,10 +212,14 @@ internal static class TraceLegPlan
     private static string Suspect(TraceLeg leg) => leg.Sent switch
     {
         { Attempt.Outcome: AttemptOutcome.Refused } => "check that a program listens on that port, and that no firewall rejects it",
+        { Attempt.Outcome: AttemptOutcome.Stalled, Route.Network.IsRouted: true, Tunnel: not null } =>
+            $"the network is routed: let the segment between {leg.FromNode} and {leg.ToNode} pass containers' addresses, or leave out --opt routed",
+        { Attempt.Outcome: AttemptOutcome.Stalled } =>
+            "check that the program accepts its connections, and that no firewall drops packets of open connections",
         { RepliesToPing: true } =>
-            "the address replies to pings, so the port is filtered or its listen queue is full: check the provider's firewall, ip6tables and iptables-legacy",
+            "the address replies to pings, so the port is filtered or its listen queue is full: check the provider's firewall and iptables-legacy",
         { Route.Network.IsEncrypted: true, Tunnel: not null } =>
             $"the network is encrypted and the plain tunnel works: allow ESP (IP protocol 50) between {leg.FromNode} and {leg.ToNode}",
-        _ => "pings get no reply either: check that the other side is up, and the provider's firewall, ip6tables and iptables-legacy",
+        _ => "pings get no reply either: check that the other side is up, and the provider's firewall and iptables-legacy",
     };
 }

@@ -9,10 +9,15 @@ internal static class TunnelVerdictPlan
     /// <param name="back">The other end's result; null: it was not examined.</param>
     internal static TraceHop Judge(string from, string to, PeerResult outward, PeerResult? back)
     {
+        var tunnel = outward.Transport is null ? "the tunnel" : $"the tunnel ({outward.Transport})";
         if (outward.RoundTripMilliseconds is { } roundTrip)
-            return new(TraceHopKind.Tunnel, TraceStatus.Ok, from,
-                $"{to} at {outward.Endpoint} replies through the tunnel in {TraceLegPlan.Duration(roundTrip)}");
-        var silent = $"{to} does not reply through the tunnel from {from}";
+        {
+            return new(
+                TraceHopKind.Tunnel, TraceStatus.Ok, from,
+                $"{to} at {outward.Endpoint} replies through {tunnel} in {TraceLegPlan.Duration(roundTrip)}");
+        }
+
+        var silent = $"{to} does not reply through {tunnel} from {from}";
         if (outward.Faults is [var own, ..])
             return new(own.Kind, TraceStatus.Failed, from, $"{silent}: {own.Text}") { Fix = own.Fix };
         if (back?.Faults is [var other, ..])
@@ -39,6 +44,7 @@ internal static class TunnelVerdictPlan
     internal static string LowerMtu(string from, string to, int excess)
     {
         var (first, second) = string.CompareOrdinal(from, to) < 0 ? (from, to) : (to, from);
-        return $"lower the MTU of the link between {first} and {second} by {excess} bytes on both (ip link set LINK mtu SIZE); the networks follow";
+        return "the networks follow a path's MTU within 10 minutes. "
+            + $"To end it now, lower the MTU of the link of {first} or {second} by {excess} bytes (ip link set LINK mtu SIZE)";
     }
 }

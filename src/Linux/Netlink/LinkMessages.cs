@@ -14,18 +14,18 @@ public static class LinkMessages
     public const uint Up = 1;
     internal const uint NoArp = 0x80;
 
-    private const ushort IflaAddress = 1;
-    private const ushort IflaName = 3;
-    private const ushort IflaMtu = 4;
+    internal const ushort IflaAddress = 1;
+    internal const ushort IflaName = 3;
+    internal const ushort IflaMtu = 4;
     private const ushort IflaMaster = 10;
-    private const ushort IflaLinkInfo = 18;
-    private const ushort IflaNetNsFd = 28;
+    internal const ushort IflaLinkInfo = 18;
+    internal const ushort IflaNetNsFd = 28;
     private const ushort IflaAlias = 20;
     private const ushort IflaAfSpec = 26;
     private const ushort AfInet6 = 10;
     private const ushort Inet6AddressGeneration = 8;
-    private const ushort InfoKind = 1;
-    private const ushort InfoData = 2;
+    internal const ushort InfoKind = 1;
+    internal const ushort InfoData = 2;
     private const ushort InfoSlaveKind = 4;
     private const ushort InfoSlaveData = 5;
     private const ushort VethPeer = 1;
@@ -303,7 +303,7 @@ public static class LinkMessages
         batch.Attribute(source.AddressFamily == AddressFamily.InterNetwork ? VxlanLocal : VxlanLocal6, source);
 
     // struct ifinfomsg
-    private static void Header(NetlinkBatch batch, int index, uint flags, uint change)
+    internal static void Header(NetlinkBatch batch, int index, uint flags, uint change)
     {
         batch.UInt32(0);
         batch.UInt32((uint)index);

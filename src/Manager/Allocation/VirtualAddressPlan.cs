@@ -52,7 +52,7 @@ internal static class VirtualAddressPlan
     private static IEnumerable<(Network Network, AddressFamily Family)> Lacking(
         ClusterState state, Service service, IReadOnlyList<VirtualIp> addresses) =>
         (NeedsAddresses(service) ? service.Spec.TaskTemplate.Networks : []).Select(n => state.Networks.GetValueOrDefault(new(n.Target)))
-            .OfType<Network>().Where(network => !network.Ingress)
+            .OfType<Network>().Where(network => !network.Ingress && !DirectNetworks.Contains(network))
             .SelectMany(network => NetworkFamilies.From(network), (network, family) => (Network: network, Family: family))
             .Where(wanted => !addresses.Any(v => v.NetworkId == wanted.Network.Id && NetworkFamilies.From(v.Addr) == wanted.Family));
 

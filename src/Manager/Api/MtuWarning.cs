@@ -16,7 +16,8 @@ internal static class MtuWarning
     internal static async Task<IReadOnlyList<string>> BuildAsync(
         IHostNetworks host, IEnumerable<NetworkCreateRequest> networks, CancellationToken stop)
     {
-        var asked = networks.Select(n => (n.Name, Mtu: NetworkMtu.FromOptions(n.Options))).Where(n => n.Mtu is not null).ToList();
+        var asked = networks.Where(n => !DirectNetworks.Contains(n))
+            .Select(n => (n.Name, Mtu: NetworkMtu.FromOptions(n.Options))).Where(n => n.Mtu is not null).ToList();
         if (asked.Count == 0 || await host.TunnelMtuAsync(stop) is not { } maxMtu)
             return [];
         return [.. asked.Where(n => n.Mtu > maxMtu).Select(n =>

@@ -40,6 +40,7 @@ internal sealed record Filter(
         new(HasFreePorts, (task, n) => $"host-mode port already in use on {Nodes(n)}: {Ports(task)}"),
         new(KnowsIpv6, (_, n) => $"an older release on {Nodes(n)}, which does not support networks with IPv6"),
         new(KnowsNetworks, (_, n) => $"an older release on {Nodes(n)}, which does not support networks with several subnets"),
+        new(KnowsDirectNetworks, (_, n) => $"an older release on {Nodes(n)}, which supports neither macvlan nor --config-from"),
         new(CanEncrypt, (_, n) => $"encrypted networks not possible on {Nodes(n)}, whose kernel has no IPsec"),
         new(CanHaveNetworks, (task, n) => $"network's addresses already in use on {Nodes(n)}: {Subnets(task)}"),
         new(IsBelowMaxReplicas, (_, _) => "max replicas per node limit exceed"),
@@ -147,6 +148,11 @@ internal sealed record Filter(
     private static IEnumerable<NodeTest> KnowsNetworks(ServiceTask task, CandidateSet set) =>
         set.State.NodeIndex.Outdated.Count > 0 && Networks(task, set).Any(network => network.Ipam.Config.Count > 1)
             ? [Supports(ClusterCapabilities.MultipleRanges, set)]
+            : [];
+
+    private static IEnumerable<NodeTest> KnowsDirectNetworks(ServiceTask task, CandidateSet set) =>
+        set.State.NodeIndex.Outdated.Count > 0 && Networks(task, set).Any(DirectNetworks.Contains)
+            ? [Supports(ClusterCapabilities.DirectNetworks, set)]
             : [];
 
     private static IEnumerable<NodeTest> CanEncrypt(ServiceTask task, CandidateSet set) =>

@@ -2,6 +2,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Scheduling;
 
@@ -13,7 +14,7 @@ internal sealed class NetworkFit(ClusterState state, Func<ServiceTask, bool> isC
         field ??= [.. state.Attachments.Values.Where(a => a.HasAddress).Select(a => (a.NodeId, a.Container.NetworkId))];
 
     /// <summary>The network's subnets that overlap a range of any host. The list is usually empty.</summary>
-    internal List<IpSubnet> FindContested(Network network) =>
+    internal List<IpSubnet> FindContested(Network network) => DirectNetworks.Contains(network) ? [] :
     [
         .. network.Ipam.Config.Select(c => IpSubnet.Parse(c.Subnet)).OfType<IpSubnet>()
             .Where(subnet => state.NodeIndex.UsedRanges.FindOverlap(subnet) is not null),

@@ -26,6 +26,7 @@ public sealed record Attachment(NodeId NodeId, AttachedContainer Container, Atta
     /// <summary>Returns the reason why containers cannot be attached to the network manually; null if they can.</summary>
     internal static string? Refuse(Network network) =>
         network.Ingress ? $"Could not attach to network {network.Name}: it carries the cluster's published ports, and only tasks can use it"
+        : network.ConfigFrom is not null ? $"Could not attach to network {network.Name}: it has each node's own settings, so only tasks can use it"
         : network.Attachable ? null
         : $"Could not attach to network {network.Name}: not manually attachable: create it with --attachable, or with \"attachable: true\" in the stack file";
 

@@ -103,8 +103,13 @@ public sealed record ProbedNetwork(string Id, string Name)
 
     public bool IsEncrypted { get; init; }
 
+    /// <summary>The data of TCP connections leave the tunnel out.</summary>
+    public bool IsRouted { get; init; }
+
     /// <summary>Its links belong to a plugin or to macvlan, so other machines can be on it.</summary>
     public bool IsExternal { get; init; }
+
+    public bool IsMacvlan { get; init; }
 
     /// <summary>A container's addresses on it.</summary>
     public IReadOnlyList<string> Addresses { get; init => field = value ?? []; } = [];
@@ -215,6 +220,9 @@ public enum AttemptOutcome
     [JsonStringEnumMemberName("connected")] Connected,
     [JsonStringEnumMemberName("refused")] Refused,
 
+    /// <summary>The handshake has ended, but the next segment was not acknowledged.</summary>
+    [JsonStringEnumMemberName("stalled")] Stalled,
+
     /// <summary>Another error.</summary>
     [JsonStringEnumMemberName("unreachable")] Unreachable,
 }
@@ -226,6 +234,9 @@ public sealed record PeerResult
 {
     /// <summary>The other node's data address; null: the host has no tunnel to that node.</summary>
     public string? Endpoint { get; init; }
+
+    /// <summary>The way of the packets as a phrase, such as <c>inside WireGuard</c>; null: plain VXLAN.</summary>
+    public string? Transport { get; init; }
 
     /// <summary>The UDP ports that have to be open between the two, as text.</summary>
     public string? Ports { get; init; }

@@ -30,6 +30,7 @@ internal static class NodeFacts
             [
                 .. LogOptions.Drivers.Where(d => d != LogOptions.None).Select(d => new PluginDescription { Type = "Log", Name = d }),
                 new PluginDescription { Type = "Network", Name = "bridge" },
+                new PluginDescription { Type = "Network", Name = "macvlan" },
                 new PluginDescription { Type = "Network", Name = "overlay" },
             ],
         },

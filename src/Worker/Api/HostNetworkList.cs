@@ -17,7 +17,7 @@ public sealed class HostNetworkList(
     INetworks networks, ContainerHost containers, string dataRoot, CorruptRecordStore unreadable, TimeProvider time)
         : IHostNetworks
 {
-    private readonly HostNetworkMetadataStore metadataStore = new(Path.Combine(dataRoot, "network", "notes.json"), unreadable);
+    private readonly HostNetworkMetadataStore metadataStore = HostNetworkMetadataStore.Open(dataRoot, unreadable);
 
     public required EngineEvents Events { get; init; }
 
@@ -63,8 +63,7 @@ public sealed class HostNetworkList(
         var problems = new List<Problem>();
         var from = request.ConfigFrom is { Network.Length: > 0 } reference ? reference.Network : null;
         if (from is not null)
-            request =
-                ConfigFromPlan.Fill(request, metadataStore.All.Values.FirstOrDefault(n => n.Template?.Name == from)?.Template, problems);
+            request = ConfigFromPlan.Fill(request, metadataStore.FindTemplate(from), problems);
         var network = HostNetworkRequest.Plan(IdText.Host(RandomNumberGenerator.GetBytes(32)), request, problems);
         if (problems.Count > 0)
             throw new ApiException(400, string.Join("; ", problems), problems);
@@ -95,11 +94,13 @@ public sealed class HostNetworkList(
 
     public async Task RemoveAsync(NetworkId id, CancellationToken stop)
     {
-        var existing = (await networks.ListNetworksAsync(stop)).FirstOrDefault(n => n.Id == id.Value);
+        var all = await networks.ListNetworksAsync(stop);
+        var existing = all.FirstOrDefault(n => n.Id == id.Value);
         var name = existing?.Name ?? id.Value;
         if (metadataStore.Find(id.Value)?.Template is { } template)
         {
-            var user = metadataStore.All.FirstOrDefault(n => n.Value.ConfigFrom == template.Name).Key;
+            var user = metadataStore.All.FirstOrDefault(n => n.Value.ConfigFrom == template.Name).Key
+                ?? all.FirstOrDefault(n => n.ConfigFrom == template.Name)?.Id;
             if (user is not null)
                 throw new ApiException(403, $"configuration network \"{template.Name}\" is in use by network {user[..12]}");
             name = template.Name;
@@ -126,6 +127,10 @@ public sealed class HostNetworkList(
     /// <summary>Ignores <c>Force</c>, which removes endpoints without a container: here an endpoint ends with its container.</summary>
     public Task DisconnectAsync(string network, NetworkDisconnectRequest request, CancellationToken stop) =>
         RewireAsync(() => containers.DisconnectAsync(request.Container, network, stop));
+
+    /// <summary>Gives a network of the cluster the settings of this host's configuration-only network.</summary>
+    internal static HostNetwork Configure(Shared.Model.Network network, string dataRoot, CorruptRecordStore unreadable) =>
+        ConfigFromPlan.ForCluster(network, HostNetworkMetadataStore.Open(dataRoot, unreadable).FindTemplate(network.ConfigFrom!.Network));
 
     private static async Task RewireAsync(Func<Task> change)
     {

@@ -34,6 +34,13 @@ internal sealed class HostNetworkMetadataStore(string path, CorruptRecordStore u
     private readonly Lock guard = new();
     private Dictionary<string, HostNetworkMetadata> entries = Read(path, unreadable);
 
+    /// <summary>Reads the file of a data root. Only one instance may change it.</summary>
+    internal static HostNetworkMetadataStore Open(string dataRoot, CorruptRecordStore unreadable) =>
+        new(Path.Combine(dataRoot, "network", "notes.json"), unreadable);
+
+    /// <summary>The request of the configuration-only network with this name.</summary>
+    internal NetworkCreateRequest? FindTemplate(string name) => All.Values.FirstOrDefault(one => one.Template?.Name == name)?.Template;
+
     internal HostNetworkMetadata? Find(string id)
     {
         lock (guard)

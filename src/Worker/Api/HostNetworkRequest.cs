@@ -6,6 +6,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Macvlan;
 using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Api;
@@ -16,15 +17,18 @@ internal static class HostNetworkRequest
     private const string Bridge = "bridge";
 
     /// <summary>Docker's own drivers that orch does not have. No plugin has these names.</summary>
-    private static readonly string[] Absent = ["macvlan", "ipvlan", "host", "null", "none"];
+    private static readonly string[] Absent = ["ipvlan", "host", "null", "none"];
 
     internal static HostNetwork Plan(string id, NetworkCreateRequest request, List<Problem> problems)
     {
         var driver = string.IsNullOrEmpty(request.Driver) ? Bridge : request.Driver;
-        var isOfPlugin = driver != Bridge && !Absent.Contains(driver);
+        // A configuration-only network names no driver, so its options decide.
+        if (request.ConfigOnly && driver == Bridge && request.Options.Keys.Any(key => key is MacvlanOptions.Parent or MacvlanOptions.Mode))
+            driver = MacvlanOptions.Driver;
+        var isOfPlugin = driver is not (Bridge or MacvlanOptions.Driver) && !Absent.Contains(driver);
         if (Absent.Contains(driver))
             problems.Add(
-                new Problem("Driver", $"network driver '{driver}' is not supported: use bridge, a plugin, or overlay in a cluster"));
+                new Problem("Driver", $"network driver '{driver}' is not supported: use bridge, macvlan, a plugin, or overlay in a cluster"));
         if (request.Scope is not (null or "" or "local"))
             problems.Add(new Problem("Scope", $"a network of this host has scope local, not '{request.Scope}'"));
         if (request.Ingress)
@@ -34,21 +38,38 @@ internal static class HostNetworkRequest
         var (ipv4, ipv6) = RequestedFamilies.Read(request, subnets, problems);
         if (ipv6 && (isOfPlugin || !NetworkPlugins.IsOwn(request.Ipam?.Driver ?? "")))
             problems.Add(new Problem("EnableIPv6", "the networks of plugins have only IPv4"));
+        var options = RequestedFamilies.OtherOptions(request);
+        var macvlan = driver == MacvlanOptions.Driver ? Macvlan(options, problems) : null;
+        var bridge = isOfPlugin || macvlan is not null ? new BridgeSettings() : BridgeOptions.Read(options, problems);
+        if (!request.Internal && (bridge.Ipv4Mode == GatewayMode.Isolated || bridge.Ipv6Mode == GatewayMode.Isolated))
+            problems.Add(new Problem("Internal", "the gateway mode isolated is only for an internal network: add --internal"));
         return new HostNetwork
         {
             Id = id,
             Name = request.Name,
             Driver = driver,
-            Internal = request.Internal,
+            Internal = request.Internal || macvlan is { Parent: null },
+            Macvlan = macvlan,
             Mtu = isOfPlugin ? null : NetworkMtu.FromOptions(request.Options),
             Subnets = subnets,
             WantsIpv4 = ipv4 && ipv6,
             WantsIpv6 = ipv6,
-            Bridge = isOfPlugin ? new() : BridgeOptions.Read(RequestedFamilies.OtherOptions(request), problems),
+            Bridge = bridge,
             Plugins = isOfPlugin || !NetworkPlugins.IsOwn(request.Ipam?.Driver ?? "")
                 ? new() { Options = request.Options, Ipam = request.Ipam ?? new() }
                 : null,
         };
+    }
+
+    private static MacvlanSettings Macvlan(IReadOnlyDictionary<string, string> options, List<Problem> problems)
+    {
+        foreach (var (option, value) in options)
+        {
+            if (MacvlanOptions.Problem(option, value) is { } reason)
+                problems.Add(new Problem($"Options.{option}", reason));
+        }
+
+        return MacvlanSettings.From(options);
     }
 
     private static ImmutableArray<Subnet> Subnets(Ipam? ipam, List<Problem> problems)

@@ -98,7 +98,7 @@ internal sealed class SystemApi(EngineDependencies parts)
             Plugins = new InfoPlugins
             {
                 Volume = await parts.Volumes.DriversAsync(stop),
-                Network = ["bridge", "host", "none", "overlay", .. await parts.NetworkPlugins(stop)],
+                Network = ["bridge", "host", "macvlan", "none", "overlay", .. await parts.NetworkPlugins(stop)],
                 Log = LogOptions.Drivers,
             },
             GenericResources = settings.GenericResources,

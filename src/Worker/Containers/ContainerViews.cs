@@ -169,6 +169,7 @@ internal static class ContainerViews
                 IpamConfig = asked?.IpamConfig,
                 Links = asked?.Links ?? [],
                 Aliases = asked?.Aliases ?? [],
+                DriverOpts = (asked ?? new()).DriverOpts,
                 GwPriority = asked?.GwPriority ?? 0,
                 NetworkId = endpoint.NetworkId,
                 EndpointId = running ? snapshot.Id : "",

@@ -18,6 +18,9 @@ public sealed record BridgeSettings
     /// <summary>Packets leave the host with the container's address, not with the host's.</summary>
     public bool KeepsSources { get; init; }
 
+    /// <summary>The bridge has no IPv4 address: the gateway is another machine on it.</summary>
+    public bool InhibitsIpv4 { get; init; }
+
     public GatewayMode Ipv4Mode { get; init; }
 
     public GatewayMode Ipv6Mode { get; init; }
@@ -44,6 +47,9 @@ public sealed record BridgeSettings
     public static string? CheckName(string name) => BridgeOptions.Validate(BridgeOptions.Name, name);
 
     internal GatewayMode ModeOf(AddressFamily family) => family == AddressFamily.InterNetworkV6 ? Ipv6Mode : Ipv4Mode;
+
+    internal bool HasAddress(AddressFamily family) =>
+        ModeOf(family) != GatewayMode.Isolated && !(InhibitsIpv4 && family == AddressFamily.InterNetwork);
 
     internal IPAddress? SourceOf(AddressFamily family) => family == AddressFamily.InterNetworkV6 ? Ipv6Source : Ipv4Source;
 }

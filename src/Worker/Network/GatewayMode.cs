@@ -11,4 +11,7 @@ public enum GatewayMode
 
     /// <summary>As <see cref="Nat"/>, and on every port of the containers' own addresses.</summary>
     NatUnprotected = 2,
+
+    /// <summary>For an internal network: the bridge has no address, so the containers cannot reach their host either.</summary>
+    Isolated,
 }

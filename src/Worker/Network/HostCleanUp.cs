@@ -1,8 +1,9 @@
 using System.Net.Sockets;
 using Orchestrator.Linux;
 using Orchestrator.Worker.Network.Bridge;
+using Orchestrator.Worker.Network.Macvlan;
 using Orchestrator.Worker.Network.Overlay;
-using Orchestrator.Worker.Network.Sandboxes;
+using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Network;
 
@@ -30,11 +31,11 @@ internal sealed class HostCleanUp(HostState state, HostKernel kernel, TimeProvid
                 work.Remove($"namespace {path}", () => Namespaces.Unpin(path));
         }
 
-        var links = state.Networks.Values.Select(network => network.Bridge)
+        var links = state.Networks.Values.Select(network => MacvlanLinks.ParentName(kernel.Names, network.Network) ?? network.Bridge)
             .Concat(state.Sandboxes.Values.SelectMany(
                 file => file.Sandbox.Endpoints.Select(endpoint => kernel.Names.Veth(file.Request.Id, endpoint.Index))))
             .Concat(live.Where(id => !state.Sandboxes.ContainsKey(id))
-                .SelectMany(id => Enumerable.Range(0, SandboxLinks.MaxInterfaces).Select(index => kernel.Names.Veth(id, index))))
+                .SelectMany(id => Enumerable.Range(0, InterfaceNumberPlan.Limit).Select(index => kernel.Names.Veth(id, index))))
             .ToHashSet(StringComparer.Ordinal);
         // The tunnels have already been updated.
         var others = OwnLinks().Where(link => kernel.Names.VxlanOf(link) is null && !kernel.Names.IsWireGuard(link));

@@ -4,6 +4,8 @@ using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Worker.Network.Macvlan;
 
 namespace Orchestrator.Worker.Network;
 
@@ -50,8 +52,14 @@ public sealed record HostNetwork
 
     public required string Name { get; init; }
 
-    /// <summary><c>bridge</c>, <c>overlay</c> (a bridge too, joined to other hosts' by tunnels), or the name of a plugin.</summary>
+    /// <summary><c>bridge</c>, <c>overlay</c> (a bridge too, joined to other hosts' by tunnels), <c>macvlan</c>, or a plugin.</summary>
     public string Driver { get; init; } = "bridge";
+
+    /// <summary>Null: the driver is not macvlan.</summary>
+    public MacvlanSettings? Macvlan { get; init; }
+
+    /// <summary>For a network of the cluster: this host's configuration-only network that gave its settings.</summary>
+    public string? ConfigFrom { get; init; }
 
     /// <summary>Null: the network uses no plugin.</summary>
     public NetworkPlugins? Plugins { get; init; }
@@ -76,7 +84,12 @@ public sealed record HostNetwork
     public BridgeSettings Bridge { get => field ?? new(); init; } = new();
 
     /// <summary>A plugin connects the containers, so orch has no bridge for the network and no rules.</summary>
-    internal bool IsOfPlugin => Driver is not ("bridge" or "overlay");
+    internal bool IsOfPlugin => !HasBridge && Driver != MacvlanOptions.Driver;
+
+    internal bool HasBridge => Driver is "bridge" or "overlay";
+
+    /// <summary>The subnets whose gateway address the bridge has.</summary>
+    internal IEnumerable<Subnet> BridgeSubnets => Subnets.Where(subnet => Bridge.HasAddress(subnet.Family));
 
     /// <summary>The network belongs to the cluster, whose managers assign its addresses.</summary>
     internal bool IsOfCluster => IsClusterId(Id);

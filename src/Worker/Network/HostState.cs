@@ -84,7 +84,7 @@ internal sealed class HostState
         Bridged.ToDictionary(network => network.Network.Id, network => network.Bridge, StringComparer.Ordinal);
 
     /// <summary>The networks that have a bridge of orch's own.</summary>
-    internal IEnumerable<NetworkState> Bridged => Networks.Values.Where(network => !network.Network.IsOfPlugin);
+    internal IEnumerable<NetworkState> Bridged => Networks.Values.Where(network => network.Network.HasBridge);
 
     /// <summary>
     /// The ranges of a container's networks that do not contain its own addresses. Containers in them are on the same links. On a
@@ -215,19 +215,26 @@ internal sealed class HostState
     {
         foreach (var file in Sandboxes.Values.Where(file => !file.Sandbox.Ports.IsEmpty))
         {
-            var (request, sandbox) = (file.Request, file.Sandbox);
+            // The host cannot reach its own macvlan links.
+            var reached = file.Request.Endpoints.Zip(file.Sandbox.Endpoints).Where(pair => !pair.Second.IsMacvlan).ToList();
+            var (requests, endpoints) = (reached.ConvertAll(pair => pair.First), reached.ConvertAll(pair => pair.Second));
             ImmutableArray<PortDestination> routed =
             [
                 .. from family in IpFamilies.Both
-                   let endpoint = DefaultRouteEndpoint(request.Endpoints, sandbox.Endpoints, family)
+                   let endpoint = DefaultRouteEndpoint(requests, endpoints, family)
                    where endpoint?.AddressOf(family) is not null
                    select Destination(Networks[endpoint!.NetworkId].Network.Bridge, endpoint.AddressOf(family)!),
             ];
             ImmutableArray<PortDestination> destinations = routed.IsEmpty
-                ? [.. sandbox.Endpoints.Take(1).SelectMany(endpoint => endpoint.Addresses, (_, address) => new PortDestination(address))]
+                ? [.. endpoints.Take(1).SelectMany(endpoint => endpoint.Addresses, (_, address) => new PortDestination(address))]
                 : routed;
-            foreach (var port in sandbox.Ports)
-                yield return new(port, destinations, IsInternal: routed.IsEmpty);
+            // An internal network is closed, except for a port that is published on the loopback address by name.
+            var isClosed = endpoints.TrueForAll(endpoint => Networks.GetValueOrDefault(endpoint.NetworkId)?.Network.Internal == true);
+            foreach (var port in file.Sandbox.Ports)
+            {
+                var isOpen = !isClosed || (port.HostIp is { } own && IPAddress.IsLoopback(own));
+                yield return new(port, isOpen ? destinations : [], IsInternal: routed.IsEmpty);
+            }
         }
     }
 

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Bridge;
+using Orchestrator.Worker.Network.Macvlan;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Network.Ports;
 using Orchestrator.Worker.Network.State;
@@ -12,6 +13,8 @@ namespace Orchestrator.Worker.Network;
 /// <summary>Creates, changes and removes networks on this host. Only the network thread uses this object.</summary>
 internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkStore store, PortForwarding ports, ILogger log)
 {
+    private readonly MacvlanLinks macvlan = new(state, kernel);
+
     /// <summary>The ranges for networks without a subnet; empty: Docker's.</summary>
     internal IReadOnlyList<SubnetRange> Pools { get; init; } = [];
 
@@ -31,7 +34,8 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
             if (!same && state.Sandboxes.Values.Any(file => file.Uses(network.Id)))
                 throw new NetworkException($"network {network.Name} is in use with subnet {existing.Ranges} and cannot be changed now");
             var collision = same && network.Subnets.IsEmpty ? Collision(existing) : null;
-            if (collision is null && same && kernel.Bridges.Links().Any(link => link.Name == existing.Bridge))
+            if (collision is null && same
+                && (network.Macvlan is not null || kernel.Bridges.Links().Any(link => link.Name == existing.Bridge)))
                 return existing.Network;
             if (collision is not null)
                 log.NetworkMoves(collision);
@@ -43,7 +47,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         Create(network);
         Save();
         var made = state.Networks[network.Id];
-        log.NetworkReady(network.Name, network.IsOfPlugin ? $"of plugin {network.Driver}" : made.Bridge, made.Ranges);
+        log.NetworkReady(network.Name, network.HasBridge ? made.Bridge : $"of driver {network.Driver}", made.Ranges);
         return network;
     }
 
@@ -51,13 +55,13 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
     internal HostNetwork Choose(HostNetwork network)
     {
         var bridge = BridgeOf(network);
-        if (!network.IsOfPlugin && state.Networks.Values.FirstOrDefault(other => other.Bridge == bridge) is { } user)
+        if (network.HasBridge && state.Networks.Values.FirstOrDefault(other => other.Bridge == bridge) is { } user)
             throw new NetworkException($"network {network.Name}: the bridge {bridge} belongs to network {user.Network.Name}: choose another name with {BridgeOptions.Name}");
         var hasIpv6 = network.WantsIpv6 || network.Has(AddressFamily.InterNetworkV6);
         if (hasIpv6 && Ipv6Bridge.Refuse(network, MtuOf(network)) is { } refusal)
             throw new NetworkException(refusal);
-        // A plugin may well connect containers to a network that the host is on, if the user names its subnet.
-        var taken = network.IsOfPlugin && !network.Subnets.IsEmpty
+        // A plugin or macvlan may well connect containers to a network that the host is on, if the user names its subnet.
+        var taken = !network.HasBridge && !network.Subnets.IsEmpty
             ? Ranges.OfOthers(network.Id)
             : Ranges.BesideNetwork(network.Id, bridge, hasIpv6);
         Demand(network, taken);
@@ -88,15 +92,17 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
             throw new NetworkException(
                 $"network {existing.Network.Name} has active endpoints ({users.Count}): {string.Join(", ", users.Take(5))}");
         state.RemoveNetwork(id);
-        if (existing.Network.IsOfPlugin)
+        if (!existing.Network.HasBridge)
         {
+            if (existing.Network.Macvlan is not null)
+                macvlan.ReleaseParent(existing.Network);
             Save();
             return;
         }
 
         ports.FollowNetworks();
         kernel.Tunnels.Follow(state.Bridges);
-        kernel.Bridges.DeleteBridge(existing.Bridge);
+        kernel.Bridges.DeleteOwnLink(existing.Bridge);
         if (existing.Network.Bridge.Name is not null)
         {
             kernel.Backup.RestoreBridge(existing.Bridge);
@@ -135,7 +141,9 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
 
     private void Create(HostNetwork network)
     {
-        if (network.IsOfPlugin)
+        if (network.Macvlan is not null)
+            macvlan.EnsureParent(network);
+        if (!network.HasBridge)
         {
             state.Networks[network.Id] = Plugged(network, new LocalAddressPool(network.Subnets.AsSpan()));
             return;
@@ -168,7 +176,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         foreach (var endpoint in state.Sandboxes.Values.SelectMany(sandbox => sandbox.Sandbox.Endpoints)
             .Where(endpoint => endpoint.NetworkId == network.Id))
             pool = endpoint.Addresses.Aggregate(pool, (left, address) => left.Reserve(address));
-        if (network.IsOfPlugin)
+        if (!network.HasBridge)
         {
             state.Networks[network.Id] = Plugged(network, pool);
             return;
@@ -180,11 +188,11 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         state.Networks[network.Id] = new NetworkState(network, bridge, kernel.Bridges.EnsureBridge(bridge, network, mtu), mtu, pool);
     }
 
-    /// <summary>A network whose links and rules belong to its plugin.</summary>
+    /// <summary>A network without a bridge and rules of orch's own.</summary>
     private static NetworkState Plugged(HostNetwork network, LocalAddressPool pool) =>
         new(network, Bridge: "", BridgeIndex: 0, Mtu: 0, pool);
 
-    private string BridgeOf(HostNetwork network) => network.IsOfPlugin ? "" : kernel.Names.Bridge(network);
+    private string BridgeOf(HostNetwork network) => network.HasBridge ? kernel.Names.Bridge(network) : "";
 
     /// <summary>
     /// Adds ranges to a network. Its containers keep running and can reach addresses in the new ranges when this returns.

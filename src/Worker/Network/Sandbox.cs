@@ -73,6 +73,12 @@ public sealed record EndpointRequest
     [JsonPropertyName("isOnlyWayOut")]
     public bool IsGatewayOnly { get; init; }
 
+    /// <summary>Null: the network's prefix and a number.</summary>
+    public string? InterfaceName { get; init; }
+
+    /// <summary>Settings of the interface that <see cref="EndpointOptions.ReadSysctl"/> accepts.</summary>
+    public ImmutableArray<string> Sysctls { get => field.IsDefault ? [] : field; init; } = [];
+
     /// <summary>Options for the network's plugin.</summary>
     public IReadOnlyDictionary<string, string>? DriverOptions { get; init; }
 
@@ -147,9 +153,18 @@ public sealed record EndpointInfo
     /// </summary>
     public required string InterfaceName { get; init; }
 
-    /// <summary>The number in its name.</summary>
+    /// <summary>The number of an interface whose name the user has chosen; else null.</summary>
+    public int? Number { get; init; }
+
+    /// <summary>See <see cref="EndpointRequest.Sysctls"/>.</summary>
+    public ImmutableArray<string> Sysctls { get => field.IsDefault ? [] : field; init; } = [];
+
+    /// <summary>The link has no end on the host.</summary>
+    public bool IsMacvlan { get; init; }
+
+    /// <summary>Its number, which is unique in the container.</summary>
     internal int Index =>
-        int.Parse(InterfaceName.AsSpan(InterfaceName.AsSpan().TrimEnd("0123456789").Length), CultureInfo.InvariantCulture);
+        Number ?? int.Parse(InterfaceName.AsSpan(InterfaceName.AsSpan().TrimEnd("0123456789").Length), CultureInfo.InvariantCulture);
 
     internal static string Name(int index, string? prefix = null) =>
         string.Create(CultureInfo.InvariantCulture, $"{prefix ?? DefaultPrefix}{index}");

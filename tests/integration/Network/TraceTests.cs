@@ -27,6 +27,21 @@ public sealed class TraceTests
     }
 
     [Fact]
+    public async Task A_connection_that_loses_all_but_its_handshake_is_stalled()
+    {
+        await using var world = await NetworkWorld.CreateAsync();
+        await world.NetworkAsync("net", "10.77.0.0/24", "10.77.0.1");
+        var web = await world.ContainerAsync("web", "net");
+        await using var server = await NamespaceServer.StartAsync(web.NetnsPath, 80, "web");
+        NetworkWorld.In(web.NetnsPath, "nft",
+            "add table ip own; add chain ip own in { type filter hook input priority 0; }; add rule ip own in tcp flags & syn == 0 drop");
+
+        var result = await ProbeAsync(world, sender: null, new() { Outgoing = [new($"{web.Endpoints[0].Address}", 80, "tcp")] });
+
+        Assert.Equal(AttemptOutcome.Stalled, result.Outgoing[0].Attempt.Outcome);
+    }
+
+    [Fact]
     public async Task The_fix_for_a_rule_inside_a_container_removes_the_fault()
     {
         await using var world = await NetworkWorld.CreateAsync();

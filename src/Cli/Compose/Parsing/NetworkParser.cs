@@ -21,7 +21,7 @@ internal static class NetworkParser
 
         var network = named with
         {
-            Driver = body.OneOf("driver", "bridge", "overlay"),
+            Driver = body.OneOf("driver", "bridge", "macvlan", "overlay"),
             DriverOpts = body.Labels("driver_opts"),
             Ipam = body.Map("ipam") is { } ipam ? ReadIpam(ipam) : null,
             Internal = body.Flag("internal") ?? false,
@@ -31,16 +31,16 @@ internal static class NetworkParser
             Labels = body.Labels("labels"),
         };
         body.Close();
-        CheckOptions(body, network.DriverOpts);
+        CheckOptions(body, network.Driver, network.DriverOpts);
         return network;
     }
 
-    private static void CheckOptions(MapReader body, IReadOnlyDictionary<string, string> options)
+    private static void CheckOptions(MapReader body, string? driver, IReadOnlyDictionary<string, string> options)
     {
         foreach (var (name, value) in options)
         {
             var entry = (body.Take("driver_opts") as MappingNode)?.Find(name);
-            if ((entry is null || !body.Problems.Has(entry.Value)) && NetworkValidation.Option(name, value) is { } problem)
+            if ((entry is null || !body.Problems.Has(entry.Value)) && NetworkValidation.Option(driver, name, value) is { } problem)
                 body.Problems.Add(entry?.At ?? body.At, $"{body.Subject}.driver_opts: {problem}");
         }
     }

@@ -78,7 +78,7 @@ internal sealed class BackendPool(ServiceBackends service, HashOrderedSet<NodeEn
         var backends = tasks.Where(LeadsTo).SelectMany(task => Backends(task, state)).Select(PlacedTask.Plain);
         return subsets[range] = new(
             Sort(backends, known?.Backends, StringComparer.Ordinal),
-            Sort(routed.SelectMany(Routes), known?.Routes, TableOrder.Endpoints),
+            Sort(routed.SelectMany(task => Routes(task, state)), known?.Routes, TableOrder.Endpoints),
             [.. routed.Select(task => task.Node).Distinct()])
         {
             Routed = Address is not null || Service.Rule is not { } rule ? null : new()
@@ -102,8 +102,11 @@ internal sealed class BackendPool(ServiceBackends service, HashOrderedSet<NodeEn
         return former is null ? sorted : SortedLists.Merge(sorted, former, order, static (item, old) => item is null ? null : old);
     }
 
-    private static IEnumerable<RemoteEndpoint> Routes(PlacedTask task) =>
-        task.Attachments.SelectMany(
+    private static bool HasTunnel(NetworkAttachment attachment, ClusterState state) => !DirectNetworks.Contains(
+        state.Networks.GetValueOrDefault(attachment.NetworkId) ?? state.LeavingNetworks.GetValueOrDefault(attachment.NetworkId));
+
+    private static IEnumerable<RemoteEndpoint> Routes(PlacedTask task, ClusterState state) =>
+        task.Attachments.Where(a => HasTunnel(a, state)).SelectMany(
             a => a.Addresses, (a, cidr) => EndpointLocations.ToEndpoint(a.NetworkId, EndpointLocations.Key(a.Addresses, cidr), task.Peer!));
 
     /// <summary>
@@ -119,9 +122,10 @@ internal sealed class BackendPool(ServiceBackends service, HashOrderedSet<NodeEn
         }
 
         if (task.Attachments is [var only])
-            return only.Addresses;
-        var isInternal = task.Attachments.All(a => a.Addresses.Count == 0 || IsInternal(a));
-        return task.Attachments.Where(a => IsInternal(a) == isInternal).SelectMany(a => a.Addresses).DistinctBy(NetworkFamilies.IsV6);
+            return HasTunnel(only, state) ? only.Addresses : [];
+        var reached = task.Attachments.Where(a => HasTunnel(a, state)).ToList();
+        var isInternal = reached.TrueForAll(a => a.Addresses.Count == 0 || IsInternal(a));
+        return reached.Where(a => IsInternal(a) == isInternal).SelectMany(a => a.Addresses).DistinctBy(NetworkFamilies.IsV6);
 
         bool IsInternal(NetworkAttachment attachment) => state.Networks.GetValueOrDefault(attachment.NetworkId)?.Internal ?? false;
     }

@@ -2,6 +2,7 @@ using Orchestrator.Manager.Dispatch.Routes;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;
 
@@ -51,7 +52,8 @@ internal sealed class EndpointMap
     /// Whether the nodes on the network get each other's locations. The ingress network carries only connections to published ports, for
     /// which the pools have the routes.
     /// </summary>
-    internal bool IsMeshed(NetworkId id) => FindNetwork(id) is { } network && !(network.Ingress && Nodes.IsLarge);
+    internal bool IsMeshed(NetworkId id) =>
+        FindNetwork(id) is { } network && !(network.Ingress && Nodes.IsLarge) && !DirectNetworks.Contains(network);
 
     internal NetworkEndpoints Edit(NetworkId id)
     {

@@ -152,7 +152,7 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node)
     }
 
     private static OverlayNetwork? Tunnel(Network network) =>
-        VxlanId.From(network) is { } id
+        VxlanId.From(network) is { } id && !DirectNetworks.Contains(network)
             ? new(network.Id, id) { Encrypted = NetworkEncryption.IsOn(network.Options), HasIpv6 = network.EnableIpv6 }
             : null;
 

@@ -39,6 +39,7 @@ internal static class NetworkSteps
             Internal = spec.Internal,
             Attachable = spec.Attachable,
             Ingress = ingress,
+            ConfigFrom = spec.ConfigFrom is { Network.Length: > 0 } && draft.Has(ClusterCapabilities.ConfigFrom) ? spec.ConfigFrom : null,
             Ipam = spec.Ipam ?? new(),
             Options = spec.Options,
             Labels = spec.Labels,

@@ -29,6 +29,7 @@ internal static class SpecReferences
         }
 
         RefusePredefined(draft, spec, networks, where);
+        RefuseUnreached(draft, spec, networks, where);
         if (networks is [{ Target: PredefinedNetworks.Bridge }])
             networks.Clear(); // a task without a network is on its host's bridge, and can publish ports
         var mode = spec.Mode is { Global: null, ReplicatedJob: null, GlobalJob: null }
@@ -81,6 +82,23 @@ internal static class SpecReferences
     /// <summary>Managers of release 0.1.0 do not accept the network <c>bridge</c> for a service.</summary>
     private static Network? Predefined(Draft draft, string name) =>
         name == PredefinedNetworks.Bridge && !draft.Has(ClusterCapabilities.BridgeServices) ? null : PredefinedNetworks.Find(name);
+
+    /// <summary>The routing mesh needs a network with a tunnel, and a port in host mode one that its host reaches.</summary>
+    private static void RefuseUnreached(Draft draft, ServiceSpec spec, List<NetworkAttachmentConfig> networks, string where)
+    {
+        if (spec.EndpointSpec is not { Ports: [_, ..] ports })
+            return;
+        var all = networks.ConvertAll(n => draft.Networks.GetValueOrDefault(new(n.Target)));
+        if (all is [{ } first, ..] && all.TrueForAll(DirectNetworks.Contains)
+            && (ports.Any(port => port.PublishMode != "host") || all.TrueForAll(network => network!.Driver == MacvlanOptions.Driver)))
+        {
+            draft.Refuse(
+                RefusalKind.Invalid,
+                $"published ports cannot reach the network {first.Name}: connect to the tasks' own addresses, or add an overlay network",
+                where,
+                Networks);
+        }
+    }
 
     /// <summary>
     /// A container on the network <c>host</c> or <c>none</c> cannot be on other networks, and no published port can lead to it.

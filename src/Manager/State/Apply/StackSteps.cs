@@ -129,6 +129,9 @@ internal static class StackSteps
         var driver = string.IsNullOrEmpty(wanted.Driver) ? "overlay" : wanted.Driver;
         if (existing.Driver != driver)
             return "driver";
+        if (driver == MacvlanOptions.Driver && (MacvlanOptions.ParentOf(existing.Options), MacvlanOptions.ModeOf(existing.Options))
+            != (MacvlanOptions.ParentOf(wanted.Options), MacvlanOptions.ModeOf(wanted.Options)))
+            return "parent or mode";
         if (existing.Internal != wanted.Internal)
             return "setting of internal";
         if (existing.Attachable != wanted.Attachable)

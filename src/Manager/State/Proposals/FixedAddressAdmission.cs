@@ -82,7 +82,7 @@ internal static class FixedAddressAdmission
     private static string? OfAddress(
         ClusterState state, ServiceId service, Network network, InetAddress address, HashSet<(ServiceId, NetworkId, AddressFamily)> removed)
     {
-        if (!state.Networks.ContainsKey(network.Id))
+        if (!state.Networks.ContainsKey(network.Id) || network.ConfigFrom is not null)
             return "each host gives out the addresses of that network itself";
         if (!NetworkFamilies.From(network).Contains(address.Family))
             return $"the network has no {NetworkFamilies.Name(address.Family)}";

@@ -116,6 +116,7 @@ internal static class Preflight
         (ClusterCapability Capability, string Where, bool IsUsed)[] settings =
         [
             (ClusterCapabilities.EncryptedNetworks, $"Options.{NetworkEncryption.Option}", NetworkEncryption.IsOn(spec.Options)),
+            (ClusterCapabilities.DirectNetworks, "Driver", DirectNetworks.Contains(spec)),
             (ClusterCapabilities.CustomIngress, "Ingress", spec.Ingress),
             (ClusterCapabilities.Ipv6, "EnableIPv6", spec.EnableIpv6 == true),
             (ClusterCapabilities.CustomIpam, "IPAM.Config", config.Count > 1),

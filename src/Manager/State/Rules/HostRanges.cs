@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Rules;
 
@@ -21,7 +22,8 @@ internal static class HostRanges
     /// </summary>
     internal static string? DescribeConflicts(ClusterState state, Node node)
     {
-        var conflicts = state.Networks.Values.OrderByDescending(n => n.Ingress).ThenBy(n => n.Name, StringComparer.Ordinal)
+        var conflicts = state.Networks.Values.Where(n => !DirectNetworks.Contains(n))
+            .OrderByDescending(n => n.Ingress).ThenBy(n => n.Name, StringComparer.Ordinal)
             .Select(n => (Network: n, Used: n.Ipam.Config.Select(c => IpSubnet.Parse(c.Subnet)).OfType<IpSubnet>()
                 .Select(subnet => Against(node, subnet)).FirstOrDefault(used => used is not null)))
             .Where(found => found.Used is not null && !state.Tasks.OnNode(node.Id).Any(task => HasRunOn(task, found.Network.Id)))
@@ -50,7 +52,7 @@ internal static class HostRanges
     /// </summary>
     private static IEnumerable<(IpSubnet Subnet, string Reasons, int Others)> Asked(ClusterState state, NetworkCreateRequest wanted)
     {
-        if (state.Networks.Values.Any(n => n.Name == wanted.Name))
+        if (DirectNetworks.Contains(wanted) || state.Networks.Values.Any(n => n.Name == wanted.Name))
             yield break;
         var nodes = state.Nodes.Values.Where(n => n.Status.State != NodeState.Down).ToList();
         foreach (var subnet in (wanted.Ipam?.Config ?? []).Select(c => IpSubnet.Parse(c.Subnet)).OfType<IpSubnet>())

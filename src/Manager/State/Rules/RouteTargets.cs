@@ -21,7 +21,7 @@ internal static class RouteTargets
     internal static string? AddressOf(ClusterState state, IReadOnlyList<NetworkAttachment> attachments, string? node) =>
         attachments.Any(a => a.NetworkId.Value == HostNetwork)
             ? node ?? Loopback
-            : attachments.Where(a => !IsInternal(state, a.NetworkId)).SelectMany(a => a.Addresses)
+            : attachments.Where(a => IsReached(state, a.NetworkId)).SelectMany(a => a.Addresses)
                 .MinBy(NetworkFamilies.IsV6)?.Split('/')[0];
 
     /// <summary>The port for routes that name none; null if the program has opened none, or several.</summary>
@@ -47,7 +47,7 @@ internal static class RouteTargets
             return null;
         if (networks.Any(n => n.Target == HostNetwork))
             return ports.HasUnnamed ? $"service {service.Spec.Name} is on its host's network, so its routes have to name their port" : null;
-        return networks.Any(n => PredefinedNetworks.Find(n.Target) is null && !IsInternal(state, new(n.Target)))
+        return networks.Any(n => PredefinedNetworks.Find(n.Target) is null && IsReached(state, new(n.Target)))
             ? null
             : $"the proxy cannot reach service {service.Spec.Name}: give it a network of the cluster that is not internal";
     }
@@ -61,5 +61,6 @@ internal static class RouteTargets
             ? canary
             : null;
 
-    private static bool IsInternal(ClusterState state, NetworkId network) => state.Networks.GetValueOrDefault(network)?.Internal ?? false;
+    private static bool IsReached(ClusterState state, NetworkId id) =>
+        state.Networks.GetValueOrDefault(id) is not { } network || !(network.Internal || DirectNetworks.Contains(network));
 }

@@ -148,6 +148,11 @@ public static class ClusterCapabilities
     /// <summary>An older node reports no epoch, and neither sends nor receives a copy.</summary>
     public static ClusterCapability VolumeRoles { get; } = Add(new("copying a volume", Release11, OneNode));
 
+    public static ClusterCapability DirectNetworks { get; } =
+        Add(new("a network of the cluster with macvlan or --config-from", Release11, AllNodes));
+
+    public static ClusterCapability ConfigFrom { get; } = Add(new("a network with each node's own settings", Release11, Managers));
+
     public static ClusterCapability NetworkProbes { get; } = Add(new("a probe of the network", Release11, OneNode));
 
     /// <summary>A service remembers the nodes of its slots' local volumes when their tasks are deleted.</summary>

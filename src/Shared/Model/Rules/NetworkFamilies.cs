@@ -17,8 +17,9 @@ public static class NetworkFamilies
     /// <summary>The nodes' own IPv6 addresses in the routing mesh: this prefix, followed by the node's number.</summary>
     public static IpSubnet MeshSubnet { get; } = new(new(new UInt128(0xfd6f_7263_6800_1000, 0)), 96);
 
-    /// <summary>IPv4 comes first.</summary>
-    public static ImmutableArray<AddressFamily> From(Network network) => !network.EnableIpv6 ? OnlyV4 : network.EnableIpv4 ? Both : OnlyV6;
+    /// <summary>IPv4 comes first. None if each node gives out the addresses itself.</summary>
+    public static ImmutableArray<AddressFamily> From(Network network) =>
+        network.ConfigFrom is not null ? [] : !network.EnableIpv6 ? OnlyV4 : network.EnableIpv4 ? Both : OnlyV6;
 
     public static ImmutableArray<AddressFamily> From(NetworkCreateRequest spec) =>
         spec.EnableIpv6 != true ? OnlyV4 : spec.EnableIpv4 == false ? OnlyV6 : Both;

@@ -19,17 +19,17 @@ public static class NetworkValidation
                 $"network name '{spec.Name}' is not valid: use letters, digits, '_', '.' and '-', beginning with a letter or digit");
         else if (HostNetworks.Contains(spec.Name, StringComparer.Ordinal))
             found.Add("Name", $"operation is not permitted on predefined {spec.Name} network");
-        found.When(spec.Driver is not (null or "" or "overlay" or "bridge"), "Driver", $"a network of the cluster cannot have the driver '{spec.Driver}': plugins connect the containers of one host, so leave out the scope, or use overlay");
+        found.When(spec.Driver is not (null or "" or "overlay" or "bridge" or MacvlanOptions.Driver), "Driver", $"a network of the cluster cannot have the driver '{spec.Driver}': plugins connect the containers of one host, so leave out the scope, or use overlay or macvlan");
         found.When(spec.Ingress && spec.Attachable, "Attachable", "containers cannot be attached to the ingress network");
         found.When(spec.Ingress && spec.Internal, "Internal",
             "the ingress network carries connections from outside, so it cannot be internal");
         found.When(spec.Ingress && NetworkEncryption.IsOn(spec.Options), "Options",
             "the ingress network cannot be encrypted: nodes pass on connections to published ports as they came");
         found.When(spec.ConfigOnly, "ConfigOnly", "a configuration-only network belongs to one host: leave out the driver and the scope");
-        found.When(spec.ConfigFrom is { Network.Length: > 0 }, "ConfigFrom",
-            "a network of the cluster cannot have the settings of a host's configuration-only network");
+        if (DirectNetworks.Contains(spec))
+            found.Add([.. DirectNetworks.Check(spec)]);
         Families(found, spec);
-        foreach (var problem in spec.Options.OrderBy(o => o.Key, StringComparer.Ordinal).Select(o => Option(o.Key, o.Value))
+        foreach (var problem in spec.Options.OrderBy(o => o.Key, StringComparer.Ordinal).Select(o => Option(spec.Driver, o.Key, o.Value))
             .OfType<string>())
             found.Add("Options", problem);
         Addresses(found, spec.Ipam);
@@ -37,8 +37,9 @@ public static class NetworkValidation
     }
 
     /// <summary>An error for an option of a cluster's network; null when it is valid.</summary>
-    public static string? Option(string name, string value) => name switch
+    public static string? Option(string? driver, string name, string value) => name switch
     {
+        _ when driver == MacvlanOptions.Driver => MacvlanOptions.Problem(name, value),
         NetworkMtu.Option => NetworkMtu.Problem(value),
         NetworkEncryption.Option => NetworkEncryption.Problem(value),
         _ when name.StartsWith("com.docker.network.", StringComparison.Ordinal) =>

@@ -38,6 +38,9 @@ internal sealed class ContainerTaskExecutor(
     internal required string NodeHostname { get; init; }
     internal CsiMounts? ClusterVolumes { get; init; }
 
+    /// <summary>Gives a network the settings of this host's configuration-only network.</summary>
+    internal Func<Shared.Model.Network, HostNetwork> Configure { get; init; } = NetworkTables.From;
+
     public void UsePayloads(NodePayloads now)
     {
         var before = payloads;
@@ -64,7 +67,7 @@ internal sealed class ContainerTaskExecutor(
         {
             try
             {
-                await networks.EnsureNetworkAsync(NetworkTables.From(network), stop);
+                await EnsureNetworkAsync(network, stop);
             }
             catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
             {
@@ -139,6 +142,14 @@ internal sealed class ContainerTaskExecutor(
         }
     }
 
+    private async Task EnsureNetworkAsync(Shared.Model.Network network, CancellationToken stop)
+    {
+        if (network.ConfigFrom is null)
+            await networks.EnsureNetworkAsync(NetworkTables.From(network), stop);
+        else if (!(await networks.ListNetworksAsync(stop)).Any(existing => existing.Id == network.Id.Value))
+            await networks.EnsureNetworkAsync(Configure(network), stop);
+    }
+
     private async Task CreateMissingNetworksAsync(ServiceTask task, CancellationToken stop)
     {
         foreach (var id in task.NetworksAttachments.Select(TaskContainerPlan.IdOf))
@@ -147,7 +158,7 @@ internal sealed class ContainerTaskExecutor(
                 continue;
             try
             {
-                await networks.EnsureNetworkAsync(NetworkTables.From(network), stop);
+                await EnsureNetworkAsync(network, stop);
                 missing.TryRemove(id, out _);
             }
             catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))

@@ -5,6 +5,7 @@ using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Macvlan;
 using Orchestrator.Worker.Network.Overlay;
 
 namespace Orchestrator.Worker.Agent.Execution;
@@ -18,6 +19,7 @@ internal static class NetworkTables
         Name = network.Name,
         Driver = network.Driver,
         Internal = network.Internal,
+        Macvlan = network.Driver == MacvlanOptions.Driver ? MacvlanSettings.From(network.Options) : null,
         Subnets = [.. network.Ipam.Config.Where(c => !string.IsNullOrEmpty(c.Subnet)).Select(c => SubnetOf(c.Subnet!, c.Gateway))],
         Mtu = NetworkMtu.FromOptions(network.Options),
     };

@@ -26,9 +26,10 @@ internal static class ConnectionPlan
             Refuse($"network {network} not found");
         else
             return (With(container, Others(container, network, networks).Append(new(found.Name, settings))),
-                ContainerNetworkPlan.Endpoint(
-                    found, settings, ContainerNetworkPlan.NamesOf(container.Name, container.Id, container.Config.Hostname), problems)
-                    with { SkipsIpv6 = ContainerNetworkPlan.DisablesIpv6(container.HostConfig) });
+                ContainerNetworkPlan.WithHostSettings(
+                    ContainerNetworkPlan.Endpoint(
+                        found, settings, ContainerNetworkPlan.NamesOf(container.Name, container.Id, container.Config.Hostname), problems),
+                    container.HostConfig));
         return null;
     }
 

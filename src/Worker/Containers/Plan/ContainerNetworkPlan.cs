@@ -126,8 +126,7 @@ internal sealed record ContainerNetworkPlan
         if (network.Name == DefaultNetwork && settings is { Links.Count: > 0 })
             problems.Add(
                 new Problem("NetworkingConfig", "links on the default network are set when the container is created, in HostConfig.Links"));
-        foreach (var option in network.IsOfPlugin ? [] : settings?.DriverOpts.Keys ?? [])
-            problems.Add(new Problem("NetworkingConfig", $"driver option '{option}' is not supported for an endpoint: leave it out"));
+        var (interfaceName, sysctls) = EndpointOptions.Read((settings ?? new()).DriverOpts, allowsOthers: network.IsOfPlugin, problems);
         problems.AddRange(ResolverValidation.Check("NetworkingConfig.Aliases", settings?.Aliases ?? []));
         return new EndpointRequest
         {
@@ -141,6 +140,9 @@ internal sealed record ContainerNetworkPlan
             Aliases = network.Name == DefaultNetwork
                 ? []
                 : [.. names.Take(1).Concat(settings?.Aliases ?? []).Concat(names).Distinct(StringComparer.Ordinal)],
+            InterfaceName = interfaceName,
+            Sysctls = sysctls,
+            SkipsIpv6 = EndpointOptions.DisablesIpv6(sysctls),
             GatewayPriority = settings?.GwPriority ?? 0,
             DriverOptions = network.IsOfPlugin ? settings?.DriverOpts : null,
         };
@@ -148,16 +150,29 @@ internal sealed record ContainerNetworkPlan
 
     internal static bool DisablesIpv6(HostConfig host) => host.Sysctls.GetValueOrDefault("net.ipv6.conf.all.disable_ipv6") == "1";
 
+    internal static EndpointRequest WithHostSettings(EndpointRequest endpoint, HostConfig host) =>
+        DisablesIpv6(host) ? endpoint with { SkipsIpv6 = true } : endpoint;
+
     private static ContainerNetworkPlan Joined(
         ImmutableArray<EndpointRequest> endpoints, HostConfig host, IReadOnlyList<HostNetwork> networks, List<Problem> problems)
     {
+        // Replies to published ports and routes have to leave by a network that the host or the cluster reaches.
+        endpoints = [.. endpoints.Select(one => one.GatewayPriority == 0 && IsUnreached(one) ? one with { GatewayPriority = -1 } : one)];
         var first = DefaultRoutePlan.Choose(endpoints.Select(e => (e, e, networks.FirstOrDefault(n => n.Id == e.NetworkId))));
         var address = networks.FirstOrDefault(n => n.Id == first?.NetworkId)?.Bridge.HostAddress;
+        var ports = Published(host.PortBindings, address, problems);
+        var discardsPorts = !ports.IsEmpty && !endpoints.IsEmpty && endpoints.All(one => NetworkOf(one)?.Macvlan is not null);
         return new ContainerNetworkPlan
         {
-            Endpoints = [.. endpoints.Select(endpoint => endpoint with { SkipsIpv6 = DisablesIpv6(host) })],
-            Ports = Published(host.PortBindings, address, problems),
+            Endpoints = [.. endpoints.Select(endpoint => WithHostSettings(endpoint, host))],
+            Ports = discardsPorts ? [] : ports,
+            Warnings = discardsPorts ? ["Published ports are discarded on macvlan networks: connect to the container's own address"] : [],
         };
+
+        HostNetwork? NetworkOf(EndpointRequest endpoint) => networks.FirstOrDefault(network => network.Id == endpoint.NetworkId);
+
+        bool IsUnreached(EndpointRequest endpoint) => NetworkOf(endpoint) is { } network
+            && (network.ConfigFrom is not null || (network.Macvlan is not null && (network.IsOfCluster || host.PortBindings.Count > 0)));
     }
 
     private static ImmutableArray<EndpointRequest> Requested(

@@ -88,7 +88,7 @@ internal sealed class BridgeKernel(LinkNames names, NetlinkSocket route, Netlink
         var there = Addresses(hasIpv6).Where(address => address.Link == link.Index).Select(address => address.Address).ToHashSet();
         if (isOwn && Ipv6Bridge.NeedsLinkLocal(network) && !there.Contains(Ipv6Bridge.LinkLocal))
             Change(batch => batch.AddAddress(link.Index, Ipv6Bridge.LinkLocal, Ipv6Bridge.LinkLocalPrefix));
-        foreach (var subnet in network.Subnets.Where(subnet => !there.Contains(subnet.Gateway)))
+        foreach (var subnet in network.BridgeSubnets.Where(subnet => !there.Contains(subnet.Gateway)))
         {
             var address = new NetlinkBatch();
             address.AddAddress(link.Index, subnet.Gateway, subnet.Prefix.PrefixLength, Broadcast(subnet.Prefix));
@@ -113,11 +113,11 @@ internal sealed class BridgeKernel(LinkNames names, NetlinkSocket route, Netlink
         if (LinkNames.Mac(network.Subnets[0].Gateway) is var mac && !mac.Equals(FindLink(name)?.Mac))
             batch.SetMac(name, mac);
         batch.SetUp(name);
-        foreach (var subnet in network.Subnets)
+        foreach (var subnet in network.BridgeSubnets)
             batch.AddAddress(index, subnet.Gateway, subnet.Prefix.PrefixLength, Broadcast(subnet.Prefix));
         route.Execute(batch, Errno.EEXIST);
         var routed = Routes(hasIpv6).Where(entry => entry.Link == index && entry.Gateway is null).Select(entry => entry.Destination);
-        foreach (var prefix in network.Subnets.Select(subnet => subnet.Prefix).Except(routed))
+        foreach (var prefix in network.BridgeSubnets.Select(subnet => subnet.Prefix).Except(routed))
             Change(more => more.PrependLinkRoute(prefix, index));
         return index;
     }
@@ -144,8 +144,8 @@ internal sealed class BridgeKernel(LinkNames names, NetlinkSocket route, Netlink
             : null;
     }
 
-    /// <summary>Deletes the bridge if this instance has made it.</summary>
-    internal void DeleteBridge(string name)
+    /// <summary>Deletes the link if this instance has made it.</summary>
+    internal void DeleteOwnLink(string name)
     {
         if (Links().FirstOrDefault(link => link.Name == name) is { } link && names.IsOwn(link.Name, link.Alias))
             DeleteLink(name);

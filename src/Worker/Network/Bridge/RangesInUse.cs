@@ -8,7 +8,7 @@ internal sealed class RangesInUse(HostState state, HostKernel kernel)
 {
     /// <summary>Lists the IPv4 ranges that this host uses besides the cluster's networks, which cannot use them here.</summary>
     internal IReadOnlyList<TakenRange> BesideCluster() => SubnetPlan.Widest(
-        [.. OfNetworks(network => !network.IsOfCluster)
+        [.. OfNetworks(network => !network.IsOfCluster || network.ConfigFrom is not null)
                 .Where(range => range.Prefix.BaseAddress.AddressFamily == AddressFamily.InterNetwork),
             .. OfRoutes(link => link.StartsWith(kernel.Names.BridgePrefix, StringComparison.Ordinal))]);
 

@@ -146,6 +146,51 @@ internal sealed class SandboxNamespace : IDisposable
         route.Execute(batch, Errno.ENODEV);
     }
 
+    /// <summary>Renames a new link. If the name is taken, the link is deleted.</summary>
+    internal void Rename(string name, string newName)
+    {
+        var batch = new NetlinkBatch();
+        batch.Rename(Index(name), newName);
+        if (route.TryExecute(batch) is not { } error)
+            return;
+        Delete(name);
+        throw error;
+    }
+
+    /// <summary>Does nothing if the link does not exist.</summary>
+    internal void Delete(string name)
+    {
+        var batch = new NetlinkBatch();
+        batch.DeleteLink(name);
+        route.Execute(batch, Errno.ENODEV);
+    }
+
+    /// <param name="settings">Files below <c>/proc/sys/net</c>, and their values.</param>
+    /// <exception cref="NetworkException">The kernel lacks a setting, or refuses its value.</exception>
+    internal void SetSysctls(IReadOnlyList<(string Name, string Value)> settings)
+    {
+        if (settings.Count == 0)
+            return;
+        using var home = Namespaces.OpenCurrent();
+        Namespaces.EnterNetwork(Handle);
+        try
+        {
+            foreach (var (name, value) in settings)
+            {
+                if (!NetSysctl.Ensure(name, value) && NetSysctl.Read(name) is null)
+                    throw new NetworkException($"the kernel has no sysctl net.{name.Replace('/', '.')}");
+            }
+        }
+        catch (LinuxException refused)
+        {
+            throw new NetworkException($"the kernel refuses a sysctl of the interface: {refused.Message}", refused);
+        }
+        finally
+        {
+            Namespaces.EnterNetwork(home);
+        }
+    }
+
     /// <summary>Moves a link to another namespace, under another name. Does nothing if the link does not exist.</summary>
     internal void Return(string name, string hostName, SafeFileHandle host)
     {

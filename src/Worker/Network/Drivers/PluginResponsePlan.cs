@@ -45,7 +45,7 @@ internal static class PluginResponsePlan
         return endpoint with
         {
             HostLink = link,
-            InterfaceName = EndpointInfo.Name(endpoint.Index, prefix),
+            InterfaceName = endpoint.Number is null ? EndpointInfo.Name(endpoint.Index, prefix) : endpoint.InterfaceName,
             Gateway = gateway,
             Routes = [.. routes.Where(route => !IsDefault(route) || route.NextHop is null)],
             NeedsDefaultGateway = gateway is null && !response.DisableGatewayService && !routes.Any(IsDefault),

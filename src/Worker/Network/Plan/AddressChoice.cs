@@ -22,16 +22,21 @@ internal static class AddressChoice
         var first = wanted.Address ?? (wanted.Address6 is null ? null : address6) ?? address ?? address6 ?? throw new NetworkException(
             $"container {hostname}: its sysctls switch IPv6 off, and network {network.Network.Name} has no IPv4 subnet");
         var (subnet, subnet6) = (address is null ? null : network.SubnetOf(address), address6 is null ? null : network.SubnetOf(address6));
+        var hasGateway = network.Network is not { Macvlan: not null, Internal: true };
         return (pool, new()
         {
             NetworkId = wanted.NetworkId,
-            InterfaceName = EndpointInfo.Name(index, network.Network.Bridge.InterfacePrefix),
+            InterfaceName = wanted.InterfaceName ?? EndpointInfo.Name(index, network.Network.Bridge.InterfacePrefix),
+            Number = wanted.InterfaceName is null ? null : index,
+            Sysctls = wanted.Sysctls,
+            IsMacvlan = network.Network.Macvlan is not null,
             Address = address,
             PrefixLength = subnet?.Prefix.PrefixLength ?? 0,
-            Gateway = subnet?.Gateway,
+            Gateway = hasGateway ? subnet?.Gateway : null,
             Address6 = address6,
             PrefixLength6 = subnet6?.Prefix.PrefixLength ?? 0,
-            Gateway6 = address6 is { IsIPv6LinkLocal: false } ? subnet6?.Gateway : null, // a link-local source is never forwarded
+            // A link-local source is never forwarded.
+            Gateway6 = hasGateway && address6 is { IsIPv6LinkLocal: false } ? subnet6?.Gateway : null,
             Mac = wanted.Mac ?? LinkNames.Mac(first),
             LinkLocal = wanted.LinkLocal,
             HoldId = wanted.HoldId,

@@ -35,7 +35,7 @@ internal static class SubnetPlan
     internal static string? Refuse(HostNetwork network, IReadOnlyList<TakenRange> taken)
     {
         if (network is { IsOfPlugin: true, Plugins: null })
-            return $"network {network.Name}: driver '{network.Driver}' is not available on this host; use bridge or overlay";
+            return $"network {network.Name}: driver '{network.Driver}' is not available on this host; use bridge, macvlan or overlay";
         foreach (var subnet in network.Subnets)
         {
             if (Check(subnet.Prefix) is { } reason)

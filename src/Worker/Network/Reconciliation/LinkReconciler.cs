@@ -67,7 +67,7 @@ internal sealed class LinkReconciler(HostState state, HostKernel kernel)
     private static bool IsRight(
         NetworkState network, LinkInfo link, HashSet<AddressInfo> addresses, HashSet<(int, IPNetwork)> routes) =>
         link.IsEnabled && link.Mtu == network.Mtu && LinkNames.Mac(network.Network.Subnets[0].Gateway).Equals(link.Mac)
-        && network.Network.Subnets.All(subnet => addresses.Contains(new(link.Index, subnet.Gateway, subnet.Prefix.PrefixLength))
+        && network.Network.BridgeSubnets.All(subnet => addresses.Contains(new(link.Index, subnet.Gateway, subnet.Prefix.PrefixLength))
             && routes.Contains((link.Index, subnet.Prefix)))
         && (!Ipv6Bridge.NeedsLinkLocal(network.Network)
             || addresses.Contains(new(link.Index, Ipv6Bridge.LinkLocal, Ipv6Bridge.LinkLocalPrefix)));

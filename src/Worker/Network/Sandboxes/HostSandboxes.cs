@@ -40,8 +40,9 @@ internal sealed class HostSandboxes(
                 HostState.CheckPlugin(network.Network, wanted);
                 if (!pools.TryAdd(wanted.NetworkId, network.Pool))
                     throw new NetworkException($"container {request.Hostname}: network {network.Network.Name} is named twice");
+                var index = InterfaceNumberPlan.Choose(request, wanted, network.Network.Bridge.InterfacePrefix, endpoints);
                 var (pool, endpoint) = AddressChoice.Choose(
-                    request.Hostname, wanted, network, endpoints.Count, address => state.Holder(wanted.NetworkId, address));
+                    request.Hostname, wanted, network, index, address => state.Holder(wanted.NetworkId, address));
                 pools[wanted.NetworkId] = pool;
                 endpoints.Add(endpoint);
             }
@@ -131,7 +132,7 @@ internal sealed class HostSandboxes(
                 continue;
             state.Networks[endpoint.NetworkId] = network.Release(endpoint);
             // Of an IPv6 subnet's countless addresses only a requested one is used again soon.
-            foreach (var address in endpoint.Addresses.Where(address => !network.Network.IsOfPlugin && MayReturn(address)))
+            foreach (var address in endpoint.Addresses.Where(address => network.Network.HasBridge && MayReturn(address)))
                 state.FormerOwners[(endpoint.NetworkId, address)] = (id, endpoint.Index);
         }
 

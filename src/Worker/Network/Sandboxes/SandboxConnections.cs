@@ -22,7 +22,7 @@ internal sealed class SandboxConnections(HostState state, HostKernel kernel, Net
         if (sandbox.Endpoints.Length == SandboxLinks.MaxInterfaces)
             throw new NetworkException($"container {request.Hostname} already has {SandboxLinks.MaxInterfaces} networks, the maximum");
         HostState.CheckPlugin(network.Network, wanted);
-        var index = Enumerable.Range(0, SandboxLinks.MaxInterfaces).Except(sandbox.Endpoints.Select(other => other.Index)).First();
+        var index = InterfaceNumberPlan.Choose(request, wanted, network.Network.Bridge.InterfacePrefix, sandbox.Endpoints);
         var (pool, endpoint) = AddressChoice.Choose(
             request.Hostname, wanted, network, index, address => state.Holder(wanted.NetworkId, address));
         state.Networks[wanted.NetworkId] = network with { Pool = pool };

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Bridge;
+using Orchestrator.Worker.Network.Macvlan;
 
 namespace Orchestrator.Worker.Network.Sandboxes;
 
@@ -16,6 +17,8 @@ internal sealed class SandboxLinks(HostState state, HostKernel kernel)
 
     /// <summary>All of 169.254.0.0/16 is on every link (RFC 3927).</summary>
     private const int LinkLocalPrefix = 16;
+
+    private readonly MacvlanLinks macvlan = new(state, kernel);
 
     /// <summary>
     /// The options of a container's port on the bridge. A container that calls its own published port needs hairpin mode when bridged
@@ -31,6 +34,8 @@ internal sealed class SandboxLinks(HostState state, HostKernel kernel)
     /// </summary>
     internal EndpointInfo Plug(string sandboxId, EndpointInfo endpoint, SandboxNamespace ns)
     {
+        if (endpoint.IsMacvlan)
+            return endpoint with { Mac = macvlan.Plug(sandboxId, endpoint, ns) };
         if (endpoint.HostLink is null)
             Create(sandboxId, endpoint, ns);
         return endpoint.HostLink is null
@@ -41,7 +46,7 @@ internal sealed class SandboxLinks(HostState state, HostKernel kernel)
     /// <summary>Takes the interface away from a running container.</summary>
     internal void Delete(string sandboxId, EndpointInfo endpoint)
     {
-        if (endpoint.HostLink is null)
+        if (endpoint is { HostLink: null, IsMacvlan: false })
             kernel.Bridges.DeleteLink(kernel.Names.Veth(sandboxId, endpoint.Index));
         else
             Return(sandboxId, [endpoint]);
@@ -49,17 +54,22 @@ internal sealed class SandboxLinks(HostState state, HostKernel kernel)
 
     /// <summary>
     /// Moves plugins' links back to the host, under their former names, where the plugins expect them. They may have deleted them
-    /// already.
+    /// already. Deletes macvlan links, which would keep their addresses on the segment while a connection keeps the namespace.
     /// </summary>
     internal void Return(string sandboxId, IEnumerable<EndpointInfo> endpoints)
     {
-        var pluginLinks = endpoints.Where(endpoint => endpoint.HostLink is not null).ToList();
-        if (pluginLinks.Count == 0)
+        var links = endpoints.Where(endpoint => endpoint.HostLink is not null || endpoint.IsMacvlan).ToList();
+        if (links.Count == 0)
             return;
         using var host = Namespaces.OpenCurrent();
         using var ns = SandboxNamespace.Open(kernel.NetnsPath(sandboxId), dnsPort: 0);
-        foreach (var endpoint in pluginLinks)
-            ns.Return(endpoint.InterfaceName, endpoint.HostLink!, host);
+        foreach (var endpoint in links)
+        {
+            if (endpoint.HostLink is { } hostName)
+                ns.Return(endpoint.InterfaceName, hostName, host);
+            else
+                ns.Delete(endpoint.InterfaceName);
+        }
     }
 
     private void Create(string sandboxId, EndpointInfo endpoint, SandboxNamespace ns)
@@ -86,10 +96,14 @@ internal sealed class SandboxLinks(HostState state, HostKernel kernel)
     }
 
     /// <summary>Sets the addresses of plugged interfaces, and the default routes by way of the gateways. Other routes stay.</summary>
-    internal void Configure(IReadOnlyCollection<EndpointInfo> endpoints, SandboxNamespace ns, IEnumerable<IPAddress> gateways) =>
+    internal void Configure(IReadOnlyCollection<EndpointInfo> endpoints, SandboxNamespace ns, IEnumerable<IPAddress> gateways)
+    {
         ns.Configure(
             [.. endpoints.SelectMany(Addresses)], state.Beside(endpoints),
             [.. endpoints.SelectMany(endpoint => endpoint.Routes).Where(route => route.NextHop is not null)], gateways);
+        ns.SetSysctls(
+            [.. endpoints.SelectMany(one => one.Sysctls, (one, text) => EndpointOptions.ReadSysctl(text, one.InterfaceName)!.Value)]);
+    }
 
     private static IEnumerable<SandboxInterface> Addresses(EndpointInfo endpoint)
     {

@@ -153,7 +153,7 @@ internal sealed class FlowObserver(HostView view, ObservedNamespace host)
         foreach (var file in view.Sandboxes)
         {
             var endpoint = DefaultRoutePlan.Choose(file.Request.Endpoints.Zip(
-                file.Sandbox.Endpoints, (wanted, one) => (one, wanted, view.Networks.GetValueOrDefault(one.NetworkId)?.Network)));
+                file.Sandbox.Endpoints, (wanted, one) => (one, wanted, view.BridgeOf(one)?.Network)));
             var own = endpoint?.AddressOf(address.AddressFamily) ?? endpoint?.Addresses.FirstOrDefault();
             foreach (var port in file.Sandbox.Ports)
             {

@@ -57,13 +57,16 @@ internal sealed class ObservedNamespace : IDisposable
 
     internal bool HasTable(string name) => NftDump.Tables(netfilter).Any(table => table.Name == name);
 
-    /// <summary>The first rule of another program that certainly drops the packet. Only rules for IPv4 are evaluated.</summary>
+    /// <summary>The first rule of another program that certainly drops the packet. Matches of IPv6 addresses are not evaluated.</summary>
     internal IEnumerable<ProbeFault> Drops(FirstPacket packet, params NftHook[] hooks)
     {
-        if (packet.Destination?.AddressFamily != AddressFamily.InterNetwork)
-            return [];
+        var seen = packet.Destination!.AddressFamily == AddressFamily.InterNetwork ? packet : packet with
+        {
+            Family = AddressFamily.InterNetworkV6, Source = null, Destination = null,
+            Protocol = packet.Protocol == NftExpressions.Icmp ? NftExpressions.Icmp6 : packet.Protocol,
+        };
         return hooks
-            .SelectMany(hook => Firewall.Drops(hook, packet).Where(drop => drop.IsSure).Select(drop => Describe(hook, drop, packet)))
+            .SelectMany(hook => Firewall.Drops(hook, seen).Where(drop => drop.IsSure).Select(drop => Describe(hook, drop, packet)))
             .Take(1);
     }
 
@@ -76,14 +79,15 @@ internal sealed class ObservedNamespace : IDisposable
 
     private ProbeFault Describe(NftHook hook, FirewallDrop drop, FirstPacket packet)
     {
-        var protocol = packet.Protocol switch { NftExpressions.Tcp => "tcp", NftExpressions.Udp => "udp", _ => "icmp" };
-        var (family, table, chain) = (drop.Chain.Family == NftFamily.Inet ? "inet" : "ip", drop.Chain.Table, drop.Chain.Name);
+        var (ip, icmp) = packet.Destination!.AddressFamily == AddressFamily.InterNetwork ? ("ip", "icmp") : ("ip6", "ipv6-icmp");
+        var protocol = packet.Protocol switch { NftExpressions.Tcp => "tcp", NftExpressions.Udp => "udp", _ => icmp };
+        var (family, table, chain) = (drop.Chain.Family == NftFamily.Inet ? "inet" : ip, drop.Chain.Table, drop.Chain.Name);
         var place = $"{family} {ShellQuoting.Quote(table)} {ShellQuoting.Quote(chain)}";
         var nft = path is null ? "nft" : $"nsenter --net={ShellQuoting.Quote(path)} nft";
         var fix = path is null && hook == NftHook.Input ? FirewallAdvice.Input(Firewall, drop, protocol, packet.Port)
             : drop.Rule is { } handle ? $"{nft} delete rule {place} handle {handle}"
-            : $"{nft} insert rule {place} ip daddr {packet.Destination} meta l4proto {protocol} accept";
-        var what = packet.Port is { } port ? $"{protocol} packets to {packet.Destination}:{port}" : $"pings to {packet.Destination}";
+            : $"{nft} insert rule {place} {ip} daddr {packet.Destination} meta l4proto {protocol} accept";
+        var what = packet.Port is { } port ? $"{protocol} packets to {new IPEndPoint(packet.Destination, port)}" : $"pings to {packet.Destination}";
         return new(
             TraceHopKind.Firewall,
             $"the firewall {(path is null ? "of the host" : "inside the container")} drops {what}: "

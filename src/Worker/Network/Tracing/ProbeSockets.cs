@@ -13,15 +13,33 @@ internal sealed class ProbeSockets(NamespaceThread thread, string? path, TimePro
     /// <summary>Long enough for the repeated SYN after one second, which a balancer sends to another backend.</summary>
     internal static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2.5);
 
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
+
     internal TimeProvider Time => time;
 
     /// <exception cref="SocketException">The kernel lacks the family.</exception>
     internal Task<Socket> OpenAsync(AddressFamily family, SocketType type, ProtocolType protocol) =>
         thread.RunAsync(() => ObservedNamespace.Inside(path, () => new Socket(family, type, protocol)));
 
-    /// <summary>Connects and closes the connection at once.</summary>
-    internal Task<ConnectionAttempt> ConnectAsync(IPEndPoint target, CancellationToken stop) => AttemptAsync(
-        target, SocketType.Stream, ProtocolType.Tcp, (socket, limit) => socket.ConnectAsync(target, limit).AsTask(), stop);
+    /// <summary>
+    /// Connects, closes its side, and waits until the other kernel has acknowledged that. The handshake alone would prove too little: later
+    /// segments take the fast path, and on a routed network they leave the tunnel out.
+    /// </summary>
+    internal async Task<ConnectionAttempt> ConnectAsync(IPEndPoint target, CancellationToken stop)
+    {
+        TimeSpan? handshake = null;
+        var attempt = await AttemptAsync(target, SocketType.Stream, ProtocolType.Tcp, async (socket, limit) =>
+        {
+            var start = time.GetTimestamp();
+            await socket.ConnectAsync(target, limit);
+            handshake = time.GetElapsedTime(start);
+            socket.Shutdown(SocketShutdown.Send);
+            while (AwaitsAcknowledgement(socket))
+                await Task.Delay(PollInterval, time, limit);
+        }, stop);
+        return handshake is not { } took ? attempt
+            : new(attempt.Outcome == AttemptOutcome.TimedOut ? AttemptOutcome.Stalled : AttemptOutcome.Connected, took.TotalMilliseconds);
+    }
 
     /// <summary>Sends an empty datagram, and waits for a reply or for the ICMP error that says that the port is closed.</summary>
     internal Task<ConnectionAttempt> SendDatagramAsync(IPEndPoint target, CancellationToken stop) => AttemptAsync(
@@ -55,5 +73,14 @@ internal sealed class ProbeSockets(NamespaceThread thread, string? path, TimePro
                 ? new(AttemptOutcome.Refused)
                 : new(AttemptOutcome.Unreachable, Error: error.Message);
         }
+    }
+
+    /// <summary>The first byte of TCP_INFO is the state, and 4 is FIN-WAIT-1.</summary>
+    private static bool AwaitsAcknowledgement(Socket socket)
+    {
+        const int tcpInfo = 11;
+        Span<byte> info = stackalloc byte[8];
+        socket.GetRawSocketOption((int)ProtocolType.Tcp, tcpInfo, info);
+        return info[0] == 4;
     }
 }

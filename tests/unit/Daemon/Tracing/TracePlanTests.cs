@@ -89,6 +89,27 @@ public sealed class TracePlanTests
         "orch service update --network-add back client", Judge(Lost with { Received = Lost.Received! with { Network = Back } }).Cause!.Fix);
 
     [Fact]
+    public void A_routed_network_that_carries_only_the_handshake_fails()
+    {
+        var report = Judge(Good with
+        {
+            Sent = Good.Sent with
+            {
+                Attempt = new(AttemptOutcome.Stalled), Route = new("eth0", 1450) { Network = Front with { IsRouted = true } },
+            },
+        });
+
+        Assert.Equal(TraceVerdict.Fails, report.Verdict);
+        Assert.Contains("--opt routed", report.Cause!.Fix, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_host_does_not_reach_its_own_macvlan_container() => Assert.Equal("Fails rule two", Cause(Lost with
+    {
+        FromNode = "two", Sender = null, Received = Lost.Received! with { Network = Front with { IsMacvlan = true, IsExternal = true } },
+    }));
+
+    [Fact]
     public void Lost_large_packets_degrade_a_connection() =>
         Assert.Equal("Degraded mtu one", Cause(Good with { Sent = Good.Sent with { MaxPacket = 1350 } }));
 

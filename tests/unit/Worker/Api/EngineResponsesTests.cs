@@ -72,7 +72,7 @@ public sealed class EngineResponsesTests
         HostNetworkRequest.Plan("id", new NetworkCreateRequest
         {
             Name = "lan",
-            Driver = "macvlan",
+            Driver = "ipvlan",
             EnableIpv4 = false,
             Options = new Dictionary<string, string> { ["com.docker.network.driver.mtu"] = "fast", ["parent"] = "eth0" },
             Ipam = new Ipam { Config = [new IpamConfig { Subnet = "10.1.0.0/16", Gateway = "10.2.0.1", IpRange = "10.9.0.0/24" }] },

@@ -9,7 +9,8 @@ public sealed class SubnetPlanTests
     [Theory]
     [InlineData("bridge", "10.0.0.0/24", "10.0.0.1", null)]
     [InlineData("overlay", "10.0.0.0/24", "10.0.0.1", null)]
-    [InlineData("macvlan", "10.0.0.0/24", "10.0.0.1", "network web: driver 'macvlan' is not available on this host; use bridge or overlay")]
+    [InlineData(
+        "weave", "10.0.0.0/24", "10.0.0.1", "network web: driver 'weave' is not available on this host; use bridge, macvlan or overlay")]
     [InlineData("bridge", "10.0.0.0/24", "10.0.1.1", "network web: gateway 10.0.1.1 is outside of subnet 10.0.0.0/24")]
     [InlineData("bridge", "fd00::/64", "fd00::1", null)]
     [InlineData("bridge", "fd00::/127", "fd00::1", "network web: subnet fd00::/127 has an unsupported size; use /8 to /126")]

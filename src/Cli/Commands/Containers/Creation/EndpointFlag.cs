@@ -12,7 +12,7 @@ internal static class EndpointFlag
             return (text, null);
         string? name = null;
         var settings = new EndpointSettings();
-        foreach (var field in text.Split(','))
+        foreach (var field in FlagValues.Fields(text))
         {
             var equals = field.IndexOf('=');
             var value = equals < 0 ? "" : field[(equals + 1)..];

@@ -1,11 +1,10 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
 using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Containers.Creation;
 
 /// <summary><c>--gpus</c>: <c>all</c>, a number, or fields as in <c>driver=nvidia,"device=0,1",capabilities=compute</c>.</summary>
-internal static partial class GpuFlag
+internal static class GpuFlag
 {
     internal static DeviceRequest Parse(string text)
     {
@@ -34,7 +33,7 @@ internal static partial class GpuFlag
     private static Dictionary<string, string> Fields(string text)
     {
         var (fields, last) = (new Dictionary<string, string>(StringComparer.Ordinal), "");
-        foreach (var pair in FieldPattern().Matches(text).Select(match => match.Value.Trim('"').Split('=', 2)))
+        foreach (var pair in FlagValues.Fields(text).Select(field => field.Split('=', 2)))
         {
             if (pair.Length == 1 && last is "device" or "capabilities")
                 fields[last] += $",{pair[0]}";
@@ -46,7 +45,4 @@ internal static partial class GpuFlag
     }
 
     private static CommandException Invalid(string text, string problem) => new($"invalid argument \"{text}\" for --gpus: {problem}");
-
-    [GeneratedRegex("\"[^\"]*\"|[^,]+", RegexOptions.CultureInvariant)]
-    private static partial Regex FieldPattern();
 }

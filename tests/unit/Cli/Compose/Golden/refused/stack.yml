@@ -22,7 +22,7 @@ services:
     image: y
     deploy: {mode: replicated-job, update_config: {parallelism: 1}}
 networks:
-  n: {driver: macvlan}
+  n: {driver: ipvlan}
 volumes:
   data:
 secrets:
