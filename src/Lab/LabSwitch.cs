@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using System.Net.Sockets;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
@@ -7,59 +8,81 @@ using Orchestrator.Linux.Netlink;
 namespace Orchestrator.Lab;
 
 /// <summary>
-/// The network between a lab's hosts: a bridge in its own namespace, with a port for each host. A port has its host's name.
+/// The network between a lab's hosts, in its own namespace: a bridge for each segment, with a port for each host, and a router between the
+/// bridges. A port has its host's name.
 /// </summary>
 /// <param name="ns">The switch's network namespace.</param>
-public sealed class LabSwitch(SafeFileHandle ns)
+public sealed class LabSwitch(SafeFileHandle ns, IReadOnlyList<LabPort> ports)
 {
-    private const string Bridge = "lan";
     private const string HostLink = "eth0";
     private const string Table = "orch-lab";
-    private const int Mtu = 1500;
 
-    /// <summary>Creates the bridge. Clients outside of the cluster can reach the hosts from its address.</summary>
-    public Task MakeAsync(IPAddress address, int prefix) => InAsync(ns, route =>
+    /// <summary>The IPv6 and TCP headers without options.</summary>
+    private const int SegmentOverhead = 60;
+
+    private IEnumerable<AddressFamily> Families =>
+        ports.SelectMany(port => port.Addresses).Select(own => own.Address.AddressFamily).Distinct();
+
+    /// <summary>Creates the bridges. Clients outside of the cluster can reach the hosts from their addresses.</summary>
+    public Task MakeAsync() => InAsync(ns, route =>
     {
-        route.Execute(Batch(b =>
+        route.Execute(Batch(b => b.SetUp("lo")));
+        if (Families.Contains(AddressFamily.InterNetworkV6))
         {
-            b.SetUp("lo");
-            b.CreateBridge(Bridge, Mac(address), Mtu);
-        }));
-        var bridge = Index(route, Bridge);
-        route.Execute(Batch(b =>
+            EnableIpv6("default");
+            File.WriteAllText("/proc/sys/net/ipv6/conf/all/forwarding", "1");
+        }
+
+        foreach (var port in ports.DistinctBy(port => port.Segment, StringComparer.Ordinal))
         {
-            b.AddAddress(bridge, address, prefix);
-            b.SetUp(bridge);
-        }));
-        // The hosts' gateway: there is nothing behind it, and a router says so at once. Without that, hosts would wait for every address
-        // out there.
-        File.WriteAllText($"/proc/sys/net/ipv4/conf/{Bridge}/forwarding", "1");
+            route.Execute(Batch(b => b.CreateBridge(port.Segment, Mac(port.Addresses[0].Gateway), LabPort.DefaultMtu)));
+            var bridge = Index(route, port.Segment);
+            route.Execute(Batch(b =>
+            {
+                foreach (var own in port.Addresses)
+                    b.AddAddress(bridge, own.Gateway, own.Network.PrefixLength);
+                b.SetUp(bridge);
+                if (port.PublicAddress is { } outside)
+                    b.SetLinkRoute(new(outside, 32), bridge);
+            }));
+            // The hosts' gateway: there is nothing behind it, and a router says so at once. Without that, hosts would wait for every
+            // address out there.
+            File.WriteAllText($"/proc/sys/net/ipv4/conf/{port.Segment}/forwarding", "1");
+        }
     });
 
     /// <summary>Connects a host, and replaces its former port.</summary>
-    public async Task PlugAsync(string host, SafeFileHandle hostNs, IPAddress address, int prefix, IPAddress gateway)
+    public async Task PlugAsync(string host, SafeFileHandle hostNs)
     {
+        var port = ports.Single(candidate => candidate.Host == host);
         await UnplugAsync(host);
         await InAsync(ns, route =>
         {
-            var bridge = Index(route, Bridge);
-            route.Execute(Batch(b => b.CreateVeth(new(host, bridge, HostLink, Mac(address), Mtu), hostNs)));
+            var bridge = Index(route, port.Segment);
+            route.Execute(Batch(b => b.CreateVeth(new(host, bridge, HostLink, Mac(port.Addresses[0].Address), port.Mtu), hostNs)));
             route.Execute(Batch(b =>
             {
+                if (port.PathMtu is { } narrow)
+                    b.SetMtu(host, narrow);
                 b.SetNoLinkLocal(host);
                 b.SetUp(host);
-            }));
+            }), Errno.EAFNOSUPPORT); // a link with an MTU below 1280 has no IPv6 settings
         });
         await InAsync(hostNs, route =>
         {
             route.Execute(Batch(b => b.SetUp("lo")));
+            if (port.Addresses.Any(own => own.Address.AddressFamily == AddressFamily.InterNetworkV6))
+                EnableIpv6(HostLink);
             var link = Index(route, HostLink);
             route.Execute(Batch(b =>
             {
-                b.AddAddress(link, address, prefix, Broadcast(address, prefix));
                 b.SetUp(link);
+                foreach (var own in port.Addresses)
+                {
+                    b.AddAddress(link, own.Address, own.Network.PrefixLength, Broadcast(own.Address, own.Network.PrefixLength));
+                    b.SetDefaultRoute(own.Gateway);
+                }
             }));
-            route.Execute(Batch(b => b.SetDefaultRoute(gateway)));
         });
     }
 
@@ -83,7 +106,7 @@ public sealed class LabSwitch(SafeFileHandle ns)
         return [.. links.Select(l => l.Name)];
     }
 
-    /// <summary>Drops these frames from now on, and no others. The change is atomic.</summary>
+    /// <summary>Writes the packet rules: they drop these frames from now on, and no others.</summary>
     public async Task DropAsync(IReadOnlyList<DroppedFrames> drops)
     {
         using var thread = new NamespaceThread("lab switch");
@@ -91,10 +114,7 @@ public sealed class LabSwitch(SafeFileHandle ns)
         {
             Namespaces.EnterNetwork(ns);
             using var netfilter = NetlinkSocket.Open(NetlinkFamily.Netfilter);
-            var batch = new NftBatch(Table, NftFamily.Bridge);
-            batch.AddTable();
-            batch.DeleteTable(); // removes the former rules; the table was added first because a missing one cannot be deleted
-            batch.AddTable();
+            var batch = Replace(NftFamily.Bridge);
             foreach (var (name, hook) in ((string, NftHook)[])[("forward", NftHook.Forward), ("input", NftHook.Input),
                 ("output", NftHook.Output)])
             {
@@ -112,8 +132,55 @@ public sealed class LabSwitch(SafeFileHandle ns)
                 }
             }
 
+            WriteSegmentLimits(batch);
             netfilter.Execute(batch.Finish());
+            foreach (var family in ports.Any(port => port.Segment != ports[0].Segment || port.PublicAddress is not null) ? Families : [])
+            {
+                var router = Replace(family.ToNft());
+                LabRouterRules.Write(router, ports, drops);
+                netfilter.Execute(router.Finish());
+            }
         });
+    }
+
+    /// <summary>A narrow path lowers the maximum segment size of TCP, as the routers of DSL lines and VPNs do.</summary>
+    private void WriteSegmentLimits(NftBatch batch)
+    {
+        foreach (var port in ports)
+        {
+            if (port.PathMtu is not { } mtu)
+                continue;
+            Limit($"from-{port.Host}", NftHook.PreRouting, rule => rule.InputName(NftExpressions.Equal, port.Host));
+            Limit($"to-{port.Host}", NftHook.PostRouting, rule => rule.OutputName(NftExpressions.Equal, port.Host));
+
+            void Limit(string chain, NftHook hook, Action<NftExpressions> match)
+            {
+                batch.AddBaseChain(chain, "filter", hook, priority: 0);
+                batch.AddRule(chain, rule =>
+                {
+                    match(rule);
+                    rule.LimitSegmentSize(mtu - SegmentOverhead);
+                });
+            }
+        }
+    }
+
+    private static NftBatch Replace(NftFamily family)
+    {
+        var batch = new NftBatch(Table, family);
+        batch.AddTable();
+        batch.DeleteTable(); // removes the former rules; the table was added first because a missing one cannot be deleted
+        batch.AddTable();
+        return batch;
+    }
+
+    /// <summary>Duplicate address detection would keep the link-local address unusable for a second.</summary>
+    private static void EnableIpv6(string link)
+    {
+        if (!NetSysctl.HasIpv6)
+            throw new LabException("this machine's kernel has no IPv6");
+        File.WriteAllText($"/proc/sys/net/ipv6/conf/{link}/accept_dad", "0");
+        File.WriteAllText($"/proc/sys/net/ipv6/conf/{link}/disable_ipv6", "0");
     }
 
     private static NetlinkBatch Batch(Action<NetlinkBatch> fill)
@@ -141,8 +208,10 @@ public sealed class LabSwitch(SafeFileHandle ns)
         });
     }
 
-    private static IPAddress Broadcast(IPAddress address, int prefix)
+    private static IPAddress? Broadcast(IPAddress address, int prefix)
     {
+        if (address.AddressFamily != AddressFamily.InterNetwork)
+            return null;
         var bytes = address.GetAddressBytes();
         for (var bit = prefix; bit < 32; bit++)
             bytes[bit / 8] |= (byte)(0x80 >> (bit % 8));
@@ -150,5 +219,5 @@ public sealed class LabSwitch(SafeFileHandle ns)
     }
 
     /// <summary>A locally administered MAC address, made from the IP address.</summary>
-    private static PhysicalAddress Mac(IPAddress address) => new([0x02, 0x4c, .. address.GetAddressBytes()]);
+    private static PhysicalAddress Mac(IPAddress address) => new([0x02, 0x4c, .. address.GetAddressBytes()[^4..]]);
 }

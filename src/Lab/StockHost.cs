@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.Sockets;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
@@ -15,7 +16,7 @@ namespace Orchestrator.Lab;
 /// <param name="DefaultRpFilter">The value that each new link gets.</param>
 public sealed record StockHost(int AllRpFilter, int DefaultRpFilter)
 {
-    /// <summary>The firewall's nf_tables table, in the family <c>ip</c>.</summary>
+    /// <summary>The firewall's nf_tables table, in the family <c>ip</c>, and <c>ip6</c> on a host with IPv6.</summary>
     public const string FirewallTable = "firewall";
 
     private const string Input = "input";
@@ -27,14 +28,19 @@ public sealed record StockHost(int AllRpFilter, int DefaultRpFilter)
 
     /// <summary>The ports that docs/networking.md tells an operator to open.</summary>
     private static readonly ImmutableArray<(byte Protocol, int Port)> DocumentedPorts =
-        [(NftExpressions.Tcp, 2376), (NftExpressions.Tcp, 2377), (NftExpressions.Tcp, 2378), (NftExpressions.Udp, 4789),
-            (NftExpressions.Udp, 51820), (NftExpressions.Udp, 51821)];
+    [
+        (NftExpressions.Tcp, 2376), (NftExpressions.Tcp, 2377), (NftExpressions.Tcp, 2378), (NftExpressions.Udp, 4789),
+        (NftExpressions.Udp, 51820), (NftExpressions.Udp, 51821),
+    ];
 
     /// <summary>Whether a firewall drops all that is forwarded, and all that comes in except to the documented ports.</summary>
     public bool HasFirewall { get; init; } = true;
 
     /// <summary>The addresses that may connect to every port, such as the administrator's machine or a private network.</summary>
     public IPNetwork? Trusted { get; init; }
+
+    /// <summary>The same for IPv6; null: the firewall has no table for IPv6.</summary>
+    public IPNetwork? Trusted6 { get; init; }
 
     /// <summary>The host with this index, from 0. Neighbours get different distributions.</summary>
     public static StockHost At(int index) => Distributions[index % Distributions.Length];
@@ -53,20 +59,22 @@ public sealed record StockHost(int AllRpFilter, int DefaultRpFilter)
             if (!HasFirewall)
                 return;
             using var netfilter = NetlinkSocket.Open(NetlinkFamily.Netfilter);
-            netfilter.Execute(CreateFirewall());
+            netfilter.Execute(CreateFirewall(AddressFamily.InterNetwork, Trusted));
+            if (Trusted6 is not null)
+                netfilter.Execute(CreateFirewall(AddressFamily.InterNetworkV6, Trusted6));
         });
     }
 
-    private NetlinkBatch CreateFirewall()
+    private static NetlinkBatch CreateFirewall(AddressFamily family, IPNetwork? trusted)
     {
-        var batch = new NftBatch(FirewallTable);
+        var batch = new NftBatch(FirewallTable, family);
         batch.AddTable();
         batch.AddBaseChain(Forward, "filter", NftHook.Forward, priority: 0, NftVerdict.Drop);
         Accept(Forward, rule => rule.Established());
         batch.AddBaseChain(Input, "filter", NftHook.Input, priority: 0, NftVerdict.Drop);
         Accept(Input, rule => rule.Established());
         Accept(Input, rule => rule.InputName(NftExpressions.Equal, "lo"));
-        Accept(Input, rule => rule.Protocol(NftExpressions.Icmp));
+        Accept(Input, rule => rule.Protocol(family.Icmp()));
         Accept(Input, rule => rule.Protocol(Esp));
         foreach (var (protocol, port) in DocumentedPorts)
         {
@@ -77,8 +85,8 @@ public sealed record StockHost(int AllRpFilter, int DefaultRpFilter)
             });
         }
 
-        if (Trusted is { } trusted)
-            Accept(Input, rule => rule.SourceIn(trusted));
+        if (trusted is { } network)
+            Accept(Input, rule => rule.SourceIn(network));
         return batch.Finish();
 
         void Accept(string chain, Action<NftExpressions> match) => batch.AddRule(chain, rule =>

@@ -59,6 +59,49 @@ public readonly partial struct NftExpressions
         Compare(Equal, [(byte)(id >> 16), (byte)(id >> 8), (byte)id]);
     }
 
+    /// <summary>Lowers the option "maximum segment size" of a TCP packet that has a larger one.</summary>
+    public void LimitSegmentSize(int size)
+    {
+        const byte maxSegmentSize = 2;
+        const uint tcpOption = 1;
+        Protocol(Tcp);
+        Immediate(Register, [(byte)(size >> 8), (byte)size]);
+        using (Expression("exthdr"))
+        {
+            batch.Attribute8(2, maxSegmentSize);
+            batch.AttributeBig32(3, 2);
+            batch.AttributeBig32(4, 2);
+            batch.AttributeBig32(6, tcpOption);
+            batch.AttributeBig32(7, Register);
+        }
+    }
+
+    /// <summary>The IPv4 packet is longer than this, and has the flag "don't fragment".</summary>
+    public void IsUnfragmentableAbove(int length)
+    {
+        const uint greater = 4;
+        Payload(NetworkHeader, 6, 2, Register);
+        Compare(Equal, [0x40, 0]);
+        Payload(NetworkHeader, 2, 2, Register);
+        Compare(greater, [(byte)(length >> 8), (byte)length]);
+    }
+
+    /// <summary>Clears the flags of an IPv4 packet that is not a fragment, and corrects the header's checksum.</summary>
+    public void AllowFragmentation()
+    {
+        const uint internetChecksum = 1;
+        Immediate(Register, [0, 0]);
+        using (Expression("payload"))
+        {
+            batch.AttributeBig32(2, NetworkHeader);
+            batch.AttributeBig32(3, 6);
+            batch.AttributeBig32(4, 2);
+            batch.AttributeBig32(5, Register);
+            batch.AttributeBig32(6, internetChecksum);
+            batch.AttributeBig32(7, 10);
+        }
+    }
+
     /// <summary>The packet came in by a bridge.</summary>
     public void InputIsBridge() => Name(26, Equal, "bridge");
 

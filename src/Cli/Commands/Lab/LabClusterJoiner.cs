@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json;
 using Orchestrator.Cli.Client;
@@ -63,7 +64,8 @@ internal sealed class LabClusterJoiner(LabPaths paths, LabState state, Shell she
 
     private async Task JoinAsync(LabHostState host, string token, CancellationToken stop)
     {
-        var managers = state.Hosts.Where(h => h.Manager && h != host).Select(h => $"{h.Address}:{ClusterPort}");
+        var managers = state.Hosts.Where(h => h.Manager && h != host)
+            .Select(h => new IPEndPoint(IPAddress.Parse(h.Address), ClusterPort).ToString());
         using var body = new ByteArrayContent(JoinRequest(host.Address, managers, token))
         {
             Headers = { ContentType = new MediaTypeHeaderValue("application/json") },

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.Sockets;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Cli.Client;
 using Orchestrator.Lab;
@@ -21,8 +22,8 @@ internal sealed partial class LabController(LabFile file, LabPaths paths, Shell 
             return;
         var holder = await HoldAsync(LabPaths.Switch, stop);
         using var ns = LabHost.OpenNetwork(holder.Process);
-        var lan = new LabSwitch(ns);
-        await lan.MakeAsync(State.Gateway, State.Network.PrefixLength);
+        var lan = new LabSwitch(ns, LabTopologyPlan.Ports(State));
+        await lan.MakeAsync();
         await lan.DropAsync(LabCutPlan.Drops(State.Cuts));
         file.Change(s => s with { Switch = holder });
         foreach (var host in State.Hosts.Where(h => h.Holder?.Process.IsAlive == true))
@@ -38,7 +39,13 @@ internal sealed partial class LabController(LabFile file, LabPaths paths, Shell 
         var holder = await HoldAsync(name, stop);
         file.Change(s => s.With(s.Host(name) with { Holder = holder, Daemon = null }));
         var index = State.Hosts.TakeWhile(other => other.Name != name).Count();
-        var stock = StockHost.At(index) with { HasFirewall = State.Firewall, Trusted = State.Network };
+        var segments = LabTopologyPlan.Ports(State)[index].Addresses.ToDictionary(
+            own => own.Address.AddressFamily, own => (IPNetwork?)own.Network);
+        var stock = StockHost.At(index) with
+        {
+            HasFirewall = State.Firewall, Trusted = segments.GetValueOrDefault(AddressFamily.InterNetwork),
+            Trusted6 = segments.GetValueOrDefault(AddressFamily.InterNetworkV6),
+        };
         await LabHost.InNetworkAsync(holder.Process, stock.ApplyAsync);
         await OnSwitchAsync(lan => PlugAsync(lan, State.Host(name)));
         await StartDaemonAsync(name, stop);
@@ -132,10 +139,10 @@ internal sealed partial class LabController(LabFile file, LabPaths paths, Shell 
     private static SafeFileHandle? Network(LabHostState host) =>
         host.Holder?.Process.IsAlive == true ? LabHost.OpenNetwork(host.Holder.Process) : null;
 
-    private Task PlugAsync(LabSwitch lan, LabHostState host) => LabHost.InNetworkAsync(
-        host.Holder!.Process, ns => lan.PlugAsync(host.Name, ns, IPAddress.Parse(host.Address), State.Network.PrefixLength, State.Gateway));
+    private static Task PlugAsync(LabSwitch lan, LabHostState host) =>
+        LabHost.InNetworkAsync(host.Holder!.Process, ns => lan.PlugAsync(host.Name, ns));
 
     private Task OnSwitchAsync(Func<LabSwitch, Task> act) => LabHost.InNetworkAsync(
         State.Switch?.Process ?? throw new CommandException("the lab's switch is not running: start it with 'orch lab start'"), ns =>
-            act(new LabSwitch(ns)));
+            act(new LabSwitch(ns, LabTopologyPlan.Ports(State))));
 }

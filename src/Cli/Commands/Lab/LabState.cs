@@ -13,11 +13,14 @@ internal sealed record LabState
     /// <summary>The id of this machine's boot in which the processes below were started. After a reboot none of them exists.</summary>
     public required string Boot { get; init; }
 
-    /// <summary>The hosts' network, such as 192.168.200.0/24.</summary>
+    /// <summary>The network of the first provider's hosts, such as 192.168.200.0/24.</summary>
     public required string Subnet { get; init; }
 
     /// <summary>Additional arguments for every daemon.</summary>
     public ImmutableArray<string> DaemonArguments { get; init => field = value.IsDefault ? [] : value; } = [];
+
+    /// <summary>The value of <c>--ipv6</c>; null: the hosts have only IPv4.</summary>
+    public string? Ipv6 { get; init; }
 
     /// <summary>Whether each host has a firewall.</summary>
     public bool Firewall { get; init; }
@@ -32,9 +35,9 @@ internal sealed record LabState
     [JsonIgnore]
     internal IPNetwork Network => IPNetwork.Parse(Subnet);
 
-    /// <summary>The switch's address.</summary>
+    /// <summary>The switch's address on the first host's segment.</summary>
     [JsonIgnore]
-    internal IPAddress Gateway => LabUpPlan.Address(Network, 1);
+    internal IPAddress Gateway => Hosts.IsEmpty ? LabUpPlan.Address(Network, 1) : LabTopologyPlan.Ports(this)[0].Addresses[0].Gateway;
 
     /// <exception cref="CommandException">There is no host of that name.</exception>
     internal LabHostState Host(string name) => Hosts.FirstOrDefault(h => h.Name == name)
@@ -55,7 +58,20 @@ internal sealed record LabState
 internal sealed record LabHostState
 {
     public required string Name { get; init; }
+
+    /// <summary>The address that the host advertises.</summary>
     public required string Address { get; init; }
+
+    /// <summary>The index of its provider, from 0.</summary>
+    public int Provider { get; init; }
+
+    public LabNat Nat { get; init; }
+
+    /// <summary>Null: <see cref="LabPort.DefaultMtu"/>.</summary>
+    public int? Mtu { get; init; }
+
+    /// <summary>See <see cref="LabPort.PathMtu"/>.</summary>
+    public int? PathMtu { get; init; }
 
     /// <summary>Whether it joined as a manager. Only the cluster knows its present role.</summary>
     public bool Manager { get; init; }
@@ -64,6 +80,18 @@ internal sealed record LabHostState
     public LabHolder? Holder { get; init; }
 
     public ProcessIdentity? Daemon { get; init; }
+}
+
+/// <summary>The translation of a host's address.</summary>
+internal enum LabNat
+{
+    None,
+
+    /// <summary>The host can call out, and nothing can call it.</summary>
+    OutboundOnly,
+
+    /// <summary>The host has a public address of its own, which is on none of its links.</summary>
+    OneToOne,
 }
 
 /// <summary>A process that holds a host's namespaces.</summary>

@@ -22,8 +22,17 @@ internal static class LabUpCommand
         var noFirewall = Flags.Switch("--no-firewall", "Give the hosts no firewall; by default it trusts only the lab's network");
         var arguments = Flags.List(
             "--daemon-arg", "Additional argument for every host's daemon, as in --daemon-arg=--debug; may be repeated", "ARG");
+        var providers = Flags.Integer("--providers", "Number of routed segments, over which the hosts are spread in turn (default 1)");
+        var nat = Flags.List("--nat", "Put this host behind NAT that only lets it call out; may be repeated", "HOST");
+        var publicNat = Flags.List(
+            "--public-nat", "Give this host a public address that is on none of its links, as clouds do; may be repeated", "HOST");
+        var mtu = Flags.List("--mtu", "MTU of a host's link (default 1500); may be repeated", "HOST=BYTES");
+        var pathMtu = Flags.List("--path-mtu", "Drop a host's larger packets beyond its link, without notice; may be repeated", "HOST=BYTES");
+        var ipv6 = Flags.Text("--ipv6", "Give the hosts IPv6 beside IPv4 (dual) or instead of it (only)", "dual|only");
         return new Command("up", "Start hosts on this machine and join them to one cluster").WithAction(
-            shell, flags.With(hosts, managers, subnet, load, bare, noJoin, noFirewall, arguments), async (call, stop) =>
+            shell,
+            flags.With(hosts, managers, subnet, load, bare, noJoin, noFirewall, arguments, providers, nat, publicNat, mtu, pathMtu, ipv6),
+            async (call, stop) =>
         {
             var paths = flags.Paths(call);
             if (call.Get(noJoin) && call.Has(managers))
@@ -32,6 +41,11 @@ internal static class LabUpCommand
             {
                 Managers = call.Get(managers), Subnet = call.Get(subnet), DaemonArguments = call.Get(arguments) ?? [],
                 Firewall = !call.Get(noFirewall),
+                Topology = new()
+                {
+                    Providers = call.Get(providers) ?? 1, Nat = call.Get(nat) ?? [], PublicNat = call.Get(publicNat) ?? [],
+                    Mtu = call.Get(mtu) ?? [], PathMtu = call.Get(pathMtu) ?? [], Ipv6 = call.Get(ipv6),
+                },
             }, LabFile.Boot());
             using var file = await LabFile.OpenAsync(paths, shell.Time, stop);
             if (file.Current is { } have)
@@ -94,7 +108,8 @@ internal static class LabUpCommand
     {
         var shell = call.Shell;
         var state = file.Current!;
-        await PrintAsync(shell, $"Starting lab '{paths.Name}': {state.Hosts.Length} {(state.Hosts.Length == 1 ? "host" : "hosts")} on {state.Subnet}, in {paths.Folder}");
+        var subnets = string.Join(", ", LabTopologyPlan.Ports(state).SelectMany(p => p.Addresses).Select(own => own.Network).Distinct());
+        await PrintAsync(shell, $"Starting lab '{paths.Name}': {state.Hosts.Length} {(state.Hosts.Length == 1 ? "host" : "hosts")} on {subnets}, in {paths.Folder}");
         await controller.EnsureSwitchAsync(stop);
         await AllAsync(state.Hosts.Select(async host =>
         {

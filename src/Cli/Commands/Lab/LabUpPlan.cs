@@ -12,6 +12,7 @@ internal sealed record LabRequest(int Hosts)
     public string? Subnet { get; init; }
     public IReadOnlyList<string> DaemonArguments { get; init; } = [];
     public bool Firewall { get; init; } = true;
+    public LabTopologyRequest Topology { get; init; } = new();
 }
 
 /// <summary>Plans the lab that <c>lab up</c> creates.</summary>
@@ -40,14 +41,22 @@ internal static class LabUpPlan
         var problems = paths.Check(hosts).ToList();
         if (hosts is < 1 or > MaxHosts)
             problems.Add($"a lab can have 1 to {MaxHosts} hosts, not {hosts}");
-        var managers = request.Managers ?? DefaultManagers(hosts);
-        if (managers < 1 || (hosts >= 1 && managers > hosts))
-            problems.Add($"--managers {managers} must be from 1 to the number of hosts");
+        if (request.Managers < 1 || (hosts >= 1 && request.Managers > hosts))
+            problems.Add($"--managers {request.Managers} must be from 1 to the number of hosts");
+        var isUsable = false;
         var subnet = request.Subnet ?? DefaultSubnet;
         if (!AddressText.TryReadNetwork(subnet, out var network) || network.BaseAddress.AddressFamily != AddressFamily.InterNetwork)
             problems.Add($"--subnet '{subnet}' is not an IPv4 network such as {DefaultSubnet}");
         else if (network.PrefixLength < 8 || FirstHost + hosts > (1L << (32 - network.PrefixLength)) - 1)
             problems.Add($"--subnet {subnet} is too small for {hosts} hosts: the first host has its {FirstHost}th address");
+        else
+            isUsable = true;
+        var planned = LabTopologyPlan.Hosts(
+            Math.Clamp(hosts, 1, MaxHosts), isUsable ? network : IPNetwork.Parse(DefaultSubnet), request.Topology, problems);
+        var reachable = planned.FindAll(host => host.Nat != LabNat.OutboundOnly);
+        if (request.Managers > reachable.Count && reachable.Count < planned.Count)
+            problems.Add($"--managers {request.Managers} is more than the hosts without --nat: all hosts have to reach the managers");
+        var managers = reachable.Take(request.Managers ?? DefaultManagers(reachable.Count)).ToList();
         if (problems.Count > 0)
             throw new CommandException(string.Join('\n', problems));
         return new LabState
@@ -57,13 +66,8 @@ internal static class LabUpPlan
             Subnet = network.ToString(),
             DaemonArguments = [.. request.DaemonArguments],
             Firewall = request.Firewall,
-            Hosts =
-            [
-                .. Enumerable.Range(1, hosts).Select(i => new LabHostState
-                {
-                    Name = $"host{i}", Address = AddressOf(network, i).ToString(), Manager = i <= managers,
-                }),
-            ],
+            Ipv6 = request.Topology.Ipv6,
+            Hosts = [.. planned.Select(host => host with { Manager = managers.Contains(host) })],
         };
     }
 }
