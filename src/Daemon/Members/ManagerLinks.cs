@@ -37,7 +37,7 @@ internal sealed class ManagerLinks : IDisposable
             Complete = request =>
             {
                 var own = identity.FollowAddresses();
-                return request with { Address = own.ClusterAddr, DataAddress = own.DataPathAddr };
+                return request with { Address = own.ClusterAddr, DataAddress = own.DataPathAddr, BoundAddress = own.BoundAddr };
             },
             OnMessage = heard,
             Jitter = SwarmParts.Jitter,

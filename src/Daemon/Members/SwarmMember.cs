@@ -36,7 +36,6 @@ internal sealed class SwarmMember : IAsyncDisposable
     private readonly ManagerCertificates authority;
     private readonly RemovedNodes removed = new();
     private readonly CancellationTokenSource leaving = new();
-    private readonly TunnelAddressCheck tunnelAddress = new(TunnelAddressCheck.IsOnInterface);
     private volatile TaskCompletionSource heard = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool ready;
@@ -93,7 +92,7 @@ internal sealed class SwarmMember : IAsyncDisposable
     internal bool Ready => ready;
 
     /// <summary>The reason why tunnels cannot end at this node's address; null: they can.</summary>
-    internal string? AddressProblem => tunnelAddress.Problem(Identity.Current);
+    internal string? AddressProblem => BoundAddressPlan.Problem(Identity.Current);
 
     /// <summary>The reason why the node's certificate cannot be renewed; null: it can, or it need not be.</summary>
     internal string? RenewalProblem => renewal.Problem;
@@ -110,14 +109,14 @@ internal sealed class SwarmMember : IAsyncDisposable
     /// <param name="failed">Receives the failure of a loop that the daemon cannot do without.</param>
     internal async Task OpenAsync(AsyncLock changeLock, TaskCompletionSource failed, CancellationToken stop)
     {
-        var own = Identity.Current;
+        var own = Identity.FollowAddresses();
         if (ClusterEndpoints.Parse(own.ListenAddr) is not IPEndPoint listen)
             throw new DaemonException($"this node's stored listen address '{own.ListenAddr}' is not a valid address");
         var services = new MemberServices(parts, Manager, Managers, Registry, removed);
         DialBackRpc.Map(services.Rpc, (node, token) => DialBack.ConnectsAsync(Manager.Host, ProxyClient.Links, node, token));
         listener = await ClusterListener.StartAsync(listen, Credentials, services, parts.Time, parts.Logs, stop);
         parts.Worker.Images.UseMembers(Managers.ToMember);
-        parts.Worker.UseClusterPort(own.Address, listen.Port);
+        parts.Worker.UseClusterPort(own.BoundAddr ?? own.Address, listen.Port);
         loops.Start("agent",
             token => parts.Worker.RunAgentAsync(
                 Managers.Dispatcher, own.NodeId, () => Managers.ImageSources, Managers.ToVolumePeerAsync, parts.RouteProxy, token),

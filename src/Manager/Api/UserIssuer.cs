@@ -50,7 +50,7 @@ public static class UserIssuer
         var addresses = hosts.Count > 0 && managers is [var first, ..] ? hosts.Select(host => (Host: host, first.Port)) : managers;
         var token = UserToken.Write(
             RandomNumberGenerator.GetBytes(UserToken.SecretBytes), authority.Id,
-            addresses.Select(at => ManagerAddresses.Join(at.Host, at.Port)));
+            addresses.Select(at => AddressText.WithPort(at.Host, at.Port)));
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using var certificate = CertificateAuthority.FromPem(authority.Certificate, authority.Key).IssueFor(name, key, [], now, Validity);
         var credentials = new UserCredentials

@@ -94,7 +94,7 @@ internal sealed class CertificateService(ICluster cluster, TimeProvider time, IL
             Id = id,
             Spec = new() { Role = role, Availability = request.Availability },
             Description = request.Description,
-            Status = new() { Addr = Host(request.Address) },
+            Status = new() { Addr = AddressText.HostOf(request.Address) },
             ClusterAddr = request.Address.Length > 0 ? request.Address : null,
             ManagerStatus = role == NodeRole.Manager ? new() { Addr = request.Address } : null,
         };
@@ -183,6 +183,4 @@ internal sealed class CertificateService(ICluster cluster, TimeProvider time, IL
             return false; // stored as the node sent it
         }
     }
-
-    private static string Host(string address) => address.LastIndexOf(':') is var colon and > 0 ? address[..colon] : address;
 }

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
@@ -55,12 +56,12 @@ internal sealed class NodeRegistrar(Cluster cluster, SessionTable sessions, Time
         var (request, state) = (session.Request, cluster.Current);
         if (request.Conditions.Count > 0 && !StoresConditions(state))
             request = request with { Conditions = [] };
-        if (IsStored(request, state.Nodes.GetValueOrDefault(request.NodeId)))
+        if (IsStored(request, state.Nodes.GetValueOrDefault(request.NodeId)) && !LacksPath(state, request))
             return;
         var offered = request.Description with { TlsInfo = null };
         var register = new RegisterNode(request.NodeId, offered, request.Address, request.DataAddress)
         {
-            At = time.GetUtcNow(), Conditions = request.Conditions,
+            At = time.GetUtcNow(), Conditions = request.Conditions, BoundAddress = request.BoundAddress,
         };
         await session.BeginAsync(StoreAsync, caller);
 
@@ -80,6 +81,11 @@ internal sealed class NodeRegistrar(Cluster cluster, SessionTable sessions, Time
     internal static bool LacksCsiPlugins(ClusterState state, SessionRequest request) => request.Description.CsiInfo.Count > 0
         && state.Nodes.GetValueOrDefault(request.NodeId) is { Description.CsiInfo.Count: 0 }
         && ClusterCapabilities.ClusterVolumes.IsAvailable(state.NodeIndex.Managers.Values);
+
+    /// <summary>The same for the node's number and the other facts about its paths.</summary>
+    internal static bool LacksPath(ClusterState state, SessionRequest request) => state.Nodes.GetValueOrDefault(request.NodeId) is { } node
+        && (request.BoundAddress != node.BoundAddr || NodeNumberPlan.IsMissing(node))
+        && ClusterCapabilities.NodeNumbers.IsAvailable(state.NodeIndex.Managers.Values);
 
     private static bool IsStored(SessionRequest request, Node? node) =>
         node is { Status.State: NodeState.Ready, Description: { } known }

@@ -41,6 +41,7 @@ internal sealed record Filter(
         new(KnowsIpv6, (_, n) => $"an older release on {Nodes(n)}, which does not support networks with IPv6"),
         new(KnowsNetworks, (_, n) => $"an older release on {Nodes(n)}, which does not support networks with several subnets"),
         new(KnowsDirectNetworks, (_, n) => $"an older release on {Nodes(n)}, which supports neither macvlan nor --config-from"),
+        new(HasIpsecAddress, (_, n) => $"encrypted networks not possible on {Nodes(n)}, whose address is translated, shared or IPv6"),
         new(CanEncrypt, (_, n) => $"encrypted networks not possible on {Nodes(n)}, whose kernel has no IPsec"),
         new(CanHaveNetworks, (task, n) => $"network's addresses already in use on {Nodes(n)}: {Subnets(task)}"),
         new(IsBelowMaxReplicas, (_, _) => "max replicas per node limit exceed"),
@@ -154,6 +155,11 @@ internal sealed record Filter(
         set.State.NodeIndex.Outdated.Count > 0 && Networks(task, set).Any(DirectNetworks.Contains)
             ? [Supports(ClusterCapabilities.DirectNetworks, set)]
             : [];
+
+    private static IEnumerable<NodeTest> HasIpsecAddress(ServiceTask task, CandidateSet set) =>
+        from network in Networks(task, set)
+        where NetworkEncryption.IsOn(network.Options)
+        select Cached(set, "IPsec address", network.Id.Value, node => node.Node.Number is null || set.State.Nodes.Count == 1);
 
     private static IEnumerable<NodeTest> CanEncrypt(ServiceTask task, CandidateSet set) =>
         from network in Networks(task, set)

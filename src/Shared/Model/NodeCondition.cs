@@ -49,7 +49,7 @@ public static class ConditionTypes
     /// <summary>The host's firewall drops traffic of the cluster or of containers.</summary>
     public const string FirewallBlocks = "FirewallBlocks";
 
-    /// <summary>The address of the node's tunnels is on none of its interfaces, as behind NAT.</summary>
+    /// <summary>The advertised address is on none of the node's interfaces, and no other address can take its packets.</summary>
     public const string AddressNotLocal = "AddressNotLocal";
 
     /// <summary>The data root's disk is above the high mark, and the clean-up may remove nothing more.</summary>

@@ -74,6 +74,17 @@ public sealed record Node
     public string? WireGuardAddr { get; init; }
 
     /// <summary>
+    /// The host's own address, if a router translates the advertised one to it; null without NAT. Not in Docker's API.
+    /// </summary>
+    public string? BoundAddr { get; init; }
+
+    /// <summary>
+    /// The number that names the node inside the tunnels, written as an IPv4 address; null: its data address is its number. Not in Docker's
+    /// API.
+    /// </summary>
+    public string? Number { get; init; }
+
+    /// <summary>
     /// The address of the node's tunnels, if its operator set one (<c>--data-path-addr</c>); null: <see cref="NodeStatus.Addr"/>.
     /// </summary>
     public string? DataPathAddr { get; init; }

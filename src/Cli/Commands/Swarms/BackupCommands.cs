@@ -77,7 +77,8 @@ internal static class BackupCommands
                 DataPathAddr = call.Get(dataPath),
             }, stop);
             await call.Shell.Out.WriteLineAsync(Text(reply));
-            if (IPAddress.TryParse(call.Get(advertise)?.Split(':')[0], out _)) // an interface's address is always one of the host
+            // An interface's address is always one of the host.
+            if (IPEndPoint.TryParse(call.Get(advertise) ?? "", out _))
                 await call.WarnAsync((await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm.Warnings);
             return 0;
         });

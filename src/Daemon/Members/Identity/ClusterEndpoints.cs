@@ -41,7 +41,7 @@ internal sealed record ClusterEndpoints(IPEndPoint Listen, string Address, strin
         }
 
         var fallback = !bound.Address.Equals(IPAddress.Any) && !bound.Address.Equals(IPAddress.IPv6Any) ? bound.Address
-            : usual ?? (addresses.Count > 0 ? addresses[0].Address : IPAddress.Loopback);
+            : Stable(usual, addresses) ?? (addresses.Count > 0 ? addresses[0].Address : IPAddress.Loopback);
         var advertised = advertise is null or ""
             ? new IPEndPoint(fallback, bound.Port)
             : Resolve("AdvertiseAddr", advertise, bound.Port, addresses, problems);
@@ -55,18 +55,22 @@ internal sealed record ClusterEndpoints(IPEndPoint Listen, string Address, strin
             return null;
         }
 
+        // Clients send 0.0.0.0 for "all addresses". A socket on :: accepts both families.
+        if (bound.Address.Equals(IPAddress.Any) && advertised.AddressFamily == AddressFamily.InterNetworkV6)
+            bound = new(IPAddress.IPv6Any, bound.Port);
         return new(bound, advertised.Address.ToString(), advertised.ToString()) { IsNamed = !string.IsNullOrEmpty(advertise) };
     }
 
-    /// <summary>Reads <c>--data-path-addr</c>, an IPv4 address or an interface of this host. Empty if the flag is not set.</summary>
+    /// <summary>Reads <c>--data-path-addr</c>, an address or an interface of this host. Empty if the flag is not set.</summary>
     internal static string ReadDataPath(
         string? text, IReadOnlyList<(string Interface, IPAddress Address)> addresses, List<Problem> problems)
     {
         if (text is null or "")
             return "";
-        if (addresses.FirstOrDefault(a => a.Interface == text || a.Address.ToString() == text) is { Address: { } address })
+        var named = AddressText.TryRead(text, out var read) ? read : null;
+        if (addresses.FirstOrDefault(a => a.Interface == text || a.Address.Equals(named)) is { Address: { } address })
             return address.ToString();
-        problems.Add(new("DataPathAddr", $"'{text}' is neither an IPv4 address nor an interface of this host"));
+        problems.Add(new("DataPathAddr", $"'{text}' is neither an address nor an interface of this host"));
         return "";
     }
 
@@ -103,6 +107,11 @@ internal sealed record ClusterEndpoints(IPEndPoint Listen, string Address, strin
         }
     }
 
+    /// <summary>The kernel prefers a temporary IPv6 address as a source. The host's stable address in that subnet takes its place.</summary>
+    private static IPAddress? Stable(IPAddress? source, IReadOnlyList<(string Interface, IPAddress Address)> addresses) =>
+        source?.AddressFamily != AddressFamily.InterNetworkV6 || addresses.Any(a => a.Address.Equals(source)) ? source
+        : addresses.Select(a => a.Address).FirstOrDefault(IpSubnet.Around(InetAddress.From(source), 64).ToIPNetwork().Contains) ?? source;
+
     private static IPEndPoint? Resolve(
         string where, string text, int defaultPort, IReadOnlyList<(string Interface, IPAddress Address)> addresses, List<Problem> problems)
     {
@@ -123,7 +132,7 @@ internal sealed record ClusterEndpoints(IPEndPoint Listen, string Address, strin
 
         if (addresses.FirstOrDefault(a => a.Interface == host) is { Address: { } ofInterface })
             return new(ofInterface, number);
-        problems.Add(new(where, $"'{text}' is neither an address nor an interface of this host with an IPv4 address"));
+        problems.Add(new(where, $"'{text}' is neither an address nor an interface of this host with an address"));
         return null;
     }
 

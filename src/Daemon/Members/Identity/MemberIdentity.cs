@@ -21,6 +21,9 @@ internal sealed class MemberIdentity(NodeIdentityFile file, NodeIdentity first)
     internal NodeIdentity FollowAddresses()
     {
         var next = OwnAddressPlan.Follow(current, NodeAddresses.Read(), TowardManagers);
+        next = BoundAddressPlan.Follow(
+            next, NodeAddresses.IsOnInterface,
+            remote => ClusterEndpoints.SourceAddressFor(new IPEndPoint(remote, ClusterEndpoints.DefaultPort)));
         if (next == current)
             return next;
         current = next;

@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Daemon.Members.Identity;
@@ -24,7 +25,7 @@ public sealed record NodeIdentity
     public string ListenAddr { get => field ?? ClusterEndpoints.DefaultListen; init; } = ClusterEndpoints.DefaultListen;
 
     /// <summary>The cluster port's address for other nodes, <c>host:port</c>.</summary>
-    public string ClusterAddr { get => field ?? $"{Address}:{ClusterEndpoints.DefaultPort}"; init; } = null!;
+    public string ClusterAddr { get => field ?? AddressText.WithPort(Address, ClusterEndpoints.DefaultPort); init; } = null!;
 
     /// <summary>The address of this node's tunnels, if the operator has set one; empty: <see cref="Address"/>.</summary>
     public string DataPathAddr { get => field ?? ""; init; } = "";
@@ -37,6 +38,12 @@ public sealed record NodeIdentity
 
     /// <summary>The same for <see cref="DataPathAddr"/>.</summary>
     public string DataPathLink { get => field ?? ""; init; } = "";
+
+    /// <summary>The last <see cref="Address"/> that was found on an interface of this host.</summary>
+    public string? LocalAddress { get; init; }
+
+    /// <summary>This host's own address, if a router translates <see cref="Address"/> to it; null without NAT.</summary>
+    public string? BoundAddr { get; init; }
 
     /// <summary>Whether <c>--advertise-addr</c> has set <see cref="Address"/>. Releases before 0.11.0 did not record it.</summary>
     public bool IsAddressNamed { get; init; }

@@ -1,4 +1,5 @@
 using System.Net;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Daemon.Members.Identity;
 
@@ -9,7 +10,7 @@ namespace Orchestrator.Daemon.Members.Identity;
 /// </summary>
 internal static class OwnAddressPlan
 {
-    /// <param name="addresses">This host's IPv4 addresses by interface.</param>
+    /// <param name="addresses">This host's addresses by interface.</param>
     /// <param name="toward">The address that this host uses to reach the managers; null: there is no route.</param>
     internal static NodeIdentity Follow(
         NodeIdentity own, IReadOnlyList<(string Interface, IPAddress Address)> addresses, Func<IPAddress?> toward)
@@ -31,22 +32,27 @@ internal static class OwnAddressPlan
         // The link's address that takes the place of the known one; null if the link has none, or still has the known one.
         IPAddress? OnLink(string link, string known)
         {
-            var there = addresses.Where(a => a.Interface == link).Select(a => a.Address).ToList();
+            var there = addresses.Where(a => a.Interface == link && IsSameFamily(a.Address, known)).Select(a => a.Address).ToList();
             return there.Count == 0 || there.Exists(a => a.ToString() == known) ? null
                 : toward() is { } used && there.Contains(used) ? used : there[0];
         }
 
         IPAddress? Substitute() =>
             own.AddressLink.Length > 0 && LinkOf(own.Address).Length == 0 && toward() is { } used && !IPAddress.IsLoopback(used)
+            && IsSameFamily(used, own.Address)
                 ? used
                 : null;
     }
+
+    private static bool IsSameFamily(IPAddress address, string known) => InetAddress.Parse(known)?.Family == address.AddressFamily;
 
     private static NodeIdentity Moved(NodeIdentity own, IPAddress now)
     {
         return own with { Address = now.ToString(), ClusterAddr = Replace(own.ClusterAddr), ListenAddr = Replace(own.ListenAddr) };
 
         string Replace(string endpoint) =>
-            endpoint.StartsWith(own.Address + ":", StringComparison.Ordinal) ? now + endpoint[own.Address.Length..] : endpoint;
+            AddressText.TryReadEndPoint(endpoint, out var former) && former.Address.ToString() == own.Address
+                ? new IPEndPoint(now, former.Port).ToString()
+                : endpoint;
     }
 }

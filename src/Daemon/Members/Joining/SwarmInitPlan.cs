@@ -10,7 +10,7 @@ namespace Orchestrator.Daemon.Members.Joining;
 
 /// <summary>The host that bootstraps a cluster.</summary>
 /// <param name="NodeId">A new id.</param>
-/// <param name="Addresses">Its IPv4 addresses by interface. The first one is the default.</param>
+/// <param name="Addresses">Its addresses by interface. The first one is the default.</param>
 /// <param name="Member">A new member number.</param>
 internal sealed record BootstrapHost(
     NodeId NodeId, NodeDescription Description, IReadOnlyList<(string Interface, IPAddress Address)> Addresses, ulong Member);

@@ -30,7 +30,7 @@ internal sealed record SwarmJoinPlan(
         Managers = joined.Managers,
     };
 
-    /// <param name="addresses">This host's IPv4 addresses by interface.</param>
+    /// <param name="addresses">This host's addresses by interface.</param>
     /// <param name="toward">Returns the address that this host uses to reach another one. It is the default for the advertised
     /// address.</param>
     /// <exception cref="ApiException">Every problem of the request.</exception>

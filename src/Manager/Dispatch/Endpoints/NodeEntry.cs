@@ -27,8 +27,10 @@ internal readonly record struct NodeLocation(NodeState? State, string? Address, 
     internal static NodeLocation From(Node? node) => node is null
         ? default
         : new NodeLocation(
-            node.Status.State, TunnelAddress.From(node), node.Description?.TunnelKey, ClusterCapabilities.TunnelProbes.IsSupportedBy(node))
+            node.Status.State, TunnelAddress.From(node), EncryptedNetworks.KeyOf(node),
+            ClusterCapabilities.TunnelProbes.IsSupportedBy(node))
         {
+            Path = TunnelAddress.PathOf(node),
             IsSilent = node.Status is { State: NodeState.Down, SilentSince: not null },
         }.With(WireGuardNodes.PathOf(node));
 

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
@@ -77,13 +78,17 @@ internal static class NodeSteps
             };
             (node, description) = WireGuardSteps.Register(draft, node, description);
             var conditions = draft.Has(ClusterCapabilities.NodeConditions) ? command.Conditions : [];
-            draft.Record(node with
+            var hasNumbers = draft.Has(ClusterCapabilities.NodeNumbers);
+            var next = node with
             {
+                BoundAddr = hasNumbers ? command.BoundAddress : null,
                 Description = description,
                 Status = new() { State = NodeState.Ready, Addr = address, Conditions = conditions },
                 ClusterAddr = port < 0 ? node.ClusterAddr : command.Address,
                 DataPathAddr = string.IsNullOrEmpty(command.DataAddress) ? null : command.DataAddress,
-            });
+            };
+            draft.Record(
+                hasNumbers ? next with { Number = NodeNumberPlan.Choose(draft.State, node, next, draft.Version.Index) } : next);
         }
     }
 

@@ -172,6 +172,9 @@ internal sealed record JoinNode(Node Node) : Command;
 /// <summary>A node's agent has a session: the node is ready, and these are its description and conditions.</summary>
 internal sealed record RegisterNode(NodeId Id, NodeDescription Description, string Address, string DataAddress = "") : LeaderCommand
 {
+    /// <summary>See <see cref="Node.BoundAddr"/>.</summary>
+    public string? BoundAddress { get; init; }
+
     /// <summary>A member and not a command of its own, because managers of older releases ignore members that they do not know.</summary>
     public IReadOnlyList<NodeCondition> Conditions { get; init => field = value ?? []; } = [];
 }

@@ -10,11 +10,16 @@ namespace Orchestrator.Manager.State.Rules;
 internal static class EncryptedNetworks
 {
     internal static bool CanHave(ClusterState state, Node node, Network network) =>
-        !NetworkEncryption.IsOn(network.Options) || state.Nodes.Count == 1 || node.Description?.TunnelKey is not null;
+        !NetworkEncryption.IsOn(network.Options) || state.Nodes.Count == 1 || KeyOf(node) is not null;
+
+    /// <summary>Null if the node cannot encrypt. IPsec runs between the nodes' numbers, so these have to be their addresses.</summary>
+    internal static string? KeyOf(Node node) => node.Number is null ? node.Description?.TunnelKey : null;
 
     /// <summary>Returns the reason why a container of the node cannot be attached to the network; null: it can.</summary>
     internal static string? Refuse(ClusterState state, NodeId id, Network network) =>
         state.Nodes.TryGetValue(id, out var node) && !CanHave(state, node, network)
-            ? $"network {network.Name} is encrypted, and the kernel of node {node.Description?.Hostname} has no IPsec"
+            ? node.Number is null
+                ? $"network {network.Name} is encrypted, and the kernel of node {node.Description?.Hostname} has no IPsec"
+                : $"network {network.Name} is encrypted, and the address of node {node.Description?.Hostname} is translated, shared or IPv6"
             : null;
 }

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.State.Rules;
 
@@ -14,5 +15,5 @@ internal static class RegistryHosts
             .Where(h => Uri.CheckHostName(h) != UriHostNameType.Unknown && h != "0.0.0.0").Distinct(StringComparer.OrdinalIgnoreCase),
     ];
 
-    private static string? Host(string? address) => address?.LastIndexOf(':') is { } colon and > 0 ? address[..colon].Trim('[', ']') : null;
+    private static string? Host(string? address) => address is null ? null : AddressText.HostOf(address);
 }

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
@@ -24,6 +25,9 @@ internal sealed record NodeIndex(BTreeMap<NodeId, Node> Managers, BTreeMap<NodeI
     /// <summary>The number of nodes in each state, by the number of the <see cref="NodeState"/>.</summary>
     internal BTreeMap<int, int> ByState { get; private init; } = BTreeMap<int, int>.Empty;
 
+    /// <summary>The number of nodes that have each node number.</summary>
+    internal BTreeMap<InetAddress, int> Numbers { get; private init; } = BTreeMap<InetAddress, int>.Empty;
+
     /// <summary>The hosts' own addresses, each as a subnet, and the ranges that the hosts use themselves.</summary>
     internal SubnetSet UsedRanges { get; private init; } = SubnetSet.Empty;
 
@@ -35,7 +39,8 @@ internal sealed record NodeIndex(BTreeMap<NodeId, Node> Managers, BTreeMap<NodeI
         var (id, before, node) = change;
         var byState = before is null ? ByState : ByState.AddCount((int)before.Status.State, -1, null);
         var hasSameRanges = ReferenceEquals(before?.Description?.UsedRanges, node?.Description?.UsedRanges)
-            && before?.Status.Addr == node?.Status.Addr && before?.DataPathAddr == node?.DataPathAddr;
+            && before?.Status.Addr == node?.Status.Addr && before?.DataPathAddr == node?.DataPathAddr
+            && before?.BoundAddr == node?.BoundAddr;
         return new(
             Managers.SetOrRemove(id, node is not null && ClusterCapability.CountsAsManager(node) ? node : null),
             Outdated.SetOrRemove(id, node is not null && ClusterCapability.GetRelease(node) < ThisRelease ? node : null),
@@ -44,14 +49,26 @@ internal sealed record NodeIndex(BTreeMap<NodeId, Node> Managers, BTreeMap<NodeI
             Down = Down.SetOrRemove(id, node?.Status.State == NodeState.Down ? node : null),
             WithConditions = WithConditions.SetOrRemove(id, node?.Status.Conditions.Count > 0 ? node : null),
             ByState = node is null ? byState : byState.AddCount((int)node.Status.State, 1, null),
+            Numbers = hasSameRanges && before?.Number == node?.Number ? Numbers
+                : Recount(Numbers, TunnelAddress.NumberOf(before), TunnelAddress.NumberOf(node)),
             UsedRanges = hasSameRanges ? UsedRanges : UsedRanges.With(Used(before), -1).With(Used(node), 1),
             Neighbourhoods = hasSameRanges ? Neighbourhoods : Neighbourhoods.With(Around(before, 16), -1).With(Around(node, 16), 1),
         };
     }
 
+    private static BTreeMap<TKey, int> Recount<TKey>(BTreeMap<TKey, int> counts, TKey? before, TKey? now)
+        where TKey : struct, IComparable<TKey>
+    {
+        if (Nullable.Equals(before, now))
+            return counts;
+        counts = before is { } lost ? counts.AddCount(lost, -1, null) : counts;
+        return now is { } gained ? counts.AddCount(gained, 1, null) : counts;
+    }
+
     private static IEnumerable<IpSubnet> Used(Node? node) =>
         (node?.Description?.UsedRanges ?? []).Select(r => IpSubnet.Parse(r?.Subnet)).OfType<IpSubnet>().Concat(Around(node, 0));
 
-    private static IEnumerable<IpSubnet> Around(Node? node, int hostBits) => new[] { node?.Status.Addr, node?.DataPathAddr }
+    private static IEnumerable<IpSubnet> Around(Node? node, int hostBits) =>
+        new[] { node?.Status.Addr, node?.DataPathAddr, node?.BoundAddr }
         .Select(InetAddress.Parse).OfType<InetAddress>().Select(address => IpSubnet.Around(address, address.Bits - hostBits));
 }

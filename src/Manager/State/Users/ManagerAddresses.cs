@@ -14,9 +14,6 @@ internal static class ManagerAddresses
     /// <summary>A manager's cluster port and its port for users.</summary>
     internal static int[] PortsOf(Node node) => Split(node) is var (_, port) ? [port, UserToken.PortFor(port)] : [];
 
-    internal static string Join(string host, int port) =>
-        string.Create(CultureInfo.InvariantCulture, $"{(host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host)}:{port}");
-
     private static (string Host, int Port)? Split(Node node) =>
         node.ManagerStatus?.Addr is { } address && address.LastIndexOf(':') is > 0 and var colon
         && int.TryParse(address.AsSpan(colon + 1), CultureInfo.InvariantCulture, out var port)

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 
@@ -18,6 +19,15 @@ public static class AddressText
     public static bool TryReadEndPoint([NotNullWhen(true)] string? text, [NotNullWhen(true)] out IPEndPoint? endpoint) =>
         IPEndPoint.TryParse(text ?? "", out endpoint)
             && (endpoint.AddressFamily != AddressFamily.InterNetwork || TryRead(text!.Split(':')[0], out _));
+
+    /// <summary>The host of <c>host:port</c>, without the brackets of an IPv6 address. A text without a port is the host.</summary>
+    public static string HostOf(string text) =>
+        (TryRead(text, out _) || text.EndsWith(']') || !text.Contains(':', StringComparison.Ordinal) ? text : text[..text.LastIndexOf(':')])
+        .Trim('[', ']');
+
+    /// <summary>Writes <c>host:port</c>, with an IPv6 address in brackets.</summary>
+    public static string WithPort(string host, int port) =>
+        string.Create(CultureInfo.InvariantCulture, $"{(host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host)}:{port}");
 
     /// <summary>Reads a range such as <c>10.0.0.0/8</c>.</summary>
     public static bool TryReadNetwork([NotNullWhen(true)] string? text, out IPNetwork network)

@@ -266,6 +266,12 @@ public static class ClusterCapabilities
         StoredMembers = ["Description.HeapLimitBytes"],
     });
 
+    /// <summary>The managers give a number to a node whose data address is translated, shared or IPv6. An older node gets none.</summary>
+    public static ClusterCapability NodeNumbers { get; } = Add(new("a node's number", Release11, Managers)
+    {
+        StoredMembers = ["Node.Number", "FirstNode.Number", "Node.BoundAddr", "FirstNode.BoundAddr", "(kind=node-register).BoundAddress"],
+    });
+
     /// <summary>A task's status names the published ports on which its program does not listen.</summary>
     public static ClusterCapability PortMismatches { get; } = Add(new("a task's closed ports", Release11, Managers)
     {

@@ -19,7 +19,11 @@ internal sealed class NodeDiscovery(PluginHost plugins, PluginHoldStore holds)
     /// <param name="table">Names this node's address and the others'.</param>
     internal async Task FollowAsync(TunnelTable table)
     {
-        var nodes = table.Local is null ? [] : table.Peers.Add(table.Local).ToImmutableHashSet();
+        if (holds.Drivers.IsEmpty)
+            return;
+        var paths = new PeerPathPlan(table);
+        var self = table.Path?.Endpoint ?? table.Local;
+        var nodes = self is null ? [] : table.Peers.Select(peer => paths.PathOf(peer).Endpoint).Append(self).ToImmutableHashSet();
         foreach (var name in holds.Drivers)
         {
             var known = notified.GetValueOrDefault(name, []);
@@ -30,7 +34,7 @@ internal sealed class NodeDiscovery(PluginHost plugins, PluginHoldStore holds)
                 var driver =
                     new NetworkPluginClient(await plugins.GetNowAsync(name, NetworkPluginClient.Kind, CancellationToken.None), CallTimeout);
                 if (await driver.SpansHostsAsync())
-                    await NotifyAsync(driver, known, nodes, table.Local);
+                    await NotifyAsync(driver, known, nodes, self);
                 notified[name] = nodes;
             }
             catch (PluginException)

@@ -71,13 +71,16 @@ public sealed class FirewallCheck(Firewall firewall, HostLinks host)
     /// <param name="cluster">The address and port at which other nodes connect to this one, if that is known.</param>
     internal IEnumerable<BlockedTraffic> FromPeers(TunnelTable tunnels, IPEndPoint? cluster)
     {
-        if (tunnels.Peers.IsEmpty)
+        var paths = new PeerPathPlan(tunnels);
+        var senders = tunnels.Peers.Select(peer => paths.PathOf(peer).Endpoint)
+            .Where(sender => sender.AddressFamily == AddressFamily.InterNetwork).Distinct().ToList();
+        if (senders.Count == 0 || paths.Bound.AddressFamily != AddressFamily.InterNetwork)
             yield break;
         if (cluster is not null)
         {
             // The peers are known by their tunnels' addresses. Only managers need the port, so one peer that is admitted suffices.
             var flow = ClusterFlow(cluster.Port);
-            IEnumerable<IPAddress?> sources = cluster.Address.Equals(tunnels.Local) ? [.. tunnels.Peers] : [null];
+            IEnumerable<IPAddress?> sources = cluster.Address.Equals(paths.Bound) ? [.. senders] : [null];
             var drops = sources.Select(source => Dropped(flow, source, Own(cluster.Address))).ToList();
             if (drops.TrueForAll(drop => drop is not null))
                 yield return Report(flow, drops[0]!, "");
@@ -88,7 +91,7 @@ public sealed class FirewallCheck(Firewall firewall, HostLinks host)
             : [TunnelFlow(tunnels.Port)];
         foreach (var flow in flows.Skip(tunnels.IsWireGuardEnforced ? 1 : 0)) // the tunnels' own port is then used only inside WireGuard
         {
-            var dropped = tunnels.Peers.Select(peer => (Peer: peer, Drop: Dropped(flow, peer, Own(tunnels.Local))))
+            var dropped = senders.Select(peer => (Peer: peer, Drop: Dropped(flow, peer, Own(paths.Bound))))
                 .Where(one => one.Drop is not null).ToList();
             if (dropped.Count == 0)
                 continue;

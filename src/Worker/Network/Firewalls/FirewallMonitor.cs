@@ -55,7 +55,8 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
     /// <summary>Called on the network thread with each new table. Most differ only in their containers, which need no check.</summary>
     internal void Follow(TunnelTable table)
     {
-        if (table.WireGuard != tunnels.WireGuard || !table.HasSameKeys(tunnels) || !table.Peers.SequenceEqual(tunnels.Peers))
+        if (table.WireGuard != tunnels.WireGuard || !table.HasSameKeys(tunnels) || !table.Paths.SequenceEqual(tunnels.Paths)
+            || table.Path != tunnels.Path)
             Changed.Set();
         tunnels = table;
     }

@@ -29,6 +29,9 @@ internal sealed record TunnelGuard(
     /// <summary>See <see cref="PeerPathPlan.Ends"/>.</summary>
     internal ImmutableArray<IPAddress> Ends { get; init; } = [];
 
+    /// <summary>Whether the tunnels of this host or of a peer end at an IPv6 address.</summary>
+    internal bool HasIpv6 => OwnEnds.Concat(Ends).Any(end => end.AddressFamily == AddressFamily.InterNetworkV6);
+
     /// <summary>Null: the host has no tunnels.</summary>
     internal static TunnelGuard? For(TunnelTable table, IEnumerable<string> namedBridges)
     {
@@ -47,7 +50,7 @@ internal sealed record TunnelGuard(
 
     /// <summary>Whether the peers or their addresses differ in more than their order, and everything else is the same.</summary>
     internal bool DiffersOnlyInPeers(TunnelGuard other) => Equals(other with { Peers = Peers, Senders = Senders, Ends = Ends })
-        && !(Peers.ToHashSet().SetEquals(other.Peers) && Senders.ToHashSet().SetEquals(other.Senders)
+        && HasIpv6 == other.HasIpv6 && !(Peers.ToHashSet().SetEquals(other.Peers) && Senders.ToHashSet().SetEquals(other.Senders)
             && Ends.ToHashSet().SetEquals(other.Ends));
 
     public bool Equals(TunnelGuard? other) => other is not null && Local.Equals(other.Local) && Port == other.Port

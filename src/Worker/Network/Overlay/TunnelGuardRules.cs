@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Network.WireGuard;
@@ -48,7 +47,7 @@ internal static class TunnelGuardRules
             AddJump(batch, "input", Refuse, rule =>
             {
                 ToPort(rule, guard.Port);
-                rule.SourceNotIn(WireGuardRules.Range);
+                IsOutsideWireGuard(batch, rule);
             });
         }
 
@@ -76,13 +75,14 @@ internal static class TunnelGuardRules
     /// <summary>One message for each address: a netlink attribute has space for only 4,095 of them.</summary>
     private static void ChangeSet(NftBatch batch, string set, IReadOnlyList<IPAddress> before, IReadOnlyList<IPAddress> now)
     {
-        foreach (var added in now.Except(before).Where(IsIpv4))
+        foreach (var added in InFamily(batch, now.Except(before)))
             batch.AddAddressElement(set, added, goTo: null);
-        foreach (var removed in before.Except(now).Where(IsIpv4))
+        foreach (var removed in InFamily(batch, before.Except(now)))
             batch.DeleteAddressElement(set, removed);
     }
 
-    private static bool IsIpv4(IPAddress address) => address.AddressFamily == AddressFamily.InterNetwork;
+    private static IEnumerable<IPAddress> InFamily(NftBatch batch, IEnumerable<IPAddress> addresses) =>
+        addresses.Where(address => address.AddressFamily == batch.Addresses);
 
     private static void WriteReceiving(NftBatch batch, TunnelGuard guard)
     {
@@ -90,7 +90,7 @@ internal static class TunnelGuardRules
         AddJump(batch, Receiving, Refuse, rule => rule.SourceNotIn(Members));
         AddJump(batch, Receiving, Refuse, rule =>
         {
-            foreach (var end in guard.OwnEnds.Where(IsIpv4))
+            foreach (var end in InFamily(batch, guard.OwnEnds))
                 rule.DestinationIsNot(end);
         });
         // Only on bridges: between hosts with several links, a packet may well come by another link than its response takes.
@@ -109,7 +109,7 @@ internal static class TunnelGuardRules
         {
             rule.InputNamePrefix(NftExpressions.Equal, LinkNames.Common);
             // While keys are rotated, a relay gets packets on the link that has no route. WireGuard has authenticated their source.
-            rule.SourceNotIn(WireGuardRules.Range);
+            IsOutsideWireGuard(batch, rule);
             rule.SourceIsSpoofed();
         });
         foreach (var bridge in guard.NamedBridges)
@@ -120,6 +120,13 @@ internal static class TunnelGuardRules
                 rule.SourceIsSpoofed();
             });
         }
+    }
+
+    /// <summary>The tunnels inside WireGuard use only IPv4.</summary>
+    private static void IsOutsideWireGuard(NftBatch batch, NftExpressions rule)
+    {
+        if (batch.Addresses == WireGuardRules.Range.BaseAddress.AddressFamily)
+            rule.SourceNotIn(WireGuardRules.Range);
     }
 
     private static void ToPort(NftExpressions rule, int port)

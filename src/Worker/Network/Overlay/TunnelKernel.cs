@@ -22,7 +22,8 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
     /// <summary>The link that has the address.</summary>
     internal LinkInfo? Underlay(IPAddress local)
     {
-        var link = Addresses().Find(address => address.Address.Equals(local))?.Link;
+        var link = route.List(batch => batch.DumpAddresses(local.AddressFamily), RouteParsers.Address)
+            .Find(address => address.Address.Equals(local))?.Link;
         return link is null ? null : Links().Find(candidate => candidate.Index == link);
     }
 
@@ -52,12 +53,15 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
         {
             AddBypass(); // first: the packet rules mark requests
             netfilter.Execute(TunnelRules.Rebuild(names, guard));
+            if (guard.HasIpv6)
+                netfilter.Execute(TunnelRules.RebuildIpv6(names, guard));
+            else
+                DeleteRules(AddressFamily.InterNetworkV6);
             return;
         }
 
-        // A deletion delays the next change by a kernel grace period.
-        if (NftDump.Chains(netfilter).Any(chain => chain.Table == TunnelRules.Table(names)))
-            netfilter.Execute(TunnelRules.Delete(names));
+        foreach (var family in IpFamilies.Both)
+            DeleteRules(family);
         var batch = new NetlinkBatch();
         foreach (var rule in TunnelRouting.Bypass(Mesh))
             batch.Delete(rule);
@@ -65,7 +69,12 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
     }
 
     /// <summary>Changes packet rules that exist and differ only in their peers.</summary>
-    internal void ChangePeers(TunnelGuard before, TunnelGuard guard) => netfilter.Execute(TunnelRules.ChangePeers(names, before, guard));
+    internal void ChangePeers(TunnelGuard before, TunnelGuard guard)
+    {
+        netfilter.Execute(TunnelRules.ChangePeers(names, before, guard));
+        if (guard.HasIpv6)
+            netfilter.Execute(TunnelRules.ChangeIpv6Peers(names, before, guard));
+    }
 
     /// <summary>Creates those of <see cref="TunnelRouting.Bypass"/> that are missing.</summary>
     internal void AddBypass()
@@ -232,6 +241,13 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
         {
             throw AddressMissing(local); // the kernel refuses a route whose source address the host does not have
         }
+    }
+
+    /// <summary>A deletion delays the next change by a kernel grace period, so only a table that exists is deleted.</summary>
+    private void DeleteRules(AddressFamily family)
+    {
+        if (NftDump.Chains(netfilter, family).Any(chain => chain.Table == TunnelRules.Table(names)))
+            netfilter.Execute(TunnelRules.Delete(names, family));
     }
 
     private List<AddressInfo> Addresses() => route.List(AddressMessages.DumpAddresses, RouteParsers.Address);

@@ -39,9 +39,19 @@ internal sealed class TunnelProbe(NodeConditions conditions) : IDisposable
 
     public void Dispose() => socket?.Dispose();
 
-    private static string Describe(TunnelTable table, IPAddress peer) =>
-        $"the node with the tunnel address {peer} does not answer through the tunnel: allow UDP port "
-        + $"{table.WireGuard?.Status.Current?.Port ?? table.Port} between {table.Local} and it, in both directions and in every firewall on the way";
+    private static string Describe(TunnelTable table, IPAddress peer)
+    {
+        var paths = new PeerPathPlan(table);
+        var (own, other) = (table.Path?.Endpoint ?? paths.Bound, paths.PathOf(peer).Endpoint);
+        var port = table.WireGuard?.Status.Current?.Port ?? table.Port;
+        var remedy = own.AddressFamily != other.AddressFamily
+            ? $"this node has {own}, and tunnels need addresses of one family: join one of the two again with another --data-path-addr"
+            : own.Equals(other) && table.WireGuard is null
+            ? "this node has the same address, so only WireGuard can connect the two: run orch swarm update --encrypt"
+            : $"allow UDP port {port} between {own} and it, in both directions and in every firewall on the way"
+                + (table.Path?.Bound is { } bound ? $", and forward that port from {own} to {bound}" : "");
+        return $"the node with the tunnel address {other} does not answer through the tunnel: {remedy}";
+    }
 
     private void Send(int mesh, IPAddress local)
     {

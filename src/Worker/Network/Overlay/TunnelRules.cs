@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Plan;
 
@@ -77,6 +78,7 @@ internal static class TunnelRules
     {
         var batch = new NftBatch(Table(names));
         var (added, removed) = (guard.Peers.Except(before.Peers).ToList(), before.Peers.Except(guard.Peers).ToList());
+        batch.AddTable(); // a transaction must not be empty
         TunnelGuardRules.ChangePeers(batch, before, guard);
         if (removed.Count == 0)
         {
@@ -89,9 +91,28 @@ internal static class TunnelRules
         return batch.Finish();
     }
 
-    internal static NetlinkBatch Delete(LinkNames names)
+    /// <summary>The table for tunnels that run over IPv6. It has only the <see cref="TunnelGuardRules"/>.</summary>
+    internal static NetlinkBatch RebuildIpv6(LinkNames names, TunnelGuard guard)
     {
-        var batch = new NftBatch(Table(names));
+        var batch = new NftBatch(Table(names), AddressFamily.InterNetworkV6);
+        batch.AddTable();
+        batch.DeleteTable();
+        batch.AddTable();
+        TunnelGuardRules.Write(batch, guard with { IsEncrypted = false });
+        return batch.Finish();
+    }
+
+    internal static NetlinkBatch ChangeIpv6Peers(LinkNames names, TunnelGuard before, TunnelGuard guard)
+    {
+        var batch = new NftBatch(Table(names), AddressFamily.InterNetworkV6);
+        batch.AddTable(); // a transaction must not be empty
+        TunnelGuardRules.ChangePeers(batch, before, guard);
+        return batch.Finish();
+    }
+
+    internal static NetlinkBatch Delete(LinkNames names, AddressFamily family)
+    {
+        var batch = new NftBatch(Table(names), family);
         batch.DeleteTable();
         return batch.Finish();
     }

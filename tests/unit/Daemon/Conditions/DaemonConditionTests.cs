@@ -1,10 +1,8 @@
-using System.Net;
 using System.Reflection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Daemon.Conditions;
-using Orchestrator.Daemon.Members.Identity;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Unit.Architecture;
@@ -70,17 +68,5 @@ public sealed class DaemonConditionTests
         var manual = File.ReadAllText(Checkout.At("docs/monitoring.md"));
         Assert.Equal(types, ConditionTypes.All);
         Assert.All(types, type => Assert.Contains($"| `{type}` |", manual, StringComparison.Ordinal));
-    }
-
-    [Theory]
-    [InlineData("203.0.113.1", "", true)]
-    [InlineData("203.0.113.1", "10.0.0.5", false)]
-    [InlineData("10.0.0.5", "", false)]
-    [InlineData("127.0.0.2", "", false)]
-    public void An_advertised_address_behind_NAT_needs_another_for_the_tunnels(string advertised, string dataPath, bool warns)
-    {
-        var check = new TunnelAddressCheck(address => address.Equals(IPAddress.Parse("10.0.0.5")));
-        var own = new NodeIdentity { NodeId = new("n"), ClusterId = "c", Address = advertised, DataPathAddr = dataPath };
-        Assert.Equal(warns, check.Problem(own) is not null);
     }
 }

@@ -16,7 +16,7 @@ public sealed class SpecShapeTests
         "NetworksAttachments HostPorts SpecVersion Run ServiceName NotBefore RunningSince Relief Handover Penalties Volumes")]
     [InlineData("TaskStatus", typeof(ServiceTaskStatus),
         "NextAttempt GivenUp RunsHooks AwaitsListener RangeTaken Listens PortMismatch RanFor NotReady OomKills")]
-    [InlineData("Node", typeof(Node), "WireGuardAddr ClusterAddr DataPathAddr")]
+    [InlineData("Node", typeof(Node), "WireGuardAddr ClusterAddr BoundAddr Number DataPathAddr")]
     [InlineData("NodeSpec", typeof(NodeSpec), "")]
     [InlineData("NodeDescription", typeof(NodeDescription), "UsedRanges TunnelKey WireGuard CallsOut HeapLimitBytes CSIInfo")]
     [InlineData("Network", typeof(Network), "Version Services")]
