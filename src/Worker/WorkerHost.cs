@@ -250,6 +250,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
             {
                 Node = node,
                 Description = await DescribeAsync(),
+                PathMtu = networks.PathMtu,
                 UsedRanges = UsedRangesAsync,
                 TunnelKey = networks.TunnelKey,
                 WireGuard = networks.WireGuard,

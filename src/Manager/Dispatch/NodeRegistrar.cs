@@ -84,7 +84,8 @@ internal sealed class NodeRegistrar(Cluster cluster, SessionTable sessions, Time
 
     /// <summary>The same for the node's number and the other facts about its paths.</summary>
     internal static bool LacksPath(ClusterState state, SessionRequest request) => state.Nodes.GetValueOrDefault(request.NodeId) is { } node
-        && (request.BoundAddress != node.BoundAddr || NodeNumberPlan.IsMissing(node))
+        && (request.BoundAddress != node.BoundAddr || NodeNumberPlan.IsMissing(node)
+            || (request.Description.TunnelMtu is not null && node.Description?.TunnelMtu is null))
         && ClusterCapabilities.NodeNumbers.IsAvailable(state.NodeIndex.Managers.Values);
 
     private static bool IsStored(SessionRequest request, Node? node) =>

@@ -144,6 +144,12 @@ public sealed record NodeDescription
     public bool? CallsOut { get; init; }
 
     /// <summary>
+    /// The largest packet that the host's tunnels carry on the narrowest of its paths; null without peers. Not in Docker's API, and not
+    /// reported by nodes before release 0.11.0.
+    /// </summary>
+    [JsonPropertyName("TunnelMTU")] public int? TunnelMtu { get; init; }
+
+    /// <summary>
     /// The most memory that the daemon's heap may take, if its cgroup allows it less than the machine has. Tasks run in other cgroups, so
     /// it does not limit <see cref="Resources"/>. Not in Docker's API, and not reported by nodes before release 0.11.0.
     /// </summary>

@@ -19,6 +19,9 @@ public sealed record OverlayTable
     /// <summary>The UDP port of every node's tunnels.</summary>
     public required int Port { get; init; }
 
+    /// <summary>The largest packet that every path between the nodes carries; null: each node follows its own link.</summary>
+    public int? Mtu { get; init; }
+
     /// <summary>The numbers of the nodes that this one exchanges packets with. Only these may send into the tunnels.</summary>
     public IReadOnlyList<string> Peers { get; init => field = value ?? []; } = [];
 

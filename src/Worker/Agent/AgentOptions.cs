@@ -25,6 +25,9 @@ internal sealed record AgentOptions
     /// <summary>The host's part in the cluster's encryption now. Null: that of the description (the simulation).</summary>
     public WireGuardReport? WireGuard { get; init; }
 
+    /// <summary>The MTU of the host's narrowest path to another node.</summary>
+    public PathMtuReport? PathMtu { get; init; }
+
     /// <summary>The engine's labels now. Null: those of the description (the simulation).</summary>
     public Func<IReadOnlyDictionary<string, string>>? Labels { get; init; }
 

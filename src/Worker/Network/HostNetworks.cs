@@ -44,6 +44,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     private readonly PluginHoldReleaser releaser;
     private readonly AddressReplay replay;
     private readonly NodeDiscovery discovery;
+    private readonly PathMtuLoop pathMtus;
     private readonly PluginNetworks pluginNetworks;
     private readonly SandboxSetup setup;
     private readonly ServiceAddresses addresses;
@@ -72,6 +73,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         ports = new PortReservations(state, kernel, forwarding, new PortShimClient(shim), log) { Conflicts = new(options.Conditions, log) };
         networks = new NetworkSetup(state, kernel, store, forwarding, log) { Pools = options.Pools };
         reconciler = new HostReconciler(state, kernel, forwarding, options.Conditions, log);
+        pathMtus = new PathMtuLoop(kernel, time, log);
         cleanUp = new HostCleanUp(state, kernel, time);
         tunnels = new TunnelUpdater(kernel, UseTunnels, () => reconciler.Reconcile(HostChanges.Links), time, log);
         addresses = new ServiceAddresses(state, kernel, lost.ScheduleFlush, log);
@@ -173,6 +175,8 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     /// <summary>The same key from then on: it changes when the host has lost or given up its encrypted connections.</summary>
     internal TunnelPublicKey TunnelKey => kernel.TunnelKey;
 
+    internal PathMtuReport PathMtu => pathMtus.Report;
+
     public Task<int?> TunnelMtuAsync(CancellationToken stop) => kernel.Thread.RunAsync(() => kernel.Tunnels.Mtu);
 
     public async Task<ServiceTableResult> ApplyServicesAsync(ServiceTable table, CancellationToken stop)
@@ -211,6 +215,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
             await discovery.FollowAsync(await kernel.Thread.RunAsync(() => kernel.Tunnels.Table));
         }, stop),
         tunnels.RunAsync(stop),
+        pathMtus.RunAsync(stop),
         RepeatAsync("probing the tunnels", ProbeTunnelsAsync, stop),
         new OutlierLoop(kernel, ejected, forwarding, addresses, PublishAgainAsync).RunAsync(time, log, stop));
 
@@ -293,7 +298,11 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     private void UseTunnels(TunnelTable table)
     {
         Firewall.Follow(table);
+        var formerMtu = table.MaxMtu == kernel.Tunnels.Table.MaxMtu ? null : kernel.Tunnels.Mtu;
         kernel.Tunnels.Use(table, state.Bridges);
+        pathMtus.Follow(table);
+        if (formerMtu is not null && formerMtu != kernel.Tunnels.Mtu)
+            reconciler.Reconcile(HostChanges.Links);
         store.SaveTunnels(table); // last: the stored table names the peers whose entries the next daemon may remove
     }
 

@@ -60,6 +60,10 @@ internal static partial class NetworkLog
         "Network {Network}: its address driver refused a range or an address that it gave before the daemon's start: {Reason}")]
     internal static partial void AddressesNotReplayed(this ILogger log, string network, string reason);
 
+    [LoggerMessage(40, LogLevel.Information,
+        "The tunnel to {Destination} carries packets of up to {Mtu} bytes; this host's link allows {Limit}")]
+    internal static partial void PathMtuFound(this ILogger log, IPAddress destination, int mtu, int limit);
+
     [LoggerMessage(14, LogLevel.Warning,
         "Network {Network} has an MTU of {MaxMtu}, not {Asked}: longer packets do not fit into the tunnels to other hosts")]
     internal static partial void MtuLowered(this ILogger log, string network, int asked, int maxMtu);

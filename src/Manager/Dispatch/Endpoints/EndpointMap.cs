@@ -37,6 +37,9 @@ internal sealed class EndpointMap
     /// <summary>The state as of the last <see cref="Publish"/>.</summary>
     internal ClusterState State { get; private set; } = ClusterState.Empty;
 
+    /// <summary>The MTU of the narrowest path between the nodes, as last published.</summary>
+    internal int? Mtu { get; private set; }
+
     /// <summary>The pools of published ports and routes, which all nodes get.</summary>
     internal HashSet<BackendPool> PortPools { get; } = [];
 
@@ -144,6 +147,12 @@ internal sealed class EndpointMap
 
     internal void Publish(ClusterState state)
     {
+        if (state.NodeIndex.NarrowestMtu != Mtu)
+        {
+            Mtu = state.NodeIndex.NarrowestMtu;
+            Nodes.MarkAll(FeedParts.Peers);
+        }
+
         (State, var bits) = (state, HashRange.MaxBitsFor(Nodes.Members.Count));
         if (bits != maxBits)
         {

@@ -131,14 +131,14 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node)
         var former = header;
         header = new()
         {
-            Address = scope.Address ?? "", Port = (int)(map.State.Swarm?.DataPathPort ?? 0), Probed = next.Probed,
+            Address = scope.Address ?? "", Port = (int)(map.State.Swarm?.DataPathPort ?? 0), Probed = next.Probed, Mtu = map.Mtu,
             Path = node.Location.Path, Networks = [.. Networks.Select(Tunnel).OfType<OverlayNetwork>()],
             WireGuard = WireGuardNodes.TableFor(map.State, node.Id),
         };
         var removed = Difference(new() { Port = 0, Endpoints = edits.RemovedRoutes }, before, next);
         var added = Difference(header with { Endpoints = edits.AddedRoutes }, next, before);
         return former is not null && (former.Address, former.Port, former.Path) == (header.Address, header.Port, header.Path)
-            && former.WireGuard == header.WireGuard && IsEmpty(removed) && IsEmpty(added)
+            && former.WireGuard == header.WireGuard && former.Mtu == header.Mtu && IsEmpty(removed) && IsEmpty(added)
             && former.Probed.SequenceEqual(header.Probed) && former.Networks.SequenceEqual(header.Networks)
             ? null
             : new() { Removed = IsEmpty(removed) ? null : removed, Added = added };

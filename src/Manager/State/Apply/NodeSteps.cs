@@ -73,6 +73,7 @@ internal static class NodeSteps
             var description = command.Description with
             {
                 TlsInfo = command.Description.TlsInfo ?? node.Description?.TlsInfo,
+                TunnelMtu = draft.Has(ClusterCapabilities.PathMtus) ? command.Description.TunnelMtu : null,
                 HeapLimitBytes = draft.Has(ClusterCapabilities.HeapLimits) ? command.Description.HeapLimitBytes : null,
                 CsiInfo = draft.Has(ClusterCapabilities.ClusterVolumes) ? command.Description.CsiInfo : [],
             };

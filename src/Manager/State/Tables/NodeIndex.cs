@@ -28,6 +28,18 @@ internal sealed record NodeIndex(BTreeMap<NodeId, Node> Managers, BTreeMap<NodeI
     /// <summary>The number of nodes that have each node number.</summary>
     internal BTreeMap<InetAddress, int> Numbers { get; private init; } = BTreeMap<InetAddress, int>.Empty;
 
+    /// <summary>The number of nodes that report each <see cref="NodeDescription.TunnelMtu"/>.</summary>
+    private BTreeMap<int, int> TunnelMtus { get; init; } = BTreeMap<int, int>.Empty;
+
+    /// <summary>
+    /// The MTU of the narrowest path between the nodes; null if no node reports one, or one would not follow it. Nodes that are down count
+    /// too, so that a reboot changes no network.
+    /// </summary>
+    internal int? NarrowestMtu => TunnelMtus.TryGetCeiling(NetworkMtu.MinOfPath, out var narrowest)
+        && Outdated.Values.All(ClusterCapabilities.PathMtus.IsSupportedBy)
+            ? narrowest.Key
+            : null;
+
     /// <summary>The hosts' own addresses, each as a subnet, and the ranges that the hosts use themselves.</summary>
     internal SubnetSet UsedRanges { get; private init; } = SubnetSet.Empty;
 
@@ -51,6 +63,7 @@ internal sealed record NodeIndex(BTreeMap<NodeId, Node> Managers, BTreeMap<NodeI
             ByState = node is null ? byState : byState.AddCount((int)node.Status.State, 1, null),
             Numbers = hasSameRanges && before?.Number == node?.Number ? Numbers
                 : Recount(Numbers, TunnelAddress.NumberOf(before), TunnelAddress.NumberOf(node)),
+            TunnelMtus = Recount(TunnelMtus, before?.Description?.TunnelMtu, node?.Description?.TunnelMtu),
             UsedRanges = hasSameRanges ? UsedRanges : UsedRanges.With(Used(before), -1).With(Used(node), 1),
             Neighbourhoods = hasSameRanges ? Neighbourhoods : Neighbourhoods.With(Around(before, 16), -1).With(Around(node, 16), 1),
         };

@@ -272,6 +272,12 @@ public static class ClusterCapabilities
         StoredMembers = ["Node.Number", "FirstNode.Number", "Node.BoundAddr", "FirstNode.BoundAddr", "(kind=node-register).BoundAddress"],
     });
 
+    /// <summary>An older node keeps the MTU of its own link, and its larger packets would not reach containers with a smaller one.</summary>
+    public static ClusterCapability PathMtus { get; } = Add(new("the MTU of a node's paths", Release11, Managers)
+    {
+        StoredMembers = ["Description.TunnelMTU"],
+    });
+
     /// <summary>A task's status names the published ports on which its program does not listen.</summary>
     public static ClusterCapability PortMismatches { get; } = Add(new("a task's closed ports", Release11, Managers)
     {

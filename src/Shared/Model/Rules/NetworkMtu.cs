@@ -5,6 +5,9 @@ namespace Orchestrator.Shared.Model.Rules;
 /// <summary>A network's MTU, as set by an option of the network.</summary>
 public static class NetworkMtu
 {
+    /// <summary>A path that carries only smaller packets through a tunnel is broken, and lowers the MTU of no network.</summary>
+    public const int MinOfPath = 500;
+
     public const string Option = "com.docker.network.driver.mtu";
 
     /// <summary>The smallest MTU that IPv4 allows (RFC 791).</summary>

@@ -44,6 +44,7 @@ internal static class NetworkTables
     internal static TunnelTable From(OverlayTable table) => new()
     {
         Local = table.Address.Length == 0 ? null : IPAddress.Parse(table.Address),
+        MaxMtu = table.Mtu,
         Port = table.Port,
         WireGuard = table.WireGuard,
         Path = table.Path is { } own ? From(own) : null,

@@ -58,6 +58,9 @@ internal sealed class PeerPathPlan
 
     internal static bool IsUnspecified(IPAddress source) => source.Equals(IPAddress.Any) || source.Equals(IPAddress.IPv6Any);
 
+    /// <summary>The largest packet that fits into the tunnels, if the link to the other hosts has this MTU.</summary>
+    internal int MtuOver(int link) => Math.Min(link - Overhead, table.MaxMtu ?? int.MaxValue);
+
     internal TunnelPath PathOf(IPAddress peer) => paths.GetValueOrDefault(peer) ?? new(peer, peer);
 
     internal IPAddress SourceOf(int vxlan) => encrypted.Contains(vxlan) ? own.Peer : Source;

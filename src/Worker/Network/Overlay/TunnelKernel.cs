@@ -17,7 +17,7 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
     private string Mesh => names.Tunnel(TunnelEntries.MeshId);
 
     /// <summary>The size of the largest packet that fits into a tunnel; null: no link has the bound address.</summary>
-    internal int? Mtu(PeerPathPlan paths) => Underlay(paths.Bound)?.Mtu - paths.Overhead;
+    internal int? Mtu(PeerPathPlan paths) => Underlay(paths.Bound) is { } link ? paths.MtuOver(link.Mtu) : null;
 
     /// <summary>The link that has the address.</summary>
     internal LinkInfo? Underlay(IPAddress local)

@@ -22,6 +22,9 @@ public sealed record TunnelTable
     /// <summary>The UDP port of all tunnels.</summary>
     public int Port { get; init; }
 
+    /// <summary>The largest packet that every path between the cluster's hosts carries; null: unknown.</summary>
+    public int? MaxMtu { get; init; }
+
     /// <summary>The numbers of the other hosts.</summary>
     public ImmutableArray<IPAddress> Peers { get; init => field = value.IsDefault ? [] : value; } = [];
 

@@ -66,6 +66,9 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
         static bool HasSameDevices(PeerPathPlan a, PeerPathPlan b) => a.Family == b.Family && a.IsNumberOnMesh == b.IsNumberOnMesh;
     }
 
+    /// <summary>The size of the largest packet that fits by this host's own link; null: no link has the tunnel address.</summary>
+    internal int? LinkMtu(PeerPathPlan paths) => kernel.Underlay(paths.Bound)?.Mtu - paths.Overhead;
+
     /// <summary>Whether the address is on another host.</summary>
     internal bool LeadTo(IPAddress address) => Table.Endpoints.Any(endpoint => endpoint.Address.Equals(address));
 
@@ -115,7 +118,7 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
             kernel.AddBypass();
             var paths = new PeerPathPlan(Table);
             var underlay = kernel.Underlay(paths.Bound) ?? throw TunnelKernel.AddressMissing(paths.Bound);
-            kernel.FitMtus(underlay.Mtu - paths.Overhead, Table);
+            kernel.FitMtus(paths.MtuOver(underlay.Mtu), Table);
             if (!underlay.HasCarrier)
                 throw new NetworkException($"the link {underlay.Name} with the tunnel address {paths.Bound} is down");
         });
