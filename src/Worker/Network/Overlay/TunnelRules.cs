@@ -28,6 +28,13 @@ internal static class TunnelRules
         batch.AddTable();
         TunnelGuardRules.Write(batch, guard);
         WriteMarks(batch, names);
+        batch.AddRule("prerouting", rule =>
+        {
+            rule.Protocol(NftExpressions.Udp);
+            rule.IsUnfragmentableAbove(NetworkMtu.MinOfPath);
+            rule.DestinationIsLocal();
+            rule.AllowFragmentation();
+        });
         WritePostrouting(batch, names, guard);
         return batch.Finish();
     }
@@ -62,13 +69,6 @@ internal static class TunnelRules
         {
             rule.InputName(NftExpressions.Equal, mesh);
             rule.MarkByConnection();
-        });
-        batch.AddRule("prerouting", rule =>
-        {
-            rule.Protocol(NftExpressions.Udp);
-            rule.IsUnfragmentableAbove(NetworkMtu.MinOfPath);
-            rule.DestinationIsLocal();
-            rule.AllowFragmentation();
         });
         batch.AddRule("routed", rule =>
         {
