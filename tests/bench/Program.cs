@@ -3,6 +3,7 @@ using Orchestrator.Tests.Bench.Builds;
 using Orchestrator.Tests.Bench.Cluster;
 using Orchestrator.Tests.Bench.Containers;
 using Orchestrator.Tests.Bench.Journal;
+using Orchestrator.Tests.Bench.Network;
 using Orchestrator.Tests.Bench.Proxy;
 using Orchestrator.Tests.Bench.Raft;
 using Orchestrator.Tests.Bench.Registries;
@@ -35,6 +36,7 @@ return args switch
     ["hosts", var former, .. var rest] => await LeaderCostBench.RunAsync(former, rest),
     ["soak", .. var rest] => await SoakRun.RunAsync(rest),
     ["ask", .. var urls] => await SoakTraffic.RunAsync(urls),
+    ["network", .. var rest] => await NetworkBench.RunAsync(rest),
     ["raft", .. var rest] => await RaftBench.RunAsync(rest),
     ["placement", .. var rest] => await PlacementBench.RunAsync(rest),
     ["proxy", .. var rest] => await ProxyBench.RunAsync(rest),
@@ -65,6 +67,8 @@ static int Usage()
           traffic [UPDATES]   requests that fail while a service is updated on three hosts, by published port, address and name: none may
           autoscale [chart SVG]  three hosts: from zero to the first response, and a tenfold step of the load; or the chart of a load that rises, falls and stops
           repair [FAULTS]     time until a deleted or changed link, route or rule is right again, on three hosts under requests (packages: iproute2 nftables)
+          network [ROUNDS [SECONDS]]  streams and small requests between two hosts: overlay beside Docker Swarm, routed beside a plain path, virtual address beside direct, encrypted beside plain WireGuard (packages: docker.io iproute2 iperf3 nginx wrk curl wireguard-go wireguard-tools)
+          network services [COUNTS…]  one change of a port and one connection beside 10, 1,000 and 5,000 services (package: iproute2)
           raft [PROPOSERS…]   entries through three voters of this process: what the log alone costs
           placement [ROUNDS]  100,000 tasks onto 1,000 nodes; beside SwarmKit if SWARMKIT_SCHEDULER_TEST names its scheduler's test binary
           proxy [requests] [ROUNDS [SECONDS]]  requests through the proxy on one CPU, also with 10,000 routes, and its memory; beside Traefik, Caddy and nginx if they are on PATH (packages: wrk nginx caddy iproute2 util-linux)

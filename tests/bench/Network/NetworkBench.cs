@@ -1,0 +1,120 @@
+using System.Globalization;
+using Orchestrator.Tests.Bench.Services;
+
+namespace Orchestrator.Tests.Bench.Network;
+
+/// <summary>
+/// Streams and small requests between containers on two hosts. The rates of a machine drift, so the paths take turns in every round, and
+/// their ratios are taken round by round.
+/// </summary>
+internal static class NetworkBench
+{
+    internal static async Task<int> RunAsync(string[] arguments)
+    {
+        if (arguments is ["services", .. var sizes])
+            return await ServiceCountBench.RunAsync(sizes);
+        var (rounds, seconds) = (Number(arguments, 0) ?? 9, Number(arguments, 1) ?? 2);
+        await using var orch = await HostPair.StartAsync("orch", ServiceStart.OrchDaemon);
+        await using var docker = await HostPair.StartAsync("docker", ServiceStart.DockerDaemon);
+        var (overlay, virtualAddress) = await orch.CreatePathAsync("tunnelled", "overlay");
+        var (routed, _) = await orch.CreatePathAsync("routed", "routed", "--opt routed ");
+        var (swarm, _) = await docker.CreatePathAsync("tunnelled", "Docker Swarm");
+        List<BenchProgram> programs = [];
+        try
+        {
+            var plain = await CreatePlainPathAsync(programs);
+            programs.AddRange(((NetworkPath[])[overlay, routed, swarm, plain]).SelectMany(path => path.Serve(orch.First.Root)));
+            var balanced = overlay with { Title = "virtual address", Address = virtualAddress };
+            await CompareAsync([(overlay, swarm), (routed, plain), (balanced, overlay)], rounds, seconds);
+
+            await HostPair.RunAsync(orch.First, "swarm update --encrypt");
+            var wireGuard = await CreateWireGuardPathAsync(orch, programs);
+            programs.AddRange(wireGuard.Serve(orch.First.Root));
+            await CompareAsync([(overlay with { Title = "encrypted overlay" }, wireGuard)], rounds, seconds);
+        }
+        finally
+        {
+            programs.ForEach(program => program.Dispose());
+        }
+
+        return 0;
+    }
+
+    private static int? Number(string[] arguments, int at) =>
+        at < arguments.Length ? int.Parse(arguments[at], CultureInfo.InvariantCulture) : null;
+
+    private static async Task CompareAsync((NetworkPath Ours, NetworkPath Peer)[] pairs, int rounds, int seconds)
+    {
+        var paths = pairs.SelectMany(pair => (NetworkPath[])[pair.Peer, pair.Ours]).Distinct().ToList();
+        foreach (var path in paths)
+            await path.WaitAsync();
+        (string Name, string Unit, Func<NetworkPath, Task<double>> Measure)[] loads =
+        [
+            ("one stream", "Gbit/s", path => path.StreamAsync(1, seconds)),
+            ("eight streams", "Gbit/s", path => path.StreamAsync(8, seconds)),
+            ("small requests", "thousand/s", path => path.RequestAsync(seconds)),
+        ];
+        foreach (var (name, unit, measure) in loads)
+        {
+            var rates = paths.ToDictionary(path => path, _ => new List<double>());
+            for (var round = 0; round < rounds; round++, paths.Reverse())
+            {
+                foreach (var path in paths)
+                    rates[path].Add(await measure(path));
+            }
+
+            foreach (var (ours, peer) in pairs)
+                BenchReport.Print(name, ours.Title, rates[ours], peer.Title, rates[peer], unit);
+        }
+    }
+
+    /// <summary>A WireGuard link of its own between orch's two hosts: the kernel's if it has one, as in orch.</summary>
+    private static async Task<NetworkPath> CreateWireGuardPathAsync(HostPair hosts, List<BenchProgram> programs)
+    {
+        int[] pids = [hosts.First.Pid, hosts.Second.Pid];
+        var folder = hosts.First.Root;
+        await BenchProgram.RunAsync(pids[0], $"cd {folder}; umask 077; for n in 0 1; do wg genkey | tee key$n | wg pubkey >public$n; done");
+        for (var host = 0; host < 2; host++)
+        {
+            var link = $"bench{pids[host]}";
+            programs.Add(BenchProgram.Start(
+                pids[host], "sh", "-c", $"ip link add {link} type wireguard 2>/dev/null || exec wireguard-go -f {link} >/dev/null 2>&1"));
+            await BenchProgram.RunAsync(pids[host], $"""
+                timeout 10 sh -c 'until wg show {link} >/dev/null 2>&1; do sleep 0.1; done'
+                wg set {link} listen-port 51900 private-key {folder}/key{host} peer "$(cat {folder}/public{1 - host})" \
+                    endpoint {HostPair.Addresses[1 - host]}:51900 allowed-ips 10.201.0.0/24
+                ip address add 10.201.0.{host + 1}/24 dev {link}; ip link set {link} up
+                """);
+        }
+
+        return new("plain WireGuard", pids[0], pids[1], "10.201.0.2");
+    }
+
+    /// <summary>The same hops without any rule, bridge or tunnel: a namespace behind each of two routers.</summary>
+    private static async Task<NetworkPath> CreatePlainPathAsync(List<BenchProgram> programs)
+    {
+        var pids = new int[4];
+        for (var i = 0; i < pids.Length; i++)
+        {
+            programs.Add(await BenchProgram.HoldNamespaceAsync());
+            pids[i] = programs[^1].Pid;
+        }
+
+        await BenchProgram.ConnectAsync(pids[0], pids[1]);
+        for (var host = 0; host < 2; host++)
+        {
+            await BenchProgram.RunAsync(pids[host], $"""
+                echo 1 >/proc/sys/net/ipv4/ip_forward
+                ip link add inner type veth peer name eth0 netns {pids[host + 2]}
+                ip address add 10.200.{host}.1/24 dev inner; ip link set inner up
+                ip route add 10.200.{1 - host}.0/24 via {HostPair.Addresses[1 - host]}
+                """);
+            await BenchProgram.RunAsync(pids[host + 2], $"""
+                ip address add 10.200.{host}.2/24 dev eth0; ip link set eth0 up
+                ip route add default via 10.200.{host}.1
+                """);
+        }
+
+        return new("plain path", pids[2], pids[3], "10.200.1.2");
+    }
+}
