@@ -26,6 +26,9 @@ public static class NeighbourMessages
 
     private const NetlinkFlags Set = NetlinkFlags.Request | NetlinkFlags.Create | NetlinkFlags.Replace;
 
+    /// <summary>The MAC of a VXLAN endpoint's entries for the frames that have no other.</summary>
+    public static PhysicalAddress FloodMac => new(new byte[6]);
+
     /// <summary>Sets the neighbour's MAC, so that the kernel sends no ARP request or solicitation for it.</summary>
     public static void SetNeighbour(this NetlinkBatch batch, int link, IPAddress address, PhysicalAddress mac)
     {
@@ -62,6 +65,13 @@ public static class NeighbourMessages
         batch.End();
     }
 
+    /// <summary>Makes the VXLAN endpoint send a copy of each frame that has no entry to the peer.</summary>
+    public static void AddTunnelFlood(this NetlinkBatch batch, int vxlan, IPAddress peer) =>
+        TunnelFlood(batch, NewNeighbour, NetlinkFlags.Request | NetlinkFlags.Create | NetlinkFlags.Append, vxlan, peer);
+
+    public static void DeleteTunnelFlood(this NetlinkBatch batch, int vxlan, IPAddress peer) =>
+        TunnelFlood(batch, DeleteNeighbourType, NetlinkFlags.Request, vxlan, peer);
+
     /// <summary>Makes the bridge send frames for the MAC out of the port, even if a frame with that MAC arrives at another port.</summary>
     public static void SetBridgeEntry(this NetlinkBatch batch, int port, PhysicalAddress mac)
     {
@@ -92,6 +102,15 @@ public static class NeighbourMessages
     {
         batch.Begin("list neighbours", GetNeighbour, NetlinkFlags.Request | NetlinkFlags.Dump);
         Header(batch, family.Number(), 0, 0, 0);
+        batch.End();
+    }
+
+    private static void TunnelFlood(NetlinkBatch batch, ushort type, NetlinkFlags flags, int vxlan, IPAddress peer)
+    {
+        batch.Begin($"change the flooding to {peer}", type, flags);
+        Header(batch, AfBridge, vxlan, Permanent, OfLink);
+        batch.Attribute(NdaMac, FloodMac.GetAddressBytes());
+        batch.Attribute(NdaAddress, peer);
         batch.End();
     }
 

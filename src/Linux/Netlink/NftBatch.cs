@@ -11,6 +11,9 @@ public enum NftFamily : byte
 
     Ipv4 = 2,
 
+    /// <summary>Frames at one link.</summary>
+    Netdev = 5,
+
     /// <summary>Frames between the ports of a bridge, and between a port and the host.</summary>
     Bridge = 7,
 

@@ -42,6 +42,7 @@ internal sealed record Filter(
         new(KnowsNetworks, (_, n) => $"an older release on {Nodes(n)}, which does not support networks with several subnets"),
         new(KnowsDirectNetworks, (_, n) => $"an older release on {Nodes(n)}, which supports neither macvlan nor --config-from"),
         new(HasIpsecAddress, (_, n) => $"encrypted networks not possible on {Nodes(n)}, whose address is translated, shared or IPv6"),
+        new(KnowsNetworkOptions, (_, n) => $"an older release on {Nodes(n)}, which supports neither routed networks nor multicast"),
         new(CanEncrypt, (_, n) => $"encrypted networks not possible on {Nodes(n)}, whose kernel has no IPsec"),
         new(CanHaveNetworks, (task, n) => $"network's addresses already in use on {Nodes(n)}: {Subnets(task)}"),
         new(IsBelowMaxReplicas, (_, _) => "max replicas per node limit exceed"),
@@ -160,6 +161,12 @@ internal sealed record Filter(
         from network in Networks(task, set)
         where NetworkEncryption.IsOn(network.Options)
         select Cached(set, "IPsec address", network.Id.Value, node => node.Node.Number is null || set.State.Nodes.Count == 1);
+
+    private static IEnumerable<NodeTest> KnowsNetworkOptions(ServiceTask task, CandidateSet set) =>
+        from network in set.State.NodeIndex.Outdated.Count > 0 ? Networks(task, set) : []
+        let isRouted = NetworkSwitch.Routed.IsOn(network.Options)
+        where isRouted || NetworkSwitch.Multicast.IsOn(network.Options)
+        select Supports(isRouted ? ClusterCapabilities.RoutedNetworks : ClusterCapabilities.Multicast, set);
 
     private static IEnumerable<NodeTest> CanEncrypt(ServiceTask task, CandidateSet set) =>
         from network in Networks(task, set)

@@ -53,6 +53,12 @@ public sealed record OverlayNetwork([property: JsonPropertyName("NetworkID")] Ne
     public bool Encrypted { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool HasIpv6 { get; init; }
+
+    /// <summary>See <see cref="Model.Rules.NetworkSwitch.Routed"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool Routed { get; init; }
+
+    /// <summary>See <see cref="Model.Rules.NetworkSwitch.Multicast"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool Multicast { get; init; }
 }
 
 /// <summary>The addresses at which a node's tunnels end, as an entry of an <c>OverlayTable</c>.</summary>

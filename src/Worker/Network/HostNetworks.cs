@@ -68,6 +68,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         store = new NetworkStore(
             Path.Combine(options.DataRoot, "network"), new CorruptRecordStore(CorruptRecordStore.FolderOf(options.DataRoot), log));
         dns = new DnsShimClient(shim);
+        kernel.Tunnels.Applied = table => kernel.FastPath.FollowTunnels(table, state.Sandboxes.Values);
         lost = new ConntrackFlusher(kernel.Thread, FlushUnreplied, time, log);
         forwarding = new PortForwarding(state, kernel, store, lost.ScheduleFlush);
         ports = new PortReservations(state, kernel, forwarding, new PortShimClient(shim), log) { Conflicts = new(options.Conditions, log) };

@@ -23,6 +23,9 @@ internal static partial class NetworkLog
     [LoggerMessage(16, LogLevel.Information, "Repaired what had changed in the kernel ({Count} in all): {Objects}")]
     internal static partial void NetworkRepaired(this ILogger log, string objects, int count);
 
+    [LoggerMessage(40, LogLevel.Warning, "Connections between containers pass their bridges, which is slower: {Reason}")]
+    internal static partial void FastPathFailed(this ILogger log, string reason);
+
     [LoggerMessage(17, LogLevel.Warning, "This host cannot note which containers do not answer each other: {Reason}")]
     internal static partial void OutlierDetectionFailed(this ILogger log, string reason);
 

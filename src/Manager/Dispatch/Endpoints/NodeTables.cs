@@ -153,7 +153,11 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node)
 
     private static OverlayNetwork? Tunnel(Network network) =>
         VxlanId.From(network) is { } id && !DirectNetworks.Contains(network)
-            ? new(network.Id, id) { Encrypted = NetworkEncryption.IsOn(network.Options), HasIpv6 = network.EnableIpv6 }
+            ? new(network.Id, id)
+            {
+                Encrypted = NetworkEncryption.IsOn(network.Options), Routed = NetworkSwitch.Routed.IsOn(network.Options),
+                Multicast = NetworkSwitch.Multicast.IsOn(network.Options), HasIpv6 = network.EnableIpv6,
+            }
             : null;
 
     /// <summary>Decides which routes a node gets. Each route has one source: its network if that is meshed, else its pool.</summary>

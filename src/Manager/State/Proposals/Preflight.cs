@@ -117,6 +117,8 @@ internal static class Preflight
         [
             (ClusterCapabilities.EncryptedNetworks, $"Options.{NetworkEncryption.Option}", NetworkEncryption.IsOn(spec.Options)),
             (ClusterCapabilities.DirectNetworks, "Driver", DirectNetworks.Contains(spec)),
+            (ClusterCapabilities.RoutedNetworks, $"Options.{NetworkSwitch.Routed.Option}", NetworkSwitch.Routed.IsOn(spec.Options)),
+            (ClusterCapabilities.Multicast, $"Options.{NetworkSwitch.Multicast.Option}", NetworkSwitch.Multicast.IsOn(spec.Options)),
             (ClusterCapabilities.CustomIngress, "Ingress", spec.Ingress),
             (ClusterCapabilities.Ipv6, "EnableIPv6", spec.EnableIpv6 == true),
             (ClusterCapabilities.CustomIpam, "IPAM.Config", config.Count > 1),
@@ -137,9 +139,9 @@ internal static class Preflight
     {
         if (NetworkMtu.FromOptions(existing) != NetworkMtu.FromOptions(wanted))
             return "with another MTU";
-        return NetworkEncryption.IsOn(existing) == NetworkEncryption.IsOn(wanted)
-            ? null
-            : NetworkEncryption.IsOn(wanted) ? "without encryption" : "with encryption";
+        return NetworkSwitch.All.FirstOrDefault(one => one.IsOn(existing) != one.IsOn(wanted)) is { } other
+            ? $"{(other.IsOn(existing) ? "with" : "without")} {other.Subject}"
+            : null;
     }
 
     private static string? Difference(Network existing, NetworkCreateRequest wanted)

@@ -68,7 +68,9 @@ internal static class UserPolicy
     {
         if (network.Driver != "overlay" || network.Ingress)
             yield return new("Driver", "only an admin can create a network that is not a plain overlay network");
-        foreach (var option in network.Options.Keys.Where(key => key is not (NetworkEncryption.Option or NetworkMtu.Option)))
+        // A routed network would put the deployer's packets on the hosts' segment.
+        string[] allowed = [NetworkEncryption.Option, NetworkMtu.Option, NetworkSwitch.Multicast.Option];
+        foreach (var option in network.Options.Keys.Except(allowed, StringComparer.Ordinal))
             yield return new("Options", $"only an admin can set the option '{option}'");
         if (network.Ipam is not { Config.Count: 0, Driver: "" or "default", Options: null or { Count: 0 } }
             && UserGrants.Refuse(scope.User, "a choice of addresses", UserGrants.Subnets) is { } refusal)

@@ -331,6 +331,10 @@ public static class ClusterCapabilities
         StoredMembers = ["AssignedGenericResources", "Orch.DeviceRequests"],
     });
 
+    public static ClusterCapability RoutedNetworks { get; } = Add(new("a routed network", Release11, AllNodes));
+
+    public static ClusterCapability Multicast { get; } = Add(new("a network with multicast", Release11, AllNodes));
+
     public static ClusterCapability ClusterPrune { get; } = Add(new("a prune that a manager starts", Release11, OneNode));
 
     public static ClusterCapability TunnelProbes { get; } = Add(new("a response to tunnel probes", Release11, OneNode));

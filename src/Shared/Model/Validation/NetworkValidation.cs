@@ -20,6 +20,10 @@ public static class NetworkValidation
         else if (HostNetworks.Contains(spec.Name, StringComparer.Ordinal))
             found.Add("Name", $"operation is not permitted on predefined {spec.Name} network");
         found.When(spec.Driver is not (null or "" or "overlay" or "bridge" or MacvlanOptions.Driver), "Driver", $"a network of the cluster cannot have the driver '{spec.Driver}': plugins connect the containers of one host, so leave out the scope, or use overlay or macvlan");
+        found.When(NetworkSwitch.Routed.IsOn(spec.Options) && NetworkEncryption.IsOn(spec.Options), "Options",
+            "a routed network cannot be encrypted: only packets in a tunnel are");
+        found.When(spec.Ingress && (NetworkSwitch.Routed.IsOn(spec.Options) || NetworkSwitch.Multicast.IsOn(spec.Options)), "Options",
+            "the ingress network has neither routing nor multicast: put the services on a network of their own");
         found.When(spec.Ingress && spec.Attachable, "Attachable", "containers cannot be attached to the ingress network");
         found.When(spec.Ingress && spec.Internal, "Internal",
             "the ingress network carries connections from outside, so it cannot be internal");
@@ -41,7 +45,7 @@ public static class NetworkValidation
     {
         _ when driver == MacvlanOptions.Driver => MacvlanOptions.Problem(name, value),
         NetworkMtu.Option => NetworkMtu.Problem(value),
-        NetworkEncryption.Option => NetworkEncryption.Problem(value),
+        _ when NetworkSwitch.Find(name) is { } known => known.Problem(value),
         _ when name.StartsWith("com.docker.network.", StringComparison.Ordinal) =>
             $"network option '{name}' is for the bridge of one host: leave it out for a network of the cluster",
         _ => $"network option '{name}' is not supported yet",

@@ -53,8 +53,10 @@ internal static class NetworkTables
         Probed = [.. Read(table.Probed)],
         Networks =
         [
-            .. table.Networks.Select(
-                n => new TunnelNetwork(n.NetworkId.Value, n.Vxlan) { HasIpv6 = n.HasIpv6, IsEncrypted = n.Encrypted }),
+            .. table.Networks.Select(n => new TunnelNetwork(n.NetworkId.Value, n.Vxlan)
+            {
+                HasIpv6 = n.HasIpv6, IsEncrypted = n.Encrypted, IsRouted = n.Routed, HasMulticast = n.Multicast,
+            }),
         ],
         Keys = [.. table.Keys.SelectMany(k => Read([k.Peer]), (key, peer) => new TunnelPeerKey(peer, key.Key))],
         Endpoints =

@@ -261,7 +261,7 @@ internal sealed class BridgeKernel(LinkNames names, NetlinkSocket route, Netlink
             ? Links().FirstOrDefault(link => link.Index == uplink && link.Name != "lo")
             : null;
 
-    private static IPNetwork NetworkOf(AddressInfo address)
+    internal static IPNetwork NetworkOf(AddressInfo address)
     {
         var bytes = address.Address.GetAddressBytes();
         for (var bit = address.PrefixLength; bit < 32; bit++)

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Runtime.Wire;
+using Orchestrator.Worker.Network.FastPath;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Network.Reconciliation;
@@ -27,6 +28,7 @@ internal sealed class HostKernel : IAsyncDisposable
         Names = new LinkNames(options.InstanceId);
         NetnsFolder = FolderIn(options);
         Bridges = new BridgeKernel(Names, route, netfilter);
+        FastPath = new FastPathTable(Names, Bridges, netfilter, options.Conditions, log);
         Backup = new BridgeBackup(Path.Combine(options.ExecRoot, "bridges"), Bridges, Names, route);
         Forwarding = new HostForwarding(Path.Combine(options.ExecRoot, "forwarding"));
         Ipv6Forwarding = new Ipv6Forwarding(Path.Combine(options.ExecRoot, "forwarding6"));
@@ -50,6 +52,8 @@ internal sealed class HostKernel : IAsyncDisposable
     internal LinkNames Names { get; }
 
     internal BridgeKernel Bridges { get; }
+
+    internal FastPathTable FastPath { get; }
 
     internal Tunnels Tunnels { get; }
 

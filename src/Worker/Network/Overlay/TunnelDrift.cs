@@ -58,11 +58,20 @@ internal sealed class TunnelDrift(LinkNames names, TunnelTable table, TunnelDump
             .ToLookup(
                 route => mesh.IsIntact && Equals(route.Source, table.Local),
                 route => new TunnelRoute(route.Destination.BaseAddress, route.Gateway!));
+        var floods = (from device in devices
+                      from entry in entries[(device.Link.Index, NeighbourKind.Tunnel)].Where(IsFlood)
+                      select (device.IsIntact, Entry: new TunnelFlood(device.Tunnel.Vxlan, entry.Address!)))
+            .ToLookup(flood => flood.IsIntact, flood => flood.Entry);
         return (Select(isIntact: true), Select(isIntact: false));
 
         TunnelEntries Select(bool isIntact) =>
-            new([.. tunnels[isIntact]], [.. peers[isIntact]], [.. neighbours[isIntact]], [.. routes[isIntact]]);
+            new([.. tunnels[isIntact]], [.. peers[isIntact]], [.. neighbours[isIntact]], [.. routes[isIntact]])
+            {
+                Floods = [.. floods[isIntact]],
+            };
     }
+
+    private static bool IsFlood(NeighbourInfo entry) => entry.Address is not null && NeighbourMessages.FloodMac.Equals(entry.Mac);
 
     private bool IsDerived(NeighbourInfo entry) => entry.Mac is { } mac && mac.Equals(LinkNames.Mac(AddressOf(mac)));
 
@@ -75,13 +84,15 @@ internal sealed class TunnelDrift(LinkNames names, TunnelTable table, TunnelDump
         var network = table.Networks.FirstOrDefault(candidate => candidate.Vxlan == tunnel.Vxlan);
         var isConnected = network is null
             ? tunnel == TunnelEntries.Mesh && dump.MeshAddresses.Contains(table.Local ?? IPAddress.None) == paths.IsNumberOnMesh
-            : bridges.GetValueOrDefault(network.NetworkId) == tunnel.Bridge && link.Port == TunnelKernel.PortOptions;
+            : bridges.GetValueOrDefault(network.NetworkId) == tunnel.Bridge
+                && link.Port == TunnelKernel.PortOptions(table, tunnel.Vxlan);
         // A device's source is corrected in place, but its family is fixed. Without a source, only the entries show the family.
         var family = paths.SourceOf(tunnel.Vxlan).AddressFamily;
         return table.Local is { } local && isConnected && link.IsEnabled && LinkNames.Mac(local).Equals(link.Mac)
             && link.Vxlan is { Learns: false } vxlan && vxlan.Vni == tunnel.Vxlan && vxlan.Port == table.PortOf(tunnel.Vxlan)
             && (vxlan.Local?.AddressFamily ?? family) == family
-            && entries[(link.Index, NeighbourKind.Tunnel)].All(entry => IsDerived(entry) && entry.Address?.AddressFamily == family);
+            && entries[(link.Index, NeighbourKind.Tunnel)]
+                .All(entry => (IsDerived(entry) || IsFlood(entry)) && entry.Address?.AddressFamily == family);
     }
 
     /// <summary>The hosts to which the device sends the frames for each address.</summary>

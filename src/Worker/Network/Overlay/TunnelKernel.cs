@@ -9,12 +9,15 @@ namespace Orchestrator.Worker.Network.Overlay;
 /// <summary>The tunnels' devices, entries, routes and rules. Used only by the thread that is inside the host's network namespace.</summary>
 internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, NetlinkSocket netfilter)
 {
-    /// <summary>A tunnel's port of a bridge learns nothing and gets only frames for known addresses.</summary>
-    internal const BridgePortOptions PortOptions = BridgePortOptions.NeighbourSuppress;
-
     internal Ipv6MeshKernel Ipv6 { get; } = new(names, route, netfilter);
 
     private string Mesh => names.Tunnel(TunnelEntries.MeshId);
+
+    /// <summary>Without multicast, a tunnel's port of a bridge learns nothing and gets only frames for known addresses.</summary>
+    internal static BridgePortOptions PortOptions(TunnelTable table, int vxlan) =>
+        table.Networks.Any(network => network.Vxlan == vxlan && network.HasMulticast)
+            ? BridgePortOptions.Default
+            : BridgePortOptions.NeighbourSuppress;
 
     /// <summary>The size of the largest packet that fits into a tunnel; null: no link has the bound address.</summary>
     internal int? Mtu(PeerPathPlan paths) => Underlay(paths.Bound) is { } link ? paths.MtuOver(link.Mtu) : null;
@@ -153,6 +156,8 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
             batch.DeleteNeighbour(tunnel.Master, entry.Address);
         }
 
+        foreach (var flood in gone.Floods.Where(flood => links.ContainsKey(names.Tunnel(flood.Vxlan))))
+            batch.DeleteTunnelFlood(links[names.Tunnel(flood.Vxlan)].Index, flood.Destination);
         foreach (var (peer, _) in gone.Peers)
         {
             batch.Delete(TunnelRouting.ToPeer(peer));
@@ -189,7 +194,7 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
         if (bridge is not null)
         {
             batch.SetMaster(name, bridge.Index);
-            batch.SetPort(name, PortOptions);
+            batch.SetPort(name, PortOptions(table, tunnel.Vxlan));
         }
 
         batch.SetUp(name);
@@ -231,6 +236,8 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
             batch.SetTunnelEntry(tunnel.Index, mac, entry.Destination);
         }
 
+        foreach (var flood in more.Floods)
+            batch.AddTunnelFlood(Device(flood.Vxlan).Index, flood.Destination);
         foreach (var entry in more.Routes)
             batch.SetRoute(entry.Address, mesh, entry.Peer, local);
         try

@@ -7,6 +7,9 @@ namespace Orchestrator.Worker.Network.Overlay;
 /// <summary>A VXLAN device that is a port of a network's bridge; the one without a bridge is <see cref="TunnelEntries.Mesh"/>.</summary>
 internal readonly record struct Tunnel(int Vxlan, string Bridge);
 
+/// <summary>An outer destination that gets a copy of the tunnel's broadcasts, multicasts and frames for unknown MACs.</summary>
+internal readonly record struct TunnelFlood(int Vxlan, IPAddress Destination);
+
 /// <summary>Another host, and the outer destination of its packets on the mesh device.</summary>
 internal readonly record struct TunnelPeer(IPAddress Number, IPAddress Destination);
 
@@ -35,7 +38,19 @@ internal sealed record TunnelEntries(
 
     internal static TunnelEntries None { get; } = new([], [], [], []);
 
-    internal bool IsEmpty => Tunnels.IsEmpty && Peers.IsEmpty && Neighbours.IsEmpty && Routes.IsEmpty;
+    internal ImmutableHashSet<TunnelFlood> Floods { get; init; } = [];
+
+    internal bool IsEmpty => Tunnels.IsEmpty && Peers.IsEmpty && Neighbours.IsEmpty && Routes.IsEmpty && Floods.IsEmpty;
+
+    /// <summary>Adds a flood entry for each destination of the neighbours on networks with multicast.</summary>
+    internal TunnelEntries WithFloods(TunnelTable table)
+    {
+        var flooded = table.Networks.Where(network => network.HasMulticast).Select(network => network.Vxlan).ToHashSet();
+        return flooded.Count == 0 ? this : this with
+        {
+            Floods = [.. Neighbours.Where(one => flooded.Contains(one.Vxlan)).Select(one => new TunnelFlood(one.Vxlan, one.Destination))],
+        };
+    }
 
     /// <param name="bridges">The bridges of this host's networks, by network ID.</param>
     /// <param name="actual">The existing entries. A tunnel stays as long as its network: tasks on other hosts come and go, and deleting a
@@ -103,6 +118,9 @@ internal sealed record TunnelPlan(TunnelEntries Add, TunnelEntries Remove)
     }
 
     private static TunnelEntries Without(TunnelEntries all, TunnelEntries some) => new(
-        all.Tunnels.Except(some.Tunnels), all.Peers.Except(some.Peers), all.Neighbours.Except(some.Neighbours), all.Routes.Except(
-            some.Routes));
+        all.Tunnels.Except(some.Tunnels), all.Peers.Except(some.Peers), all.Neighbours.Except(some.Neighbours),
+        all.Routes.Except(some.Routes))
+    {
+        Floods = all.Floods.Except(some.Floods),
+    };
 }

@@ -72,6 +72,12 @@ public sealed record TunnelNetwork(string NetworkId, int Vxlan)
     public bool HasIpv6 { get; init; }
 
     public bool IsEncrypted { get; init; }
+
+    /// <summary>TCP segments for hosts on this host's segment bypass the tunnel.</summary>
+    public bool IsRouted { get; init; }
+
+    /// <summary>The tunnel floods frames without a known destination to the network's other hosts.</summary>
+    public bool HasMulticast { get; init; }
 }
 
 /// <summary>The addresses at which a host's tunnels end.</summary>

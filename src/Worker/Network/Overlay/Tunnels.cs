@@ -39,6 +39,9 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
     /// <summary>The size of the largest packet that fits; null while there are no other hosts.</summary>
     internal int? Mtu => Table.Local is null ? null : kernel.Mtu(new(Table));
 
+    /// <summary>Called after every change or repair of the kernel's entries, also after one that failed.</summary>
+    internal Action<TunnelTable>? Applied { get; set; }
+
     /// <summary>Takes over the table that an earlier daemon has applied.</summary>
     internal void Adopt(TunnelTable table)
     {
@@ -158,6 +161,8 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
     {
         // The first failure makes the second attempt read the entries, which another program may have changed.
         var error = Try(change) is null ? null : Try(change);
+        var followed = Try(() => Applied?.Invoke(Table));
+        error ??= followed;
         if (error is not null && error != failure)
             log.TunnelsFailed(error);
         failure = error;
@@ -175,7 +180,7 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
         var paths = new PeerPathPlan(table);
         var isSourceStale = present is null || !paths.Source.Equals(source);
         present = null;
-        var desired = TunnelEntries.Desired(table, bridges, actual);
+        var desired = TunnelEntries.Desired(table, bridges, actual).WithFloods(table);
         var plan = TunnelPlan.Diff(actual, desired);
         formerPeers = formerPeers.Union(plan.Add.Peers.Select(peer => peer.Number));
         // The order matters: only members can send into a device from its start to its end, and no packet leaves it unencrypted.

@@ -35,6 +35,7 @@ internal sealed class HostReconciler(HostState state, HostKernel kernel, PortFor
         {
             areRulesDamaged = true;
             kernel.Tunnels.InvalidateRules();
+            kernel.FastPath.Invalidate();
         }
 
         if (changes != HostChanges.None)

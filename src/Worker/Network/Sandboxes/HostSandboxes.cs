@@ -91,6 +91,7 @@ internal sealed class HostSandboxes(
             ns.AddLinkRoutes(beside); // a network has got further ranges since the sandbox was built
         pending.Remove(file.Request.Id);
         state.Sandboxes.Add(file.Request.Id, file);
+        kernel.FastPath.FollowContainers(state.Sandboxes.Values);
         if (!file.Sandbox.Ports.IsEmpty)
             ports.Apply();
         store.SaveSandbox(file);
@@ -123,6 +124,7 @@ internal sealed class HostSandboxes(
             endpoints = file.Sandbox.Endpoints;
         if (file is { Sandbox.Ports.IsEmpty: false })
             ports.Apply();
+        kernel.FastPath.FollowContainers(state.Sandboxes.Values);
         addresses.Remove(id);
         Namespaces.Unpin(kernel.NetnsPath(id));
         store.DeleteSandbox(id);

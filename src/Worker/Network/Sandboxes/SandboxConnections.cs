@@ -98,6 +98,7 @@ internal sealed class SandboxConnections(HostState state, HostKernel kernel, Net
     private SandboxFile Store(SandboxFile file)
     {
         state.Sandboxes[file.Request.Id] = file;
+        kernel.FastPath.FollowContainers(state.Sandboxes.Values);
         ports.Apply(); // published ports lead to the address that has the default route
         return file;
     }

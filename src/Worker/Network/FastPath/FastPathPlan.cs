@@ -1,0 +1,70 @@
+using System.Net;
+using System.Net.Sockets;
+using Orchestrator.Linux.Netlink;
+using Orchestrator.Worker.Network.Overlay;
+using Orchestrator.Worker.Network.Plan;
+
+namespace Orchestrator.Worker.Network.FastPath;
+
+/// <summary>The link that has this host's tunnel address, and the subnet of that address.</summary>
+internal sealed record HostSegment(FastLink Link, IPNetwork Subnet);
+
+/// <summary>Decides the entries of the fast path. A frame without an entry passes the bridge, so an entry in doubt is left out.</summary>
+internal static class FastPathPlan
+{
+    /// <summary>The networks whose tunnel is a port of a bridge, by network ID.</summary>
+    /// <param name="links">The host's links by name.</param>
+    internal static Dictionary<string, FastNetwork> Networks(
+        LinkNames names, TunnelTable table, IReadOnlyDictionary<string, LinkInfo> links, HostSegment? segment)
+    {
+        var networks = new Dictionary<string, FastNetwork>(StringComparer.Ordinal);
+        foreach (var network in table.Networks)
+        {
+            if (links.GetValueOrDefault(names.Tunnel(network.Vxlan)) is not { Master: not 0 } tunnel)
+                continue;
+            networks[network.NetworkId] = new(network.Vxlan, new(tunnel.Name, tunnel.Index))
+            {
+                Segment = network is { IsRouted: true, IsEncrypted: false } ? segment?.Link : null,
+                Gateway = network.HasMulticast ? links.Values.FirstOrDefault(link => link.Index == tunnel.Master)?.Mac : null,
+            };
+        }
+
+        return networks;
+    }
+
+    /// <param name="interfaces">The containers' interfaces on the networks, each with the host's end of its link.</param>
+    internal static HashSet<LocalEntry> Local(
+        IReadOnlyDictionary<string, FastNetwork> networks, IEnumerable<(EndpointInfo Endpoint, FastLink Veth)> interfaces) =>
+    [
+        .. from one in interfaces
+           let network = networks[one.Endpoint.NetworkId]
+           group new LocalEntry(network, one.Endpoint.Mac, one.Veth, Routed(network, one.Endpoint.Address))
+               by (network.Vxlan, one.Endpoint.Mac) into same
+           where same.Count() == 1
+           select same.First(),
+    ];
+
+    internal static HashSet<RemoteEntry> Remote(
+        IReadOnlyDictionary<string, FastNetwork> networks, TunnelTable table, HostSegment? segment)
+    {
+        var paths = new PeerPathPlan(table);
+        return
+        [
+            .. table.Endpoints.Where(endpoint => networks.ContainsKey(endpoint.NetworkId)).Select(Entry)
+                .OrderBy(entry => entry.Address is null).DistinctBy(entry => (entry.Network.Vxlan, entry.Mac)),
+        ];
+
+        RemoteEntry Entry(TunnelEndpoint endpoint)
+        {
+            var network = networks[endpoint.NetworkId];
+            // A host stops routing as soon as encryption is asked for. Its peers accept routed packets until they use WireGuard.
+            var path = paths.PathOf(endpoint.Peer);
+            var address = path.IsInnerUsed || table.IsWireGuardEnforced ? null : Routed(network, endpoint.Address);
+            var isRouted = address is not null && table.WireGuard is null && path.Bound is null && segment!.Subnet.Contains(path.Endpoint);
+            return new(network, LinkNames.Mac(endpoint.Ipv4 ?? endpoint.Address), address, isRouted ? path.Endpoint : null);
+        }
+    }
+
+    private static IPAddress? Routed(FastNetwork network, IPAddress? address) =>
+        network.Segment is not null && address?.AddressFamily == AddressFamily.InterNetwork ? address : null;
+}
