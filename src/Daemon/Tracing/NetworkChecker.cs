@@ -40,7 +40,7 @@ internal sealed class NetworkChecker(ProbeClient probes, ProbedCluster cluster)
         PeerResult? Result(int from, int to) => results.GetValueOrDefault(from)?.Peers[partners[from].IndexOf(to)];
     }
 
-    private static string? NumberOf(Node node) => node.DataPathAddr ?? node.Status.Addr;
+    private static string? NumberOf(Node node) => node.Number ?? node.DataPathAddr ?? node.Status.Addr;
 
     private ProbePeer Peer(int node) => new(NumberOf(nodes[node]), TraceDirectory.DialAddressOf(nodes[node])?.ToString());
 

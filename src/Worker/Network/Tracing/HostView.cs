@@ -44,6 +44,8 @@ internal sealed record HostView(LinkNames Names, ServiceTable Services, TunnelTa
             IsInternal = network?.Internal == true,
             IsIsolated = network?.Bridge.Isolated == true,
             IsEncrypted = Tunnels.Networks.Any(tunnel => tunnel.IsEncrypted && tunnel.NetworkId == endpoint.NetworkId),
+            IsRouted = Tunnels.WireGuard is null
+                && Tunnels.Networks.Any(tunnel => tunnel.IsRouted && tunnel.NetworkId == endpoint.NetworkId),
             IsMacvlan = endpoint.IsMacvlan,
             IsExternal = BridgeOf(endpoint) is null,
             Addresses = [.. endpoint.Addresses.Select(address => address.ToString())],
