@@ -160,7 +160,8 @@ internal sealed record Filter(
     private static IEnumerable<NodeTest> HasIpsecAddress(ServiceTask task, CandidateSet set) =>
         from network in Networks(task, set)
         where NetworkEncryption.IsOn(network.Options)
-        select Cached(set, "IPsec address", network.Id.Value, node => node.Node.Number is null || set.State.Nodes.Count == 1);
+        select Cached(
+            set, "IPsec address", network.Id.Value, node => EncryptedNetworks.HasIpsecAddress(node.Node) || set.State.Nodes.Count == 1);
 
     private static IEnumerable<NodeTest> KnowsNetworkOptions(ServiceTask task, CandidateSet set) =>
         from network in set.State.NodeIndex.Outdated.Count > 0 ? Networks(task, set) : []

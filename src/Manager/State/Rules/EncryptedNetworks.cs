@@ -13,12 +13,14 @@ internal static class EncryptedNetworks
         !NetworkEncryption.IsOn(network.Options) || state.Nodes.Count == 1 || KeyOf(node) is not null;
 
     /// <summary>Null if the node cannot encrypt. IPsec runs between the nodes' numbers, so these have to be their addresses.</summary>
-    internal static string? KeyOf(Node node) => node.Number is null ? node.Description?.TunnelKey : null;
+    internal static string? KeyOf(Node node) => HasIpsecAddress(node) ? node.Description?.TunnelKey : null;
+
+    internal static bool HasIpsecAddress(Node node) => node.Number is null && node.Description?.CallsOut != true;
 
     /// <summary>Returns the reason why a container of the node cannot be attached to the network; null: it can.</summary>
     internal static string? Refuse(ClusterState state, NodeId id, Network network) =>
         state.Nodes.TryGetValue(id, out var node) && !CanHave(state, node, network)
-            ? node.Number is null
+            ? HasIpsecAddress(node)
                 ? $"network {network.Name} is encrypted, and the kernel of node {node.Description?.Hostname} has no IPsec"
                 : $"network {network.Name} is encrypted, and the address of node {node.Description?.Hostname} is translated, shared or IPv6"
             : null;
