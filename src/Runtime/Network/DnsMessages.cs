@@ -43,6 +43,16 @@ public sealed record DnsForget(string SandboxId);
 public sealed record DnsTable(ImmutableArray<DnsNetwork> Networks)
 {
     public static DnsTable Empty { get; } = new([]);
+
+    /// <summary>The number by which <see cref="DnsChanges"/> name this table; 0: no changes follow it.</summary>
+    public ulong Version { get; init; }
+}
+
+/// <summary>The difference between two tables. A shim that does not have the first one refuses it.</summary>
+public sealed record DnsChanges(ulong From, ulong To)
+{
+    /// <summary>All networks that remain. A view has all of its names, another network those that are new or may have changed.</summary>
+    public required ImmutableArray<DnsNetwork> Networks { get; init; }
 }
 
 /// <summary>The part of a <c>DnsTable</c> that holds the names of one network.</summary>
@@ -53,6 +63,9 @@ public sealed record DnsNetwork(string Id, ImmutableArray<DnsName> Names)
 
     /// <summary>It has only the names that some containers see differently, and takes no part in reverse queries.</summary>
     public bool IsView { get; init; }
+
+    /// <summary>In <see cref="DnsChanges"/>: the names that are gone.</summary>
+    public ImmutableArray<string> Removed { get => field.IsDefault ? [] : field; init; } = [];
 }
 
 /// <summary>A name on one network, with the addresses that the embedded DNS server returns for it.</summary>

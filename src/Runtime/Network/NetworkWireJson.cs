@@ -13,6 +13,7 @@ namespace Orchestrator.Runtime.Network;
 [JsonSerializable(typeof(DnsListening))]
 [JsonSerializable(typeof(DnsForget))]
 [JsonSerializable(typeof(DnsTable))]
+[JsonSerializable(typeof(DnsChanges))]
 [JsonSerializable(typeof(DnsSync))]
 [JsonSerializable(typeof(PortHold))]
 [JsonSerializable(typeof(PortHeld))]

@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Model.Formats;
+
 namespace Orchestrator.Shared.Protocol;
 
 /// <summary>The prefixes that turn a service's name or alias into a name for its tasks.</summary>
@@ -9,4 +11,7 @@ public static class TaskNames
     /// The tasks that do not serve yet. It begins with <see cref="Prefix"/>, so that nodes of older releases do not take them for backends.
     /// </summary>
     public const string StartingPrefix = Prefix + "starting.";
+
+    /// <summary>A task's own name ends with a dot and its id.</summary>
+    public static bool IsOwn(string name) => name.LastIndexOf('.') is > 0 and var dot && name.Length - dot - 1 == IdText.ClusterLength;
 }

@@ -59,6 +59,10 @@ internal sealed class DnsShimService : IShimService, IAsyncDisposable
                 case "table":
                     index = new NameIndex(Read(request, NetworkWireJson.Default.DnsTable));
                     break;
+                case "changes":
+                    index = index.After(Read(request, NetworkWireJson.Default.DnsChanges))
+                        ?? throw new ShimException("names: the changes belong to another table");
+                    break;
                 case "forget":
                     await ForgetAsync(Read(request, NetworkWireJson.Default.DnsForget).SandboxId);
                     break;

@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Net;
 using Orchestrator.Runtime.Network;
@@ -12,11 +11,26 @@ internal sealed class NameIndex
     private const string ReverseZone = ".in-addr.arpa";
     private const string ReverseZone6 = ".ip6.arpa";
 
-    private readonly FrozenDictionary<string, Entry> networks;
+    private readonly Dictionary<string, NetworkNames> networks;
+    private readonly ulong version;
 
-    internal NameIndex(DnsTable table) =>
-        networks = table.Networks.ToFrozenDictionary(network => network.Id, network => Entry.From(Joined(network)),
+    internal NameIndex(DnsTable table)
+        : this(table.Version, table.Networks, [])
+    {
+    }
+
+    private NameIndex(ulong version, ImmutableArray<DnsNetwork> changed, Dictionary<string, NetworkNames> before)
+    {
+        this.version = version;
+        networks = changed.ToDictionary(
+            network => network.Id,
+            network => ((network.IsView ? null : before.GetValueOrDefault(network.Id)) ?? NetworkNames.Empty).After(network),
             StringComparer.Ordinal);
+    }
+
+    /// <summary>Returns null if the changes follow another table.</summary>
+    internal NameIndex? After(DnsChanges changes) =>
+        version != 0 && changes.From == version ? new(changes.To, changes.Networks, networks) : null;
 
     /// <summary>
     /// The addresses of the name on the first of the networks that has it; null when none does. <c>NAME.NETWORK</c> asks one network; both
@@ -26,7 +40,7 @@ internal sealed class NameIndex
     {
         foreach (var id in seenNetworks)
         {
-            if (networks.TryGetValue(id, out var network) && network.Names.TryGetValue(name, out var addresses))
+            if (networks.TryGetValue(id, out var network) && network.Find(name) is { } addresses)
                 return addresses;
         }
 
@@ -35,7 +49,7 @@ internal sealed class NameIndex
             foreach (var id in seenNetworks)
             {
                 if (networks.TryGetValue(id, out var network) && network.IsNamed(name.AsSpan(dot + 1))
-                    && network.Names.TryGetValue(name[..dot], out var addresses))
+                    && network.Find(name[..dot]) is { } addresses)
                     return addresses;
             }
         }
@@ -53,7 +67,7 @@ internal sealed class NameIndex
             return null;
         foreach (var id in seenNetworks)
         {
-            if (networks.TryGetValue(id, out var network) && network.Addresses.TryGetValue(address, out var name))
+            if (networks.TryGetValue(id, out var network) && network.FindReverse(address) is { } name)
                 return network.Name.Length == 0 ? name : $"{name}.{network.Name}";
         }
 
@@ -68,10 +82,6 @@ internal sealed class NameIndex
             rotated[i] = addresses[(int)((turn + (uint)i) % (uint)rotated.Length)];
         return rotated;
     }
-
-    private static DnsNetwork Joined(DnsNetwork network) => network.Names.Any(name => name.Addresses6 is not null)
-        ? network with { Names = [.. network.Names.Select(name => new DnsName(name.Name, name.Addresses.AddRange(name.Addresses6 ?? [])))] }
-        : network;
 
     /// <summary>The labels are an address's four numbers, or its 32 hex digits (RFC 3596, section 2.5), from last to first.</summary>
     private static IPAddress? ReadReverse(string question)
@@ -89,24 +99,5 @@ internal sealed class NameIndex
             && AddressText.TryRead(string.Join('.', labels.Reverse()), out var address)
             ? address
             : null;
-    }
-
-    private sealed record Entry(
-        string Name, FrozenDictionary<string, ImmutableArray<IPAddress>> Names, FrozenDictionary<IPAddress, string> Addresses)
-    {
-        internal bool IsNamed(ReadOnlySpan<char> name) => Name.Length > 0 && name.Equals(Name, StringComparison.OrdinalIgnoreCase);
-
-        internal static Entry From(DnsNetwork network) => new(
-            network.Name,
-            network.Names.GroupBy(name => name.Name, StringComparer.OrdinalIgnoreCase)
-                .ToFrozenDictionary(group => group.Key, group => group.SelectMany(name => name.Addresses).Distinct().ToImmutableArray(),
-                    StringComparer.OrdinalIgnoreCase),
-            // An address has a name of its own (the task's) and shared ones (the service's). The name with the fewest addresses is the most
-            // specific. Of a container's names, its own comes first in the table.
-            (network.IsView ? [] : network.Names).SelectMany(
-                name => name.Addresses.Select(address => (Address: address, name.Name, Sharers: name.Addresses.Length)))
-                .GroupBy(entry => entry.Address)
-                .ToFrozenDictionary(group => group.Key, group => group.OrderBy(entry => entry.Sharers)
-                    .ThenBy(entry => entry.Name.StartsWith("tasks.", StringComparison.OrdinalIgnoreCase)).First().Name));
     }
 }

@@ -29,11 +29,10 @@ internal sealed class NodeAgent(
     private readonly NodeDescriber describer = new(options, loop.Time, loop.Log);
     private readonly ConditionReporter conditions = new(options.Conditions, loop.Time);
     private readonly LoadReporter load = new(options, loop.Time, loop.Log);
+    private readonly BackendAddresses backends = new();
     private EndpointTable? endpoints;
     private OverlayTable? tunnels;
     private Task repairing = Task.CompletedTask;
-    private ImmutableHashSet<string> backends = [];
-    private ImmutableHashSet<string> inDns = [];
     private ImmutableHashSet<string> served = [];
     private ImmutableHashSet<string> named = [];
     private bool isAlone = true;
@@ -231,18 +230,18 @@ internal sealed class NodeAgent(
         else if (assignments.Endpoints is not null || (assignments.Proxy is not null && repairing.IsCompleted))
             services.Routes.WhenSettled(() => heartbeats.InForce(assignments.Sequence, isAwaited));
         if (assignments.Endpoints is not null)
-            (backends, inDns) = (NetworkTables.Backends(endpoints), NetworkTables.DnsAddresses(endpoints));
+            backends.Follow(endpoints!);
         // A task got its last connections through this table or, if other nodes had to apply its removal first, through an earlier one.
         var here = runners.Values.SelectMany(r => r.Runner.Addresses).ToList();
-        served = backends.Union(served.Intersect(here));
-        named = inDns.Union(named.Intersect(here));
-        inUse.Set(backends.Union(here.Where(services.Routes.LeadsTo)), named);
+        served = backends.All.Union(served.Intersect(here));
+        named = backends.InDns.Union(named.Intersect(here));
+        inUse.Set(backends.All.Union(here.Where(services.Routes.LeadsTo)), named);
         foreach (var task in assignments.Tasks.Where(t => t.Task.DesiredState >= TaskState.Shutdown))
         {
             if (runners.TryGetValue(task.Task.Id, out var known))
             {
                 var hadConnections = task.RoutePorts is not null
-                    || known.Runner.Addresses.Any(a => served.Contains(a) && !backends.Contains(a));
+                    || known.Runner.Addresses.Any(a => served.Contains(a) && !backends.All.Contains(a));
                 await DispatchTaskAsync(task, hadConnections ? TaskArrival.NeedsDrain : TaskArrival.Assigned, services, stop);
             }
             else if (!task.Task.Status.State.IsTerminal())

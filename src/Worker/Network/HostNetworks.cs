@@ -32,6 +32,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     private readonly HostState state;
     private readonly NetworkStore store;
     private readonly DnsShimClient dns;
+    private readonly NamePublisher names;
     private readonly PortForwarding forwarding;
     private readonly PortReservations ports;
     private readonly NetworkSetup networks;
@@ -68,6 +69,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         store = new NetworkStore(
             Path.Combine(options.DataRoot, "network"), new CorruptRecordStore(CorruptRecordStore.FolderOf(options.DataRoot), log));
         dns = new DnsShimClient(shim);
+        names = new NamePublisher(state, kernel.Thread, dns);
         kernel.Tunnels.Applied = table => kernel.FastPath.FollowTunnels(table, state.Sandboxes.Values);
         lost = new ConntrackFlusher(kernel.Thread, FlushUnreplied, time, log);
         forwarding = new PortForwarding(state, kernel, store, lost.ScheduleFlush);
@@ -131,7 +133,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
 
     /// <summary>Counts what the networks carry now.</summary>
     internal Task<NetworkCounts> CountAsync() => kernel.Thread.RunAsync(() => new NetworkCounts(
-        state.Networks.Count, state.Sandboxes.Values.Sum(file => file.Sandbox.Endpoints.Length), state.WantedPorts().Count,
+        state.Networks.Count, state.Sandboxes.Values.Sum(file => file.Sandbox.Endpoints.Length), forwarding.Count,
         ejected.Backends().Count, state.Ejected.Count) { Repairs = reconciler.Repairs });
 
     /// <summary>Lists the ranges that this host uses besides the cluster's networks, which therefore cannot use them here.</summary>
@@ -192,9 +194,9 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     public async Task ResyncAsync(CancellationToken stop)
     {
         // This first call waits for the shim. The state is read after it, so it is not older than what other calls send at the same time.
-        await dns.SetTableAsync(await kernel.Thread.RunAsync(Names), stop);
-        var (listeners, holds, table) = await kernel.Thread.RunAsync(
-            () => (sandboxes.Listeners().ToImmutableArray(), ports.All().Concat(sandboxes.PendingHolds()).ToImmutableArray(), Names()));
+        await dns.SetTableAsync(await kernel.Thread.RunAsync(names.Table), stop);
+        var (listeners, holds, table) = await kernel.Thread.RunAsync(() =>
+            (sandboxes.Listeners().ToImmutableArray(), ports.All().Concat(sandboxes.PendingHolds()).ToImmutableArray(), names.Table()));
         await ports.SyncAsync(holds, stop);
         await dns.SyncAsync(new DnsSync(listeners, table), stop);
     }
@@ -307,8 +309,6 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         store.SaveTunnels(table); // last: the stored table names the peers whose entries the next daemon may remove
     }
 
-    private DnsTable Names() => ResolverPlan.Names(state.HealthyServices, state.Sandboxes.Values, state.Networks);
-
     private Task PublishAgainAsync(CancellationToken stop) => publishing.PublishAsync(table: null, stop);
 
     private async Task RetryContainersAsync(CancellationToken stop)
@@ -323,8 +323,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         var result = table is null ? null : await ports.PublishAsync(table);
         await ports.RelayAsync();
         await addresses.RedirectAsync(); // before the names, so that clients can reach the addresses that they look up
-        var (names, version) = await kernel.Thread.RunAsync(() => (Names(), state.Services.Version));
-        await dns.SetTableAsync(names, CancellationToken.None);
+        var version = await names.PublishAsync();
         return result ?? new ServiceTableResult(version, []);
     }
 

@@ -103,9 +103,9 @@ internal sealed class HostState
            select new LinkRange(endpoint.InterfaceName, route.Destination),
     ];
 
-    /// <summary>The ports that the kernel forwards in one family.</summary>
-    internal ForwardedPorts WantedPorts(AddressFamily family = AddressFamily.InterNetwork) =>
-        PortForwardingPlan.Desired(ContainerPorts().SelectMany(published => published.Forwarded), HealthyServices.Ports, family);
+    /// <summary>The ports that the kernel must forward in one family, and the changes that lead there.</summary>
+    internal (PortTable Table, PortForwardingPlan Plan) WantedPorts(PortTable actual, AddressFamily family) =>
+        actual.After([.. ContainerPorts().SelectMany(published => published.Forwarded)], HealthyServices.Ports, family);
 
     /// <summary>The ports that are open at the containers' own addresses of one family.</summary>
     internal ImmutableArray<DirectPort> WantedDirectPorts(AddressFamily family) =>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
@@ -27,6 +28,22 @@ internal sealed class DnsShimClient(IShimCaller shim)
         => shim.CallAsync(
             DnsOperations.ServiceName, "table", JsonSerializer.SerializeToUtf8Bytes(Split(table), NetworkWireJson.Default.DnsTable), stop);
 
+    /// <summary>Returns false if the shim needs the whole table: it has another one, or is of an earlier release.</summary>
+    internal async Task<bool> TryChangeTableAsync(DnsChanges changes, CancellationToken stop)
+    {
+        var request = JsonSerializer.SerializeToUtf8Bytes(
+            changes with { Networks = Split(changes.Networks) }, NetworkWireJson.Default.DnsChanges);
+        try
+        {
+            await shim.CallAsync(DnsOperations.ServiceName, "changes", request, stop);
+            return true;
+        }
+        catch (ShimException refused) when (!refused.Lost)
+        {
+            return false;
+        }
+    }
+
     internal Task ForgetAsync(string sandboxId, CancellationToken stop)
         => shim.CallAsync(DnsOperations.ServiceName, "forget",
             JsonSerializer.SerializeToUtf8Bytes(new DnsForget(sandboxId), NetworkWireJson.Default.DnsForget), stop);
@@ -37,8 +54,10 @@ internal sealed class DnsShimClient(IShimCaller shim)
             JsonSerializer.SerializeToUtf8Bytes(sync with { Table = Split(sync.Table) }, NetworkWireJson.Default.DnsSync), stop);
 
     /// <summary>Moves the IPv6 addresses to <see cref="DnsName.Addresses6"/>.</summary>
-    internal static DnsTable Split(DnsTable table) => new([.. table.Networks.Select(network =>
-        network.Names.Any(name => name.Addresses.Any(IsIpv6)) ? network with { Names = [.. network.Names.Select(Split)] } : network)]);
+    internal static DnsTable Split(DnsTable table) => table with { Networks = Split(table.Networks) };
+
+    private static ImmutableArray<DnsNetwork> Split(ImmutableArray<DnsNetwork> networks) => [.. networks.Select(network =>
+        network.Names.Any(name => name.Addresses.Any(IsIpv6)) ? network with { Names = [.. network.Names.Select(Split)] } : network)];
 
     private static DnsName Split(DnsName name) =>
         new(name.Name, name.Addresses.RemoveAll(IsIpv6)) { Addresses6 = [.. name.Addresses.Where(IsIpv6)] };

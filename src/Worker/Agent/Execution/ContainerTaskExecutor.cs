@@ -33,6 +33,7 @@ internal sealed class ContainerTaskExecutor(
     private readonly ConcurrentDictionary<string, Shared.Model.Network> missing = new(StringComparer.Ordinal);
 
     private readonly TaskCompletionSource payloadsKnown = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private ConvertedEndpoints endpoints = ConvertedEndpoints.Empty;
     private volatile NodePayloads payloads = NodePayloads.None;
 
     internal required string NodeHostname { get; init; }
@@ -79,9 +80,10 @@ internal sealed class ContainerTaskExecutor(
 
     public async Task ApplyEndpointsAsync(EndpointTable table, CancellationToken stop)
     {
-        foreach (var odd in NetworkTables.Unreadable(table))
+        var converted = endpoints = endpoints.After(table);
+        foreach (var odd in converted.Unreadable)
             log.AddressUnreadable(odd);
-        await networks.ApplyServicesAsync(NetworkTables.From(table, epoch.Value), stop);
+        await networks.ApplyServicesAsync(converted.ToServiceTable(epoch.Value), stop);
     }
 
     /// <remarks>The service's registry credentials are not stored on disk, so a download waits until the manager has sent them.</remarks>

@@ -56,7 +56,7 @@ internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, Add
     /// <summary>Follows the published ports.</summary>
     internal void SetBalancedPorts(ImmutableHashSet<HostPort> ports)
     {
-        if (!present.Contains(addresses.ToNft()) || shared.SetEquals(ports))
+        if (!present.Contains(addresses.ToNft()) || shared == ports || shared.SetEquals(ports))
             return;
         var batch = new NftBatch(Table, addresses);
         foreach (var port in shared.Except(ports))

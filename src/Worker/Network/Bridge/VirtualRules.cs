@@ -35,6 +35,7 @@ internal static class VirtualRules
         var batch = new NftBatch(Table, family);
         if (actual is { IsEmpty: false } existing && !desired.IsEmpty)
         {
+            (existing, desired) = VirtualRulesPlan.WithoutCommon(existing, desired);
             Write(batch, VirtualRulesPlan.Diff(existing, desired), rotation);
             foreach (var address in Several(existing).Except(Several(desired)))
                 batch.DeleteAddressElement(Shared, address);

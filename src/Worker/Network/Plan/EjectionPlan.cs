@@ -45,14 +45,21 @@ internal sealed record EjectionPlan(ImmutableDictionary<IPAddress, Ejection> Kno
     internal static ServiceTable WithoutEjected(ServiceTable services, ImmutableHashSet<IPAddress> silent) =>
         silent.IsEmpty ? services : services with
     {
-        Ports = [.. services.Ports.Select(port => port with { Backends = Without(port.Backends, backend => backend.Address, silent) })],
-        Names = [.. services.Names.Select(name => name with { Addresses = WithoutEjected(name.Addresses, silent) })],
+        Ports = Map(services.Ports, port => port.Backends.Any(backend => silent.Contains(backend.Address))
+            ? port with { Backends = Without(port.Backends, backend => backend.Address, silent) }
+            : port),
+        Names = Map(services.Names,
+            name => name.Addresses.Any(silent.Contains) ? name with { Addresses = WithoutEjected(name.Addresses, silent) } : name),
         VirtualAddresses = WithoutEjected(services.VirtualAddresses, silent),
     };
 
+    /// <summary>Entries without an ejected backend stay the same instances; see <see cref="ListDiff{T}"/>.</summary>
     internal static ImmutableArray<VirtualAddress> WithoutEjected(
-        ImmutableArray<VirtualAddress> addresses, ImmutableHashSet<IPAddress> silent) =>
-        silent.IsEmpty ? addresses : [.. addresses.Select(address => address with { Backends = WithoutEjected(address.Backends, silent) })];
+        ImmutableArray<VirtualAddress> addresses, ImmutableHashSet<IPAddress> silent) => silent.IsEmpty
+        ? addresses
+        : Map(addresses, one => one.Backends.Any(silent.Contains) ? one with { Backends = WithoutEjected(one.Backends, silent) } : one);
+
+    private static ImmutableArray<T> Map<T>(ImmutableArray<T> entries, Func<T, T> change) => ImmutableArray.CreateRange(entries, change);
 
     private static ImmutableArray<T> Without<T>(ImmutableArray<T> backends, Func<T, IPAddress> address, ImmutableHashSet<IPAddress> silent)
     {

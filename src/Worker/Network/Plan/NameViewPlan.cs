@@ -14,13 +14,12 @@ internal sealed class NameViewPlan
 {
     private static readonly StringComparer AnyCase = StringComparer.OrdinalIgnoreCase;
 
-    private readonly Dictionary<string, (string Name, Dictionary<string, DnsName> Names, List<string> WithStarting)> networks;
+    private readonly Dictionary<string, Dictionary<string, DnsName>> networks;
+    private readonly IReadOnlyDictionary<string, NetworkState> hosts;
+    private readonly Dictionary<string, List<string>> withStarting = new(StringComparer.Ordinal);
 
-    private NameViewPlan(IEnumerable<DnsNetwork> all) => networks = all.ToDictionary(
-        network => network.Id,
-        network => (network.Name, network.Names.ToDictionary(name => name.Name, AnyCase),
-            network.Names.Select(name => After(TaskNames.StartingPrefix, name.Name)).OfType<string>().ToList()),
-        StringComparer.Ordinal);
+    private NameViewPlan(Dictionary<string, Dictionary<string, DnsName>> networks, IReadOnlyDictionary<string, NetworkState> hosts) =>
+        (this.networks, this.hosts) = (networks, hosts);
 
     /// <summary>The ids of the views that the container may have, in the order in which they are asked.</summary>
     internal static IEnumerable<string> Ids(SandboxRequest container) =>
@@ -28,9 +27,12 @@ internal sealed class NameViewPlan
             .Concat(container.Stack is { } stack ? container.Endpoints.Select(endpoint => StackId(endpoint.NetworkId, stack)) : []);
 
     /// <summary>The views that have names.</summary>
-    internal static List<DnsNetwork> Build(IEnumerable<DnsNetwork> networks, IEnumerable<SandboxFile> containers)
+    /// <param name="networks">The names of each network, without regard to case.</param>
+    internal static List<DnsNetwork> Build(
+        Dictionary<string, Dictionary<string, DnsName>> networks, IReadOnlyDictionary<string, NetworkState> hosts,
+        IEnumerable<SandboxFile> containers)
     {
-        var (plan, views) = (new NameViewPlan(networks), new List<DnsNetwork>());
+        var (plan, views) = (new NameViewPlan(networks, hosts), new List<DnsNetwork>());
         foreach (var stack in containers.GroupBy(file => file.Request.Stack, StringComparer.Ordinal))
         {
             var used = stack.SelectMany(file => file.Request.Endpoints, (_, endpoint) => endpoint.NetworkId)
@@ -46,7 +48,7 @@ internal sealed class NameViewPlan
                 select plan.View(OwnId(id, file.Request), id,
                     plan.Links(pair.First).Concat(plan.Peers(id, own[id], pair.Second.Addresses[0]))));
 
-            bool IsContested(string name) => used.Exists(id => plan.networks[id].Names.TryGetValue(name, out var all)
+            bool IsContested(string name) => used.Exists(id => plan.networks[id].TryGetValue(name, out var all)
                 && all.Addresses.Length != own[id].GetValueOrDefault(name)?.Addresses.Length);
         }
 
@@ -61,7 +63,7 @@ internal sealed class NameViewPlan
         name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase) ? name[prefix.Length..] : null;
 
     private DnsNetwork View(string id, string network, IEnumerable<DnsName> names) =>
-        new(id, [.. names]) { Name = networks[network].Name, IsView = true };
+        new(id, [.. names]) { Name = ResolverPlan.NameOf(network, hosts), IsView = true };
 
     /// <summary>The names on the network that lead to the stack's services, without the addresses of others that share them.</summary>
     /// <remarks>
@@ -70,7 +72,7 @@ internal sealed class NameViewPlan
     /// </remarks>
     private Dictionary<string, DnsName> NamesOfStack(string network, string? stack)
     {
-        var (names, own, addresses) = (networks[network].Names, new Dictionary<string, DnsName>(AnyCase), new HashSet<IPAddress>());
+        var (names, own, addresses) = (networks[network], new Dictionary<string, DnsName>(AnyCase), new HashSet<IPAddress>());
         if (stack is null)
             return own;
         var stackPrefix = stack + "_";
@@ -89,14 +91,15 @@ internal sealed class NameViewPlan
         }
 
         // Further aliases, and hostnames.
-        foreach (var name in names.Values.Where(name => name.Addresses.Any(addresses.Contains)))
-            own.TryAdd(name.Name, name with { Addresses = [.. name.Addresses.Where(addresses.Contains)] });
+        Func<IPAddress, bool> isOwn = addresses.Contains;
+        foreach (var name in addresses.Count == 0 ? [] : names.Values.Where(name => name.Addresses.Any(isOwn)))
+            own.TryAdd(name.Name, name with { Addresses = [.. name.Addresses.Where(isOwn)] });
         return own;
     }
 
     private IEnumerable<DnsName> Links(EndpointRequest endpoint) =>
         from link in endpoint.Links
-        let name = networks[endpoint.NetworkId].Names.GetValueOrDefault(link.Name)
+        let name = networks[endpoint.NetworkId].GetValueOrDefault(link.Name)
         where name is not null
         select name with { Name = link.Alias };
 
@@ -104,7 +107,9 @@ internal sealed class NameViewPlan
     /// <param name="own">The names of the container's stack.</param>
     private IEnumerable<DnsName> Peers(string network, Dictionary<string, DnsName> own, IPAddress address)
     {
-        foreach (var service in networks[network].WithStarting)
+        if (!withStarting.TryGetValue(network, out var services))
+            withStarting[network] = services = [.. networks[network].Keys.Select(n => After(TaskNames.StartingPrefix, n)).OfType<string>()];
+        foreach (var service in services)
         {
             var (serving, starting) = (Find(TaskNames.Prefix + service), Find(TaskNames.StartingPrefix + service));
             if (serving.Contains(address) || starting.Contains(address))
@@ -112,6 +117,6 @@ internal sealed class NameViewPlan
         }
 
         ImmutableArray<IPAddress> Find(string name) =>
-            (own.GetValueOrDefault(name) ?? networks[network].Names.GetValueOrDefault(name))?.Addresses ?? [];
+            (own.GetValueOrDefault(name) ?? networks[network].GetValueOrDefault(name))?.Addresses ?? [];
     }
 }

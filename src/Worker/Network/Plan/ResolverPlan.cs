@@ -1,5 +1,6 @@
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.Plan;
@@ -33,8 +34,25 @@ internal static class ResolverPlan
     internal static DnsTable Names(
         ServiceTable services, IReadOnlyCollection<SandboxFile> containers, IReadOnlyDictionary<string, NetworkState> hosts)
     {
+        var merged = Merge(services.Names, containers);
+        var byName = merged.ToDictionary(
+            network => network.Key, network => network.ToDictionary(name => name.Name, StringComparer.OrdinalIgnoreCase),
+            StringComparer.Ordinal);
+        return new(
+        [
+            .. merged.Select(network => new DnsNetwork(network.Key, [.. network]) { Name = NameOf(network.Key, hosts) }),
+            .. NameViewPlan.Build(byName, hosts, containers),
+        ]);
+    }
+
+    internal static string NameOf(string networkId, IReadOnlyDictionary<string, NetworkState> hosts) =>
+        hosts.TryGetValue(networkId, out var known) ? known.Network.Name : "";
+
+    /// <summary>Joins the services' names and the containers' aliases to one entry for each name, by network.</summary>
+    internal static ILookup<string, DnsName> Merge(IEnumerable<ServiceName> services, IEnumerable<SandboxFile> containers)
+    {
         // A reverse query gets the first name that an address has for itself. That is the task's name, not its hostname.
-        var all = services.Names.OrderBy(name => !IsTaskName(name.Name)).Select(name => (name.NetworkId, name.Name, name.Addresses))
+        var all = services.OrderBy(name => !TaskNames.IsOwn(name.Name)).Select(name => (name.NetworkId, name.Name, name.Addresses))
             .ToList();
         var listed = all.Select(name => (name.NetworkId, name.Name)).ToHashSet();
         foreach (var file in containers)
@@ -46,24 +64,14 @@ internal static class ResolverPlan
             }
         }
 
-        List<DnsNetwork> networks =
-        [
-            .. all.GroupBy(name => name.NetworkId, StringComparer.Ordinal).Select(network => new DnsNetwork(
-                network.Key,
-                [.. network.GroupBy(name => name.Name, StringComparer.OrdinalIgnoreCase)
-                    .Select(name => new DnsName(name.Key, [.. name.SelectMany(entry => entry.Addresses).Distinct()]))])
-            {
-                Name = hosts.TryGetValue(network.Key, out var known) ? known.Network.Name : "",
-            }),
-        ];
-        return new DnsTable([.. networks, .. NameViewPlan.Build(networks, containers)]);
+        return all.GroupBy(name => name.NetworkId, StringComparer.Ordinal)
+            .SelectMany(network => network.GroupBy(name => name.Name, StringComparer.OrdinalIgnoreCase), (network, name) => (network, name))
+            .ToLookup(
+                one => one.network.Key, one => new DnsName(one.name.Key, [.. one.name.SelectMany(entry => entry.Addresses).Distinct()]),
+                StringComparer.Ordinal);
 
         // The managers know whether a task serves, and so which of the tasks with one hostname it should lead to.
         bool IsListedHostname(SandboxRequest container, string network, string alias) =>
             container.IsTask && alias == container.Hostname && listed.Contains((network, alias));
     }
-
-    /// <summary>A task's own name ends with a dot and its id.</summary>
-    private static bool IsTaskName(string name) =>
-        name.LastIndexOf('.') is > 0 and var dot && name.Length - dot - 1 == IdText.ClusterLength;
 }

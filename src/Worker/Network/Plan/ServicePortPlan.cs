@@ -16,12 +16,14 @@ internal sealed record ServicePortPlan(ImmutableArray<PublishedPort> Fresh, Immu
         var fresh = ImmutableArray.CreateBuilder<PublishedPort>();
         var conflicts = ImmutableArray.CreateBuilder<PortInUse>();
         var seen = new Dictionary<HostPort, List<PublishedPort>>();
-        var before = published.Select(Held).ToHashSet();
         var bound = containers.SelectMany(file => file.Sandbox.Ports, (file, port) => (File: file, Port: port))
             .ToLookup(other => new HostPort(other.Port.Protocol, other.Port.HostPort));
-        foreach (var port in table.Ports)
+        // A refused port is in the table but not published, so it is checked each time.
+        var changed = new ListDiff<PublishedPort>(published, table.Ports).Changed.Select(Key).Concat(bound.Select(o => o.Key)).ToHashSet();
+        var before = On(published, changed).Select(Held).ToHashSet();
+        foreach (var port in On(table.Ports, changed))
         {
-            var key = new HostPort(port.Protocol, port.Port);
+            var key = Key(port);
             var container = bound[key].FirstOrDefault(other => other.Port.HostIp is null || other.Port.HostIp.Equals(port.HostIp)).File;
             var same = seen.TryGetValue(key, out var known) ? known : seen[key] = [];
             var earlier = same.Find(other => HostState.Overlaps(other.HostIp, port.HostIp));
@@ -52,6 +54,18 @@ internal sealed record ServicePortPlan(ImmutableArray<PublishedPort> Fresh, Immu
         .. table.Ports.Where(port => port.Protocol is PortProtocol.Tcp or PortProtocol.Udp)
             .ExceptBy(refused.Except(published.Select(Held)), Held),
     ];
+
+    /// <summary>The ports that were published before and are not now.</summary>
+    internal static ImmutableArray<HeldPort> Closed(ImmutableArray<PublishedPort> before, ImmutableArray<PublishedPort> after)
+    {
+        var diff = new ListDiff<PublishedPort>(before, after);
+        return [.. diff.Removed.Select(Held).Except(diff.Added.Select(Held))];
+    }
+
+    internal static IEnumerable<PublishedPort> On(ImmutableArray<PublishedPort> ports, HashSet<HostPort> wanted) =>
+        wanted.Count == 0 ? [] : ports.Where(port => wanted.Contains(Key(port)));
+
+    internal static HostPort Key(PublishedPort port) => new(port.Protocol, port.Port);
 
     internal static HeldPort Held(PublishedPort port) => new(port.Protocol, port.HostIp, port.Port);
 }

@@ -13,7 +13,7 @@ internal sealed record VirtualRulesPlan(
     ImmutableArray<IPAddress> Gone, ImmutableArray<VirtualAddress> Changed, ImmutableArray<VirtualAddress> Fresh)
 {
     internal static bool Same(ImmutableArray<VirtualAddress> a, ImmutableArray<VirtualAddress> b) =>
-        a.AsSpan().SequenceEqual(b.AsSpan(), Comparer);
+        a == b || a.AsSpan().SequenceEqual(b.AsSpan(), Comparer);
 
     internal static ImmutableArray<VirtualAddress> InFamily(ImmutableArray<VirtualAddress> addresses, AddressFamily family) =>
         addresses.RemoveAll(address => address.Address.AddressFamily != family);
@@ -28,9 +28,27 @@ internal sealed record VirtualRulesPlan(
             [.. desired.Where(address => !before.ContainsKey(address.Address))]);
     }
 
+    /// <summary>Leaves out the entries that are in both lists.</summary>
+    internal static (ImmutableArray<VirtualAddress> Actual, ImmutableArray<VirtualAddress> Desired) WithoutCommon(
+        ImmutableArray<VirtualAddress> actual, ImmutableArray<VirtualAddress> desired)
+    {
+        var diff = new ListDiff<VirtualAddress>(actual, desired);
+        return ([.. diff.Removed], [.. diff.Added]);
+    }
+
     /// <summary>The backends that no address leads to any more.</summary>
-    internal static ImmutableArray<IPAddress> Lost(ImmutableArray<VirtualAddress> actual, ImmutableArray<VirtualAddress> desired) =>
-        [.. actual.SelectMany(address => address.Backends).Except(desired.SelectMany(address => address.Backends))];
+    internal static ImmutableArray<IPAddress> Lost(ImmutableArray<VirtualAddress> actual, ImmutableArray<VirtualAddress> desired)
+    {
+        var (before, after) = WithoutCommon(actual, desired);
+        var lost = before.SelectMany(address => address.Backends).Except(after.SelectMany(address => address.Backends)).ToHashSet();
+        for (var i = 0; i < desired.Length && lost.Count > 0; i++)
+        {
+            foreach (var backend in desired[i].Backends)
+                lost.Remove(backend);
+        }
+
+        return [.. lost];
+    }
 
     /// <summary>
     /// Rotates the backends, so that each container begins with another one: many containers that send one request each must not all use
@@ -40,5 +58,5 @@ internal sealed record VirtualRulesPlan(
         [.. backends.Select((_, i) => backends[(int)(((uint)turn + (uint)i) % (uint)backends.Length)])];
 
     private static readonly EqualityBy<VirtualAddress> Comparer = new(static (a, b) =>
-        a.Address.Equals(b.Address) && a.Backends.SequenceEqual(b.Backends));
+        ReferenceEquals(a, b) || (a.Address.Equals(b.Address) && a.Backends.SequenceEqual(b.Backends)));
 }

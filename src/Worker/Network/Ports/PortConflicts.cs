@@ -20,6 +20,8 @@ internal sealed class PortConflicts(NodeConditions conditions, ILogger log)
     /// <summary>The shim was given all ports again, and another program may have taken some while no shim held them.</summary>
     internal bool ReservationsUnchecked { get; set; }
 
+    internal bool IsEmpty => conflicts.IsEmpty;
+
     internal bool Contains(HeldPort port) => conflicts.Any(c => new HeldPort(c.Protocol, c.HostIp, c.Port) == port);
 
     /// <summary>Records the table that was put into force, with the ports of it that could not be reserved.</summary>

@@ -24,6 +24,8 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
 
     internal bool HasIpv6 => tables.ContainsKey(AddressFamily.InterNetworkV6);
 
+    internal int Count => tables[AddressFamily.InterNetwork].Ports.Count;
+
     private bool NeedsIpv6 => state.UsesIpv6 && NetSysctl.HasIpv6;
 
     /// <summary>Writes the whole nf_tables tables again from the known state.</summary>
@@ -121,10 +123,10 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
     internal ImmutableArray<HeldPort> Publish(ServiceTable table, IReadOnlySet<HeldPort> refused)
     {
         var before = state.Services.Ports;
-        state.Services = table with { Ports = ServicePortPlan.Accept(table, before, refused) };
+        state.Services = refused.Count == 0 ? table : table with { Ports = ServicePortPlan.Accept(table, before, refused) };
         Apply();
         store.SaveServices(state.Services);
-        return [.. before.Select(ServicePortPlan.Held).Except(state.Services.Ports.Select(ServicePortPlan.Held))];
+        return ServicePortPlan.Closed(before, state.Services.Ports);
     }
 
     /// <summary>Returns those of the ports that are already in use on this host, with the reason.</summary>
@@ -151,18 +153,19 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
 
     private void Rebuild(AddressFamily family)
     {
-        var (desired, direct, foreign) = (state.WantedPorts(family), state.WantedDirectPorts(family), EnableForwarding(family));
-        kernel.Bridges.Apply(RuleSet.Rebuild(kernel.Names, family, state.RuledNetworks, foreign, desired));
+        var (desired, direct) = (state.WantedPorts(PortTable.Empty, family).Table, state.WantedDirectPorts(family));
+        var foreign = EnableForwarding(family);
+        kernel.Bridges.Apply(RuleSet.Rebuild(kernel.Names, family, state.RuledNetworks, foreign, desired.Ports));
         if (!direct.IsEmpty)
             kernel.Bridges.Apply(DirectAccessRules.Replace(kernel.Names, family, direct));
-        kernel.Outliers[family].Create(PortForwardingPlan.Shared(desired));
+        kernel.Outliers[family].Create(desired.Balanced);
         if (tables.TryAdd(family, new()))
         {
             kernel.Monitor.FollowIpv6();
             kernel.Bridges.Foreign.HasIpv6 = true;
         }
 
-        (tables[family].Ports, tables[family].Foreign, tables[family].Direct) = (desired, foreign, direct);
+        (tables[family].Forwarded, tables[family].Foreign, tables[family].Direct) = (desired, foreign, direct);
     }
 
     private void ApplyDirect(AddressFamily family, RuleTable table)
@@ -176,15 +179,18 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
 
     private void Apply(AddressFamily family, RuleTable table)
     {
-        var desired = state.WantedPorts(family);
-        var plan = PortForwardingPlan.Diff(table.Ports, desired);
+        var (desired, plan) = state.WantedPorts(table.Forwarded, family);
         if (plan.IsEmpty || !tables.ContainsKey(family))
+        {
+            table.Forwarded = desired;
             return;
-        var gone = plan.Lost(table.Ports, desired);
+        }
+
+        var gone = plan.Lost(table.Ports, desired.Ports);
         Change(RuleSet.Change(kernel.Names, family, plan, table.Ports));
-        kernel.Outliers[family].SetBalancedPorts(PortForwardingPlan.Shared(desired));
+        kernel.Outliers[family].SetBalancedPorts(desired.Balanced);
         kernel.Bridges.FlushUdpFlows(gone, family);
-        table.Ports = desired;
+        table.Forwarded = desired;
         lost.AddRange(
             gone.Where(port => port.Port.Protocol == PortProtocol.Tcp
                 && port.Backends.Any(backend => state.Ejected.Contains(backend) || kernel.Tunnels.LeadTo(backend))));
@@ -210,7 +216,9 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
     /// <summary>The contents of one family's table in the kernel.</summary>
     private sealed class RuleTable
     {
-        internal ForwardedPorts Ports { get; set; } = ForwardedPorts.Empty;
+        internal PortTable Forwarded { get; set; } = PortTable.Empty;
+
+        internal ForwardedPorts Ports => Forwarded.Ports;
 
         internal ImmutableArray<DirectPort> Direct { get; set; } = [];
 

@@ -161,10 +161,12 @@ internal sealed class PortReservations(HostState state, HostKernel kernel, PortF
     /// </summary>
     private async Task<List<PublishedPort>> UnreservedAsync(ServiceTable table)
     {
-        var (suspects, checksAll) = await kernel.Thread.RunAsync(() =>
+        var (suspects, checksAll) = await kernel.Thread.RunAsync<(List<PublishedPort>, bool)>(() =>
         {
             var all = Conflicts.ReservationsUnchecked;
             Conflicts.ReservationsUnchecked = false;
+            if (!all && Conflicts.IsEmpty)
+                return ([], false);
             var published = state.Services.Ports.Select(ServicePortPlan.Held).Where(port => all || Conflicts.Contains(port)).ToHashSet();
             return (table.Ports.Where(port => published.Contains(ServicePortPlan.Held(port))).ToList(), all);
         });

@@ -16,5 +16,6 @@ namespace Orchestrator.Worker.Network.State;
 [JsonSerializable(typeof(SandboxFile))]
 [JsonSerializable(typeof(PluginHold))]
 [JsonSerializable(typeof(ServiceTable))]
+[JsonSerializable(typeof(ServiceTableEdit))]
 [JsonSerializable(typeof(TunnelTable))]
 internal sealed partial class NetworkJson : JsonSerializerContext;

@@ -16,19 +16,20 @@ internal sealed record SandboxFile(SandboxRequest Request, Sandbox Sandbox, int 
 }
 
 /// <summary>
-/// The state of the networks in <c>data-root/network</c>. Every write replaces a whole file by rename. Namespaces and rules are gone after
-/// a reboot, so only the networks are flushed to disk; after a power cut the other files may be empty.
+/// The state of the networks in <c>data-root/network</c>. A crash leaves each file as before or after a write. Namespaces and rules are
+/// gone after a reboot, so only the networks are flushed to disk; after a power cut the other files may be empty.
 /// </summary>
 internal sealed class NetworkStore(string root, CorruptRecordStore unreadable)
 {
     private readonly string sandboxes = Directory.CreateDirectory(Path.Combine(root, "sandboxes")).FullName;
+    private readonly ServiceTableFile services = new(Path.Combine(root, "services.json"));
 
     /// <summary>Loads the networks. From a damaged file it takes those that can still be read.</summary>
     internal NetworksFile LoadNetworks()
     {
         var path = Path.Combine(root, "networks.json");
         NetworksFile? salvaged = null;
-        return Load(path, NetworkJson.Default.NetworksFile, "this host's networks",
+        return Load(path, Json(NetworkJson.Default.NetworksFile), "this host's networks",
             file => !file.Networks.IsDefault && file.Networks.All(IsValid), text => salvaged = Salvage(text))
             ?? salvaged ?? new NetworksFile([]);
     }
@@ -37,22 +38,20 @@ internal sealed class NetworkStore(string root, CorruptRecordStore unreadable)
         AtomicFile.Replace(
             Path.Combine(root, "networks.json"), JsonSerializer.SerializeToUtf8Bytes(file, NetworkJson.Default.NetworksFile));
 
-    internal ServiceTable? LoadServices() =>
-        Load(Path.Combine(root, "services.json"), NetworkJson.Default.ServiceTable, "the services' ports and names",
-            table => !table.Ports.IsDefault && !table.Names.IsDefault);
+    internal ServiceTable? LoadServices() => Load(services.Path, ServiceTableFile.Parse, "the services' ports and names", _ => true);
 
-    internal void SaveServices(ServiceTable table) => Save(Path.Combine(root, "services.json"), table, NetworkJson.Default.ServiceTable);
+    internal void SaveServices(ServiceTable table) => services.Save(table);
 
     internal TunnelTable? LoadTunnels() =>
-        Load(Path.Combine(root, "tunnels.json"), NetworkJson.Default.TunnelTable, "the tunnels to other hosts", _ => true);
+        Load(Path.Combine(root, "tunnels.json"), Json(NetworkJson.Default.TunnelTable), "the tunnels to other hosts", _ => true);
 
     internal void SaveTunnels(TunnelTable table) => Save(Path.Combine(root, "tunnels.json"), table, NetworkJson.Default.TunnelTable);
 
     internal IReadOnlyList<SandboxFile> LoadSandboxes() =>
     [
         .. Directory.GetFiles(sandboxes, "*.json")
-            .Select(path => Load(
-                path, NetworkJson.Default.SandboxFile, $"the networks of container {Path.GetFileNameWithoutExtension(path)}", IsValid))
+            .Select(path => Load(path, Json(NetworkJson.Default.SandboxFile),
+                $"the networks of container {Path.GetFileNameWithoutExtension(path)}", IsValid))
             .OfType<SandboxFile>(),
     ];
 
@@ -68,8 +67,9 @@ internal sealed class NetworkStore(string root, CorruptRecordStore unreadable)
         Directory.CreateDirectory(sandboxes);
     }
 
-
     private string SandboxPath(string id) => Path.Combine(sandboxes, id + ".json");
+
+    private static Func<byte[], T?> Json<T>(JsonTypeInfo<T> type) => text => JsonSerializer.Deserialize(text, type);
 
     private static bool IsValid(HostNetwork network) => network is { Id: not null, Name: not null, Subnets: { IsDefaultOrEmpty: false } };
 
@@ -79,7 +79,7 @@ internal sealed class NetworkStore(string root, CorruptRecordStore unreadable)
     /// <param name="what">Describes the content for the log.</param>
     /// <param name="isValid">Whether the content is complete.</param>
     /// <param name="salvage">Gets the content of a damaged file before that is moved away.</param>
-    private T? Load<T>(string path, JsonTypeInfo<T> type, string what, Func<T, bool> isValid, Action<byte[]>? salvage = null)
+    private T? Load<T>(string path, Func<byte[], T?> parse, string what, Func<T, bool> isValid, Action<byte[]>? salvage = null)
         where T : class
     {
         if (!File.Exists(path))
@@ -89,9 +89,7 @@ internal sealed class NetworkStore(string root, CorruptRecordStore unreadable)
             var text = File.ReadAllBytes(path);
             try
             {
-                return JsonSerializer.Deserialize(text, type) is { } read && isValid(read)
-                    ? read
-                    : throw new JsonException("it is incomplete");
+                return parse(text) is { } read && isValid(read) ? read : throw new JsonException("it is incomplete");
             }
             catch (Exception damage) when (!LoopWork.EndsProcess(damage))
             {

@@ -66,7 +66,7 @@ public sealed class PortMonitorTests
     [Fact]
     public void The_targets_of_one_port_become_one_rule_in_which_each_backend_has_its_own()
     {
-        var port = Assert.Single(NetworkTables.From(ChangedTarget(), epoch: 0).Ports);
+        var port = Assert.Single(ConvertedEndpoints.Empty.After(ChangedTarget()).ToServiceTable(epoch: 0).Ports);
         Assert.Equal(["10.0.0.21:8000", "10.0.0.22:80"], port.Backends.Select(b => $"{b.Address}:{b.TargetPort ?? port.TargetPort}"));
     }
 

@@ -4,6 +4,7 @@ using Orchestrator.Runtime.Network;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Network.State;
+using System.Net.Sockets;
 
 namespace Orchestrator.Tests.Unit.Worker.Network;
 
@@ -30,7 +31,8 @@ public sealed class HostStateTests
     public void A_published_port_leads_to_the_address_with_the_default_route()
     {
         state.Sandboxes["c1"] = Container([("inside", 0), ("b", 0)], new BoundPort(PortProtocol.Tcp, null, 80, 8080));
-        Assert.Equal([IPAddress.Parse("10.0.0.3")], Assert.Single(state.WantedPorts()[new HostPort(PortProtocol.Tcp, 80)]).Backends);
+        var ports = state.WantedPorts(PortTable.Empty, AddressFamily.InterNetwork).Table.Ports;
+        Assert.Equal([IPAddress.Parse("10.0.0.3")], Assert.Single(ports[new HostPort(PortProtocol.Tcp, 80)]).Backends);
     }
 
     [Fact]
