@@ -76,10 +76,12 @@ public readonly partial struct NftExpressions
         }
     }
 
-    /// <summary>The IPv4 packet is longer than this, and has the flag "don't fragment".</summary>
+    /// <summary>The frame has an IPv4 packet that is longer than this and has the flag "don't fragment".</summary>
     public void IsUnfragmentableAbove(int length)
     {
         const uint greater = 4;
+        Meta(1, Register);
+        Compare(Equal, [8, 0]);
         Payload(NetworkHeader, 6, 2, Register);
         Compare(Equal, [0x40, 0]);
         Payload(NetworkHeader, 2, 2, Register);

@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Runtime.Network;
+using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Overlay;
 using static Orchestrator.Tests.Integration.Network.TunnelWorld;
 
@@ -63,6 +64,20 @@ public sealed class FastPathTests
         await using var world = await CreateAsync(DropDataInTunnels);
         await ChangeAsync(world, network => network with { IsRouted = true });
         Assert.Equal($"web {NearAddress}", await NamespaceClient.FetchAsync(world.NearContainer.NetnsPath, $"{FarAddress}", 80));
+    }
+
+    [Fact]
+    public async Task A_clients_first_datagram_arrives_although_it_is_too_large_for_the_tunnel()
+    {
+        await using var world = await CreateAsync();
+        PublishedPort port = new()
+        {
+            ServiceId = "dns", ServiceName = "dns", Protocol = PortProtocol.Udp, Port = 5353, TargetPort = 53, Backends = [new(FarAddress)],
+        };
+        await world.Near.Networks.ApplyServicesAsync(new() { Version = 2, Ports = [port] }, Stop);
+        await using var server = await NamespaceServer.StartAsync(world.FarContainer.NetnsPath, 53, "far", PortProtocol.Udp);
+        var reply = await NamespaceClient.AskAsync(world.ClientNs, "203.0.113.1", 5353, new byte[1472]);
+        Assert.StartsWith("far", Encoding.UTF8.GetString(reply), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -112,7 +112,8 @@ internal static class LabTopologyPlan
 
     private static LabAddress Private(int host) => In(new(LabUpPlan.Address(PrivateRange, host << 8), 24), host);
 
-    private static LabAddress In(IPNetwork subnet, int host) => new(LabUpPlan.AddressOf(subnet, host), subnet, LabUpPlan.Address(subnet, 1));
+    private static LabAddress In(IPNetwork subnet, int host) =>
+        new(LabUpPlan.AddressOf(subnet, host), subnet, LabUpPlan.Address(subnet, 1));
 
     private static LabAddress Ipv6(int provider, int host)
     {

@@ -107,7 +107,7 @@ internal sealed record ClusterEndpoints(IPEndPoint Listen, string Address, strin
         }
     }
 
-    /// <summary>The kernel prefers a temporary IPv6 address as a source. The host's stable address in that subnet takes its place.</summary>
+    /// <summary>The kernel prefers a temporary IPv6 address as a source. The stable address in that subnet takes its place.</summary>
     private static IPAddress? Stable(IPAddress? source, IReadOnlyList<(string Interface, IPAddress Address)> addresses) =>
         source?.AddressFamily != AddressFamily.InterNetworkV6 || addresses.Any(a => a.Address.Equals(source)) ? source
         : addresses.Select(a => a.Address).FirstOrDefault(IpSubnet.Around(InetAddress.From(source), 64).ToIPNetwork().Contains) ?? source;

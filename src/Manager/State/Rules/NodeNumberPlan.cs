@@ -39,7 +39,8 @@ internal static class NodeNumberPlan
     private static bool IsShared(ClusterState state, Node stored, Node node, InetAddress address)
     {
         var isHolder = TunnelAddress.NumberOf(stored) == address;
-        if (state.NodeIndex.Numbers.GetValueOrDefault(address) <= (isHolder ? 1 : 0) || (isHolder && stored.Status.State == NodeState.Ready))
+        if (state.NodeIndex.Numbers.GetValueOrDefault(address) <= (isHolder ? 1 : 0)
+            || (isHolder && stored.Status.State == NodeState.Ready))
             return false;
         // A host that joins again has the address and the name of its former node, which may not have been found down yet.
         return stored.Number is not null || state.Nodes.Values.Any(other => other.Id != node.Id && other.Status.State == NodeState.Ready

@@ -272,7 +272,7 @@ public static class ClusterCapabilities
         StoredMembers = ["Node.Number", "FirstNode.Number", "Node.BoundAddr", "FirstNode.BoundAddr", "(kind=node-register).BoundAddress"],
     });
 
-    /// <summary>An older node keeps the MTU of its own link, and its larger packets would not reach containers with a smaller one.</summary>
+    /// <summary>An older node keeps the MTU of its own link, so its packets would not reach containers with a smaller one.</summary>
     public static ClusterCapability PathMtus { get; } = Add(new("the MTU of a node's paths", Release11, Managers)
     {
         StoredMembers = ["Description.TunnelMTU"],

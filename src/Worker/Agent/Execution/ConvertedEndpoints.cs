@@ -15,7 +15,7 @@ internal sealed record ConvertedEndpoints
 {
     internal static ConvertedEndpoints Empty { get; } = new();
 
-    /// <summary>The invalid addresses in the changed entries. They are skipped, because the table has the addresses of many nodes.</summary>
+    /// <summary>The invalid addresses in the changed entries. They are skipped, so that one does not cost the whole table.</summary>
     internal ImmutableArray<string> Unreadable { get; private init; } = [];
 
     private ulong Version { get; init; }

@@ -32,4 +32,8 @@ internal sealed record FastPathEntries(
 {
     internal static FastPathEntries None { get; } =
         new(new Dictionary<string, FastNetwork>(StringComparer.Ordinal), new HashSet<LocalEntry>(), new HashSet<RemoteEntry>());
+
+    internal IReadOnlySet<ClientLink> Clients { get; init; } = new HashSet<ClientLink>();
+
+    internal bool IsEmpty => Networks.Count == 0 && Clients.Count == 0;
 }

@@ -65,6 +65,16 @@ internal static class FastPathPlan
         }
     }
 
+    /// <summary>The links with an IPv4 address, other than orch's own and the loopback link.</summary>
+    internal static HashSet<ClientLink> Clients(LinkNames names, IEnumerable<LinkInfo> links, IEnumerable<AddressInfo> addresses) =>
+    [
+        .. from link in links
+           where link.Name != "lo" && !names.IsOwn(link.Name, link.Alias)
+           join own in addresses on link.Index equals own.Link into onLink
+           where onLink.Any()
+           select new ClientLink(new(link.Name, link.Index), [.. onLink.Select(own => own.Address)]),
+    ];
+
     private static IPAddress? Routed(FastNetwork network, IPAddress? address) =>
         network.Segment is not null && address?.AddressFamily == AddressFamily.InterNetwork ? address : null;
 }

@@ -1,6 +1,8 @@
 using System.Globalization;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Plan;
+using System.Net;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Worker.Network.FastPath;
 
@@ -11,19 +13,21 @@ namespace Orchestrator.Worker.Network.FastPath;
 /// VETH        from a container: to another host on the segment, into the tunnel, or to a container of this host
 /// tunnel-ID   from the tunnel: to a container. Drops the frames of other hosts' bridges, whose MAC this host's bridge has too
 /// segment-ID  from another host's container on a routed network: to a container
+/// clients-N   from a client: lets the host fragment a datagram that is too large for a tunnel. It would else be lost to tell its sender
+///             the MTU. Newer kernels let no later hook change that flag
 /// </code>
 /// </summary>
 internal static class FastPathRules
 {
     internal static string Table(LinkNames names) => names.Table + "-fast";
 
-    /// <summary>Replaces the table, whether or not it exists. Without networks it is only deleted.</summary>
+    /// <summary>Replaces the table, whether or not it exists. Without entries it is only deleted.</summary>
     internal static NetlinkBatch Rebuild(LinkNames names, FastPathEntries wanted)
     {
         var batch = new NftBatch(Table(names), NftFamily.Netdev);
         batch.AddTable();
         batch.DeleteTable();
-        if (wanted.Networks.Count > 0)
+        if (!wanted.IsEmpty)
         {
             batch.AddTable();
             Write(batch, FastPathEntries.None, wanted);
@@ -44,7 +48,8 @@ internal static class FastPathRules
     {
         var (before, after) = (present.Networks.Values.ToHashSet(), wanted.Networks.Values.ToHashSet());
         return Each(present.Local, wanted.Local, Remove) | Each(present.Remote, wanted.Remote, Remove) | Each(before, after, Remove)
-            | Each(after, before, Add) | Each(wanted.Remote, present.Remote, Add) | Each(wanted.Local, present.Local, Add);
+            | Each(after, before, Add) | Each(wanted.Remote, present.Remote, Add) | Each(wanted.Local, present.Local, Add)
+            | Each(present.Clients, wanted.Clients, Remove) | Each(wanted.Clients, present.Clients, Add);
 
         bool Each<T>(IReadOnlySet<T> all, IReadOnlySet<T> except, Action<NftBatch, T> write)
         {
@@ -142,6 +147,25 @@ internal static class FastPathRules
         if (entry.NextHop is not null)
             batch.DeleteDataElement(named.NextHops, mac);
     }
+
+    private static void Add(NftBatch batch, ClientLink link)
+    {
+        batch.AddIngressChain(Chain(link), link.Link.Name);
+        foreach (var address in link.Addresses)
+        {
+            batch.AddRule(Chain(link), rule =>
+            {
+                rule.Protocol(NftExpressions.Udp);
+                rule.IsUnfragmentableAbove(NetworkMtu.MinOfPath);
+                rule.DestinationIn(new IPNetwork(address, 32));
+                rule.AllowFragmentation();
+            });
+        }
+    }
+
+    private static void Remove(NftBatch batch, ClientLink link) => batch.DeleteIngressChain(Chain(link));
+
+    private static string Chain(ClientLink link) => string.Create(CultureInfo.InvariantCulture, $"clients-{link.Link.Index}");
 
     private static void AddForwarding(NftBatch batch, string chain, Action<NftExpressions> forward) => batch.AddRule(chain, rule =>
     {

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
@@ -8,7 +9,6 @@ using Orchestrator.Worker.Network.Bridge;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Network.State;
-using System.Net.Sockets;
 
 namespace Orchestrator.Worker.Network.FastPath;
 
@@ -30,7 +30,7 @@ internal sealed class FastPathTable(LinkNames names, BridgeKernel host, NetlinkS
     /// <summary>Reads the links again. To be called whenever the tunnels were changed or repaired.</summary>
     internal void FollowTunnels(TunnelTable table, IEnumerable<SandboxFile> sandboxes)
     {
-        wanted = table.Peers.IsEmpty || table.Networks.IsEmpty ? FastPathEntries.None : Observe(table, sandboxes);
+        wanted = table.Peers.IsEmpty ? FastPathEntries.None : Observe(table, sandboxes);
         Apply();
     }
 
@@ -51,17 +51,23 @@ internal sealed class FastPathTable(LinkNames names, BridgeKernel host, NetlinkS
     {
         var links = host.Links().DistinctBy(link => link.Name, StringComparer.Ordinal)
             .ToDictionary(link => link.Name, StringComparer.Ordinal);
-        var segment = table.Networks.Any(network => network.IsRouted) ? FindSegment(new PeerPathPlan(table).Bound, links.Values) : null;
+        var addresses = host.Addresses();
+        var segment = table.Networks.Any(network => network.IsRouted)
+            ? FindSegment(new PeerPathPlan(table).Bound, links.Values, addresses)
+            : null;
         var networks = FastPathPlan.Networks(names, table, links, segment);
         // A dump can miss a link while others are being deleted.
         var local = Local(networks, sandboxes, name => (links.GetValueOrDefault(name) ?? host.FindLink(name))?.Index);
-        return new(networks, local, FastPathPlan.Remote(networks, table, segment));
+        return new(networks, local, FastPathPlan.Remote(networks, table, segment))
+        {
+            Clients = FastPathPlan.Clients(names, links.Values, addresses),
+        };
     }
 
     /// <summary>Null unless the address is on an Ethernet link: that of a VPN has no neighbours to route to.</summary>
-    private HostSegment? FindSegment(IPAddress local, IEnumerable<LinkInfo> links) =>
+    private static HostSegment? FindSegment(IPAddress local, IEnumerable<LinkInfo> links, IEnumerable<AddressInfo> addresses) =>
         local.AddressFamily == AddressFamily.InterNetwork
-        && host.Addresses().FirstOrDefault(own => own.Address.Equals(local)) is { } address
+        && addresses.FirstOrDefault(own => own.Address.Equals(local)) is { } address
         && links.FirstOrDefault(link => link.Index == address.Link) is { IsEnabled: true, Mac: not null } found
             ? new(new(found.Name, found.Index), BridgeKernel.NetworkOf(address))
             : null;
@@ -80,10 +86,10 @@ internal sealed class FastPathTable(LinkNames names, BridgeKernel host, NetlinkS
 
     private void Apply()
     {
-        var (before, isEmpty) = (present, wanted.Networks.Count == 0);
-        var isChanged = before is { Networks.Count: > 0 } && !isEmpty
+        var (before, isEmpty) = (present, wanted.IsEmpty);
+        var isChanged = before is { IsEmpty: false } && !isEmpty
             && (FastPathRules.Change(names, before, wanted) is not { } change || netfilter.TryExecute(change) is null);
-        var needsNothing = isEmpty && (before is null ? !Exists() : before.Networks.Count == 0);
+        var needsNothing = isEmpty && (before is null ? !Exists() : before.IsEmpty);
         var error = isChanged || needsNothing ? null : netfilter.TryExecute(FastPathRules.Rebuild(names, wanted));
         present = error is null ? wanted : null;
         if (error is not null && Exists())

@@ -43,7 +43,7 @@ internal sealed class PathMtuLoop(HostKernel kernel, TimeProvider time, ILogger 
         signal.NotifyAll();
     }
 
-    internal Task RunAsync(CancellationToken stop) => new LoopWork("network", time, log).ForeverAsync("measuring the paths' MTU", async () =>
+    internal Task RunAsync(CancellationToken stop) => new LoopWork("network", time, log).ForeverAsync("measuring path MTUs", async () =>
     {
         if (await MeasureAsync(stop) is not { } pause)
             return;

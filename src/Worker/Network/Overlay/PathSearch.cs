@@ -51,6 +51,7 @@ internal sealed record PathSearch(IPAddress Destination, int Limit)
 
     private PathSearch Failed(TimeSpan now) => new(Destination, Limit)
     {
-        Mtu = Mtu, Failures = Failures + 1, Due = now + TimeSpan.FromTicks(Math.Min(FirstRetry.Ticks << Math.Min(Failures, 10), Interval.Ticks)),
+        Mtu = Mtu, Failures = Failures + 1,
+        Due = now + TimeSpan.FromTicks(Math.Min(FirstRetry.Ticks << Math.Min(Failures, 10), Interval.Ticks)),
     };
 }

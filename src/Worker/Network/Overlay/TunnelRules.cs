@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Linux.Netlink;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Network.Overlay;
@@ -11,7 +10,6 @@ namespace Orchestrator.Worker.Network.Overlay;
 /// <code>
 /// prerouting  marks a connection with the host that forwarded it. The responses go back to that host, which has rewritten the destination
 ///             and has to undo that. So the container sees the client's own address. See <see cref="TunnelRouting"/>
-///             It also lets the host fragment a large datagram for a container, which would else be lost to tell its sender the MTU
 /// routed      clears the mark of a request once it is routed: other programs' rules give marks their own meanings
 /// unmark      clears the mark of a response, by which the tunnel's own packet would be routed
 /// postrouting rewrites the source to this host where responses could not come back through it: for this host itself, its containers, and
@@ -28,13 +26,6 @@ internal static class TunnelRules
         batch.AddTable();
         TunnelGuardRules.Write(batch, guard);
         WriteMarks(batch, names);
-        batch.AddRule("prerouting", rule =>
-        {
-            rule.Protocol(NftExpressions.Udp);
-            rule.IsUnfragmentableAbove(NetworkMtu.MinOfPath);
-            rule.DestinationIsLocal();
-            rule.AllowFragmentation();
-        });
         WritePostrouting(batch, names, guard);
         return batch.Finish();
     }

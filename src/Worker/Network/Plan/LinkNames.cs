@@ -75,8 +75,8 @@ internal readonly record struct LinkNames(string InstanceId)
     internal string Veth(string sandboxId, int index) => VethPrefix + Digest($"{sandboxId}/{index}")[..6];
 
     /// <summary>
-    /// A MAC derived from the address, like Docker's 02:42…: the next container with the address has the same MAC, so other containers' ARP
-    /// entries stay valid. An IPv6 address does not fit, so its MAC has 40 bits of its hash.
+    /// A MAC derived from the address, like Docker's 02:42…: the next container with the address has the same MAC, so other containers'
+    /// ARP entries stay valid. An IPv6 address does not fit, so its MAC has 40 bits of its hash.
     /// </summary>
     internal static PhysicalAddress Mac(IPAddress address)
     {

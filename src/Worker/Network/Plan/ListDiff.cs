@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Orchestrator.Worker.Network.Plan;
 
-/// <summary>Replaces <paramref name="Count"/> items of a list. <paramref name="Start"/> is an index into the list before any splice.</summary>
+/// <summary>Replaces <paramref name="Count"/> items of a list. <paramref name="Start"/> is an index into the original list.</summary>
 internal sealed record Splice<T>(int Start, int Count, ImmutableArray<T> Items);
 
 /// <summary>
@@ -30,7 +30,8 @@ internal sealed class ListDiff<T> where T : class
 
     /// <summary>Applies splices to a list that has one item for each of the original list.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The splices belong to another list.</exception>
-    internal static ImmutableArray<TItem> Apply<TItem>(ImmutableArray<Splice<T>> splices, ImmutableArray<TItem> list, Func<T, TItem> convert)
+    internal static ImmutableArray<TItem> Apply<TItem>(
+        ImmutableArray<Splice<T>> splices, ImmutableArray<TItem> list, Func<T, TItem> convert)
     {
         if (splices.IsEmpty)
             return list;

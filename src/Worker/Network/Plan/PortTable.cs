@@ -8,7 +8,8 @@ namespace Orchestrator.Worker.Network.Plan;
 /// <param name="Balanced">The TCP ports that have several backends.</param>
 /// <param name="OfContainers">The ports that containers publish.</param>
 internal sealed record PortTable(
-    ForwardedPorts Ports, ImmutableHashSet<HostPort> Balanced, ImmutableArray<PublishedPort> Services, ImmutableArray<HostPort> OfContainers)
+    ForwardedPorts Ports, ImmutableHashSet<HostPort> Balanced, ImmutableArray<PublishedPort> Services,
+    ImmutableArray<HostPort> OfContainers)
 {
     internal static PortTable Empty { get; } = new(ForwardedPorts.Empty, [], [], []);
 
