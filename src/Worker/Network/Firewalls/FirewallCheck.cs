@@ -73,8 +73,8 @@ public sealed class FirewallCheck(Firewall firewall, HostLinks host)
     {
         var paths = new PeerPathPlan(tunnels);
         var senders = tunnels.Peers.Select(peer => paths.PathOf(peer).Endpoint)
-            .Where(sender => sender.AddressFamily == AddressFamily.InterNetwork).Distinct().ToList();
-        if (senders.Count == 0 || paths.Bound.AddressFamily != AddressFamily.InterNetwork)
+            .Where(sender => sender.AddressFamily == paths.Bound.AddressFamily).Distinct().ToList();
+        if (senders.Count == 0)
             yield break;
         if (cluster is not null)
         {
@@ -106,7 +106,8 @@ public sealed class FirewallCheck(Firewall firewall, HostLinks host)
         from generation in new[] { tunnels.WireGuard?.Status.Current, tunnels.WireGuard?.Status.Next }.OfType<WireGuardGeneration>()
         where tunnels.Path?.WireGuard?.CallsOut != true
         let flow = WireGuardFlow(generation.Port)
-        let drop = tunnels.Paths.Where(path => path is { WireGuard.CallsOut: false, Endpoint.AddressFamily: AddressFamily.InterNetwork })
+        let drop = tunnels.Paths.Where(path =>
+                path.WireGuard?.CallsOut == false && path.Endpoint.AddressFamily == (tunnels.Path?.Endpoint ?? path.Endpoint).AddressFamily)
             .Select(path => Dropped(flow, path.Endpoint, Own(tunnels.Path?.Bound ?? tunnels.Path?.Endpoint)))
             .FirstOrDefault(found => found is not null)
         where drop is not null
