@@ -53,7 +53,7 @@ prepare() {
     [[ $* != *integration* ]] || [ "$(id -u)" = 0 ] || abort "the integration tests create namespaces, mounts and links: run them as root"
     [[ $* != *unit* ]] || need_packages libsqlite3-0 zstd xz-utils bzip2 lzip ncompress binutils-{x86-64,aarch64}-linux-gnu
     [[ $* != *integration* ]] || need_packages libsqlite3-0 postgresql-15 mariadb-{server,client}-core busybox-static iproute2 nftables \
-        procps skopeo umoci docker-registry zstd iptables dbus-daemon xz-utils bzip2 lzip ncompress restic
+        procps skopeo umoci docker-registry zstd iptables dbus-daemon xz-utils bzip2 lzip ncompress restic wireguard-go
 }
 
 build_with_analyzers() { # PROJECT

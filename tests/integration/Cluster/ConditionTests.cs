@@ -46,13 +46,13 @@ public sealed class ConditionTests
     }
 
     [Fact]
-    public async Task A_host_warns_of_NAT_a_full_disk_an_unreadable_record_and_refused_settings()
+    public async Task A_host_warns_of_an_unusable_address_a_full_disk_an_unreadable_record_and_refused_settings()
     {
         await using var world = await ClusterWorld.StartAsync(hosts: 2);
         var (first, second) = (world[0], world[1]);
-        const string Nat = "WARNING: the advertised address 203.0.113.1 is not an address of this host";
-        var begun = (await first.OrchAsync("swarm", "init", "--advertise-addr", "203.0.113.1")).Succeeded();
-        Assert.StartsWith(Nat, begun.Error, StringComparison.Ordinal);
+        const string Warning = "WARNING: the advertised address 2001:db8::1 is not an address of this host";
+        var begun = (await first.OrchAsync("swarm", "init", "--advertise-addr", "2001:db8::1")).Succeeded();
+        Assert.StartsWith(Warning, begun.Error, StringComparison.Ordinal);
         (await first.OrchAsync("swarm", "leave", "--force")).Succeeded();
         Assert.Empty((await first.OrchAsync("swarm", "init", "--advertise-addr", first.Address)).Succeeded().Error);
 
@@ -62,8 +62,8 @@ public sealed class ConditionTests
         (await second.InsideAsync("mount", "-t", "tmpfs", "-o", "size=20m", "small", $"{second.Root}/data")).Succeeded();
         await second.StartDaemonAsync($"--config-file {settings}");
         var joined = await second.OrchAsync(
-            "swarm", "join", "--advertise-addr", "203.0.113.1", "--token", await world.TokenAsync("worker"), $"{first.Address}:2377");
-        Assert.StartsWith(Nat, joined.Succeeded().Error, StringComparison.Ordinal);
+            "swarm", "join", "--advertise-addr", "2001:db8::1", "--token", await world.TokenAsync("worker"), $"{first.Address}:2377");
+        Assert.StartsWith(Warning, joined.Succeeded().Error, StringComparison.Ordinal);
         await File.WriteAllTextAsync(settings, "{", TestContext.Current.CancellationToken);
         (await second.InsideAsync("sh", "-ec", $"""
             cd {second.Root}/data; mkdir -p unreadable; touch unreadable/record; fallocate -l 19M filler; kill -HUP {second.DaemonPid}

@@ -33,7 +33,8 @@ public sealed class ReconciliationTests
         var table = await world.TableAsync(world.Far, isEncrypted: false);
         var (right, handles) = (Describe(world.Far), TableHandles());
         await world.Far.Networks.ApplyTunnelsAsync(table with { Peers = table.Peers.Add(IPAddress.Parse("198.51.100.77")) }, default);
-        Assert.Equal(2, Rules().Count(line => line.Contains("198.51.100.77", StringComparison.Ordinal))); // the set, and its own rule
+        // The sets of senders and of tunnel ends, and its own rule.
+        Assert.Equal(3, Rules().Count(line => line.Contains("198.51.100.77", StringComparison.Ordinal)));
         await world.AssertConnectedAsync();
         await world.Far.Networks.ApplyTunnelsAsync(table, default);
         Assert.Equal((right, handles), (Describe(world.Far), TableHandles()));
