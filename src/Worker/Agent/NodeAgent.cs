@@ -29,7 +29,7 @@ internal sealed class NodeAgent(
     private readonly NodeDescriber describer = new(options, loop.Time, loop.Log);
     private readonly ConditionReporter conditions = new(options.Conditions, loop.Time);
     private readonly LoadReporter load = new(options, loop.Time, loop.Log);
-    private readonly BackendAddresses backends = new();
+    private readonly TableAddresses backends = new();
     private EndpointTable? endpoints;
     private OverlayTable? tunnels;
     private Task repairing = Task.CompletedTask;

@@ -119,7 +119,7 @@ public sealed class TableDifferenceTests
     [Fact]
     public void The_agent_converts_only_changed_entries_and_knows_their_addresses()
     {
-        var (converted, backends, names) = (ConvertedEndpoints.Empty, new BackendAddresses(), ImmutableArray<NamedEndpoint>.Empty);
+        var (converted, backends, names) = (ConvertedEndpoints.Empty, new TableAddresses(), ImmutableArray<NamedEndpoint>.Empty);
         for (var step = 0; step < Steps; step++)
         {
             var (former, results) = (names, converted.ToServiceTable(0).Names);

@@ -6,7 +6,7 @@ using Orchestrator.Worker.Network.Plan;
 namespace Orchestrator.Worker.Agent;
 
 /// <summary>The addresses to which the endpoint table sends clients. Only the agent's loop uses this object.</summary>
-internal sealed class BackendAddresses
+internal sealed class TableAddresses
 {
     private readonly CountedSet all = new(), inDns = new();
     private ImmutableArray<PublishedEndpoint> ports = [];
