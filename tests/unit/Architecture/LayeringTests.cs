@@ -154,6 +154,7 @@ public sealed class LayeringTests
         !name.StartsWith("System.IO.Path", StringComparison.Ordinal) && !name.StartsWith("System.IO.IOException", StringComparison.Ordinal)
         && !name.StartsWith("System.IO.InvalidDataException", StringComparison.Ordinal)
         && !name.StartsWith("System.Net.Sockets.AddressFamily", StringComparison.Ordinal)
+        && name.Split("::")[0] is not ("Orchestrator.Linux.Netlink.LinkInfo" or "Orchestrator.Linux.Netlink.AddressInfo") // plain records
         && !name.StartsWith("System.Threading.Interlocked", StringComparison.Ordinal);
 
     private static void Knows(ImmutableArray<Mention> mentions, string project, string module, string[] known)

@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Network.Services;
 /// <summary>Gives the shim the names that containers can look up.</summary>
 internal sealed class NamePublisher(HostState state, NamespaceThread thread, DnsShimClient dns)
 {
-    private readonly HostNames names = new();
+    private readonly NameDiffer names = new();
 
     /// <summary>Only the network thread calls it.</summary>
     internal DnsTable Table() => ResolverPlan.Names(state.HealthyServices, state.Sandboxes.Values, state.Networks);

@@ -23,7 +23,7 @@ internal sealed class ServiceTableFile(string path)
     private ServiceTable? saved;
 
     /// <summary>The bytes that may still be appended. The changes never outgrow the table, which bounds the file and its reading.</summary>
-    private int room;
+    private int capacity;
 
     internal string Path => path;
 
@@ -47,16 +47,16 @@ internal sealed class ServiceTableFile(string path)
     {
         var before = saved;
         saved = null; // a failed write may leave half a line
-        if (before is not null && room > 0 && Line(Edit(before, table)) is var line && line.Length <= room && File.Exists(path))
+        if (before is not null && capacity > 0 && Line(Edit(before, table)) is var line && line.Length <= capacity && File.Exists(path))
         {
             File.AppendAllBytes(path, line);
-            room -= line.Length;
+            capacity -= line.Length;
         }
         else
         {
-            var whole = JsonSerializer.SerializeToUtf8Bytes(table, NetworkJson.Default.ServiceTable);
-            AtomicFile.ReplaceUnsynced(path, [.. whole, (byte)'\n']);
-            room = whole.Length < SmallTable ? 0 : whole.Length;
+            var complete = JsonSerializer.SerializeToUtf8Bytes(table, NetworkJson.Default.ServiceTable);
+            AtomicFile.ReplaceUnsynced(path, [.. complete, (byte)'\n']);
+            capacity = complete.Length < SmallTable ? 0 : complete.Length;
         }
 
         saved = table;

@@ -54,7 +54,11 @@ internal sealed class ReferenceScheduler(ClusterState state, IEnumerable<Service
             true, // these tasks have no cluster volumes
             NodeFit.HasPlatform(task.Spec.Placement?.Platforms ?? [], node),
             !others.SelectMany(t => t.HostPorts).Any(port => task.HostPorts.Any(port.ConflictsWith)),
+            true, // these networks have no IPv6
             networks.TrueForAll(n => n.Ipam.Config.Count < 2 || ClusterCapabilities.MultipleRanges.IsSupportedBy(node)),
+            true, // nor the driver macvlan
+            true, // these nodes are not behind NAT
+            true, // these networks are not routed and have no multicast
             networks.TrueForAll(n => EncryptedNetworks.CanHave(state, node, n)),
             networks.TrueForAll(n => n.Ipam.Config.All(c => HostRanges.Against(node, IpSubnet.Parse(c.Subnet)!.Value) is null)
                 || onNode[node.Id].Exists(t => t.RunningSince is not null && t.NetworksAttachments.Any(a => a.NetworkId == n.Id))),

@@ -43,7 +43,7 @@ public sealed class BridgeOptionsTests
     [InlineData("com.docker.network.host_ipv6", "10.0.0.1", "is not an IPv6 address")]
     [InlineData("com.docker.network.bridge.trusted_host_interfaces", "eth0::eth1", "is not a list of interfaces")]
     [InlineData("com.docker.network.bridge.default_bridge", "true", "leave the option out")]
-    [InlineData("com.docker.network.bridge.gateway_mode_ipv4", "isolated", "is not supported")]
+    [InlineData("com.docker.network.bridge.gateway_mode_ipv4", "open", "is not supported")]
     [InlineData("com.docker.network.container_iface_prefix", "eth1", "the last is not a digit")]
     [InlineData("com.docker.network.driver.mtu", "12", "is not an MTU")]
     [InlineData("parent", "eth0", "supported are com.docker.network.bridge.name, ")]

@@ -7,6 +7,7 @@ using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shim.Dns;
+using Orchestrator.Tests.Doubles;
 using Orchestrator.Worker.Agent;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Network;
@@ -24,7 +25,7 @@ public sealed class TableDifferenceTests
     private static readonly string[] Names =
         ["web", "WEB", "db", "shop_db", "tasks.web", "tasks.starting.web", "web.1.abcdefghijklmnopqrstuvwxy", "host", "cache"];
 
-    private readonly Random random = new(40);
+    private readonly SeededRandom random = new(40);
 
     [Fact]
     public void A_difference_has_only_the_changed_items_and_restores_the_list()
@@ -44,28 +45,28 @@ public sealed class TableDifferenceTests
     }
 
     [Fact]
-    public void The_forwarded_ports_are_those_of_the_whole_table()
+    public void The_forwarded_ports_are_those_of_the_complete_table()
     {
         var (table, services) = (PortTable.Empty, ImmutableArray<PublishedPort>.Empty);
         for (var step = 0; step < Steps; step++)
         {
             services = Change(services, Port);
             List<(IPAddress, BoundPort)> containers =
-                [.. Addresses().Select(address => (address, new BoundPort(PortProtocol.Tcp, null, random.Next(80, 100), 80)))];
-            var whole = PortForwardingPlan.Desired(containers, services);
-            var expected = PortForwardingPlan.Diff(table.Ports, whole);
+                [.. Addresses().Select(address => (address, new BoundPort(PortProtocol.Tcp, null, 80 + random.Below(20), 80)))];
+            var complete = PortForwardingPlan.Desired(containers, services);
+            var expected = PortForwardingPlan.Diff(table.Ports, complete);
             (table, var plan) = table.After(containers, services, AddressFamily.InterNetwork);
-            Assert.True(PortForwardingPlan.Diff(table.Ports, whole).IsEmpty);
-            Assert.Equal(PortForwardingPlan.Shared(whole).Order(), table.Balanced.Order());
+            Assert.True(PortForwardingPlan.Diff(table.Ports, complete).IsEmpty);
+            Assert.Equal(PortForwardingPlan.Shared(complete).Order(), table.Balanced.Order());
             Assert.Equal(expected.Add.Concat(expected.Replace).Select(one => one.Port), plan.Add.Concat(plan.Replace).Select(one => one.Port));
             Assert.Equal<HostPort>(expected.Remove, plan.Remove);
         }
     }
 
     [Fact]
-    public void The_shim_resolves_names_as_with_the_whole_table()
+    public void The_shim_resolves_names_as_with_the_complete_table()
     {
-        var (names, hosts) = (new HostNames(), new Dictionary<string, NetworkState>());
+        var (names, hosts) = (new NameDiffer(), new Dictionary<string, NetworkState>());
         var (services, containers) = (ImmutableArray<ServiceName>.Empty, ImmutableArray<SandboxFile>.Empty);
         var index = new NameIndex(DnsTable.Empty with { Version = names.Update(services, containers, hosts).To });
         for (var step = 0; step < Steps; step++)
@@ -75,9 +76,9 @@ public sealed class TableDifferenceTests
             var changes = JsonSerializer.Deserialize(sent, NetworkWireJson.Default.DnsChanges)!;
             index = index.After(changes)!;
             Assert.Null(index.After(changes));
-            var whole = new NameIndex(ResolverPlan.Names(new() { Version = 1, Names = services }, containers, hosts));
+            var complete = new NameIndex(ResolverPlan.Names(new() { Version = 1, Names = services }, containers, hosts));
             foreach (var seen in containers.Select(file => ResolverPlan.Listen(file.Request, "/ns", 40000, hosts).Networks).Append(["a", "b"]))
-                Assert.All(Names, name => Assert.Equal(Text(whole.Find(seen, name)), Text(index.Find(seen, name))));
+                Assert.All(Names, name => Assert.Equal(Text(complete.Find(seen, name)), Text(index.Find(seen, name))));
         }
 
         static string? Text(ImmutableArray<IPAddress>? found) => found is { } addresses ? string.Join(' ', addresses) : null;
@@ -96,14 +97,14 @@ public sealed class TableDifferenceTests
             for (var step = 1UL; step < Steps; step++)
             {
                 var (before, former) = (File.ReadAllBytes(file.Path), table);
-                file.Save(table = table with { Version = step, Ports = table.Ports.SetItem(random.Next(200), Port()) });
+                file.Save(table = table with { Version = step, Ports = table.Ports.SetItem(random.Below(200), Port()) });
                 var content = File.ReadAllBytes(file.Path);
                 Assert.Equal(Json(table), Json(ServiceTableFile.Parse(content)));
                 Assert.InRange(content.Length, 0, 2.1 * Json(table).Length);
                 if (!content.AsSpan().StartsWith(before))
                     continue;
                 appended++;
-                Assert.Equal(Json(former), Json(ServiceTableFile.Parse(content[..random.Next(before.Length, content.Length)])));
+                Assert.Equal(Json(former), Json(ServiceTableFile.Parse(content[..(content.Length - 1 - random.Below(20))])));
             }
 
             Assert.InRange(appended, Steps - 5, Steps - 2);
@@ -140,24 +141,24 @@ public sealed class TableDifferenceTests
 
     private ImmutableArray<T> Change<T>(ImmutableArray<T> list, Func<T> create)
     {
-        list = list.RemoveAll(_ => random.Next(12) == 0);
-        for (var added = random.Next(3); added > 0; added--)
-            list = list.Insert(random.Next(list.Length + 1), create());
+        list = list.RemoveAll(_ => random.Below(12) == 0);
+        for (var added = random.Below(3); added > 0; added--)
+            list = list.Insert(random.Below(list.Length + 1), create());
         return list;
     }
 
-    private string Network() => random.Next(2) == 0 ? "a" : "b";
+    private string Network() => random.Below(2) == 0 ? "a" : "b";
 
-    private string Name() => Names[random.Next(Names.Length)];
+    private string Name() => Names[random.Below(Names.Length)];
 
-    private IPAddress Address() => new([10, 0, 0, (byte)random.Next(2, 12)]);
+    private IPAddress Address() => new([10, 0, 0, (byte)(2 + random.Below(10))]);
 
-    private ImmutableArray<IPAddress> Addresses() => [.. Enumerable.Range(0, random.Next(3)).Select(_ => Address()).Distinct()];
+    private ImmutableArray<IPAddress> Addresses() => [.. Enumerable.Range(0, random.Below(3)).Select(_ => Address()).Distinct()];
 
     private PublishedPort Port() => new()
     {
-        ServiceId = "id", ServiceName = "web", Protocol = PortProtocol.Tcp, Port = random.Next(80, 100), TargetPort = 80,
-        HostIp = random.Next(4) == 0 ? IPAddress.Loopback : null, Backends = [.. Addresses().Select(address => new Backend(address))],
+        ServiceId = "id", ServiceName = "web", Protocol = PortProtocol.Tcp, Port = 80 + random.Below(20), TargetPort = 80,
+        HostIp = random.Below(4) == 0 ? IPAddress.Loopback : null, Backends = [.. Addresses().Select(address => new Backend(address))],
     };
 
     private SandboxFile Container()
@@ -171,7 +172,7 @@ public sealed class TableDifferenceTests
         return new(
             new()
             {
-                Id = $"c{random.Next()}", Hostname = "host", IsTask = random.Next(2) == 0, Stack = random.Next(2) == 0 ? "shop" : null,
+                Id = $"c{random.Next()}", Hostname = "host", IsTask = random.Below(2) == 0, Stack = random.Below(2) == 0 ? "shop" : null,
                 Endpoints = [new() { NetworkId = network, Aliases = [Name(), Name()] }],
             },
             new() { NetnsPath = "/ns", Ports = [], ResolvConf = "", Endpoints = [endpoint] }, DnsPort: 40000);

@@ -9,7 +9,7 @@ namespace Orchestrator.Worker.Network.Services;
 /// Follows the table of <see cref="ResolverPlan.Names"/> by differences. A difference has the services' names that have changed, and the
 /// aliases and views of this host's containers. Only the network thread uses this object.
 /// </summary>
-internal sealed class HostNames
+internal sealed class NameDiffer
 {
     private static readonly StringComparer AnyCase = StringComparer.OrdinalIgnoreCase;
 
