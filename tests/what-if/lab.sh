@@ -1,10 +1,21 @@
 # shellcheck shell=bash
-# Sourced by the proofs of what-if, rebalancing and IPv6: one lab in the directory $work, and a client of its manager $manager.
-manager=host1
+# Sourced by proofs: one lab in the directory $work, and a client of its manager $manager.
+manager=host1 passed=0 failed=0
 
 lab() { "${binary:?}" lab "$1" --root "$work" --name "placement$lab_number" "${@:2}"; } # VERB ARGUMENTS…
 orch() { timeout 300 "$binary" -H "${sockets[$manager]}" "$@"; }
 api() { curl -fsS --max-time 20 --unix-socket "${sockets[$manager]#unix://}" "http://orch$1"; }
+on() { local manager=$1; orch "${@:2}"; } # HOST ARGUMENTS…
+inside() { lab exec "$1" -- "${@:2}"; }   # HOST PROGRAM…
+
+check() { # CLAIM COMMAND…
+    if "${@:2}"; then passed=$((passed + 1)); echo "ok: $1"; else failed=$((failed + 1)); echo "FAILED: $1"; fi
+}
+
+finish() {
+    printf '\n%s\n' "$passed passed, $failed failed"
+    [ $failed = 0 ]
+}
 
 start_lab() { # HOSTS [OPTION…]
     local number
