@@ -37,15 +37,20 @@ public static class LinkMessages
     private const ushort IflaExtMask = 29;
     private const uint SkipStatistics = 8;
 
-    public static void CreateBridge(this NetlinkBatch batch, string name, PhysicalAddress mac, int mtu)
+    public static void CreateBridge(this NetlinkBatch batch, string name, PhysicalAddress mac, int mtu) =>
+        batch.CreateLink("bridge", name, mtu, mac);
+
+    /// <summary>Creates a link of a kind that needs no settings.</summary>
+    public static void CreateLink(this NetlinkBatch batch, string kind, string name, int mtu, PhysicalAddress? mac = null)
     {
-        batch.Begin($"create bridge {name}", NewLink, NetlinkFlags.Request | NetlinkFlags.Create | NetlinkFlags.Exclusive);
+        batch.Begin($"create {kind} {name}", NewLink, NetlinkFlags.Request | NetlinkFlags.Create | NetlinkFlags.Exclusive);
         Header(batch, 0, 0, 0);
         batch.Attribute(IflaName, name);
-        batch.Attribute(IflaAddress, mac.GetAddressBytes());
+        if (mac is not null)
+            batch.Attribute(IflaAddress, mac.GetAddressBytes());
         batch.Attribute(IflaMtu, (uint)mtu);
         using (batch.Open(IflaLinkInfo))
-            batch.Attribute(InfoKind, "bridge");
+            batch.Attribute(InfoKind, kind);
         batch.End();
     }
 

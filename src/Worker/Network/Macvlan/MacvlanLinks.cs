@@ -16,11 +16,11 @@ internal sealed class MacvlanLinks(HostState state, HostKernel kernel)
     private const int MaxVlanId = 4094;
     private const int DefaultMtu = 1500;
 
-    /// <summary>A network without a parent gets a bridge without ports, as not every kernel has dummy links.</summary>
+    /// <summary>A network without a parent gets a link of its own that leads nowhere.</summary>
     internal static string? ParentName(LinkNames names, HostNetwork network) =>
         network.Macvlan is { } settings ? settings.Parent ?? names.Bridge(network.Id) : null;
 
-    /// <summary>Returns the network's parent. It creates a VLAN link that is missing, or the network's own bridge.</summary>
+    /// <summary>Returns the network's parent. It creates a VLAN link that is missing, or the network's own link.</summary>
     /// <exception cref="NetworkException">The host has no usable parent. No link was created.</exception>
     internal LinkInfo EnsureParent(HostNetwork network)
     {
@@ -84,7 +84,7 @@ internal sealed class MacvlanLinks(HostState state, HostKernel kernel)
     private LinkInfo CreateParent(HostNetwork network, string name)
     {
         if (network.Macvlan!.Parent is null)
-            kernel.Bridges.Change(batch => batch.CreateBridge(name, LinkNames.Mac(network.Subnets[0].Gateway), network.Mtu ?? DefaultMtu));
+            CreateDummy(name, network.Mtu ?? DefaultMtu);
         else
             CreateVlan(network, name);
 
@@ -96,6 +96,19 @@ internal sealed class MacvlanLinks(HostState state, HostKernel kernel)
             batch.SetUp(name);
         });
         return kernel.Bridges.FindLink(name) ?? throw Refused(network, $"another program has deleted its parent {name}");
+    }
+
+    private void CreateDummy(string name, int mtu)
+    {
+        try
+        {
+            kernel.Bridges.Change(batch => batch.CreateLink("dummy", name, mtu));
+        }
+        catch (LinuxException error) when (error.Errno == Errno.EOPNOTSUPP)
+        {
+            // A bridge without ports does the same. It has a carrier only as long as its MAC is not set.
+            kernel.Bridges.Change(batch => batch.CreateLink("bridge", name, mtu));
+        }
     }
 
     private void CreateVlan(HostNetwork network, string name)
