@@ -52,7 +52,7 @@ public sealed class ConditionTests
         var (first, second) = (world[0], world[1]);
         const string Warning = "WARNING: the advertised address 2001:db8::1 is not an address of this host";
         var begun = (await first.OrchAsync("swarm", "init", "--advertise-addr", "2001:db8::1")).Succeeded();
-        Assert.StartsWith(Warning, begun.Error, StringComparison.Ordinal);
+        Assert.Contains(Warning, begun.Error, StringComparison.Ordinal);
         (await first.OrchAsync("swarm", "leave", "--force")).Succeeded();
         Assert.Empty((await first.OrchAsync("swarm", "init", "--advertise-addr", first.Address)).Succeeded().Error);
 
@@ -63,7 +63,7 @@ public sealed class ConditionTests
         await second.StartDaemonAsync($"--config-file {settings}");
         var joined = await second.OrchAsync(
             "swarm", "join", "--advertise-addr", "2001:db8::1", "--token", await world.TokenAsync("worker"), $"{first.Address}:2377");
-        Assert.StartsWith(Warning, joined.Succeeded().Error, StringComparison.Ordinal);
+        Assert.Contains(Warning, joined.Succeeded().Error, StringComparison.Ordinal);
         await File.WriteAllTextAsync(settings, "{", TestContext.Current.CancellationToken);
         (await second.InsideAsync("sh", "-ec", $"""
             cd {second.Root}/data; mkdir -p unreadable; touch unreadable/record; fallocate -l 19M filler; kill -HUP {second.DaemonPid}

@@ -10,14 +10,14 @@ namespace Orchestrator.Tests.Integration.Network;
 public sealed class FastPathTests
 {
     private const string DropDataOnBridges = """
-        nft 'add table bridge test; add chain bridge test all { type filter hook forward priority -10; }
-            add rule bridge test all tcp flags & syn == 0 drop'
+        nft 'add table bridge test; add chain bridge test data { type filter hook forward priority -10; }
+            add rule bridge test data tcp flags & syn == 0 drop'
         """;
 
     /// <summary>The offset is that of the inner packet's TCP flags, in bits from the outer UDP header.</summary>
     private const string DropDataInTunnels = """
-        nft 'add table ip test; add chain ip test all { type filter hook input priority -10; }
-            add rule ip test all udp dport 4789 @th,504,8 & 2 == 0 drop'
+        nft 'add table ip test; add chain ip test data { type filter hook input priority -10; }
+            add rule ip test data udp dport 4789 @th,504,8 & 2 == 0 drop'
         """;
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -105,6 +105,7 @@ public sealed class FastPathTests
         foreach (var host in (NetworkWorld[])[world.Near, world.Far])
         {
             var table = await world.TableAsync(host, isEncrypted: false);
+            await host.Networks.ApplyTunnelsAsync(new(), Stop); // a network's options never change
             await host.Networks.ApplyTunnelsAsync(table with { Networks = [change(table.Networks[0])] }, Stop);
         }
     }
