@@ -13,7 +13,7 @@ internal static class TraceLegPlan
     {
         var isConnected = leg.Sent.Attempt.Outcome == AttemptOutcome.Connected;
         var path = Path(leg).ToList();
-        // The attempt has the last word: a fault that did not stop it is none. After the first real one, no later hop is reached.
+        // If the connection arrived, failed hops are false alarms and are left out. Otherwise the trace ends at the first failed hop.
         var isReached = isConnected || leg.Sent.Attempt.Outcome == AttemptOutcome.Stalled;
         var stop = isReached ? -1 : path.FindIndex(IsFailed);
         var hops = stop < 0 ? path.FindAll(hop => !IsFailed(hop)) : path[..(stop + 1)];
