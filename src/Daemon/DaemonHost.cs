@@ -182,6 +182,7 @@ public sealed class DaemonHost
 
         parts.Add("links for cAdvisor",
             async () => await Task.Run(() => DockerLayerIds.UnlinkMounts(options.DataRoot), CancellationToken.None));
+        var network = options.DefaultNetwork.OnBridge(options.DefaultBridge.Name);
         var worker = await WorkerHost.StartAsync(
             new WorkerHostOptions
             {
@@ -197,11 +198,12 @@ public sealed class DaemonHost
                 CdiDirectories = options.Devices.CdiDirectories,
                 DefaultLog = options.DefaultLog,
                 DefaultUlimits = options.Ulimits,
-                Defaults = options.Containers.AddTo(options.Defaults) with { HostAddress = options.HostAddress },
+                Defaults = options.Containers.AddTo(options.Defaults, network.HostGateways) with { HostAddress = options.HostAddress },
                 DefaultBridge = options.DefaultBridge,
-                DefaultSubnet = options.DefaultNetwork.Subnet,
+                DefaultSubnet = network.Subnet,
                 DefaultHasIpv6 = options.DefaultNetwork.HasIpv6,
-                DefaultSubnet6 = options.DefaultNetwork.Subnet6,
+                DefaultSubnet6 = network.Subnet6,
+                DefaultRouters = options.DefaultNetwork.Routers,
                 Routing = options.DefaultNetwork.Routing,
                 DefaultMtu = options.DefaultNetwork.Mtu > 0 ? options.DefaultNetwork.Mtu : null,
                 ApiSockets = options.SocketPaths,
@@ -297,6 +299,7 @@ public sealed class DaemonHost
         var networks = new HostNetworkList(worker.Networks, worker.Containers, options.DataRoot, worker.Unreadable, time)
         {
             Events = worker.Events,
+            Defaults = options.DefaultNetwork.NetworkDefaults,
         };
         ClusterVolumeApi? clusterVolumes = null; // needs the node, which needs the engine's routes
         EngineApi.Map(router, new EngineDependencies

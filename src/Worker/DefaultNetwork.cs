@@ -18,15 +18,22 @@ internal static class DefaultNetwork
         var present = (await networks.ListNetworksAsync(stop)).FirstOrDefault(n => n.Name == name) ?? new() { Id = id, Name = name };
         var wanted = present with
         {
-            Subnets = [.. new[] { options.DefaultSubnet, options.DefaultHasIpv6 ? options.DefaultSubnet6 : null }.OfType<Subnet>()],
+            Subnets =
+            [
+                .. new[] { options.DefaultSubnet, options.DefaultHasIpv6 ? options.DefaultSubnet6 : null }.OfType<Subnet>()
+                    .Select(subnet => subnet with { Router = options.DefaultRouters.FirstOrDefault(subnet.Prefix.Contains) }),
+            ],
             WantsIpv4 = options.DefaultHasIpv6, WantsIpv6 = options.DefaultHasIpv6,
             Mtu = options.DefaultMtu, Bridge = options.DefaultBridge,
         };
         var kept = present with { Subnets = [], Bridge = options.DefaultBridge with { Name = present.Bridge.Name } };
-        string? problem = null;
+        var problem = options.DefaultRouters.FirstOrDefault(router => !wanted.Subnets.Any(s => router.Equals(s.Router))) is { } outside
+            ? $"the default gateway {outside} has not taken effect: give a subnet that contains it with bip or bip6"
+            : null;
 
-        // An existing network keeps its MTU and its range unless it is created again.
-        var isReplaced = present.Mtu != wanted.Mtu || present.Subnets.Any(s => s.Range is not null && wanted.Lacks(s.Family));
+        // An existing network keeps its MTU, its range and its router unless it is created again.
+        var isReplaced = present.Mtu != wanted.Mtu
+            || present.Subnets.Any(s => (s.Range is not null || s.Router is not null) && wanted.Lacks(s.Family));
         if (isReplaced || !wanted.Subnets.IsEmpty || wanted.Bridge.Name != present.Bridge.Name || wanted.WantsIpv6 != present.WantsIpv6)
         {
             try
@@ -34,11 +41,13 @@ internal static class DefaultNetwork
                 if (isReplaced)
                     await networks.RemoveNetworkAsync(present.Id, stop);
                 await networks.EnsureNetworkAsync(wanted, stop);
-                return null;
+                return problem;
             }
             catch (Exception refused) when (refused is NetworkException or IOException)
             {
                 var settings = wanted.WantsIpv6 || present.WantsIpv6 ? "ipv6, bip6, fixed-cidr-v6, bip" : "bip";
+                if (options.DefaultRouters.Count > 0)
+                    settings = "default-gateway, " + settings;
                 problem = $"the settings {settings}, fixed-cidr, bridge and mtu have not taken effect: {refused.Message}";
 
                 // If it was removed already, the daemon starts with IPv4 alone, because the host may refuse IPv6.

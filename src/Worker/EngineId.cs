@@ -11,8 +11,10 @@ internal static class EngineId
     internal static string LoadOrCreate(string dataRoot)
     {
         var path = Path.Combine(dataRoot, "engine-id");
-        if (File.Exists(path) && Guid.TryParse(File.ReadAllText(path), out var known))
-            return known.ToString();
+        // An operator may bring the ID of Docker's engine along, and older ones are not UUIDs.
+        if (File.Exists(path) && File.ReadAllText(path).Trim() is { Length: > 0 and <= 128 } known
+            && known.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or ':'))
+            return known;
         var drawn = Guid.NewGuid().ToString();
         AtomicFile.Replace(path, Encoding.ASCII.GetBytes(drawn));
         return drawn;

@@ -1,3 +1,4 @@
+using System.Net;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -43,6 +44,9 @@ public sealed record WorkerHostOptions
 
     /// <summary>The IPv6 addresses of the default network; null: a free range.</summary>
     public Subnet? DefaultSubnet6 { get; init; }
+
+    /// <summary>The gateways of the default network's containers, in its subnets; empty: the bridge.</summary>
+    public IReadOnlyList<IPAddress> DefaultRouters { get; init; } = [];
 
     public RoutingSettings Routing { get; init; } = new();
 

@@ -58,7 +58,8 @@ internal sealed class ClusterListener : IAsyncDisposable
         catch (Exception failure) when (failure is IOException or SocketException)
         {
             throw new DaemonException(
-                $"the cluster port {listen} can't be opened: {failure.GetBaseException().Message}; choose another port with --listen-addr, or stop the program that uses this one", failure);
+                $"the cluster port {listen} can't be opened: {failure.GetBaseException().Message.ToLowerInvariant()}; "
+                + "choose another port with --listen-addr, or stop the program that uses this one", failure);
         }
     }
 
@@ -75,7 +76,8 @@ internal sealed class ClusterListener : IAsyncDisposable
         catch (SocketException failure)
         {
             throw new DaemonException(
-                $"the cluster port {listen} can't be opened: {failure.Message}; choose another port with --listen-addr, or stop the program that uses this one", failure);
+                $"the cluster port {listen} can't be opened: {failure.Message.ToLowerInvariant()}; "
+                + "choose another port with --listen-addr, or stop the program that uses this one", failure);
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Net.Sockets;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Streams;
@@ -23,6 +24,11 @@ public sealed record ContainerOptions
             (o, v) => o with { SeccompProfile = v is "" or "default" ? Builtin : v }),
         Text("host-gateway-ip", "Address for host-gateway in --add-host (default: the gateway of the container's network)",
             (o, v) => o with { HostGateway = v }),
+        new("--host-gateway-ips", "host-gateway-ips", SettingKind.List, "Addresses for host-gateway in --add-host, one of each family",
+            (o, v) => o with { Containers = o.Containers with { HostGateways = v } })
+        {
+            HelpName = "ip",
+        },
         new("--default-stop-timeout", "default-stop-timeout", SettingKind.Integer,
             "Default seconds that a container has to stop before it is killed (default 10)",
             (o, v) => o with { Containers = o.Containers with { StopTimeout = int.Parse(v[0], CultureInfo.InvariantCulture) } })
@@ -35,17 +41,20 @@ public sealed record ContainerOptions
     public string Cgroupns { get; init; } = "";
     public string ShmSize { get; init; } = "";
     public string HostGateway { get; init; } = "";
+
+    public IReadOnlyList<string> HostGateways { get; init; } = [];
     public int? StopTimeout { get; init; }
 
     /// <summary><c>builtin</c>, <c>unconfined</c> or the path of a file.</summary>
     public string SeccompProfile { get; init; } = Builtin;
 
     /// <summary>Adds these settings to the other defaults. Reads the file of the seccomp profile.</summary>
-    internal ContainerDefaults AddTo(ContainerDefaults others) => others with
+    /// <param name="bridgeAddresses">For <c>host-gateway</c>, if the operator has named no address for it.</param>
+    internal ContainerDefaults AddTo(ContainerDefaults others, IReadOnlyList<string> bridgeAddresses) => others with
     {
         IpcMode = Ipc.Length > 0 ? Ipc : null,
         CgroupnsMode = Cgroupns.Length > 0 ? Cgroupns : null,
-        HostGateway = HostGateway.Length > 0 ? HostGateway : null,
+        HostGateways = HostGateways.Count > 0 ? HostGateways : HostGateway.Length > 0 ? [HostGateway] : bridgeAddresses,
         ShmSize = ShmSize.Length > 0 ? ByteSize.Parse(ShmSize, "a size", out _) ?? 0 : 0,
         StopTimeout = StopTimeout,
         Seccomp = SeccompProfile switch { Builtin => null, Unconfined => Unconfined, var path => InputFile.ReadText(path) },
@@ -61,6 +70,8 @@ public sealed record ContainerOptions
             yield return new("--default-shm-size", $"'{ShmSize}' is not a size such as 256MB");
         if (HostGateway.Length > 0 && !AddressText.TryRead(HostGateway, out _))
             yield return new("--host-gateway-ip", $"'{HostGateway}' is not an IP address");
+        if (HostGateways.Select(text => InetAddress.Parse(text)?.Family).OfType<AddressFamily>().Distinct().Count() < HostGateways.Count)
+            yield return new("--host-gateway-ips", $"'{string.Join(", ", HostGateways)}' must be IP addresses, at most one of each family");
         if (StopTimeout < 0)
             yield return new("--default-stop-timeout", $"'{StopTimeout}' must not be negative");
         foreach (var problem in SeccompProfile is Builtin or Unconfined ? [] : CheckProfile())

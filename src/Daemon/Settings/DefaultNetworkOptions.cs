@@ -1,8 +1,11 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Net;
+using System.Net.NetworkInformation;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Worker.Api;
 using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Daemon.Settings;
@@ -33,6 +36,22 @@ public sealed record DefaultNetworkOptions
             (o, v) => o with { DefaultNetwork = o.DefaultNetwork with { Range6 = v[0] } })
         {
             HelpName = "cidr",
+        },
+        new("--default-gateway", "default-gateway", SettingKind.Text,
+            "Address in the subnet of bip by which the default network's containers leave it (default: the bridge)",
+            (o, v) => o with { DefaultNetwork = o.DefaultNetwork with { Router = v[0] } })
+        {
+            HelpName = "ip",
+        },
+        new("--default-gateway-v6", "default-gateway-v6", SettingKind.Text, "The same for IPv6, in the subnet of bip6",
+            (o, v) => o with { DefaultNetwork = o.DefaultNetwork with { Router6 = v[0] } })
+        {
+            HelpName = "ip",
+        },
+        new("--default-network-opt", "default-network-opts.bridge", SettingKind.Pairs, "Default options of new bridge networks",
+            (o, v) => o with { DefaultNetwork = o.DefaultNetwork with { NetworkOpts = v } })
+        {
+            HelpName = "bridge=option=value",
         },
         new("--ip6tables", "ip6tables", SettingKind.Switch,
             "Masquerade the IPv6 addresses of local networks, and close them to other machines (default true)",
@@ -66,6 +85,15 @@ public sealed record DefaultNetworkOptions
     /// <summary>As <see cref="Range"/>, for IPv6.</summary>
     public string Range6 { get; init; } = "";
 
+    /// <summary>The containers' gateway; empty: the bridge.</summary>
+    public string Router { get; init; } = "";
+
+    /// <summary>As <see cref="Router"/>, for IPv6.</summary>
+    public string Router6 { get; init; } = "";
+
+    /// <summary>The options of other bridge networks, as <c>OPTION=VALUE</c>. A flag has <c>bridge=</c> before that.</summary>
+    public IReadOnlyList<string> NetworkOpts { get; init; } = [];
+
     /// <summary>Whether <c>ip6tables</c> is off, which holds for all local networks.</summary>
     public bool OpensIpv6 { get; init; }
 
@@ -79,6 +107,18 @@ public sealed record DefaultNetworkOptions
 
     internal Subnet? Subnet6 => Join(Read(BridgeAddress6, isV6: true), Read(Range6, isV6: true));
 
+    internal IReadOnlyList<IPAddress> Routers =>
+        [.. new[] { Router, Router6 }.Select(text => InetAddress.Parse(text)?.ToIPAddress()).OfType<IPAddress>()];
+
+    /// <summary>With a router, the containers' gateway is not the host, so <c>host-gateway</c> names the bridge.</summary>
+    internal IReadOnlyList<string> HostGateways =>
+        Routers.Count == 0 ? [] : [.. new[] { Subnet, HasIpv6 ? Subnet6 : null }.OfType<Subnet>().Select(s => s.Gateway.ToString())];
+
+    internal NetworkDefaults NetworkDefaults => new(
+        NetworkOpts.Select(text => (text.StartsWith("bridge=", StringComparison.Ordinal) ? text["bridge=".Length..] : text).Split('=', 2))
+            .GroupBy(pair => pair[0], pair => pair.ElementAtOrDefault(1) ?? "", StringComparer.Ordinal)
+            .ToDictionary(values => values.Key, values => values.Last(), StringComparer.Ordinal));
+
     internal RoutingSettings Routing => new() { OpensIpv6 = OpensIpv6, AllowsDirectRouting = AllowsDirectRouting, RelaysIpv6 = HasIpv6 };
 
     /// <param name="bridgeName">Null: orch names the bridge.</param>
@@ -89,12 +129,40 @@ public sealed record DefaultNetworkOptions
             yield return problem;
         if (Mtu != 0 && NetworkMtu.Problem(Mtu.ToString(CultureInfo.InvariantCulture)) is { } wrong)
             yield return new("--mtu", wrong);
+        if (Router.Length > 0 && InetAddress.Parse(Router) is not { IsV6: false })
+            yield return new("--default-gateway", $"'{Router}' is not an IPv4 address");
+        if (Router6.Length > 0 && InetAddress.Parse(Router6) is not { IsV6: true })
+            yield return new("--default-gateway-v6", $"'{Router6}' is not an IPv6 address");
+        foreach (var problem in NetworkDefaults.Check())
+            yield return new("--default-network-opt", problem);
         if (bridgeName == "none")
             yield return new("--bridge", "orch always creates the default network, because tasks without another network use it");
         else if (bridgeName is not null && BridgeSettings.CheckName(bridgeName) is { } invalid)
             yield return new("--bridge", invalid);
-        else if (bridgeName is not null && Range.Length > 0 && BridgeAddress.Length == 0)
-            yield return new("--fixed-cidr", $"on the bridge {bridgeName} a range needs the bridge's address: give it with bip");
+    }
+
+    /// <summary>Fills in the addresses that an existing bridge has.</summary>
+    /// <param name="bridgeName">Null: orch names the bridge.</param>
+    internal DefaultNetworkOptions OnBridge(string? bridgeName) => bridgeName is null || Range.Length + Range6.Length == 0
+        ? this
+        : WithBridgeAddresses(
+        [
+            .. NetworkInterface.GetAllNetworkInterfaces().Where(link => link.Name == bridgeName)
+                .SelectMany(link => link.GetIPProperties().UnicastAddresses).Select(own => $"{own.Address}/{own.PrefixLength}"),
+        ]);
+
+    /// <summary>A range without <c>bip</c> is a part of the bridge's subnet that contains it, and otherwise a subnet of its own.</summary>
+    /// <param name="addresses">Those of the bridge, each as <c>ADDRESS/LENGTH</c>.</param>
+    internal DefaultNetworkOptions WithBridgeAddresses(IReadOnlyList<string> addresses)
+    {
+        return this with
+        {
+            BridgeAddress = Find(BridgeAddress, Range, isV6: false), BridgeAddress6 = Find(BridgeAddress6, Range6, isV6: true),
+        };
+
+        string Find(string given, string range, bool isV6) => given.Length > 0 || range.Length == 0
+            ? given
+            : addresses.FirstOrDefault(address => !CheckAddresses(address, range, isV6).Any()) ?? "";
     }
 
     private static IEnumerable<Problem> CheckAddresses(string bridgeText, string rangeText, bool isV6)

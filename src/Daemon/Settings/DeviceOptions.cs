@@ -12,7 +12,11 @@ public sealed record DeviceOptions
 
     private IReadOnlyList<string> ResourceTexts { get; init; } = [];
 
-    internal IReadOnlyList<string> CdiDirectories { get; private init; } = CdiRegistry.DefaultDirectories;
+    private IReadOnlyList<string> Directories { get; init; } = CdiRegistry.DefaultDirectories;
+
+    private bool HasCdi { get; init; } = true;
+
+    internal IReadOnlyList<string> CdiDirectories => HasCdi ? Directories : [];
 
     internal static IEnumerable<DaemonSetting> Settings =>
     [
@@ -20,7 +24,9 @@ public sealed record DeviceOptions
             (o, v) => o with { Devices = o.Devices with { ResourceTexts = v } }) { HelpName = "list", IsLive = true },
         new(DirectoryFlag, "cdi-spec-dirs", SettingKind.List,
             $"Directories of CDI files (default {string.Join(" and ", CdiRegistry.DefaultDirectories)})",
-            (o, v) => o with { Devices = o.Devices with { CdiDirectories = [.. v.Where(path => path.Length > 0)] } }) { HelpName = "list" },
+            (o, v) => o with { Devices = o.Devices with { Directories = [.. v.Where(path => path.Length > 0)] } }) { HelpName = "list" },
+        new("--cdi", "features.cdi", SettingKind.Switch, "Offer the devices of CDI files to containers (default true)",
+            (o, v) => o with { Devices = o.Devices with { HasCdi = v[0] == "true" } }),
     ];
 
     /// <summary>A kind with one number has that many units; several numbers are names, as in gpu=0 and gpu=1.</summary>

@@ -128,7 +128,12 @@ public static class ClusterEvents
     {
         var attributes = new Dictionary<string, string>(StringComparer.Ordinal);
         if (before.UpdateStatus?.State != after.UpdateStatus?.State && after.UpdateStatus?.State is { } state)
+        {
             attributes["updatestate.new"] = state.ToWireName();
+            if (before.UpdateStatus?.State is { } former)
+                attributes["updatestate.old"] = former.ToWireName();
+        }
+
         var (old, now) = (ReplicaCount.For(before), ReplicaCount.For(after));
         if (old != now)
         {

@@ -128,6 +128,8 @@ internal sealed class NetworkApi(ClusterAccess access, IHostNetworks host)
     private async Task CreateAsync(ApiRequest request)
     {
         var wanted = await request.BodyAsync<NetworkCreateRequest>();
+        if (request.Version.CompareTo(new(1, 47)) < 0)
+            wanted = wanted with { EnableIpv4 = null }; // these versions lack the field, so its value is not the user's choice
         var ofCluster = wanted.Driver == "overlay" || wanted.Scope == "swarm";
         if (!ofCluster && request.Deployer is not null)
             throw new ApiException(403, "only an admin can create a network of a host: use the driver overlay");

@@ -62,7 +62,8 @@ internal sealed class CertificateService(ICluster cluster, TimeProvider time, IL
         {
             throw new RpcException(
                 RpcStatus.Unauthenticated,
-                "the join token is not valid: it was rotated, or it belongs to another cluster; run \"orch swarm join-token worker\" or \"orch swarm join-token manager\" on a manager to see the valid one");
+                "the join token is not valid: it was rotated, or it belongs to another cluster. A valid join token is necessary: "
+                + "run \"orch swarm join-token worker\" or \"orch swarm join-token manager\" on a manager to see the valid one");
         }
 
         return role == NodeRole.Manager && request.Address.Length == 0

@@ -35,7 +35,7 @@ public sealed record SeccompProfile
         var profile = JsonSerializer.Deserialize(json, SeccompJson.Default.SeccompProfile) ?? throw new JsonException(
             "the seccomp profile is null");
         if (!profile.ArchMap.IsEmpty && !profile.Architectures.IsEmpty)
-            throw new JsonException("both 'architectures' and 'archMap' are given: use one of them");
+            throw new JsonException("both 'architectures' and 'archMap' are given: use either 'architectures' or 'archMap'");
         if (!string.IsNullOrEmpty(profile.ListenerPath))
             throw new JsonException("'listenerPath' is not supported: remove it, and use another action than SCMP_ACT_NOTIFY");
         foreach (var rule in profile.Syscalls)
@@ -90,7 +90,7 @@ public sealed record SeccompRule
     public void Check()
     {
         if (!string.IsNullOrEmpty(Name) && !Names.IsEmpty)
-            throw new JsonException("both 'name' and 'names' are given in one rule: use one of them");
+            throw new JsonException("both 'name' and 'names' are given in one rule: use either 'name' or 'names'");
         if (string.IsNullOrEmpty(Name) && Names.IsEmpty)
             throw new JsonException("a rule names no system call");
         foreach (var condition in new[] { Includes, Excludes })

@@ -209,10 +209,21 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
     /// <summary>
     /// Takes the connection over for a protocol that the client asks for. Refuse a bad call before this, as with <see cref="HijackAsync"/>.
     /// </summary>
-    public Task<HijackedConnection> UpgradeAsync(string protocol) =>
-        string.Equals(Http.Request.Headers.Upgrade, protocol, StringComparison.OrdinalIgnoreCase)
-        ? TakeAsync($"HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: {protocol}\r\n")
-        : throw new ApiException(400, $"{Http.Request.Path} needs the headers 'Connection: Upgrade' and 'Upgrade: {protocol}'");
+    public Task<HijackedConnection> UpgradeAsync(string protocol)
+    {
+        DemandUpgrade(protocol);
+        return TakeAsync($"HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: {protocol}\r\n");
+    }
+
+    /// <exception cref="ApiException">The client does not ask for this protocol.</exception>
+    public void DemandUpgrade(string protocol)
+    {
+        var asked = Http.Request.Headers.Upgrade.ToString();
+        if (asked.Equals(protocol, StringComparison.OrdinalIgnoreCase))
+            return;
+        throw new ApiException(400, (asked.Length == 0 ? "no upgrade was requested" : $"the protocol {asked} is not supported")
+            + $": {Http.Request.Path} needs the headers 'Connection: Upgrade' and 'Upgrade: {protocol}'");
+    }
 
     private async Task<HijackedConnection> TakeAsync(string head)
     {

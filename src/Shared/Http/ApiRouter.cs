@@ -145,7 +145,7 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
 
         throw new ApiException(404, others.Count > 0
             ? $"page not found: {http.Request.Path} takes {string.Join(" and ", others.Distinct())}, not {http.Request.Method}"
-            : $"page not found: {http.Request.Method} {http.Request.Path}");
+            : "page not found");
     }
 
     /// <summary>The server's own error messages name its settings, which no client can change.</summary>

@@ -52,7 +52,8 @@ public static class ClusterJoin
 
         return roots.FirstOrDefault(r => JoinToken.Digest(r) == token.RootDigest) ?? throw new RpcException(
             RpcStatus.Unauthenticated,
-            "the manager's root certificate is not the one that the token names: the address belongs to another cluster, or the CA was rotated after the token was printed; print a new token there with \"orch swarm join-token\"");
+            "remote CA does not match fingerprint: the manager's root certificate is not the one that the token names: "
+            + "the address belongs to another cluster, or the CA was rotated after the token was printed; print a new token there with \"orch swarm join-token\"");
     }
 
     /// <summary>Takes the credentials from a manager's response.</summary>

@@ -65,7 +65,10 @@ internal static class ProcessPlan
                 Tolerate = [Errno.EINVAL],
             },
             .. process.ApparmorProfile is { Length: > 0 } profile ? Step.Write("/proc/self/attr/apparmor/exec", $"exec {profile}") : [],
-            new LaunchStep($"chdir {process.Cwd}", SystemCall.chdir, process.Cwd),
+            new LaunchStep($"chdir {process.Cwd}", SystemCall.chdir, process.Cwd)
+            {
+                WhenInvalid = $"the working directory {process.Cwd} is not a directory",
+            },
             .. context.IsSecond ? [] : OomScore(process, host, warnings),
             .. process.Rlimits.SelectMany(limit => Limit(limit, host, ownWarnings)),
             .. process.NoNewPrivileges ? [] : load,

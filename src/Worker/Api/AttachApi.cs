@@ -2,6 +2,7 @@ using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Hijacking;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Api.Streams;
+using Orchestrator.Worker.Containers.Supervision;
 
 namespace Orchestrator.Worker.Api;
 
@@ -68,8 +69,24 @@ internal sealed class AttachApi(EngineDependencies parts)
                 CloseInput = container.Config.StdinOnce && !tty ? session.CloseInputAsync : null,
             },
             parts.Time);
-        if (await stream.RunAsync() == StdioEndReason.Detached)
+        var end = await stream.RunAsync();
+        if (end == StdioEndReason.Detached)
             parts.Containers.DetachedFrom(container.Id);
+        else if (end == StdioEndReason.Ended)
+            await WaitForExitAsync(attachment, client.Stopping);
+    }
+
+    /// <summary>
+    /// Output ends before the exit is recorded, and clients read the exit code as soon as the connection closes. The wait is bounded,
+    /// because a session also ends when the shim is replaced.
+    /// </summary>
+    private async Task WaitForExitAsync(StdioAttachment attachment, CancellationToken stop)
+    {
+        if (attachment.RunEnded.IsCompleted)
+            return;
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        await Task.WhenAny(attachment.RunEnded, Task.Delay(StdioStream.OutputGrace, parts.Time, over.Token));
+        await over.CancelAsync();
     }
 
     private async Task WriteLogsAsync(string id, HijackedConnection client, LogFraming framing, LogQuery wanted)

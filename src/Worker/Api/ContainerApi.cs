@@ -10,6 +10,9 @@ namespace Orchestrator.Worker.Api;
 /// <summary><c>/containers</c>: creates, lists, starts, stops and removes this host's containers.</summary>
 internal sealed class ContainerApi(EngineDependencies parts)
 {
+    /// <summary>The longest time that an inspection waits for a start. A hook of a device may hang.</summary>
+    private static readonly TimeSpan LaunchTimeout = TimeSpan.FromSeconds(5);
+
     /// <summary>The options that stock clients may send without an effect on Linux, and Docker's names for its defaults.</summary>
     private static readonly string[] WithoutEffect =
     [
@@ -22,7 +25,8 @@ internal sealed class ContainerApi(EngineDependencies parts)
         router.Map("GET", "/containers/json", Permission.ReadStack, ListAsync);
         router.Map("POST", "/containers/create", Permission.Admin, CreateAsync);
         router.Map("POST", "/containers/prune", Permission.Admin, PruneAsync);
-        router.Map("GET", "/containers/{id}/json", Permission.ReadStack, InspectAsync);
+        router.Map("GET", "/containers/{id}/json", Permission.ReadStack, request => InspectAsync(request, request.Argument("id")));
+        router.Map("GET", "/containers/{id}/{alias}/json", Permission.Admin, InspectLinkAsync);
         router.Map("GET", "/containers/{id}/logs", Permission.ReadStack, LogsAsync);
         router.Map("POST", "/containers/{id}/start", Permission.Admin, StartAsync);
         router.Map("POST", "/containers/{id}/stop", Permission.Admin, StopAsync);
@@ -62,9 +66,20 @@ internal sealed class ContainerApi(EngineDependencies parts)
             ? row
             : row with { Image = row.ImageId };
 
-    private async Task InspectAsync(ApiRequest request)
+    /// <summary>The list of containers shows <c>CONTAINER/ALIAS</c> among the names of a link's target.</summary>
+    private Task InspectLinkAsync(ApiRequest request)
     {
-        var inspected = parts.Containers.Inspect(request.Argument("id"));
+        var (container, alias) = (request.Argument("id"), request.Argument("alias"));
+        var link = parts.Containers.TryFind(container)?.Container.Links.FirstOrDefault(link => link.Alias == alias);
+        return InspectAsync(request, link?.ContainerId ?? throw new ContainerNotFoundException($"{container}/{alias}"));
+    }
+
+    private async Task InspectAsync(ApiRequest request, string reference)
+    {
+        // cAdvisor asks as soon as a cgroup appears, and never names a container that was not running then.
+        if (parts.Containers.TryFind(reference)?.Launched is { IsCompleted: false } launched)
+            await launched.WaitAsync(LaunchTimeout, parts.Time, request.Stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var inspected = parts.Containers.Inspect(reference);
         if (request.Flag("size") && await parts.Containers.Content.SizeAsync(inspected.Id, request.Stop) is { } size)
             inspected = inspected with { SizeRw = size.Written, SizeRootFs = size.Root };
         await request.ReplyAsync(OlderClients.Show(inspected, request.Version));
@@ -83,9 +98,25 @@ internal sealed class ContainerApi(EngineDependencies parts)
     private async Task StartAsync(ApiRequest request) =>
         await request.ReplyAsync(await parts.Containers.StartAsync(request.Argument("id"), request.Stop) ? 204 : 304);
 
-    private async Task StopAsync(ApiRequest request) =>
-        await request.ReplyAsync(
-            await parts.Containers.StopAsync(request.Argument("id"), Grace(request), request.Query("signal"), request.Stop) ? 204 : 304);
+    private async Task StopAsync(ApiRequest request)
+    {
+        var wasRunning = await parts.Containers.StopAsync(request.Argument("id"), Grace(request), request.Query("signal"), request.Stop);
+        await WaitForReleaseAsync(request);
+        await request.ReplyAsync(wasRunning ? 204 : 304);
+    }
+
+    /// <summary>A client that has ended a container expects its names, addresses, ports and volumes to be free.</summary>
+    private async Task WaitForReleaseAsync(ApiRequest request)
+    {
+        try
+        {
+            await parts.Containers.SettledAsync(request.Argument("id"), request.Stop);
+        }
+        catch (ContainerNotFoundException)
+        {
+            // It was removed at its exit, which releases everything too.
+        }
+    }
 
     private async Task RestartAsync(ApiRequest request)
     {
@@ -97,6 +128,7 @@ internal sealed class ContainerApi(EngineDependencies parts)
     {
         await parts.Containers.KillAsync(
             request.Argument("id"), request.Query("signal") is { Length: > 0 } signal ? signal : null, request.Stop);
+        await WaitForReleaseAsync(request);
         await request.ReplyAsync(204);
     }
 

@@ -21,6 +21,8 @@ public sealed class HostNetworkList(
 
     public required EngineEvents Events { get; init; }
 
+    public NetworkDefaults Defaults { get; init; } = NetworkDefaults.None;
+
     public async Task<IReadOnlyList<Shared.Model.Network>> ListAsync(CancellationToken stop)
     {
         var existing = await networks.ListNetworksAsync(stop);
@@ -64,6 +66,7 @@ public sealed class HostNetworkList(
         var from = request.ConfigFrom is { Network.Length: > 0 } reference ? reference.Network : null;
         if (from is not null)
             request = ConfigFromPlan.Fill(request, metadataStore.FindTemplate(from), problems);
+        request = Defaults.Fill(request);
         var network = HostNetworkRequest.Plan(IdText.Host(RandomNumberGenerator.GetBytes(32)), request, problems);
         if (problems.Count > 0)
             throw new ApiException(400, string.Join("; ", problems), problems);
@@ -180,7 +183,7 @@ public sealed class HostNetworkList(
     private static IpamConfig Shown(Subnet subnet, IpamConfig? asked) => new()
     {
         Subnet = subnet.Prefix.ToString(),
-        Gateway = subnet.Gateway.ToString(),
+        Gateway = subnet.HasGateway ? subnet.Gateway.ToString() : null,
         IpRange = subnet.Range?.ToString(),
         AuxiliaryAddresses = asked?.AuxiliaryAddresses,
     };

@@ -43,7 +43,7 @@ internal static class HostNetworkRequest
         var bridge = isOfPlugin || macvlan is not null ? new BridgeSettings() : BridgeOptions.Read(options, problems);
         if (!request.Internal && (bridge.Ipv4Mode == GatewayMode.Isolated || bridge.Ipv6Mode == GatewayMode.Isolated))
             problems.Add(new Problem("Internal", "the gateway mode isolated is only for an internal network: add --internal"));
-        return new HostNetwork
+        var network = new HostNetwork
         {
             Id = id,
             Name = request.Name,
@@ -59,7 +59,18 @@ internal static class HostNetworkRequest
                 ? new() { Options = request.Options, Ipam = request.Ipam ?? new() }
                 : null,
         };
+        foreach (var subnet in subnets.Where(subnet => !subnet.HasGateway && NeedsGateway(network, subnet.Family)))
+        {
+            var at = request.Ipam!.Config.Index().First(c => AddressText.TryReadNetwork(c.Item.Subnet, out var p) && p == subnet.Prefix);
+            problems.Add(new Problem($"IPAM.Config[{at.Index}].Subnet", $"{subnet.Prefix} has no address for a gateway: use a wider one, "
+                + "or --internal with macvlan, inhibit_ipv4 or the gateway mode isolated"));
+        }
+
+        return network;
     }
+
+    private static bool NeedsGateway(HostNetwork network, AddressFamily family) =>
+        !network.Internal || network.Plugins is not null || (network.HasBridge && network.Bridge.HasAddress(family));
 
     private static MacvlanSettings Macvlan(IReadOnlyDictionary<string, string> options, List<Problem> problems)
     {
@@ -91,21 +102,23 @@ internal static class HostNetworkRequest
             return null;
         }
 
-        if (!AddressText.TryReadNetwork(text, out var prefix) || prefix.PrefixLength > InetAddress.From(prefix.BaseAddress).Bits - 2)
+        if (!AddressText.TryReadNetwork(text, out var prefix) || prefix.PrefixLength > InetAddress.From(prefix.BaseAddress).Bits - 1)
         {
             problems.Add(
                 new Problem($"{where}.Subnet", $"'{text}' is not a subnet such as 10.1.2.0/24 or fd00:1::/64, with room for two hosts"));
             return null;
         }
 
-        if (prefix.BaseAddress.AddressFamily == AddressFamily.InterNetworkV6 && SubnetPlan.Check(prefix) is { } reason)
+        var first = InetAddress.From(prefix.BaseAddress);
+        var isPointToPoint = prefix.PrefixLength == first.Bits - 1 && string.IsNullOrEmpty(config.Gateway);
+        if (first.IsV6 && SubnetPlan.Check(prefix, hasGateway: !isPointToPoint) is { } reason)
         {
             problems.Add(new Problem($"{where}.Subnet", $"'{text}' {reason}"));
             return null;
         }
 
         var reserved = Reserved(config, prefix, where, problems);
-        var subnet = new Subnet(prefix, First(prefix, reserved))
+        var subnet = new Subnet(prefix, !isPointToPoint ? First(prefix, reserved) : first.IsV6 ? IPAddress.IPv6Any : IPAddress.Any)
         {
             Range = Range(config, prefix, where, problems), Reserved = reserved.IsEmpty ? null : reserved,
         };

@@ -15,7 +15,7 @@ internal static class PlatformQuery
     {
         [] => null,
         [var only] => only,
-        _ => throw new ApiException(400, $"query parameter '{name}': only one platform, or all by leaving it out, is supported"),
+        _ => throw new ApiException(400, "multiple platform parameters not supported"),
     };
 
     /// <inheritdoc cref="One"/>

@@ -38,6 +38,9 @@ internal static class RequestedFamilies
         }
     }
 
+    internal static bool IsSetByMember(NetworkCreateRequest request, string option) =>
+        option == Ipv4Option ? request.EnableIpv4 is not null : option == Ipv6Option && request.EnableIpv6 is not null;
+
     internal static IReadOnlyDictionary<string, string> OtherOptions(NetworkCreateRequest request) =>
         request.Options.Where(option => option.Key is not (Ipv4Option or Ipv6Option)).ToDictionary(StringComparer.Ordinal);
 }

@@ -105,6 +105,7 @@ internal sealed class SystemApi(EngineDependencies parts)
             CdiSpecDirs = parts.Cdi?.Directories ?? [],
             DiscoveredDevices =
                 [.. (parts.Cdi?.Read().Names ?? []).Select(name => new DiscoveredDevice { Source = DeviceRequest.CdiDriver, Id = $"{name}" })],
+            FirewallBackend = new() { Driver = "nftables" },
             LoggingDriver = parts.LogDriver,
             MemoryLimit = limits.Memory,
             SwapLimit = limits.Swap,

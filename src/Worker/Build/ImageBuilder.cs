@@ -116,8 +116,10 @@ internal sealed class ImageBuilder(
     {
         var dockerfile = DockerfileParser.Parse(text);
         request.Events?.Report(new DockerfileRead(request.DockerfilePath, text, dockerfile.Problems, dockerfile.Warnings));
-        return dockerfile.Problems.IsEmpty
-            ? dockerfile
-            : throw ImageException.Invalid(string.Join('\n', dockerfile.Problems.Select(p => $"{request.DockerfilePath}:{p}")));
+        if (dockerfile.Problems is not [var first, ..])
+            return dockerfile;
+        var all = string.Join('\n', dockerfile.Problems.Select(p => $"{request.DockerfilePath}:{p}"));
+        // Clients of the classic builder take the line's number from this sentence.
+        throw ImageException.Invalid(request.IsClassic ? $"{all}\ndockerfile parse error on line {first.Line}: {first.Message}" : all);
     }
 }

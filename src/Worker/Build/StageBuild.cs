@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json;
+using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
@@ -114,12 +115,15 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
         var variables = session.Variables.With(state.CreateLookup());
         var prepared = step.Keyword switch
         {
+            "RUN" when session.Request.IsClassic && step.Exec is { IsEmpty: true } => new(state.Config, NoOp(step)),
             "RUN" => await new RunStep(session, stage, stages, log).PrepareAsync(step, state, variables, stop),
             "COPY" or "ADD" => await new CopyStep(session, stage, stages).PrepareAsync(step, state, variables, stop),
             "WORKDIR" => Workdir(step, variables, stop),
             "VOLUME" when session.Request.IsClassic => Volume(step, variables, stop),
             "ARG" => Declare(step),
             "MAINTAINER" => new(state.Config, NoOp(step)) { Author = step.Rest, Reads = [step.Rest] },
+            "LABEL" or "EXPOSE" when session.Request.IsClassic => new(
+                ConfigChanges.Apply(state.Config, step, variables), NoOp(step with { Text = ConfigChanges.Canonical(step, variables) })),
             _ => new(ConfigChanges.Apply(state.Config, step, variables, hasOwnCmd), NoOp(step)),
         };
         hasOwnCmd |= step.Keyword == "CMD";
@@ -156,6 +160,9 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
     {
         var config = ConfigChanges.Apply(state.Config, step, variables);
         var view = session.View(state);
+        var added = (config.Volumes?.Keys ?? []).Where(path => state.Config.Volumes?.ContainsKey(path) != true);
+        if (added.FirstOrDefault(path => view.Find(path) is { Status.Kind: FileKind.Regular }) is { } file)
+            throw new FormatException($"cannot make the volume {file}: file exists, and a volume must be a directory");
         return Folders(step, config, [.. (config.Volumes?.Keys ?? []).Where(path => view.Find(path) is null)], (0, 0), stop);
     }
 

@@ -15,7 +15,10 @@ internal static class StagePlan
         ImmutableArray<Stage> stages, string? target, BuildVariables global, Func<string, bool> replaced)
     {
         var last = string.IsNullOrEmpty(target) ? stages[^1] : stages.LastOrDefault(s => s.Is(target))
-            ?? throw ImageException.Invalid($"failed to reach build target {target}: {(stages.Any(s => s.Name is not null) ? $"the stages are {string.Join(", ", stages.Select(s => s.Name ?? $"{s.Index}"))}" : "no stage has a name")}");
+            ?? throw ImageException.Invalid($"failed to reach build target {target}: target stage \"{target}\" could not be found; "
+                + (stages.Any(s => s.Name is not null)
+                    ? $"the stages are {string.Join(", ", stages.Select(s => s.Name ?? $"{s.Index}"))}"
+                    : "no stage has a name"));
         var needed = new SortedDictionary<int, Stage>();
         var next = new Stack<Stage>([last]);
         while (next.TryPop(out var stage))

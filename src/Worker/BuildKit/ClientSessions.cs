@@ -16,6 +16,7 @@ internal sealed class ClientSessions(TimeProvider time)
     internal async Task ServeAsync(ApiRequest request)
     {
         var id = request.Http.Request.Headers[Id].ToString();
+        request.DemandUpgrade("h2c");
         if (id.Length == 0)
             throw new ApiException(400, $"a session needs the header {Id}");
         if (sessions.Has(id))

@@ -19,8 +19,8 @@ internal sealed class SessionBuilds(BuilderDependencies parts, ClientSessions se
     /// <summary>Builds, and responds with lines that hold the status in BuildKit's form.</summary>
     internal async Task RunAsync(ApiRequest call, BuildRequest request)
     {
-        var session = await sessions.FindAsync(call.Query("session") ?? "", call.Stop);
-        using var ends = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, session.Ended);
+        var session = call.Query("session") is { Length: > 0 } named ? await sessions.FindAsync(named, call.Stop) : null;
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, session?.Ended ?? CancellationToken.None);
         var id = call.Query("buildid") is { Length: > 0 } given ? given : Guid.NewGuid().ToString("N");
         if (!running.TryAdd(id, ends))
             throw new ApiException(409, $"the build {id} runs already");
@@ -28,7 +28,10 @@ internal sealed class SessionBuilds(BuilderDependencies parts, ClientSessions se
         var building = BuildAsync(
             request with
             {
-                Client = new SessionClient(session, new((_, _) => Task.FromResult(session)) { Key = session.Key }, status), Events = status,
+                Client = session is null
+                    ? request.Client // the body has the files
+                    : new SessionClient(session, new((_, _) => Task.FromResult(session)) { Key = session.Key }, status),
+                Events = status,
             },
             status, ends.Token);
         try

@@ -22,7 +22,9 @@ internal sealed class ContainerCreator(ContainerServices services, ContainerInde
         ContainerCreateRequest request, string? name, ContainerFiles files, CancellationToken stop)
     {
         if (string.IsNullOrEmpty(request.Image))
-            throw new InvalidContainerException("Image", "no image specified");
+            throw new InvalidContainerException(
+                "Image",
+                request is { Cmd: null or [], Entrypoint: null or [] } ? "no image and no command specified" : "no image specified");
         name = name?.TrimStart('/');
         if (!string.IsNullOrEmpty(name))
             RequestCheck.CheckName(name);
@@ -75,6 +77,7 @@ internal sealed class ContainerCreator(ContainerServices services, ContainerInde
             Config = config,
             HostConfig = host,
             Networking = networking,
+            LeftMode = !ContainerNetworks.IsTask(config) && ContainerNetworkPlan.SkipsDefaultNetwork(host, networking, networks),
             Remap = services.Facts.RemapOf(NamespaceModes.From(host)),
             Links = links,
             JoinedNames = joined,

@@ -11,6 +11,9 @@ public sealed record ContainerSnapshot(StoredContainer Container, StoredState St
     /// <summary>Completes when the container's health changes, or when the container ends.</summary>
     internal Task HealthChanged { get; init; } = Task.CompletedTask;
 
+    /// <summary>Incomplete while the runtime starts a run, whose cgroup and process may exist before the state shows them.</summary>
+    internal Task Launched { get; init; } = Task.CompletedTask;
+
     /// <summary>
     /// The published ports: none while the container runs on no network. The record keeps them for the time when it is connected again.
     /// </summary>

@@ -237,9 +237,9 @@ internal sealed partial class ContainerSupervisor
         }
         catch (Exception e) when (!LoopWork.EndsProcess(e))
         {
-            await clients.EndWaitingAsync();
             var code = e is RuntimeException runtime ? runtime.ExitCode : 128;
             recorded.Keep(StatePlan.NotStarted(recorded.State, code, e.Message, services.Time.GetUtcNow()));
+            await clients.EndWaitingAsync();
             if (restarts == 0)
                 addresses.Release();
             throw new ContainerStartException(e.Message, code, e);
@@ -301,6 +301,7 @@ internal sealed partial class ContainerSupervisor
         outOfMemoryPublished = false;
         services.Events.Publish(recorded.Container, "die", ("exitCode", exit.ExitCode.ToString(CultureInfo.InvariantCulture)));
         recorded.WakeHealthWatchers();
+        clients.Ended();
         waiters.Release(ExitReply(), WaitCondition.NotRunning, WaitCondition.NextExit);
 
         await run.EndAsync();

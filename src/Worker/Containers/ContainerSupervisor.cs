@@ -128,7 +128,8 @@ internal sealed partial class ContainerSupervisor
     /// layer must not be mounted for writing twice.</param>
     internal async Task<T> WithRootAsync<T>(bool write, Func<SafeFileHandle, T> work, CancellationToken stop)
     {
-        RootAccess.RefuseRemapped(recorded.Container);
+        if (write)
+            RootAccess.RefuseRemapped(recorded.Container);
         var (opened, early) = await inbox.InvokeAsync("files", async Task<(OpenedRoot?, T?)> () =>
         {
             var root = await roots.OpenAsync(write);

@@ -96,7 +96,7 @@ internal static class HostDevices
             case { Kind: FileKind.Directory }:
                 var found = Below(real).Select(d => (target.TrimEnd('/') + d.Path[real.TrimEnd('/').Length..], d.Status)).ToList();
                 if (found.Count == 0)
-                    problems.Add(new Problem("HostConfig.Devices", $"no device found in the directory {onHost}"));
+                    problems.Add(new Problem("HostConfig.Devices", $"\"{onHost}\": not a device node, and no device is in this directory"));
                 return found;
             default:
                 problems.Add(

@@ -26,7 +26,7 @@ public sealed record StoredContainer
     public NetworkingConfig? Networking { get; init; }
 
     /// <summary>
-    /// The container was disconnected from the network of its network mode. <see cref="Networking"/> then lists all networks that it is on.
+    /// The container is not on the network of its network mode. <see cref="Networking"/> then lists all networks that it is on.
     /// </summary>
     public bool LeftMode { get; init; }
 

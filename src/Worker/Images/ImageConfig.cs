@@ -56,7 +56,7 @@ public sealed record EmptyJsonObject
 internal sealed record ImageRootfs
 {
     [JsonPropertyName("type")] public string Type { get; init => field = value ?? "layers"; } = "layers";
-    [JsonPropertyName("diff_ids")]
+    [JsonPropertyName("diff_ids"), JsonConverter(typeof(NullAsEmptyConverter<string>))]
     public ImmutableArray<string> DiffIds { get; init => field = value.IsDefault ? [] : [.. value.Select(id => id ?? "")]; } = [];
 }
 

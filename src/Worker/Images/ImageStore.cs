@@ -188,7 +188,7 @@ public sealed class ImageStore : IImageLayers, IDisposable
     /// The IDs of the image with this name or ID and of all images that were built on it; empty: this host has no such image.
     /// </summary>
     internal IReadOnlyList<string> DescendantsOf(string reference) =>
-        content.Find(reference) is { } ancestor
+        content.Find(reference) is { } ancestor && content.Catalog.State.ImageOf(reference) is not null // not another repository's digest
             ? [.. content.Catalog.State.Images.Values.Where(i => i.IsBuiltOn(ancestor)).Select(i => i.Id)]
             : [];
 

@@ -11,7 +11,7 @@ namespace Orchestrator.Worker.Network;
 
 /// <summary>An address range of a network and the host's own address in it.</summary>
 /// <param name="Prefix">The range, for example <c>10.0.1.0/24</c>.</param>
-/// <param name="Gateway">The bridge's address, which containers use as their gateway.</param>
+/// <param name="Gateway">The bridge's address, which containers use as their gateway; the unspecified address: neither.</param>
 public sealed record Subnet(IPNetwork Prefix, IPAddress Gateway)
 {
     /// <summary>
@@ -22,7 +22,15 @@ public sealed record Subnet(IPNetwork Prefix, IPAddress Gateway)
     /// <summary>Addresses that no container gets, because something else on the network has them.</summary>
     public ImmutableArray<IPAddress>? Reserved { get; init; }
 
+    /// <summary>Another machine on the bridge, which containers use as their gateway instead of the host.</summary>
+    public IPAddress? Router { get; init; }
+
     internal AddressFamily Family => Gateway.AddressFamily;
+
+    /// <summary>False for a point-to-point subnet, whose two addresses both go to containers (RFC 3021).</summary>
+    internal bool HasGateway => !InetAddress.From(Gateway).IsAny;
+
+    internal IPAddress? NextHop => Router ?? (HasGateway ? Gateway : null);
 
     /// <summary>Whether a network can have a range of this size and kind.</summary>
     public static bool IsUsable(IPNetwork prefix) => Plan.SubnetPlan.Check(prefix) is null;

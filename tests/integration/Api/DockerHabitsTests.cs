@@ -11,7 +11,8 @@ public sealed class DockerHabitsTests
     {
         await using var host = await OrchHost.StartAsync();
         await host.StopDaemonAsync();
-        await host.StartDaemonAsync("--bip 10.77.0.254/16 --fixed-cidr 10.77.3.0/24 --mtu 1300");
+        await host.StartDaemonAsync("--bip 10.77.0.254/16 --fixed-cidr 10.77.3.0/24 --mtu 1300 --default-gateway 10.77.3.0 "
+            + "--default-network-opt bridge=com.docker.network.driver.mtu=1290");
         var files = $"cd {host.Root}; mkdir -p fs/bin; cp /bin/busybox fs/bin; tar -C fs -cf fs.tar .; echo 42 >in";
         (await Shell.RunAsync("sh", ["-ec", files])).Succeeded();
         await OrchAsync("image", "import", $"{host.Root}/fs.tar", "app:1");
@@ -20,7 +21,7 @@ public sealed class DockerHabitsTests
         var id = await OrchAsync("create", "--name", "job", "-w", "/job/src", "app:1", "/bin/busybox", "sh", "-c",
             "/bin/busybox cat in /sys/class/net/eth0/mtu; /bin/busybox ip route");
         await OrchAsync("cp", $"{host.Root}/in", "job:/job/src/");
-        Assert.Matches(@"^42\n1300\ndefault via 10\.77\.0\.254 (?s:.*) src 10\.77\.3\.", await OrchAsync("start", "-a", "job"));
+        Assert.Matches(@"^42\n1300\ndefault via 10\.77\.3\.0 (?s:.*) src 10\.77\.3\.1\b", await OrchAsync("start", "-a", "job"));
         await OrchAsync("cp", "job:/", $"{host.Root}/copy");
         Assert.True(File.Exists($"{host.Root}/copy/job/src/in"));
 
@@ -32,6 +33,20 @@ public sealed class DockerHabitsTests
         Assert.Equal("Loaded image: app:1\nLoaded image: app:old", await OrchAsync("load", "-q", "-i", $"{host.Root}/app.tar"));
         var events = (await OrchAsync("events", "--since", "1h", "--until", "0s", "--format", "{{.Action}}")).Split('\n');
         Assert.Empty(((string[])["extract-to-dir", "archive-path", "save"]).Except(events, StringComparer.Ordinal));
+
+        // Two containers share a point-to-point subnet with the default options. A stop returns when its container has left the network.
+        await OrchAsync("network", "create", "--internal", "--subnet", "10.79.0.0/31",
+            "-o", "com.docker.network.bridge.inhibit_ipv4=true", "pair");
+        await OrchAsync("run", "-d", "--name", "left", "--network", "pair", "app:1", "/bin/busybox", "sleep", "1000");
+        Assert.StartsWith("1290", await OrchAsync("run", "--rm", "--network", "pair", "app:1", "/bin/busybox", "sh", "-c",
+            "/bin/busybox cat /sys/class/net/eth0/mtu; /bin/busybox ping -c 1 -W 20 left"), StringComparison.Ordinal);
+        await OrchAsync("stop", "-t", "0", "left");
+        await OrchAsync("network", "rm", "pair");
+
+        // A link's name leads to its target.
+        var target = await OrchAsync("create", "--name", "db", "app:1", "/bin/busybox");
+        await OrchAsync("create", "--name", "web", "--link", "db:sql", "app:1", "/bin/busybox");
+        Assert.Equal(target, (await host.GetAsync("/containers/web/sql/json")).GetProperty("Id").GetString());
 
         // cAdvisor checks the version, and follows the container's mount id to its files.
         var info = await Shell.RunAsync("curl", ["-sS", "--unix-socket", host.Socket, "http://orch/info"]);

@@ -1,3 +1,4 @@
+using System.Formats.Tar;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Spec;
@@ -95,16 +96,29 @@ public sealed class RemapTests
         await using var world = await HostWorld.StartAsync(o => o with { Remap = Remap });
         var id = await world.RunAsync(
             HostWorld.Script(
-                "echo kept > /data/note && chown 33 /data/note && stat -c %u /data /data/note", new HostConfig { Binds = ["box:/data"] }));
+                "touch /mine; chown 44 /mine; echo kept > /data/note && chown 33 /data/note && stat -c %u /data /data/note",
+                new HostConfig { Binds = ["box:/data"] }));
         Assert.Equal(0, (await world.EndAsync(id)).ExitCode);
         Assert.Equal("0\n33\n", await world.OutputAsync(id));
         var plain = await world.RunAsync(
             HostWorld.Script("cat /data/note; stat -c %u /data /data/note", new HostConfig { Binds = ["box:/data"], UsernsMode = "host" }));
         await world.EndAsync(plain);
         Assert.Equal("kept\n0\n33\n", await world.OutputAsync(plain));
+        using var exported = new MemoryStream();
+        await world.Containers.Content.ExportAsync(id, exported, HostWorld.Soon);
+        Assert.Equal(44, OwnerIn(exported, "mine"));
+        using var copied = new MemoryStream();
+        await world.Containers.Content.ReadArchiveAsync(id, "/data/note", _ => copied, HostWorld.Soon);
+        Assert.Equal(33, OwnerIn(copied, "note"));
         var refused = await Assert.ThrowsAsync<ContainerConflictException>(
-            () => world.Containers.Content.StatPathAsync(id, "/data", HostWorld.Soon));
+            () => world.Containers.Content.ExtractAsync(id, "/data", new(), Stream.Null, HostWorld.Soon));
         Assert.Contains("has a user namespace", refused.Message, StringComparison.Ordinal);
+
+        static int OwnerIn(MemoryStream archive, string name)
+        {
+            using var tar = new TarReader(new MemoryStream(archive.ToArray()));
+            return Enumerable.Range(0, int.MaxValue).Select(_ => tar.GetNextEntry()!).First(entry => entry.Name == name).Uid;
+        }
     }
 
     [Fact]

@@ -307,6 +307,28 @@ public sealed class BuildTests
     }
 
     [Fact]
+    public async Task The_classic_builder_ignores_spellings_and_refuses_volumes_that_cannot_work()
+    {
+        using var store = await StoreFixture.StartAsync();
+        await store.LoadAsync(TestImages.Busybox());
+
+        Assert.Equal(await BuildAsync("LABEL a=\"b\"\nEXPOSE 80 443\nRUN []"), await BuildAsync("LABEL a b\nEXPOSE 443 80\nRUN []"));
+        await RefusedAsync("VOLUME $UNSET", "can not be an empty string");
+        await RefusedAsync("VOLUME /etc/group", "file exists");
+        await RefusedAsync("\nONBUILD", "parse error on line 3: ONBUILD requires at least one argument");
+
+        async Task<string> BuildAsync(string steps)
+        {
+            await store.BuildAsync(
+                $"FROM busybox\n{steps}", new ChrootRunner(), new() { Context = Stream.Null, Tags = ["c"], IsClassic = true });
+            return (await store.Store.InspectAsync("c", TestContext.Current.CancellationToken)).Id;
+        }
+
+        async Task RefusedAsync(string steps, string words) => Assert.Contains(
+            words, (await Assert.ThrowsAsync<ImageException>(() => BuildAsync(steps))).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Hard_links_opaque_folders_and_special_files_survive_a_run_step()
     {
         using var store = await StoreFixture.StartAsync();

@@ -172,7 +172,7 @@ public sealed class FaultTests
         var refused = await Assert.ThrowsAsync<ImageException>(() => PullAsync(store, registry.Image));
         Assert.Equal(ImageFault.Denied, refused.Fault);
         Assert.Equal(
-            $"manifest for {registry.Image}: access denied, it does not exist or may require 'login' (registry {registry.Address} answered only on [31m Mondays (403 Forbidden))",
+            $"manifest for {registry.Image}: access denied, it does not exist or may require 'login' (registry {registry.Address} answered denied: only on [31m Mondays (403 Forbidden))",
             refused.Message);
     }
 

@@ -22,6 +22,7 @@ internal static class ResponseList
     {
         ["POST /secrets/create"] = typeof(CreatedReply),
         ["POST /configs/create"] = typeof(CreatedReply),
+        ["GET /containers/{name}/{name}/json"] = typeof(ContainerInspect),
         ["GET /orch/audit"] = typeof(EventMessage),
         ["GET /orch/health"] = typeof(HealthReply),
         ["GET /orch/manifests/{name}"] = typeof(ListedManifest),

@@ -16,6 +16,13 @@ public sealed class EngineIdTests : IDisposable
     }
 
     [Fact]
+    public void The_id_of_an_older_Docker_is_kept()
+    {
+        File.WriteAllText(Path.Combine(here.FullName, "engine-id"), "ABCD:EFGH:2345\n");
+        Assert.Equal("ABCD:EFGH:2345", EngineId.LoadOrCreate(here.FullName));
+    }
+
+    [Fact]
     public void A_file_that_holds_none_is_replaced()
     {
         File.WriteAllText(Path.Combine(here.FullName, "engine-id"), "\0\0\0");

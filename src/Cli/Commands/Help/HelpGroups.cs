@@ -87,10 +87,10 @@ internal static class HelpGroups
     private static (string Title, string Prefixes)[] OptionHeadings(string command) => command == "daemon"
         ?
         [
-            ("Networks", "bip bridge default-addr default-address dns fixed host-gateway icc ip mtu"),
+            ("Networks", "bip bridge default-addr default-address default-gateway default-network dns fixed host-gateway icc ip mtu"),
             ("API", "host group tlscacert tlscert tlskey tlsverify"),
             ("Images and builds", "builder insecure registry max http https no-proxy"),
-            ("Containers", "cgroup default init log-driver log-opt no-new seccomp userns"),
+            ("Containers", "cdi cgroup default init log-driver log-opt no-new seccomp userns"),
             ("Monitoring", "debug log metrics otlp"),
             ("Backups", "backup"),
         ]

@@ -49,9 +49,8 @@ internal sealed record ClusterEndpoints(IPEndPoint Listen, string Address, strin
             return null;
         if (advertised.Address.Equals(IPAddress.Any) || advertised.Address.Equals(IPAddress.IPv6Any))
         {
-            problems.Add(
-                new("AdvertiseAddr",
-                    $"'{advertise}' means all addresses, but other nodes need a single one: give an address or an interface"));
+            problems.Add(new("AdvertiseAddr",
+                $"the advertise address must be a non-zero IP address or an interface: '{advertise}' means all, but other nodes need one"));
             return null;
         }
 
@@ -70,7 +69,8 @@ internal sealed record ClusterEndpoints(IPEndPoint Listen, string Address, strin
         var named = AddressText.TryRead(text, out var read) ? read : null;
         if (addresses.FirstOrDefault(a => a.Interface == text || a.Address.Equals(named)) is { Address: { } address })
             return address.ToString();
-        problems.Add(new("DataPathAddr", $"'{text}' is neither an address nor an interface of this host"));
+        problems.Add(new("DataPathAddr",
+            $"'{text}' is neither an address nor an interface of this host: the data path address must be a non-zero IP address without a port"));
         return "";
     }
 

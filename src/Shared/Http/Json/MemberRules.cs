@@ -105,10 +105,11 @@ internal sealed class MemberRules
 
         [typeof(InfoReply)] =
             """
-            * Warnings=null GenericResources=null CDISpecDirs=null -DiscoveredDevices ExperimentalBuild=false
+            * Warnings=null GenericResources=null CDISpecDirs=null -DiscoveredDevices -FirewallBackend ExperimentalBuild=false
             ContainerdCommit={"ID":""} RuncCommit={"ID":""} InitCommit={"ID":""} BridgeNfIptables<1.50=false BridgeNfIp6tables<1.50=false
             """,
         [typeof(InfoPlugins)] = "* Authorization=null",
+        [typeof(InfoFirewall)] = "*",
         [typeof(RegistryServiceConfig)] = "*",
         [typeof(RegistryIndex)] = "*",
         [typeof(SwarmInfo)] = "* RemoteManagers=null -Nodes -Managers -Cluster -Encryption -Warnings",

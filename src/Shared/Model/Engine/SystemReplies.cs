@@ -48,6 +48,7 @@ public sealed record InfoReply
     public IReadOnlyList<GenericResource> GenericResources { get; init => field = value ?? []; } = [];
     [JsonPropertyName("CDISpecDirs")] public IReadOnlyList<string> CdiSpecDirs { get; init => field = value ?? []; } = [];
     public IReadOnlyList<DiscoveredDevice> DiscoveredDevices { get; init => field = value ?? []; } = [];
+    public InfoFirewall? FirewallBackend { get; init; }
     public bool MemoryLimit { get; init; }
     public bool SwapLimit { get; init; }
     public bool CpuCfsPeriod { get; init; }
@@ -123,6 +124,12 @@ public sealed record RegistryIndex
 public sealed record InfoRuntime
 {
     [JsonPropertyName("path")] public string Path { get => field ?? ""; init; } = "";
+}
+
+/// <summary>The kernel's interface by which the host sets its packet rules, in the response of <c>GET /info</c>.</summary>
+public sealed record InfoFirewall
+{
+    public string Driver { get => field ?? ""; init; } = "";
 }
 
 /// <summary>The names of the host's volume, network and log drivers in the response of <c>GET /info</c>.</summary>

@@ -84,6 +84,18 @@ internal static partial class ConfigChanges
         };
     }
 
+    /// <summary>
+    /// The instruction as the classic builder writes it into the history. Other spellings of the same change give the same image.
+    /// </summary>
+    internal static string Canonical(Instruction instruction, BuildVariables variables) => instruction.Keyword switch
+    {
+        "LABEL" => $"LABEL {string.Join(' ', KeyValues.Read(instruction, variables).Select(pair => $"{pair.Key}={pair.Value}"))}",
+        "EXPOSE" => "EXPOSE " + string.Join(
+            ' ',
+            InstructionWords.Split(InstructionWords.Expand(instruction.Rest, instruction.Escape, variables)).Order(StringComparer.Ordinal)),
+        _ => instruction.Text,
+    };
+
     /// <summary>The range of ports of one EXPOSE argument; null if the argument is invalid.</summary>
     internal static (string Protocol, int First, int Last)? Ports(string argument)
     {
@@ -177,7 +189,10 @@ internal static partial class ConfigChanges
 
     private static IEnumerable<KeyValuePair<string, EmptyJsonObject>> Volumes(Instruction instruction, BuildVariables variables) =>
         (instruction.Exec ?? [.. InstructionWords.SplitQuoted(instruction.Rest, instruction.Escape)])
-            .Select(v => KeyValuePair.Create(InstructionWords.Expand(v, instruction.Escape, variables), EmptyJsonObject.Value));
+            .Select(v => InstructionWords.Expand(v, instruction.Escape, variables))
+        .Select(path => KeyValuePair.Create(
+            path.Trim().Length > 0 ? path : throw new FormatException("VOLUME specified can not be an empty string"),
+            EmptyJsonObject.Value));
 
     private static ImmutableSortedDictionary<string, T> Empty<T>() => ImmutableSortedDictionary.Create<string, T>(StringComparer.Ordinal);
 

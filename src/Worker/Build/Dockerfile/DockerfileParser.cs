@@ -155,7 +155,7 @@ internal sealed class DockerfileParser
         if (shown is "RUN" or "COPY" or "ADD" && instruction.Exec is null)
             instruction = instruction with { Documents = Documents(instruction, ref index), LastLine = Math.Min(index + 1, lines.Length) };
         InstructionChecks.Check(instruction, problems);
-        if (instruction.Keyword == "ONBUILD" && Parse(line, instruction.LastLine, instruction.Rest) is { } trigger)
+        if (instruction is { Keyword: "ONBUILD", Rest.Length: > 0 } && Parse(line, instruction.LastLine, instruction.Rest) is { } trigger)
         {
             if (trigger.Keyword is "ONBUILD")
                 problems.Add(instruction, "Chaining ONBUILD via `ONBUILD ONBUILD` isn't allowed");

@@ -14,7 +14,8 @@ internal static class InstructionChecks
         InstructionFlags.Check(instruction, Report);
         if (instruction.Rest.Length == 0)
         {
-            Report($"{instruction.Keyword} requires {(instruction.Keyword is "ADD" or "COPY" ? "at least two arguments" : "an argument")}");
+            var least = instruction.Keyword is "ADD" or "COPY" ? "two arguments" : "one argument";
+            Report($"{instruction.Keyword} requires at least {least}");
             return;
         }
         switch (instruction.Keyword)

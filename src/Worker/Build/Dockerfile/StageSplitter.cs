@@ -8,7 +8,7 @@ internal static class StageSplitter
     internal static void Check(ImmutableArray<Instruction> instructions, DockerfileProblems problems)
     {
         if (instructions.Length == 0 && problems.IsEmpty)
-            problems.Add(1, "the Dockerfile has no instructions");
+            problems.Add(1, "the Dockerfile cannot be empty: it is a file with no instructions");
         var from = instructions.FirstOrDefault(i => i.Keyword == "FROM");
         if (from is null && instructions.Length > 0)
             problems.Add(instructions[0], "no build stage: a Dockerfile must begin with FROM");

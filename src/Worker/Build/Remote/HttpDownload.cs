@@ -46,7 +46,10 @@ internal static class HttpDownload
         }
         catch (Exception e) when (e is HttpRequestException or UriFormatException or IOException)
         {
-            throw new ImageException(ImageFault.Unreachable, $"{url} cannot be downloaded: {e.Message}", e);
+            var reason = e is HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError }
+                ? "this host cannot resolve its name"
+                : e.Message;
+            throw new ImageException(ImageFault.Unreachable, $"{url} cannot be downloaded: {reason}", e);
         }
     }
 

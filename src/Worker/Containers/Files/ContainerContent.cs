@@ -142,7 +142,6 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
     internal async Task ExportAsync(string reference, Stream to, CancellationToken stop, bool imageOnly = false)
     {
         var container = index.Find(reference).Snapshot.Container;
-        RootAccess.RefuseRemapped(container);
         var (directory, layers, _) = await LayersAsync(container, stop);
         await Task.Run(() =>
         {
@@ -166,7 +165,6 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
     internal async Task<ContainerLayer> LayerOfAsync(string reference, CancellationToken stop)
     {
         var container = index.Find(reference).Snapshot.Container;
-        RootAccess.RefuseRemapped(container);
         var (directory, layers, mountPoints) = await LayersAsync(container, stop);
         var ids = new OwnerMapper(container.Remap);
         return new ContainerLayer(

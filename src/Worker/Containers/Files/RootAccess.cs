@@ -13,14 +13,17 @@ internal sealed class RootAccess(ContainerServices services, RecordedContainer r
 {
     private static long uses;
 
-    /// <summary>Refuses a container with a user namespace: the files in its layers have other owners than the container sees.</summary>
+    /// <summary>
+    /// Refuses to write into a container with a user namespace: directories that are copied up from its image would keep the host's ids.
+    /// </summary>
     /// <exception cref="ContainerConflictException">The container has a user namespace.</exception>
     internal static void RefuseRemapped(StoredContainer container)
     {
         if (container.Remap is not null)
         {
             throw new ContainerConflictException(
-                $"container {container.Id} has a user namespace, and the owners of its files cannot be translated yet: copy with tar through 'exec', or run it with --userns=host");
+                $"container {container.Id} has a user namespace, so files cannot be copied into it: "
+                + "copy with tar through 'exec', or run it with --userns=host");
         }
     }
 

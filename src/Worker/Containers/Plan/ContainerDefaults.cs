@@ -26,8 +26,8 @@ public sealed record ContainerDefaults
     /// <summary>The host's address for published ports if neither they nor their network name one; null: every address.</summary>
     public IPAddress? HostAddress { get; init; }
 
-    /// <summary>The address that <c>host-gateway</c> stands for; null: the gateway of the container's network.</summary>
-    public string? HostGateway { get; init; }
+    /// <summary>The addresses that <c>host-gateway</c> stands for; empty: the gateways of the container's network.</summary>
+    public IReadOnlyList<string> HostGateways { get; init; } = [];
 
     /// <summary><c>private</c> or <c>shareable</c>; null: private.</summary>
     public string? IpcMode { get; init; }
@@ -62,7 +62,8 @@ public sealed record ContainerDefaults
     /// <summary>Adds the settings that are not recorded with a container, so that each start gets the present ones.</summary>
     internal HostConfig ForStart(HostConfig host) => host with
     {
-        ExtraHosts = HostGateway is null ? host.ExtraHosts : HostsFile.WithGateway(host.ExtraHosts, HostGateway),
+        Init = host.Init ?? Init,
+        ExtraHosts = HostGateways.Count == 0 ? host.ExtraHosts : HostsFile.WithGateways(host.ExtraHosts, HostGateways),
         SecurityOpt = Seccomp is null || host.Privileged || host.SecurityOpt.Any(ContainerSecurityPlan.IsAboutSeccomp)
             ? host.SecurityOpt
             : [.. host.SecurityOpt, $"seccomp={Seccomp}"],
@@ -76,7 +77,6 @@ public sealed record ContainerDefaults
         DnsSearch = host.DnsSearch.Count > 0 ? host.DnsSearch : DnsSearch,
         ShmSize = host.ShmSize > 0 ? host.ShmSize : ShmSize,
         PidsLimit = host.PidsLimit > 0 ? host.PidsLimit : null, // stock clients send 0 for no limit
-        Init = host.Init ?? (Init ? true : null),
         SecurityOpt = NoNewPrivileges && !host.SecurityOpt.Any(ContainerSecurityPlan.IsAboutPrivileges)
             ? [.. host.SecurityOpt, ContainerSecurityPlan.NoNew]
             : host.SecurityOpt,

@@ -103,6 +103,14 @@ internal sealed record ContainerNetworkPlan
         return Joined(Requested(asked, names, networks, problems), host, networks, problems);
     }
 
+    /// <summary>
+    /// A request without a network mode that names its networks gets only those, as in Docker. The default network would give a container
+    /// on an internal network a way out.
+    /// </summary>
+    internal static bool SkipsDefaultNetwork(HostConfig host, NetworkingConfig? networking, IReadOnlyList<HostNetwork> networks) =>
+        host is { NetworkMode: null or "" or "default", Links.Count: 0 } && networking is { EndpointsConfig.Count: > 0 }
+        && KeyOf(DefaultNetwork, networking.EndpointsConfig.Keys, networks) is null;
+
     /// <summary>Asks for the ports that the host chose for the container's last run, so that others find it there again.</summary>
     internal static ImmutableArray<PortRequest> PreferPreviousPorts(ImmutableArray<PortRequest> wanted, IReadOnlyList<StoredPort> had)
     {

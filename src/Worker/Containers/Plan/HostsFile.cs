@@ -31,9 +31,12 @@ internal static class HostsFile
             ? text + Extra(extraHosts, gateways: [])
             : text + "\n" + Extra(extraHosts, gateways: []);
 
-    /// <summary>Replaces <c>host-gateway</c> by an address.</summary>
-    internal static IReadOnlyList<string> WithGateway(IReadOnlyList<string> extraHosts, string address) =>
-        [.. extraHosts.Select(extra => Split(extra) is (var name, ContainerSpec.HostGateway) ? $"{name}:{address}" : extra)];
+    /// <summary>Replaces <c>host-gateway</c> by one entry for each address.</summary>
+    internal static IReadOnlyList<string> WithGateways(IReadOnlyList<string> extraHosts, IReadOnlyList<string> addresses) =>
+    [
+        .. extraHosts.SelectMany(extra =>
+            Split(extra) is (var name, ContainerSpec.HostGateway) ? addresses.Select(address => $"{name}:{address}") : [extra]),
+    ];
 
     private static string Extra(IReadOnlyList<string> extraHosts, IReadOnlyList<IPAddress> gateways) => string.Concat(
         from extra in extraHosts.Select(Split)

@@ -13,13 +13,16 @@ internal static class MacAddressPlan
     internal static NetworkingConfig? Apply(ContainerCreateRequest request, IReadOnlyList<HostNetwork> networks, List<Problem> problems)
     {
         var mode = ContainerNetworkPlan.NameOf(request.HostConfig?.NetworkMode);
-        if (string.IsNullOrEmpty(request.MacAddress) || mode == NamespaceModes.None)
-            return request.NetworkingConfig;
         if (mode == NamespaceModes.Host || NamespaceModes.ContainerOf(mode) is not null)
         {
-            problems.Add(new(Field, "conflicting options: mac-address and the network mode"));
+            if (!string.IsNullOrEmpty(request.MacAddress)
+                || request.NetworkingConfig?.EndpointsConfig.GetValueOrDefault(mode) is { MacAddress.Length: > 0 })
+                problems.Add(new(Field, "conflicting options: mac-address and the network mode"));
             return request.NetworkingConfig;
         }
+
+        if (string.IsNullOrEmpty(request.MacAddress) || mode == NamespaceModes.None)
+            return request.NetworkingConfig;
 
         var endpoints = (request.NetworkingConfig ?? new()).EndpointsConfig.ToDictionary(StringComparer.Ordinal);
         var key = ContainerNetworkPlan.KeyOf(mode, endpoints.Keys, networks) ?? ContainerNetworkPlan.Find(mode, networks)?.Name ?? mode;

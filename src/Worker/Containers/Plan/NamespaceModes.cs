@@ -82,6 +82,8 @@ internal sealed record NamespaceModes
         }
 
         var modes = From(host);
+        Refuse(modes.Network is "container" or ContainerPrefix, "NetworkMode",
+            "invalid network mode: invalid container format container:<name|id>");
         Refuse(modes.Pid is not ("" or Host) && ContainerOf(modes.Pid) is null, "PidMode", $"invalid PID mode: {modes.Pid}");
         Refuse(modes.Ipc is not (Private or Shareable or Host or None) && ContainerOf(modes.Ipc) is null, "IpcMode",
             $"invalid IPC mode: {modes.Ipc}");

@@ -50,7 +50,7 @@ public static class ResourcePlan
         if (host.CpuQuota is > 0 and < 1000)
             Refuse("CpuQuota", "CPU cfs quota can not be less than 1ms (i.e. 1000)");
         if (host.OomScoreAdj is < -1000 or > 1000)
-            Refuse("OomScoreAdj", $"Invalid value {host.OomScoreAdj}, range for oom score adj is [-1000, 1000]");
+            Refuse("OomScoreAdj", $"Invalid value {host.OomScoreAdj}, range for oom score adj is [-1000, 1000].");
         CheckCpuSet("CpusetCpus", host.CpusetCpus, facts.Cpus, problems);
         CheckCpuSet("CpusetMems", host.CpusetMems, facts.Limits.MemoryNodes, problems);
         IoLimitPlan.Check(host, problems);

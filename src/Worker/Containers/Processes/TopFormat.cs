@@ -1,3 +1,4 @@
+using System.Globalization;
 using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Containers.Processes;
@@ -12,7 +13,11 @@ namespace Orchestrator.Worker.Containers.Processes;
 /// </remarks>
 internal sealed record TopFormat(IReadOnlyList<ProcessColumn> Columns)
 {
-    private const string Offered = "use -ef, -e, aux, ax, or -o with a list of columns";
+    private const string Offered = "use -ef, -e, aux, ax, or -o with a list of columns, and --sort";
+    private const string SortFlag = "--sort";
+
+    /// <summary>The columns of <c>--sort</c>, the most significant first.</summary>
+    private IReadOnlyList<(ProcessColumn Column, int Direction)> Order { get; init; } = [];
 
     /// <exception cref="InvalidContainerException">An argument or a column is not supported.</exception>
     internal static TopFormat Parse(string? arguments)
@@ -21,9 +26,17 @@ internal sealed record TopFormat(IReadOnlyList<ProcessColumn> Columns)
             ? ["-ef"]
             : arguments!.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries));
         var own = new List<ProcessColumn>();
+        var order = new List<(ProcessColumn, int)>();
         IReadOnlyList<ProcessColumn>? named = null;
         while (words.TryDequeue(out var word))
         {
+            if (word == SortFlag || word.StartsWith(SortFlag + "=", StringComparison.Ordinal))
+            {
+                var keys = word != SortFlag ? word[(SortFlag.Length + 1)..] : words.TryDequeue(out var value) ? value : throw Refused(word);
+                order.AddRange(keys.Split(',').SelectMany(key => List(key.TrimStart('+', '-')).Select(c => (c, key[0] == '-' ? -1 : 1))));
+                continue;
+            }
+
             // Ps reads these two as BSD options, which is what people mean.
             var dashed = word.StartsWith('-') && word is not ("-aux" or "-axu");
             var letters = word.TrimStart('-');
@@ -48,8 +61,24 @@ internal sealed record TopFormat(IReadOnlyList<ProcessColumn> Columns)
                 };
             }
         }
-        return new TopFormat(own.Count > 0 ? own : named ?? ProcessColumn.Full);
+        return new TopFormat(own.Count > 0 ? own : named ?? ProcessColumn.Full) { Order = order };
     }
+
+    /// <summary>Sorts the processes as <c>--sort</c> says, and otherwise keeps their order.</summary>
+    internal IEnumerable<ProcessEntry> Sort(IEnumerable<ProcessEntry> processes, ProcessHost host) =>
+        processes.Order(Comparer<ProcessEntry>.Create((a, b) =>
+            Order.Select(key => key.Direction * Compare(key.Column.Text(a, host), key.Column.Text(b, host))).FirstOrDefault(c => c != 0)));
+
+    /// <summary>Numbers come before texts.</summary>
+    private static int Compare(string a, string b) => (Number(a), Number(b)) switch
+    {
+        ({ } left, { } right) => left.CompareTo(right),
+        (null, null) => Math.Sign(string.CompareOrdinal(a, b)),
+        (var left, _) => left is null ? 1 : -1,
+    };
+
+    private static decimal? Number(string text) =>
+        decimal.TryParse(text, NumberStyles.Number, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     private static IEnumerable<ProcessColumn> List(string text) => text.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(word =>
         ProcessColumn.Find(word.ToLowerInvariant()) ?? throw new InvalidContainerException(

@@ -92,6 +92,14 @@ internal sealed class RecordedContainer
         healthChanged.TrySetResult();
     }
 
+    /// <summary>The runtime begins to start a run. The caller completes the source when the outcome is known.</summary>
+    internal TaskCompletionSource BeginLaunch()
+    {
+        var launched = NewSource();
+        snapshot = snapshot with { Launched = launched.Task };
+        return launched;
+    }
+
     /// <summary>Returns a task that completes when the log of the run that starts now has ended. It is shown with the next state.</summary>
     internal Task BeginLog()
     {

@@ -37,6 +37,7 @@ internal sealed class RunResources(
         Sandbox? sandbox = null;
         MountedVolumes? mounted = null;
         var runs = false;
+        TaskCompletionSource? launched = null;
         try
         {
             if (leftovers)
@@ -50,6 +51,7 @@ internal sealed class RunResources(
             await attached;
             forwarding.Begin(recorded.Container, recorded.BeginLog());
             mounted = await volumes.MountAsync(recorded.Container, layers.LowerDirs);
+            launched = recorded.BeginLaunch();
             StartedContainer started;
             try
             {
@@ -82,6 +84,10 @@ internal sealed class RunResources(
                 await volumes.UnmountAsync(recorded.Container);
             recorded.EndLog();
             throw;
+        }
+        finally
+        {
+            launched?.SetResult();
         }
     }
 

@@ -84,7 +84,7 @@ internal sealed class UsageReader(ContainerServices services, ContainerIndex ind
         return new ContainerTopReply
         {
             Titles = [.. format.Columns.Select(c => c.Title)],
-            Processes = [.. pids.Order().Select(ProcessEntry.Read).OfType<ProcessEntry>()
+            Processes = [.. format.Sort(pids.Order().Select(ProcessEntry.Read).OfType<ProcessEntry>(), host)
                 .Select(IReadOnlyList<string> (p) => [.. format.Columns.Select(c => c.Text(p, host))])],
         };
     }

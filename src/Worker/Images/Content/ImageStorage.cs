@@ -132,7 +132,9 @@ internal sealed class ImageStorage(
 
     internal void PublishEvent(string action, string id, string name, string? reason = null) => onEvent(new(action, id, name, Now)
     {
-        Labels = Catalog.State.Images.GetValueOrDefault(id)?.Here.Document.Config?.Labels, Reason = reason,
+        // A client that selects by label expects one event for each name that a build gives.
+        Labels = action is "create" or "build" ? null : Catalog.State.Images.GetValueOrDefault(id)?.Here.Document.Config?.Labels,
+        Reason = reason,
     });
 
     /// <summary>Every image, newest first.</summary>

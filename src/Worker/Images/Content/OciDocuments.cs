@@ -79,6 +79,7 @@ internal sealed record OciManifest
     [JsonPropertyName("mediaType")] public string? MediaType { get; init; }
     [JsonPropertyName("config")] public Descriptor Config { get; init => field = value ?? new(); } = new();
     [JsonPropertyName("layers")]
+    [JsonConverter(typeof(NullAsEmptyConverter<Descriptor>))]
     public ImmutableArray<Descriptor> Layers { get; init => field = Descriptor.All(value); } = [];
 }
 

@@ -39,9 +39,10 @@ internal static class PlatformPlan
     }
 
     /// <summary>The rank of an image for a platform: 0 is the best match, and -1 means no match.</summary>
-    internal static int Rank(OciPlatform wanted, OciPlatform image) => wanted.Os == image.Os && wanted.Architecture == image.Architecture
-        ? Fitting(wanted.Architecture, wanted.Variant ?? "").IndexOf(image.Variant ?? "")
-        : -1;
+    internal static int Rank(OciPlatform wanted, OciPlatform image) =>
+        wanted.Os == image.Os && Platforms.GoName(wanted.Architecture) is var name && name == Platforms.GoName(image.Architecture)
+            ? Fitting(name, wanted.Variant ?? "").IndexOf(image.Variant ?? "")
+            : -1;
 
     /// <summary>The variants that a CPU runs, best first: its own, the older ones, and those that every CPU runs.</summary>
     private static ImmutableArray<string> Fitting(string architecture, string variant)

@@ -60,6 +60,9 @@ internal static class Platforms
         return [.. found.Distinct()];
     }
 
+    /// <summary>Some tools write the kernel's name of an architecture into their images.</summary>
+    internal static string GoName(string architecture) => Named(architecture, null).Architecture;
+
     /// <summary>One name for each platform: the variant that every CPU of an architecture has is left out, except for arm.</summary>
     private static OciPlatform Named(string architecture, string? variant)
     {

@@ -78,7 +78,8 @@ internal sealed class BlobDownload(
             r => r.Headers.Range = from > 0 ? new RangeHeaderValue(from, null) : null,
             stop);
         if (response.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
-            throw ImageException.Bad($"{what} is incomplete at {session.Endpoint.Name}, which has only {from} of {blob.Size} bytes");
+            throw ImageException.Bad($"filesystem layer verification failed for digest {blob.Digest}: "
+                + $"{what} is incomplete at {session.Endpoint.Name}, which has only {from} of {blob.Size} bytes");
         await session.CheckAsync(response, what, stop);
         await using var body = await response.Content.ReadAsStreamAsync(stop);
         // A registry that does not support ranges sends the blob from its beginning. The bytes that this host has are skipped, and the

@@ -108,7 +108,8 @@ internal sealed class Manifests(RegistrySession session, ImageReference name)
         var bytes = await session.BytesAsync(response, Subject, stop);
         var actual = Digests.Compute(SHA256.HashData(bytes));
         if (digest is not null && actual != digest && !IsMembers)
-            throw ImageException.Bad($"{Subject} does not match its digest: expected {digest}, but {session.Endpoint.Name} sent {actual}");
+            throw ImageException.Bad($"manifest verification failed for digest {digest}: "
+                + $"{Subject} does not match its digest: expected {digest}, but {session.Endpoint.Name} sent {actual}");
         var kind = response.Content.Headers.ContentType?.MediaType;
         if (!accepted.Contains(kind))
             kind = RegistryResponseReader.Parse(bytes, Subject, OciContentJson.Default.OciManifest).MediaType ?? kind;

@@ -75,6 +75,7 @@ internal sealed class PluginImage(
         await new Manifests(session, name).PutAsync(name.Tag!, MediaTypes.DockerManifest, bytes, stop);
         var digest = Digests.Compute(SHA256.HashData(bytes));
         Progress.Report(ProgressMessage.State($"{name.Tag}: digest: {digest} size: {bytes.Length}"));
+        Progress.Report(new() { Aux = new(null) { Tag = name.Tag, Digest = digest, Size = bytes.Length } });
     }
 
     private async Task<FileStream> BringAsync(Descriptor blob, string what, CancellationToken stop)

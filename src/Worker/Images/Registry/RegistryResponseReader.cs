@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Net;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
@@ -46,6 +47,8 @@ internal static class RegistryResponseReader
     {
         var status = $"{(int)response.StatusCode} {response.ReasonPhrase}".TrimEnd();
         var errorText = ParseErrorText(await session.BytesAsync(response, $"the answer {status}", stop), response.Content.Headers.ContentType?.MediaType);
+        if (errorText.Length == 0 && response.StatusCode == HttpStatusCode.Unauthorized)
+            errorText = "unauthorized: authentication required";
         return errorText.Length == 0 ? status : $"{Sanitize(errorText)} ({status})";
     }
 
@@ -54,7 +57,7 @@ internal static class RegistryResponseReader
         try
         {
             var errors = JsonSerializer.Deserialize(body, RegistryJson.Default.RegistryErrors);
-            var texts = (errors?.Errors ?? []).Select(e => e?.Message ?? e?.Code).Append(errors?.Description);
+            var texts = (errors?.Errors ?? []).Select(e => WithCode(e?.Code, e?.Message)).Append(errors?.Description);
             return string.Join("; ", texts.Where(text => !string.IsNullOrEmpty(text)));
         }
         catch (JsonException)
@@ -62,6 +65,12 @@ internal static class RegistryResponseReader
             return type == "text/plain" ? Encoding.UTF8.GetString(body).Trim() : ""; // not a proxy's error page
         }
     }
+
+    /// <summary>Scripts tell a missing login, a missing right and a rate limit by these codes, as Docker prints them.</summary>
+    private static string? WithCode(string? code, string? message) =>
+        code is "UNAUTHORIZED" or "DENIED" or "TOOMANYREQUESTS" && message is not null
+            ? $"{code.ToLowerInvariant()}: {message}"
+            : message ?? code;
 
     /// <summary>Shortens a registry's text and replaces control characters, which could change the user's terminal.</summary>
     private static string Sanitize(string text)

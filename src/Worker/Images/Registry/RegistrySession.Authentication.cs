@@ -75,7 +75,8 @@ internal sealed partial class RegistrySession
             throw Failed(response, $"{who} answered {await this.ErrorTextAsync(response, stop)}");
         var reply = RegistryResponseReader.Parse(
             await this.BytesAsync(response, "the token", stop), $"the answer of {who}", RegistryJson.Default.TokenReply);
-        return reply.Token ?? reply.AccessToken ?? throw new ImageException(ImageFault.Refused, $"{who} returned no token");
+        return reply.Token ?? reply.AccessToken
+            ?? throw new ImageException(ImageFault.Refused, $"{who}: the authorization server did not include a token in the response");
     }
 
     private HttpRequestMessage TokenRequest(Challenge challenge, ImmutableArray<string> scopes)

@@ -19,9 +19,10 @@ internal static class Ipv6Bridge
     /// <summary>Whether the host has IPv6, and its operator has not switched it off.</summary>
     internal static bool IsAvailable => NetSysctl.Read(Setting("all", "disable_ipv6")) == "0";
 
-    /// <summary>Whether the bridge needs <see cref="LinkLocal"/> besides its gateways.</summary>
+    /// <summary>Whether the bridge needs <see cref="LinkLocal"/> besides its gateways. An isolated one has no address.</summary>
     internal static bool NeedsLinkLocal(HostNetwork network) =>
-        network.Has(AddressFamily.InterNetworkV6) && !network.Subnets.Any(subnet => subnet.Gateway.Equals(LinkLocal));
+        network.Has(AddressFamily.InterNetworkV6) && network.Bridge.HasAddress(AddressFamily.InterNetworkV6)
+        && !network.Subnets.Any(subnet => subnet.Gateway.Equals(LinkLocal));
 
     /// <summary>The reason why this host cannot give the network IPv6, or null.</summary>
     internal static string? Refuse(HostNetwork network, int mtu) =>

@@ -32,11 +32,11 @@ internal static class AddressChoice
             IsMacvlan = network.Network.Macvlan is not null,
             Address = address,
             PrefixLength = subnet?.Prefix.PrefixLength ?? 0,
-            Gateway = hasGateway ? subnet?.Gateway : null,
+            Gateway = hasGateway ? subnet?.NextHop : null,
             Address6 = address6,
             PrefixLength6 = subnet6?.Prefix.PrefixLength ?? 0,
             // A link-local source is never forwarded.
-            Gateway6 = hasGateway && address6 is { IsIPv6LinkLocal: false } ? subnet6?.Gateway : null,
+            Gateway6 = hasGateway && address6 is { IsIPv6LinkLocal: false } ? subnet6?.NextHop : null,
             Mac = wanted.Mac ?? LinkNames.Mac(first),
             LinkLocal = wanted.LinkLocal,
             HoldId = wanted.HoldId,
@@ -60,7 +60,7 @@ internal static class AddressChoice
         if (address.AddressFamily != family || !network.Pool.Contains(address))
             throw new NetworkException(
                 $"container {hostname}: address {address} is not a host address of {network.Ranges} (network {network.Network.Name})");
-        if (address.Equals(network.SubnetOf(address).Gateway))
+        if (network.SubnetOf(address) is var subnet && (address.Equals(subnet.Gateway) || address.Equals(subnet.Router)))
             throw new NetworkException($"container {hostname}: address {address} is the gateway of network {network.Network.Name}");
         if (network.Pool.IsUsed(address))
             throw new NetworkException($"address {address} of network {network.Network.Name} is in use by {holder(address)}");

@@ -44,5 +44,5 @@ internal sealed record LocalAddressPool
 
     private static AddressAllocator Add(AddressAllocator allocator, Subnet subnet) => allocator.With(
         IpSubnet.From(subnet.Prefix), subnet.Range is { } range ? IpSubnet.From(range) : null,
-        (subnet.Reserved ?? []).Append(subnet.Gateway).Select(InetAddress.From));
+        (subnet.Reserved ?? []).Append(subnet.Gateway).Append(subnet.Router ?? subnet.Gateway).Select(InetAddress.From));
 }

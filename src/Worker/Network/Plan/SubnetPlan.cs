@@ -38,9 +38,9 @@ internal static class SubnetPlan
             return $"network {network.Name}: driver '{network.Driver}' is not available on this host; use bridge, macvlan or overlay";
         foreach (var subnet in network.Subnets)
         {
-            if (Check(subnet.Prefix) is { } reason)
+            if (Check(subnet.Prefix, subnet.HasGateway) is { } reason)
                 return $"network {network.Name}: subnet {subnet.Prefix} {reason}";
-            if (!subnet.Prefix.Contains(subnet.Gateway))
+            if (subnet.HasGateway && !subnet.Prefix.Contains(subnet.Gateway))
                 return $"network {network.Name}: gateway {subnet.Gateway} is outside of subnet {subnet.Prefix}";
             if (network.Subnets.FirstOrDefault(own => own != subnet && Overlap(own.Prefix, subnet.Prefix)) is { } twin)
                 return $"network {network.Name}: its subnets {subnet.Prefix} and {twin.Prefix} overlap";
@@ -55,9 +55,9 @@ internal static class SubnetPlan
     }
 
     /// <summary>The reason why no network can have the range, as the end of a sentence; null if one can.</summary>
-    internal static string? Check(IPNetwork prefix)
+    internal static string? Check(IPNetwork prefix, bool hasGateway = true)
     {
-        var narrowest = InetAddress.From(prefix.BaseAddress).Bits - 2;
+        var narrowest = InetAddress.From(prefix.BaseAddress).Bits - (hasGateway ? 2 : 1);
         if (Array.Exists(Special, special => Overlap(special, prefix))
             || (Overlap(LinkLocal, prefix) && prefix.PrefixLength < LinkLocal.PrefixLength))
             return "has multicast or reserved addresses; use a unique local range such as fd00:1::/64, or a global one";

@@ -14,6 +14,9 @@ internal sealed record PluginCreateRequest(string Name)
 /// <summary>The daemon's <c>Get</c>, <c>Path</c> or <c>Remove</c> request to a volume plugin, which only names the volume.</summary>
 internal sealed record PluginNameRequest(string Name);
 
+/// <summary>The daemon's <c>List</c> or <c>Capabilities</c> request. Its body is <c>{}</c>, because some plugins decode it.</summary>
+internal sealed record PluginEmptyRequest;
+
 /// <summary>The daemon's <c>Mount</c> or <c>Unmount</c> request to a volume plugin.</summary>
 /// <param name="Id">One mount of the volume. The plugin counts them.</param>
 internal sealed record PluginMountRequest(string Name, [property: JsonPropertyName("ID")] string Id);
@@ -57,7 +60,7 @@ internal sealed record PluginCapabilities : PluginResponse
 internal sealed record PluginScope(string? Scope);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNameCaseInsensitive = true)]
-[JsonSerializable(typeof(NoRequest))]
+[JsonSerializable(typeof(PluginEmptyRequest))]
 [JsonSerializable(typeof(PluginResponse))]
 [JsonSerializable(typeof(PluginCreateRequest))]
 [JsonSerializable(typeof(PluginNameRequest))]

@@ -29,10 +29,10 @@ internal sealed class VolumePlugin(Plugin plugin, TimeSpan? limit = null)
         $"{Kind}.Path", Json.PluginNameRequest, Json.PluginMountpoint, ShortTimeout);
     private static readonly PluginMethod<PluginNameRequest, PluginVolumeResponse> Get = new(
         $"{Kind}.Get", Json.PluginNameRequest, Json.PluginVolumeResponse, ShortTimeout);
-    private static readonly PluginMethod<NoRequest, PluginVolumesResponse> List = new(
-        $"{Kind}.List", Json.NoRequest, Json.PluginVolumesResponse, ShortTimeout);
-    private static readonly PluginMethod<NoRequest, PluginCapabilities> Capabilities = new(
-        $"{Kind}.Capabilities", Json.NoRequest, Json.PluginCapabilities, ShortTimeout);
+    private static readonly PluginMethod<PluginEmptyRequest, PluginVolumesResponse> List = new(
+        $"{Kind}.List", Json.PluginEmptyRequest, Json.PluginVolumesResponse, ShortTimeout);
+    private static readonly PluginMethod<PluginEmptyRequest, PluginCapabilities> Capabilities = new(
+        $"{Kind}.Capabilities", Json.PluginEmptyRequest, Json.PluginCapabilities, ShortTimeout);
 
     internal string Name => plugin.Name;
 
@@ -67,7 +67,7 @@ internal sealed class VolumePlugin(Plugin plugin, TimeSpan? limit = null)
     }
 
     internal async Task<ImmutableArray<PluginVolume>> ListAsync() =>
-        [.. ((await CallAsync(List, NoRequest.Value)).Volumes ?? []).OfType<PluginVolume>().Where(volume => volume.Name.Length > 0)];
+        [.. ((await CallAsync(List, new())).Volumes ?? []).OfType<PluginVolume>().Where(volume => volume.Name.Length > 0)];
 
     internal async Task<string> ScopeAsync() => plugin.VolumeScope ??= await AskScopeAsync();
 
@@ -75,7 +75,7 @@ internal sealed class VolumePlugin(Plugin plugin, TimeSpan? limit = null)
     {
         try
         {
-            return string.Equals((await CallAsync(Capabilities, NoRequest.Value)).Capabilities?.Scope, Global,
+            return string.Equals((await CallAsync(Capabilities, new())).Capabilities?.Scope, Global,
                 StringComparison.OrdinalIgnoreCase) ? Global : Local;
         }
         catch (PluginException e) when (e.Fault == PluginFault.Refused)

@@ -105,8 +105,6 @@ public sealed class SettingsTests
     [Theory]
     [InlineData("authorization-plugins", """["opa"]""")]
     [InlineData("bridge", "\"none\"")]
-    [InlineData("default-network-opts", """{"bridge": {"com.docker.network.bridge.host_binding_ipv4": "127.0.0.1"}}""")]
-    [InlineData("default-network-opts", """{"bridge": {"com.docker.network.bridge.enable_icc": "false"}}""")]
     [InlineData("default-network-opts", """{"overlay": {"encrypted": ""}}""")]
     [InlineData("default-runtime", "\"runsc\"")]
     [InlineData("ip", "\"::1\"")]
@@ -120,13 +118,13 @@ public sealed class SettingsTests
         Assert.Contains($": {key}", Assert.Single(Load($"{{\"{key}\": {value}}}").Problems).Where, StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("default-network-opts", """{"bridge": {"com.docker.network.driver.mtu": "1400"}}""")]
+    [InlineData("default-network-opts", """{"overlay": {"com.docker.network.driver.mtu": "1400"}}""")]
     [InlineData("default-runtime", "\"nvidia\"")]
     public void Other_values_of_those_keys_only_get_a_warning(string key, string value)
     {
         var loaded = Load($"{{\"{key}\": {value}}}");
         Assert.Empty(loaded.Problems);
-        Assert.Contains($"{key} has no effect", Assert.Single(loaded.Warnings), StringComparison.Ordinal);
+        Assert.Matches($"{key}\\S* has no effect", Assert.Single(loaded.Warnings));
     }
 
     [Fact]
@@ -152,6 +150,46 @@ public sealed class SettingsTests
         Assert.Empty(loaded.Problems);
         Assert.Equal(expected, $"{subnet?.Prefix} {subnet?.Gateway} {subnet?.Range}");
     }
+
+    [Theory]
+    [InlineData("10.1.0.5/16 10.9.0.7/16", "10.9.0.0/16 10.9.0.7")]
+    [InlineData("10.1.0.5/16 fd00::1/64", "10.9.3.0/24 10.9.3.1")]
+    public void A_range_belongs_to_the_subnet_of_an_existing_bridge_that_contains_it(string addresses, string expected)
+    {
+        var loaded = Load("""{"bridge": "br0", "fixed-cidr": "10.9.3.0/24"}""");
+        var subnet = loaded.Options.DefaultNetwork.WithBridgeAddresses(addresses.Split(' ')).Subnet;
+
+        Assert.Empty(loaded.Problems);
+        Assert.Equal(expected, $"{subnet?.Prefix} {subnet?.Gateway}");
+    }
+
+    [Fact]
+    public void Gateways_default_options_and_the_switch_for_CDI_are_read()
+    {
+        var loaded = Load("""
+            {"bip": "10.9.0.1/16", "default-gateway": "10.9.0.254", "host-gateway-ips": ["192.0.2.1", "fd00::1"],
+             "default-network-opts": {"bridge": {"com.docker.network.driver.mtu": "1400"}}, "features": {"cdi": false}}
+            """);
+        var network = loaded.Options.DefaultNetwork;
+
+        Assert.Empty(loaded.Problems);
+        Assert.Empty(loaded.Warnings);
+        Assert.Equal("10.9.0.254", Assert.Single(network.Routers).ToString());
+        Assert.Equal(["10.9.0.1"], network.HostGateways);
+        Assert.Equal(["192.0.2.1", "fd00::1"], loaded.Options.Containers.AddTo(new(), network.HostGateways).HostGateways);
+        Assert.Equal("1400", network.NetworkDefaults.Options["com.docker.network.driver.mtu"]);
+        Assert.Empty(loaded.Options.Devices.CdiDirectories);
+    }
+
+    [Theory]
+    [InlineData("default-gateway", "\"fd00::1\"")]
+    [InlineData("default-gateway-v6", "\"10.0.0.1\"")]
+    [InlineData("host-gateway-ips", """["192.0.2.1", "192.0.2.2"]""")]
+    [InlineData("host-gateway-ips", """["gate"]""")]
+    [InlineData("default-network-opts", """{"bridge": {"com.docker.network.driver.mtu": "5"}}""")]
+    [InlineData("default-network-opts", """{"bridge": {"com.docker.network.bridge.name": "br0"}}""")]
+    public void A_wrong_gateway_or_default_option_is_named(string key, string value) =>
+        Assert.Contains($": {key}", Assert.Single(Load($"{{\"{key}\": {value}}}").Problems).Where, StringComparison.Ordinal);
 
     [Fact]
     public void Wrong_defaults_of_networks_and_containers_are_all_named()

@@ -106,7 +106,7 @@ public sealed class SpecMembersTests
         "ImageSummary.Descriptor", "InfoReply.Containerd", // the image store of containerd
         "DistributionDescriptor.annotations", "DistributionDescriptor.artifactType", "DistributionDescriptor.data",
         "DistributionDescriptor.urls", "BuildCacheRow.Parents", "CpuTimes.percpu_usage", "HostConfigSummary.Annotations", "Network.Peers",
-        "InfoReply.DefaultAddressPools", "InfoReply.FirewallBackend", "InfoReply.KernelMemoryTCP",
+        "InfoReply.DefaultAddressPools", "InfoFirewall.Info", "InfoReply.KernelMemoryTCP",
         "InfoReply.ProductLicense",
         "InfoRuntime.runtimeArgs", "InfoRuntime.status", "VersionReply.Experimental",
         "Volume.Status",

@@ -89,7 +89,8 @@ public sealed class DockerfileLanguageTests
         Assert.Equal("base test", Needed("TEST"));
         Assert.Equal("base tools cached final", Needed("5"));
         Assert.Equal("base cached final", Needed("final", "tools"));
-        Assert.Equal("failed to reach build target x: the stages are base, unused, tools, cached, test, final, 6",
+        Assert.Equal(
+            "failed to reach build target x: target stage \"x\" could not be found; the stages are base, unused, tools, cached, test, final, 6",
             Assert.Throws<ImageException>(() => Needed("x")).Message);
     }
 

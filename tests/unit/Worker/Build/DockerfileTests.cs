@@ -62,7 +62,7 @@ public sealed class DockerfileTests
                 "4:1: COPY requires at least two arguments, but only one was provided. Destination could not be determined",
                 "5:10: syntax error: bad substitution in ${c",
                 "6:6: COPY does not accept a URL (http://x/y): use ADD",
-                "7:1: ENV requires an argument",
+                "7:1: ENV requires at least one argument",
                 "8:1: syntax error - can't find = in \"B\". Must be of the form: name=value",
                 "9:1: FROM isn't allowed as an ONBUILD trigger",
                 "10:9: unknown instruction: COPPY (did you mean COPY?)",
@@ -79,7 +79,9 @@ public sealed class DockerfileTests
                 "20:5: the here-document <<EOF has no end: no line is EOF",
             ],
             problems.Select(p => p.ToString()));
-        Assert.Equal("the Dockerfile has no instructions", Assert.Single(DockerfileParser.Parse("# nothing\n").Problems).Message);
+        Assert.Equal(
+            "the Dockerfile cannot be empty: it is a file with no instructions",
+            Assert.Single(DockerfileParser.Parse("# nothing\n").Problems).Message);
     }
 
     [Theory]

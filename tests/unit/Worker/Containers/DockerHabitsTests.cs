@@ -141,11 +141,77 @@ public sealed class DockerHabitsTests
     }
 
     [Fact]
+    public async Task An_attached_client_learns_of_the_end_only_when_the_exit_code_can_be_read()
+    {
+        await using var host = await new FakeHost().StartAsync();
+        var made = await host.Containers.CreateAsync(Request(), "job", None);
+        await using var attachment = await host.Containers.AttachAsync("job", None);
+        await host.Containers.StartAsync("job", None);
+        Assert.False(attachment.RunEnded.IsCompleted);
+
+        host.Runtime.Exit(made.Id, 7);
+        await attachment.RunEnded;
+
+        Assert.True(host.Containers.Inspect("job").State is { Running: false, ExitCode: 7 });
+    }
+
+    [Theory]
+    [InlineData("container", "", "container:<name|id>")]
+    [InlineData("container:", "", "container:<name|id>")]
+    [InlineData("host", Mac, "mac-address and the network mode")]
+    public async Task A_network_mode_that_cannot_work_is_refused_at_the_creation(string mode, string mac, string words)
+    {
+        await using var host = await new FakeHost().StartAsync();
+        var endpoints = new Dictionary<string, EndpointSettings?>(StringComparer.Ordinal) { [mode] = new() { MacAddress = mac } };
+        var request = Request(new() { NetworkMode = mode }) with { NetworkingConfig = new() { EndpointsConfig = endpoints } };
+
+        var refused = await Assert.ThrowsAsync<InvalidContainerException>(() => host.Containers.CreateAsync(request, null, None));
+
+        Assert.Contains(words, refused.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(null, "lan")]
+    [InlineData("bridge", "bridge lan")]
+    public async Task A_request_without_a_mode_gets_only_the_networks_that_it_names(string? mode, string expected)
+    {
+        await using var host = await new FakeHost().StartAsync();
+        await host.Networks.EnsureNetworkAsync(Lan, None);
+        var endpoints = new Dictionary<string, EndpointSettings?>(StringComparer.Ordinal) { ["lan"] = new() };
+        await host.Containers.CreateAsync(
+            Request(new() { NetworkMode = mode }) with { NetworkingConfig = new() { EndpointsConfig = endpoints } }, "web", None);
+
+        await host.Containers.StartAsync("web", None);
+
+        var joined = host.Containers.Inspect("web").NetworkSettings.Networks.Keys;
+        Assert.Equal(expected, string.Join(' ', joined.Order(StringComparer.Ordinal)));
+    }
+
+    [Fact]
+    public async Task A_monitor_that_finds_a_new_cgroup_can_wait_until_its_container_is_shown_as_running()
+    {
+        await using var host = await new FakeHost().StartAsync();
+        await host.Containers.CreateAsync(Request(), "web", None);
+        Task<bool>? seen = null;
+        host.Runtime.OnStart = () => seen = IsRunningAsync();
+
+        await host.Containers.StartAsync("web", None);
+
+        Assert.True(await seen!);
+
+        async Task<bool> IsRunningAsync()
+        {
+            await host.Containers.TryFind("web")!.Launched;
+            return host.Containers.Inspect("web").State.Running;
+        }
+    }
+
+    [Fact]
     public async Task The_daemons_defaults_reach_a_container_that_has_no_settings_of_its_own()
     {
         var defaults = new ContainerDefaults
         {
-            CgroupnsMode = "host", ShmSize = 1 << 20, StopTimeout = 3, HostGateway = "192.0.2.9", Seccomp = "unconfined",
+            CgroupnsMode = "host", ShmSize = 1 << 20, StopTimeout = 3, HostGateways = ["192.0.2.9"], Seccomp = "unconfined",
         };
         await using var host = await new FakeHost(wrap: s => s with { Facts = s.Facts with { Defaults = defaults } }).StartAsync();
         var plain = await host.Containers.CreateAsync(Request(new() { ExtraHosts = ["gate:host-gateway"] }), "plain", None);

@@ -117,11 +117,13 @@ internal sealed partial class FakeRuntime : IRuntime
     internal Action OnSignal { get; set; } = () => { };
 
     internal Action OnDelete { get; set; } = () => { };
+    internal Action OnStart { get; set; } = () => { };
 
     internal RuntimeException? Refusal { get; set; }
 
     public Task<StartedContainer> StartAsync(LaunchRequest request, CancellationToken stop)
     {
+        OnStart();
         if (Refusal is not null)
             throw Refusal;
         lock (guard)

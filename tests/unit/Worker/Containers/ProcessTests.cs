@@ -27,8 +27,20 @@ public sealed class ProcessTests
         Assert.Equal(expected, string.Join('|', TopFormat.Parse(arguments).Columns.Select(c => c.Text(Entry, Host))));
 
     [Theory]
+    [InlineData("aux", "9 10 11")]
+    [InlineData("aux --sort=-pid", "11 10 9")]
+    [InlineData("--sort comm,-pid", "11 10 9")]
+    [InlineData("--sort=+comm", "10 11 9")]
+    public void Processes_are_sorted_by_numbers_and_texts(string arguments, string expected)
+    {
+        ProcessEntry[] all = [Entry with { Pid = 9, Name = "z" }, Entry with { Pid = 10 }, Entry with { Pid = 11 }];
+        Assert.Equal(expected, string.Join(' ', TopFormat.Parse(arguments).Sort(all, Host).Select(p => p.Pid)));
+    }
+
+    [Theory]
     [InlineData("-L")]
     [InlineData("--forest")]
+    [InlineData("--sort=nothing")]
     [InlineData("-o")]
     [InlineData("-p 1")]
     [InlineData("-o pid=X")]

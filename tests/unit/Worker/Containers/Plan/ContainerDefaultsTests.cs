@@ -16,7 +16,8 @@ public sealed class ContainerDefaultsTests
         var host = Operators.Fill(new() { SecurityOpt = ["seccomp=unconfined"] });
         Assert.Equal(["192.0.2.53"], host.Dns);
         Assert.Equal(["example"], host.DnsSearch);
-        Assert.True(host.Init);
+        Assert.Null(host.Init);
+        Assert.True(Operators.ForStart(host).Init);
         Assert.Equal(["seccomp=unconfined", "no-new-privileges"], host.SecurityOpt);
     }
 
@@ -24,7 +25,7 @@ public sealed class ContainerDefaultsTests
     public void A_containers_own_settings_win()
     {
         var own = new HostConfig { Dns = ["192.0.2.1"], DnsSearch = ["."], Init = false, SecurityOpt = ["no-new-privileges=false"] };
-        var host = Operators.Fill(own);
+        var host = Operators.ForStart(Operators.Fill(own));
         Assert.Equal((own.Dns, own.DnsSearch, own.Init, own.SecurityOpt), (host.Dns, host.DnsSearch, host.Init, host.SecurityOpt));
     }
 }

@@ -19,7 +19,7 @@ public sealed class ContainerSecurityPlanTests
     [InlineData("""seccomp={"syscalls":[]}""", "decoding seccomp profile failed")]
     [InlineData("""seccomp={"defaultAction":"SCMP_ACT_NOTIFY"}""", "SCMP_ACT_NOTIFY is not supported")]
     [InlineData("""seccomp={"defaultAction":"SCMP_ACT_ALLOW","syscalls":[{"names":["read"],"action":"SCMP_ACT_ERRNO","args":[{"index":0,"op":"SCMP_CMP_LIKE"}]}]}""", "SCMP_CMP_LIKE is not supported")]
-    [InlineData("""seccomp={"defaultAction":"SCMP_ACT_ALLOW","architectures":["SCMP_ARCH_X86_64"],"archMap":[{"architecture":"SCMP_ARCH_X86_64"}]}""", "use one of them")]
+    [InlineData("""seccomp={"defaultAction":"SCMP_ACT_ALLOW","architectures":["SCMP_ARCH_X86_64"],"archMap":[{"architecture":"SCMP_ARCH_X86_64"}]}""", "use either")]
     [InlineData("colour=red", "invalid --security-opt: \"colour=red\"")]
     public void What_cannot_be_applied_is_refused_with_its_reason(string option, string reason)
     {
