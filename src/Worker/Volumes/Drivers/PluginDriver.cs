@@ -74,9 +74,15 @@ internal sealed class PluginDriver(PluginHost plugins, ILogger log) : IVolumeDri
         entry.StaleMounts.Remove(user); // the plugin counts this container once, so ending its former mount would end the new one
         // first: after a crash the plugin may have mounted it.
         VolumeException.Guard($"mount volume {name}", () => entry.Folder.RecordMount(user, ""));
+        var isMounted = false;
         try
         {
-            var path = await DoAsync($"mount volume {name}", () => plugin.MountAsync(name, user));
+            var path = await DoAsync($"mount volume {name}", async () =>
+            {
+                var named = await plugin.MountAsync(name, user);
+                isMounted = true;
+                return await plugin.LocateAsync(name, named);
+            });
             VolumeException.Guard($"mount volume {name}", () =>
             {
                 entry.Folder.RecordMount(user, path);
@@ -86,6 +92,12 @@ internal sealed class PluginDriver(PluginHost plugins, ILogger log) : IVolumeDri
             entry.Mounted.Add(user);
             entry.Mountpoint = path;
             return path;
+        }
+        catch (VolumeException e) when (e.InnerException is PluginException { Fault: PluginFault.Refused } && !isMounted)
+        {
+            // A plugin that counts mounts would take an Unmount for that of another container.
+            entry.Folder.ForgetMount(user);
+            throw;
         }
         catch
         {

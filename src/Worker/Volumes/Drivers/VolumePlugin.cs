@@ -40,10 +40,13 @@ internal sealed class VolumePlugin(Plugin plugin, TimeSpan? limit = null)
 
     internal Task RemoveAsync(string name) => CallAsync(Remove, new(name));
 
-    /// <summary>Returns the directory on this host.</summary>
-    internal async Task<string> MountAsync(string name, string id)
+    /// <summary>Returns the directory as the plugin names it, if it does.</summary>
+    internal async Task<string?> MountAsync(string name, string id) => (await CallAsync(Mount, new(name, id))).Mountpoint;
+
+    /// <summary>Returns the directory of a mounted volume on this host.</summary>
+    /// <param name="path">The result of <see cref="MountAsync"/>.</param>
+    internal async Task<string> LocateAsync(string name, string? path)
     {
-        var path = (await CallAsync(Mount, new(name, id))).Mountpoint;
         if (string.IsNullOrEmpty(path))
             path = (await CallAsync(Path, new(name))).Mountpoint;
         return path is ['/', ..]

@@ -108,7 +108,7 @@ public sealed class PluginVolumeTests : IAsyncLifetime
         plugin.Errors["Mount"] = "server is gone";
         refused = await Assert.ThrowsAsync<VolumeException>(() => store.MountAsync("data", "c1", null, null));
         Assert.Equal("mount volume data: VolumeDriver.Mount: server is gone", refused.Message);
-        Assert.Equal("Unmount data c1", plugin.Done[^1]);
+        Assert.DoesNotContain("Unmount data c1", plugin.Done);
     }
 
     [Fact]
