@@ -50,7 +50,8 @@ rotates_keys() {
 
 # captured COUNT: the capture has packets, and the number of those with the response matches the pattern.
 # The client asks debian12, so all that debian13 sends of the response is between the nodes.
+# AppArmor lets tcpdump read only files with the suffix .pcap.
 captured() {
-    while_asking "ask 12 13" on 13 sh -c 'timeout 15 tcpdump -i "$(cd /sys/class/net; echo en*)" -U -w /tmp/capture udp; true' &&
-        prints UDP on 13 tcpdump -qnr /tmp/capture && prints "^$1\$" on 13 sh -c 'grep -ac hello /tmp/capture; true'
+    while_asking "ask 12 13" on 13 sh -c 'timeout 15 tcpdump -i "$(cd /sys/class/net; echo en*)" -U -w /tmp/capture.pcap udp; true' &&
+        prints UDP on 13 tcpdump -qnr /tmp/capture.pcap && prints "^$1\$" on 13 sh -c 'grep -ac hello /tmp/capture.pcap; true'
 }
