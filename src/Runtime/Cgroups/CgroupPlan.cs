@@ -74,6 +74,16 @@ public sealed record CgroupPlan
         };
     }
 
+    /// <summary>
+    /// The same groups without the controller <c>cpu</c>. In v1 a process then stays in its parent's CPU group, and in v2 it is scheduled
+    /// in the nearest group above that has the controller.
+    /// </summary>
+    public CgroupPlan WithoutCpuController(CgroupLayout layout) => this with
+    {
+        LegacyDirectories = LegacyDirectories.Remove(layout.LegacyMount("cpu") + Path, StringComparer.Ordinal),
+        UnifiedControllers = UnifiedControllers.Remove("cpu", StringComparer.Ordinal),
+    };
+
     /// <summary>The directory of a process's v2 group; null unless that is below the container's, where its limits hold.</summary>
     /// <param name="groups">The text of <c>/proc/PID/cgroup</c>, whose paths begin at the root of the reader's cgroup namespace.</param>
     public string? SubgroupOf(string groups) =>

@@ -23,13 +23,18 @@ public sealed record DetachedProgram(IReadOnlyList<string> Arguments, IReadOnlyL
     /// <summary>The program inherits these descriptors with their numbers, and no others.</summary>
     public IReadOnlyList<int> Inherited { get; init; } = [];
 
+    /// <summary>False for a program that wakes for every packet: each level of CPU groups makes its context switches slower.</summary>
+    public bool HasCpuGroup { get; init; } = true;
+
     /// <summary>The caller is the parent of the process, and has to collect its exit status.</summary>
     public LaunchedProcess Start()
     {
         using var nothing = KernelFile.Open("/dev/null", KernelFile.ReadWrite);
         File.AppendAllText(LogPath, ""); // creates it
         using var output = KernelFile.Open(LogPath, KernelFile.WriteOnly | KernelFile.Append);
-        var cgroup = Cgroup.Create(CgroupPlan.For(CgroupLayout.Discover(), CgroupPath, new OciResources()));
+        var layout = CgroupLayout.Discover();
+        var plan = CgroupPlan.For(layout, CgroupPath, new OciResources());
+        var cgroup = Cgroup.Create(HasCpuGroup ? plan : plan.WithoutCpuController(layout));
         var joins = cgroup.OpenJoinFiles().ToList();
         using var unified = cgroup.OpenUnified();
         try

@@ -33,6 +33,18 @@ public sealed class CgroupPlanTests
         Assert.Equal(directory, CgroupPlan.For(CgroupLayout.Parse(Pure), "/orch/c1", new()).SubgroupOf(groups));
 
     [Fact]
+    public void A_plan_without_the_cpu_controller_keeps_all_other_groups()
+    {
+        var hybrid = CgroupLayout.Parse(Hybrid);
+        var pure = CgroupLayout.Parse(Pure) with { UnifiedControllers = ["cpu", "memory", "pids"] };
+
+        Assert.Equal(
+            ["/sys/fs/cgroup/memory/orch/a", "/sys/fs/cgroup/pids/orch/a"],
+            CgroupPlan.For(hybrid, "/orch/a", new()).WithoutCpuController(hybrid).LegacyDirectories);
+        Assert.Equal(["memory", "pids"], CgroupPlan.For(pure, "/orch/a", new()).WithoutCpuController(pure).UnifiedControllers);
+    }
+
+    [Fact]
     public void A_hybrid_host_is_recognised()
     {
         var layout = CgroupLayout.Parse(Hybrid);

@@ -40,7 +40,9 @@ internal sealed class UserspaceDriver(string folder, string group) : IWireGuardD
         try
         {
             children[link] = new DetachedProgram([program, "--foreground", link], ["LOG_LEVEL=error"], $"{group}/{link}", LogPath(link))
-                .Start().PidFd;
+            {
+                HasCpuGroup = false,
+            }.Start().PidFd;
         }
         catch (Exception failure) when (failure is LaunchFailedException or RuntimeException)
         {
