@@ -26,9 +26,8 @@ internal static class ServiceCommands
         var (filter, format, quiet) = (Flags.Filter(), Flags.Format(), Flags.Quiet("Only display IDs"));
         return new Command("ls", "List services").Also("list").WithAction(shell, [filter, format, quiet], async (call, stop) =>
         {
-            var services = await call.ServicesAsync(Flags.Filters(call.Get(filter)), stop);
-            await call.WriteAsync(ServiceRow.Listing(noTrunc: false), [.. services.OrderBy(s => s.Spec.Name, StringComparer.Ordinal)],
-                call.FormatOf("servicesFormat", format, quiet));
+            var services = await call.ServiceRowsAsync(Flags.Filters(call.Get(filter)), stop);
+            await call.WriteAsync(ServiceRow.Listing(noTrunc: false), services, call.FormatOf("servicesFormat", format, quiet));
             return 0;
         });
     }

@@ -15,8 +15,15 @@ internal static class ServiceQueries
 
     internal static Task<IReadOnlyList<Service>> ServicesAsync(
         this Invocation call, IReadOnlyDictionary<string, IReadOnlyList<string>> filters, CancellationToken stop) =>
-        call.Client.GetAsync<IReadOnlyList<Service>>(
-            EngineClient.Query("/services", ("status", "true"), ("filters", EngineClient.Filters(filters))), stop);
+        call.Client.GetAsync<IReadOnlyList<Service>>(ListPath(filters), stop);
+
+    /// <summary>Services by name, with only the members that <see cref="ServiceRow"/> shows.</summary>
+    internal static async Task<List<Service>> ServiceRowsAsync(
+        this Invocation call, IReadOnlyDictionary<string, IReadOnlyList<string>> filters, CancellationToken stop) =>
+    [
+        .. (await call.Client.SendRawAsync(HttpMethod.Get, ListPath(filters), null, ServiceListReader.Read, stop))
+            .OrderBy(service => service.Spec.Name, StringComparer.Ordinal),
+    ];
 
     /// <summary>Tasks as rows, with the names of their services and nodes, and warnings about the services' ports and volumes.</summary>
     internal static async Task<(IReadOnlyList<TaskRow> Rows, IEnumerable<string> Warnings)> TaskRowsAsync(
@@ -56,6 +63,9 @@ internal static class ServiceQueries
         var shown = (call.TableScreen() is null ? [] : rows).Select(r => TaskFaults.Describe(r.Task.Status)).OfType<string>().ToHashSet();
         return (rows, warnings.Where(warning => !shown.Any(error => warning.EndsWith(error, StringComparison.Ordinal))));
     }
+
+    private static string ListPath(IReadOnlyDictionary<string, IReadOnlyList<string>> filters) =>
+        EngineClient.Query("/services", ("status", "true"), ("filters", EngineClient.Filters(filters)));
 
     private static IEnumerable<string> DescribeRuns(IEnumerable<string> ids, Dictionary<ServiceId, Service> services) =>
         ids.Select(id => services.GetValueOrDefault(new ServiceId(id))).OfType<Service>().Where(job => job.ScheduleStatus is not null)

@@ -62,14 +62,13 @@ internal static class StackCommands
         return new Command("services", "List the services in the stack")
             .WithAction(shell, [filter, format, quiet, name], async (call, stop) =>
         {
-            var services = await call.ServicesAsync(Flags.Filters(call.Get(filter), ("label", NamespaceLabel(call.Get(name)))), stop);
+            var services = await call.ServiceRowsAsync(Flags.Filters(call.Get(filter), ("label", NamespaceLabel(call.Get(name)))), stop);
             if (services.Count == 0)
             {
                 await ReportMissingAsync(call, call.Get(name), stop);
                 return 0;
             }
-            await call.WriteAsync(ServiceRow.Listing(noTrunc: false), [.. services.OrderBy(s => s.Spec.Name, StringComparer.Ordinal)],
-                call.FormatOf("servicesFormat", format, quiet));
+            await call.WriteAsync(ServiceRow.Listing(noTrunc: false), services, call.FormatOf("servicesFormat", format, quiet));
             return 0;
         });
     }
