@@ -138,23 +138,23 @@ internal sealed class ContainerLauncher(
     {
         var (host, directory) = (container.HostConfig, recorded.Directory);
         var hostname = SpecPlan.Hostname(container.Id, container.Config, host, services.Facts);
-        File.WriteAllText(directory.File("hostname"), hostname + "\n");
+        MountedFile.Write(directory.File("hostname"), hostname + "\n");
         if (sandbox is null)
         {
             // The host's network, or another container's, whose files are used too.
-            File.WriteAllText(
+            MountedFile.Write(
                 directory.File("hosts"),
                 HostsFile.BuildForHostNetwork(File.Exists(HostHosts) ? File.ReadAllText(HostHosts) : "", host.ExtraHosts));
-            File.WriteAllText(directory.File("resolv.conf"), HostResolver(host));
+            MountedFile.Write(directory.File("resolv.conf"), HostResolver(host));
             return;
         }
 
         var gateways = sandbox is { Endpoints: [var first, ..] } ? first.Gateways : [];
         var hosts = HostsFile.Build(
             hostname, container.Config.Domainname, [.. sandbox.Endpoints.SelectMany(e => e.Addresses)], gateways, host.ExtraHosts);
-        File.WriteAllText(directory.File("hosts"), HostsFile.Link(
+        MountedFile.Write(directory.File("hosts"), HostsFile.Link(
             ContainerNetworkPlan.DisablesIpv6(host) ? HostsFile.WithoutIpv6(hosts) : hosts, LinkPlan.Running(container, find)));
-        File.WriteAllText(directory.File("resolv.conf"), sandbox.ResolvConf);
+        MountedFile.Write(directory.File("resolv.conf"), sandbox.ResolvConf);
     }
 
     /// <summary>The host's own file, unchanged if the container asks for nothing else.</summary>
