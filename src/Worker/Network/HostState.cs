@@ -228,13 +228,8 @@ internal sealed class HostState
             ImmutableArray<PortDestination> destinations = routed.IsEmpty
                 ? [.. endpoints.Take(1).SelectMany(endpoint => endpoint.Addresses, (_, address) => new PortDestination(address))]
                 : routed;
-            // An internal network is closed, except for a port that is published on the loopback address by name.
-            var isClosed = endpoints.TrueForAll(endpoint => Networks.GetValueOrDefault(endpoint.NetworkId)?.Network.Internal == true);
             foreach (var port in file.Sandbox.Ports)
-            {
-                var isOpen = !isClosed || (port.HostIp is { } own && IPAddress.IsLoopback(own));
-                yield return new(port, isOpen ? destinations : [], IsInternal: routed.IsEmpty);
-            }
+                yield return new(port, destinations, IsInternal: routed.IsEmpty);
         }
     }
 

@@ -41,7 +41,7 @@ public sealed class NetworkOptionTests
     }
 
     [Fact]
-    public async Task A_container_on_an_internal_network_publishes_only_on_a_loopback_address_that_it_names()
+    public async Task A_container_on_an_internal_network_publishes_to_its_own_host_alone()
     {
         await using var world = await NetworkWorld.CreateAsync();
         await world.NetworkAsync("inner", "10.77.0.0/24", "10.77.0.1", isInternal: true);
@@ -51,6 +51,7 @@ public sealed class NetworkOptionTests
         await using var server = await NamespaceServer.StartAsync(box.NetnsPath, 80, "box");
 
         Assert.StartsWith("box", await NamespaceClient.FetchAsync(world.HostNs, "127.0.0.1", 8081), StringComparison.Ordinal);
-        await Assert.ThrowsAnyAsync<Exception>(() => NamespaceClient.FetchAsync(world.HostNs, "127.0.0.1", 8080));
+        Assert.StartsWith("box", await NamespaceClient.FetchAsync(world.HostNs, "127.0.0.1", 8080), StringComparison.Ordinal);
+        await Assert.ThrowsAnyAsync<Exception>(() => NamespaceClient.FetchAsync(world.OutsideNs, $"{NetworkWorld.HostAddress}", 8080));
     }
 }
