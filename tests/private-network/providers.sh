@@ -7,6 +7,7 @@ part_providers() {
     prove_private
     claim "the encryption is switched off" orch swarm update --encrypt=false
     claim "then a capture holds the request and the response" captures '[1-9][0-9]*' fetches host1 host3
+    claim "host2 cannot join as a manager, and the cluster goes on without it" refuses_manager_behind_nat
 }
 
 part_relay() {
@@ -14,6 +15,14 @@ part_relay() {
     encrypt_for host2 host3 && require "the stack is deployed" deploy || return 0
     prove_private
     claim "host3 is removed, and its tasks are cut off" removes_host3
+}
+
+refuses_manager_behind_nat() {
+    local token manager
+    token=$(orch swarm join-token --quiet manager) && manager=$(orch node inspect --format '{{.ManagerStatus.Addr}}' self) &&
+        orch_on host2 swarm leave && prints 'behind NAT' eval '! orch_on host2 swarm join --token "$token" "$manager" 2>&1' &&
+        prints '^inactive$' orch_on host2 info --format '{{.Swarm.LocalNodeState}}' &&
+        eventually 30 prints '^1$' eval 'orch node ls --quiet --filter role=manager | wc -l'
 }
 
 encrypt_for() { # HOST-BEHIND-NAT…

@@ -12,6 +12,7 @@ using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Raft.Storage;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
@@ -121,8 +122,7 @@ internal sealed class SwarmMember : IAsyncDisposable
             token => parts.Worker.RunAgentAsync(
                 Managers.Dispatcher, own.NodeId, () => Managers.ImageSources, Managers.ToVolumePeerAsync, parts.RouteProxy, token),
             LoopFailurePolicy.Restart);
-        loops.Start("dial-back",
-            new DialBack(Identity, Managers, parts.Worker.SetCallsOut, parts.Time).RunAsync, LoopFailurePolicy.Restart);
+        loops.Start("dial-back", CreateDialBack().RunAsync, LoopFailurePolicy.Restart);
         loops.Start("certificate", renewal.RunAsync, LoopFailurePolicy.Restart);
         loops.Start("registry", Registry.RunAsync, LoopFailurePolicy.Restart);
         loops.Start("roles", token => FollowRoleAsync(changeLock, token), LoopFailurePolicy.Restart);
@@ -131,6 +131,16 @@ internal sealed class SwarmMember : IAsyncDisposable
         ready = true;
         watching = WatchAsync(failed);
         log.IsMember(own.NodeId.Value, own.Worker ? "worker" : "manager", own.ClusterId, own.ClusterAddr);
+    }
+
+    /// <summary>Refuses to become a manager behind NAT: the leader could never send it the log. The cluster port must be open.</summary>
+    internal async Task DemandReachableAsync(CancellationToken stop)
+    {
+        if (await CreateDialBack().CheckAsync(stop) == true)
+        {
+            throw new ApiException(400, $"this host is behind NAT, and the managers cannot connect to it at {Identity.Current.ClusterAddr}: "
+                + "join it as a worker, or forward the cluster's ports to it and give the public address with --advertise-addr");
+        }
     }
 
     /// <summary>Waits until the agent has a session and, on a manager, until it votes.</summary>
@@ -272,4 +282,6 @@ internal sealed class SwarmMember : IAsyncDisposable
         if (ended.Exception is { } failure)
             failed.TrySetException(failure.InnerExceptions);
     }
+
+    private DialBack CreateDialBack() => new(Identity, Managers, parts.Worker.SetCallsOut, parts.Time);
 }

@@ -171,7 +171,10 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
             files.Identity.Write(identity);
             await member.OpenAsync(changeLock, failed, stop);
             if (!identity.Worker)
+            {
+                await member.DemandReachableAsync(stop);
                 await member.Manager.StartAsync(unlockKey: null, stop);
+            }
         }
         catch
         {
