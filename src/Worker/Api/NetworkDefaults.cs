@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Worker.Api;
