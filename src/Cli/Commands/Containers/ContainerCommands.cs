@@ -36,14 +36,13 @@ internal static class ContainerCommands
             .WithAction(shell, [all, filter, format, last, latest, noTrunc, quiet, size], async (call, stop) =>
         {
             var limit = call.Get(latest) ? "1" : FlagValues.Count(call, last)?.ToString(CultureInfo.InvariantCulture);
-            var containers = await call.Client.GetAsync<IReadOnlyList<ContainerSummary>>(
-                EngineClient.Query(
-                    "/containers/json",
-                    ("all", call.Get(all) ? "1" : null),
-                    ("limit", limit),
-                    ("size", call.Get(size) ? "1" : null),
-                    ("filters", EngineClient.Filters(Flags.Filters(call.Get(filter))))),
-                stop);
+            var path = EngineClient.Query(
+                "/containers/json",
+                ("all", call.Get(all) ? "1" : null),
+                ("limit", limit),
+                ("size", call.Get(size) ? "1" : null),
+                ("filters", EngineClient.Filters(Flags.Filters(call.Get(filter)))));
+            var containers = await call.Client.SendRawAsync(HttpMethod.Get, path, null, ContainerListReader.Read, stop);
             var listing = ContainerRow.Listing(call.Get(noTrunc), call.Now);
             if (call.Get(size))
                 listing = listing.Showing("Size", 7);

@@ -119,7 +119,7 @@ public static class ModelJson
     };
 }
 
-/// <summary>The types of commands that people wait for at a prompt: exec, ps, wait, and every error.</summary>
+/// <summary>The types of commands that people wait for at a prompt: exec, wait, and every error.</summary>
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(BuildExtras))]
 [JsonSerializable(typeof(ExecCreateRequest))]
@@ -128,7 +128,6 @@ public static class ModelJson
 [JsonSerializable(typeof(ContainerCreateReply))]
 [JsonSerializable(typeof(ContainerWaitReply))]
 [JsonSerializable(typeof(ProblemsReply))]
-[JsonSerializable(typeof(IReadOnlyList<ContainerSummary>))]
 internal sealed partial class ShortJsonContext : JsonSerializerContext;
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]

@@ -1,12 +1,15 @@
 using System.Text;
 using System.Text.Json;
+using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Cli.Commands.Services;
+using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 
-public sealed class ServiceListReaderTests
+public sealed class ListReaderTests
 {
     private static readonly Service Web = new()
     {
@@ -31,7 +34,7 @@ public sealed class ServiceListReaderTests
     };
 
     [Fact]
-    public void Every_row_is_the_same_as_that_of_the_whole_service()
+    public void A_service_has_the_same_row_as_with_all_its_members()
     {
         IReadOnlyList<Service> services =
         [
@@ -47,7 +50,26 @@ public sealed class ServiceListReaderTests
             .. Enum.GetValues<UpdateState>().Select(state => Web with { UpdateStatus = new() { State = state } }),
         ];
 
-        Assert.Equal(services.Select(Cells), ServiceListReader.Read(ModelJson.Write(services)).Select(Cells));
+        var listing = ServiceRow.Listing(noTrunc: true);
+        Assert.Equal(Rows(listing, services), Rows(listing, ServiceListReader.Read(ModelJson.Write(services))));
+    }
+
+    [Fact]
+    public void A_container_has_the_same_row_as_with_all_its_members()
+    {
+        var box = new ContainerSummary
+        {
+            Id = "0123456789abcdef", Names = ["/box", "/web/db"], Image = "db:1", Command = "serve \"ä\"", Created = 1_700_000_000,
+            Ports = [new() { Ip = "::", PrivatePort = 53, PublicPort = 5353, Type = "udp" }, new() { PrivatePort = 80 }],
+            Labels = Web.Spec.Labels, Status = "Up 2 hours (unhealthy)", SizeRw = 5_000_000_000, SizeRootFs = 6_000_000_000,
+            NetworkSettings = new() { Networks = new Dictionary<string, EndpointSettings>(StringComparer.Ordinal) { ["back"] = new() } },
+            Mounts = [new() { Name = "data", Source = "/volumes/data", Driver = "local" }, new() { Source = "/etc/db" }],
+        };
+        IReadOnlyList<ContainerSummary> containers =
+            [new() { Id = "bare" }, .. Enum.GetValues<ContainerRunState>().Select(state => box with { State = state })];
+
+        var listing = ContainerRow.Listing(noTrunc: true, DateTimeOffset.FromUnixTimeSeconds(1_800_000_000));
+        Assert.Equal(Rows(listing, containers), Rows(listing, ContainerListReader.Read(ModelJson.Write(containers))));
     }
 
     [Theory]
@@ -55,12 +77,13 @@ public sealed class ServiceListReaderTests
     [InlineData("[null]")]
     [InlineData("[7]")]
     [InlineData("""[{"Spec":{"Mode":{"Global":{}}}}]""")]
-    [InlineData("""[{"ID":"a","Spec":{"Mode":{"Replicated":{"Replicas":-1}}}}]""")]
-    public void Another_document_is_refused_as_by_the_serialiser(string body) =>
+    [InlineData("""[{"ID":"a","Spec":{"Mode":{"Replicated":{"Replicas":-1}}},"Id":7}]""")]
+    public void Another_document_is_refused_as_by_the_serialiser(string body)
+    {
         Assert.ThrowsAny<JsonException>(() => ServiceListReader.Read(Encoding.UTF8.GetBytes(body)));
+        Assert.ThrowsAny<JsonException>(() => ContainerListReader.Read(Encoding.UTF8.GetBytes(body)));
+    }
 
-    private static string Cells(Service service) => string.Join(
-        '|',
-        ServiceRow.Listing(noTrunc: true).Columns
-            .Select(column => $"{column.Text(service)} {column.OnTerminal?.Invoke(service)} {column.Severity?.Invoke(service)}"));
+    private static IEnumerable<string> Rows<T>(Listing<T> listing, IEnumerable<T> rows) => rows.Select(row => string.Join(
+        '|', listing.Columns.Select(column => $"{column.Text(row)} {column.OnTerminal?.Invoke(row)} {column.Severity?.Invoke(row)}")));
 }
