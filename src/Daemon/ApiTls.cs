@@ -136,7 +136,7 @@ internal sealed class ApiTls(ApiCertificates certificates, TimeProvider time, IL
         internal bool Verify(X509Certificate? certificate, X509Chain? chain, DateTimeOffset now)
         {
             if (certificate is X509Certificate2 presented && chain is not null)
-                Refusal = ApiTls.Verify(presented, chain, own, now);
+                Refusal = ApiTls.Verify(presented, chain, own, now) is { } reason ? $"bad certificate: {reason}" : null; // as TLS names it
             if (Refusal is not null)
                 log.ApiClientRefused(endpoint, Refusal);
             return true;

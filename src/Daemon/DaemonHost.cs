@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Backups;
@@ -29,7 +28,6 @@ using Orchestrator.Worker.Api;
 using Orchestrator.Worker.Cleanup;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Network;
-using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Daemon;
@@ -71,7 +69,11 @@ public sealed class DaemonHost
         foreach (var problem in loaded.Problems)
             await Console.Error.WriteLineAsync(problem.ToString());
         if (!loaded.Problems.IsEmpty)
+        {
+            await Console.Error.WriteLineAsync(startup.Summarize(loaded.Problems));
             return 1;
+        }
+
         if (startup.Validate)
         {
             foreach (var warning in loaded.Warnings)
@@ -182,35 +184,7 @@ public sealed class DaemonHost
 
         parts.Add("links for cAdvisor",
             async () => await Task.Run(() => DockerLayerIds.UnlinkMounts(options.DataRoot), CancellationToken.None));
-        var network = options.DefaultNetwork.OnBridge(options.DefaultBridge.Name);
-        var worker = await WorkerHost.StartAsync(
-            new WorkerHostOptions
-            {
-                DataRoot = options.DataRoot,
-                ExecRoot = options.ExecRoot,
-                CgroupParent = options.CgroupParent,
-                ShimCommand = options.Self ?? SelfCommand(),
-                EngineVersion = Release.Version,
-                Settings = options.Engine,
-                AddressPools = [.. options.LocalAddressPools.Select(AddressPoolParser.ParseLocal).OfType<AddressRange>()
-                    .Select(p => new SubnetRange(IPNetwork.Parse(p.Base), (int)p.Size))],
-                Remap = Remap(),
-                CdiDirectories = options.Devices.CdiDirectories,
-                DefaultLog = options.DefaultLog,
-                DefaultUlimits = options.Ulimits,
-                Defaults = options.Containers.AddTo(options.Defaults, network.HostGateways) with { HostAddress = options.HostAddress },
-                DefaultBridge = options.DefaultBridge,
-                DefaultSubnet = network.Subnet,
-                DefaultHasIpv6 = options.DefaultNetwork.HasIpv6,
-                DefaultSubnet6 = network.Subnet6,
-                DefaultRouters = options.DefaultNetwork.Routers,
-                Routing = options.DefaultNetwork.Routing,
-                DefaultMtu = options.DefaultNetwork.Mtu > 0 ? options.DefaultNetwork.Mtu : null,
-                ApiSockets = options.SocketPaths,
-                Time = time,
-            },
-            logs,
-            stop);
+        var worker = await WorkerHost.StartAsync(WorkerOptionsFactory.Create(options, time), logs, stop);
         parts.Add("worker", worker.DisposeAsync);
         var proxy = new ProxySupervisor(
             new(options, options.Self ?? SelfCommand(), worker.InstanceGroup, time), worker.ProxyPorts, worker.Conditions,
@@ -229,6 +203,7 @@ public sealed class DaemonHost
         parts.Add("cluster node", node.DisposeAsync);
         parts.Add("changes in progress", async () => await changes.CancelAsync());
         await node.ResumeAsync(stop);
+        await PolicyRestarts.WaitAsync(worker.Containers, time, stop);
         await listeners.ListenApiAsync(users.ServeTrustedAsync, sockets, worker.Conditions, stop);
         await listeners.ListenMetricsAsync(router, stop);
         StartBackups(membership);
@@ -271,20 +246,6 @@ public sealed class DaemonHost
         var loops = new LoopSupervisor(time, log, SwarmParts.Jitter);
         loops.Start(name, run, LoopFailurePolicy.Restart);
         parts.Add(name, loops.DisposeAsync);
-    }
-
-    private UserRemap? Remap()
-    {
-        if (options.UsernsRemap is not { } flag)
-            return null;
-        try
-        {
-            return RemapReader.Read(flag, options.DataRoot, options.ExecRoot);
-        }
-        catch (RuntimeException cannot)
-        {
-            throw new DaemonException(cannot.Message, cannot);
-        }
     }
 
     /// <summary>

@@ -194,6 +194,7 @@ public sealed record DaemonOptions
             {
                 Debug = Level <= Microsoft.Extensions.Logging.LogLevel.Debug,
                 Labels = [.. Labels.Distinct(StringComparer.Ordinal)],
+                ContainerDefaults = Containers.Reloadable,
                 BuildCache = BuildCache.Limits,
                 Cleanup = Cleanup.Marks,
                 GenericResources = Devices.Resources,

@@ -2,6 +2,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Build.Caches;
 using Orchestrator.Worker.Cleanup;
 using Orchestrator.Worker.Containers.Cdi;
+using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Worker;
@@ -17,6 +18,8 @@ public sealed record EngineSettings
 
     /// <summary>Mirrors, insecure registries, certificate folders, and the limits of transfers.</summary>
     public RegistryOptions Registries { get; init; } = new();
+
+    public ReloadableDefaults ContainerDefaults { get; init; } = new();
 
     /// <summary>The limits of the build cache. All 0: they follow the size of the disk. Null: only a prune removes entries.</summary>
     public CacheLimits? BuildCache { get; init; } = new CacheLimits();

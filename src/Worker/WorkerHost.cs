@@ -86,6 +86,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 Remap = options.Remap, DefaultLog = options.DefaultLog, DefaultUlimits = options.DefaultUlimits,
                 Defaults = options.Defaults,
             },
+            CurrentDefaults = () => settings.ContainerDefaults,
             UserNamespace = remap => UserNamespaces.Ensure(Path.Combine(options.ExecRoot, "userns"), remap.Uids, remap.Gids),
             Root = Path.Combine(options.DataRoot, "containers"),
             MemoryRoot = Path.Combine(options.ExecRoot, "files"),

@@ -16,10 +16,12 @@ public sealed record ContainerOptions
 
     internal static ImmutableArray<DaemonSetting> Settings { get; } =
     [
-        Text("default-ipc-mode", "Default IPC mode of containers: private or shareable (default private)", (o, v) => o with { Ipc = v }),
+        Text("default-ipc-mode", "Default IPC mode of containers: private or shareable (default private)", (o, v) => o with { Ipc = v })
+            with { IsLive = true },
         Text("default-cgroupns-mode", "Default cgroup namespace of containers: private or host (default private)",
             (o, v) => o with { Cgroupns = v }),
-        Text("default-shm-size", "Default size of /dev/shm in containers (default 64MiB)", (o, v) => o with { ShmSize = v }),
+        Text("default-shm-size", "Default size of /dev/shm in containers (default 64MiB)", (o, v) => o with { ShmSize = v })
+            with { IsLive = true },
         Text("seccomp-profile", "Seccomp profile of containers and build steps: builtin, unconfined or a file (default builtin)",
             (o, v) => o with { SeccompProfile = v is "" or "default" ? Builtin : v }),
         Text("host-gateway-ip", "Address for host-gateway in --add-host (default: the gateway of the container's network)",
@@ -27,7 +29,7 @@ public sealed record ContainerOptions
         new("--host-gateway-ips", "host-gateway-ips", SettingKind.List, "Addresses for host-gateway in --add-host, one of each family",
             (o, v) => o with { Containers = o.Containers with { HostGateways = v } })
         {
-            HelpName = "ip",
+            HelpName = "ip", IsLenient = true,
         },
         new("--default-stop-timeout", "default-stop-timeout", SettingKind.Integer,
             "Default seconds that a container has to stop before it is killed (default 10)",
@@ -48,14 +50,16 @@ public sealed record ContainerOptions
     /// <summary><c>builtin</c>, <c>unconfined</c> or the path of a file.</summary>
     public string SeccompProfile { get; init; } = Builtin;
 
-    /// <summary>Adds these settings to the other defaults. Reads the file of the seccomp profile.</summary>
+    /// <summary>The settings that a reload puts into effect.</summary>
+    internal ReloadableDefaults Reloadable =>
+        new(Ipc.Length > 0 ? Ipc : null, ShmSize.Length > 0 ? ByteSize.Parse(ShmSize, "a size", out _) ?? 0 : 0);
+
+    /// <summary>Adds the remaining settings to the other defaults. Reads the file of the seccomp profile.</summary>
     /// <param name="bridgeAddresses">For <c>host-gateway</c>, if the operator has named no address for it.</param>
     internal ContainerDefaults AddTo(ContainerDefaults others, IReadOnlyList<string> bridgeAddresses) => others with
     {
-        IpcMode = Ipc.Length > 0 ? Ipc : null,
         CgroupnsMode = Cgroupns.Length > 0 ? Cgroupns : null,
         HostGateways = HostGateways.Count > 0 ? HostGateways : HostGateway.Length > 0 ? [HostGateway] : bridgeAddresses,
-        ShmSize = ShmSize.Length > 0 ? ByteSize.Parse(ShmSize, "a size", out _) ?? 0 : 0,
         StopTimeout = StopTimeout,
         Seccomp = SeccompProfile switch { Builtin => null, Unconfined => Unconfined, var path => InputFile.ReadText(path) },
     };
@@ -63,7 +67,7 @@ public sealed record ContainerOptions
     internal IEnumerable<Problem> Check()
     {
         if (Ipc is not ("" or "private" or "shareable"))
-            yield return new("--default-ipc-mode", $"'{Ipc}' is not one of private, shareable");
+            yield return new("--default-ipc-mode", $"IPC mode '{Ipc}' is not supported as a default: use private or shareable");
         if (Cgroupns is not ("" or "private" or "host"))
             yield return new("--default-cgroupns-mode", $"'{Cgroupns}' is not one of private, host");
         if (ShmSize.Length > 0 && ByteSize.Parse(ShmSize, "a size", out _) is not >= 0)

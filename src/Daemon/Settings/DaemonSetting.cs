@@ -32,5 +32,10 @@ public sealed record DaemonSetting(
     /// <summary>Whether SIGHUP puts a new value into effect. The others need a restart of the daemon.</summary>
     public bool IsLive { get; init; }
 
+    /// <summary>
+    /// Whether an invalid value in the file is left out with a warning. Released versions ignored this key and started with any value.
+    /// </summary>
+    public bool IsLenient { get; init; }
+
     public bool IsRepeated => Kind >= SettingKind.List;
 }

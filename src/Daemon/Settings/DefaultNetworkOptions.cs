@@ -41,17 +41,17 @@ public sealed record DefaultNetworkOptions
             "Address in the subnet of bip by which the default network's containers leave it (default: the bridge)",
             (o, v) => o with { DefaultNetwork = o.DefaultNetwork with { Router = v[0] } })
         {
-            HelpName = "ip",
+            HelpName = "ip", IsLenient = true,
         },
         new("--default-gateway-v6", "default-gateway-v6", SettingKind.Text, "The same for IPv6, in the subnet of bip6",
             (o, v) => o with { DefaultNetwork = o.DefaultNetwork with { Router6 = v[0] } })
         {
-            HelpName = "ip",
+            HelpName = "ip", IsLenient = true,
         },
         new("--default-network-opt", "default-network-opts.bridge", SettingKind.Pairs, "Default options of new bridge networks",
             (o, v) => o with { DefaultNetwork = o.DefaultNetwork with { NetworkOpts = v } })
         {
-            HelpName = "bridge=option=value",
+            HelpName = "bridge=option=value", IsLenient = true,
         },
         new("--ip6tables", "ip6tables", SettingKind.Switch,
             "Masquerade the IPv6 addresses of local networks, and close them to other machines (default true)",
@@ -143,7 +143,7 @@ public sealed record DefaultNetworkOptions
 
     /// <summary>Fills in the addresses that an existing bridge has.</summary>
     /// <param name="bridgeName">Null: orch names the bridge.</param>
-    internal DefaultNetworkOptions OnBridge(string? bridgeName) => bridgeName is null || Range.Length + Range6.Length == 0
+    internal DefaultNetworkOptions OnBridge(string? bridgeName) => bridgeName is null || (Range.Length == 0 && !HasIpv6)
         ? this
         : WithBridgeAddresses(
         [
@@ -151,7 +151,10 @@ public sealed record DefaultNetworkOptions
                 .SelectMany(link => link.GetIPProperties().UnicastAddresses).Select(own => $"{own.Address}/{own.PrefixLength}"),
         ]);
 
-    /// <summary>A range without <c>bip</c> is a part of the bridge's subnet that contains it, and otherwise a subnet of its own.</summary>
+    /// <summary>
+    /// A range without <c>bip</c> is a part of the bridge's subnet that contains it, and otherwise a subnet of its own. Without any
+    /// IPv6 address in the settings, the network takes the bridge's, but not the link-local one that every link has.
+    /// </summary>
     /// <param name="addresses">Those of the bridge, each as <c>ADDRESS/LENGTH</c>.</param>
     internal DefaultNetworkOptions WithBridgeAddresses(IReadOnlyList<string> addresses)
     {
@@ -160,9 +163,10 @@ public sealed record DefaultNetworkOptions
             BridgeAddress = Find(BridgeAddress, Range, isV6: false), BridgeAddress6 = Find(BridgeAddress6, Range6, isV6: true),
         };
 
-        string Find(string given, string range, bool isV6) => given.Length > 0 || range.Length == 0
+        string Find(string given, string range, bool isV6) => given.Length > 0 || (range.Length == 0 && !isV6)
             ? given
-            : addresses.FirstOrDefault(address => !CheckAddresses(address, range, isV6).Any()) ?? "";
+            : addresses.Where(address => range.Length > 0 || Read(address, isV6) is { Gateway.IsIPv6LinkLocal: false })
+                .FirstOrDefault(address => !CheckAddresses(address, range, isV6).Any()) ?? "";
     }
 
     private static IEnumerable<Problem> CheckAddresses(string bridgeText, string rangeText, bool isV6)

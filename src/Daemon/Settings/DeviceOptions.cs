@@ -26,7 +26,7 @@ public sealed record DeviceOptions
             $"Directories of CDI files (default {string.Join(" and ", CdiRegistry.DefaultDirectories)})",
             (o, v) => o with { Devices = o.Devices with { Directories = [.. v.Where(path => path.Length > 0)] } }) { HelpName = "list" },
         new("--cdi", "features.cdi", SettingKind.Switch, "Offer the devices of CDI files to containers (default true)",
-            (o, v) => o with { Devices = o.Devices with { HasCdi = v[0] == "true" } }),
+            (o, v) => o with { Devices = o.Devices with { HasCdi = v[0] == "true" } }) { IsLenient = true },
     ];
 
     /// <summary>A kind with one number has that many units; several numbers are names, as in gpu=0 and gpu=1.</summary>

@@ -66,7 +66,7 @@ internal sealed record FileSettings(ImmutableSortedDictionary<string, FileSettin
             if (member.Value.Kind == JsonTokenType.StartObject)
                 Take(member.Value, key + '.');
             else if (member.Value.Kind != JsonTokenType.Null)
-                Refuse(member, key, "must be an object");
+                Reject(member, key, "must be an object");
         }
 
         private void Take(FileMember member, DaemonSetting setting)
@@ -76,7 +76,16 @@ internal sealed record FileSettings(ImmutableSortedDictionary<string, FileSettin
             if (Texts(member.Value, setting.Kind) is { } values)
                 Settings[setting.Key] = new(values, $"{file}:{member.Value.Position}");
             else
-                Refuse(member, setting.Key, $"must be {Form(setting.Kind)}");
+                Reject(member, setting.Key, $"must be {Form(setting.Kind)}");
+        }
+
+        /// <summary>Handles a value of the wrong form: a warning if all settings at or below the key are lenient, else a problem.</summary>
+        private void Reject(FileMember member, string key, string why)
+        {
+            if (DaemonSettings.All.Where(s => s.Key == key || s.Key.StartsWith(key + '.', StringComparison.Ordinal)).All(s => s.IsLenient))
+                Unused.Add($"{file}:{member.Position}: {key} has no effect: it {why}");
+            else
+                Refuse(member, key, why);
         }
 
         private void Judge(FileMember member, DockerKey key)

@@ -28,8 +28,7 @@ internal sealed class OptionsCheck(DaemonOptions options)
         CheckTls();
         if (options.MetricsAddress is { Length: > 0 } metrics && ReadMetricsAddress(metrics, out var misread) is null)
             Add("--metrics-addr", $"'{metrics}' {misread}");
-        if (options.CgroupParent is { } parent && (!parent.StartsWith('/') || parent.Split('/').Contains("..")))
-            Add("--cgroup-parent", $"'{parent}' must be a path from the cgroup root, such as /orch");
+        Add("--cgroup-parent", CheckCgroupParent(options.CgroupParent ?? ""));
         Add("--default-addr-pool", options.DefaultAddressPools.Where(p => AddressPoolParser.Parse(p) is null)
             .Select(p => $"'{p}' is not base=10.0.0.0/8,size=24"));
         Add("--default-address-pool", options.LocalAddressPools.Where(p => AddressPoolParser.ParseLocal(p) is null)
@@ -63,6 +62,14 @@ internal sealed class OptionsCheck(DaemonOptions options)
             ? null
             : ApiAddress.Listen($"tcp://{(text[0] == ':' ? "0.0.0.0" : "")}{text}", out misread);
     }
+
+    /// <summary>A relative path starts at the cgroup root too. A bare slice is systemd's name for another path.</summary>
+    private static string? CheckCgroupParent(string parent) =>
+        parent.Split('/').Contains("..") || (!parent.StartsWith('/') && parent.Split('/').Contains("."))
+            ? $"'{parent}' must be a path from the cgroup root, such as /orch"
+        : !parent.StartsWith('/') && parent.EndsWith(".slice", StringComparison.Ordinal)
+            ? $"'{parent}' is a systemd slice, and orch manages cgroups by itself: use a path such as /orch"
+        : null;
 
     private void Add(string flag, string? problem)
     {

@@ -39,6 +39,7 @@ internal static class SettingsPlan
         ImmutableSortedDictionary<string, ImmutableArray<string>> flags, FileSettings file, IEnumerable<Problem> found)
     {
         var problems = found.ToList();
+        var unused = file.Unused.ToList();
         var options = new DaemonOptions();
         var values = file.Settings.ToImmutableSortedDictionary(s => s.Key, s => s.Value.Values, StringComparer.Ordinal).SetItems(flags);
         foreach (var setting in DaemonSettings.All)
@@ -49,6 +50,8 @@ internal static class SettingsPlan
                 problems.Add(new(setting.Flag, $"'{given[0]}' is not a whole number"));
             else if (setting.Kind == SettingKind.Duration && GoDuration.Parse(given[0]) is null)
                 problems.Add(Locate(new(setting.Flag, $"'{given[0]}' is not a duration: write it as in 6h or 1m30s"), flags, file));
+            else if (setting.IsLenient && !flags.ContainsKey(setting.Key))
+                options = SetValid(options, setting, file.Settings[setting.Key], unused);
             else
                 options = setting.Set(options, given);
         }
@@ -57,9 +60,24 @@ internal static class SettingsPlan
         var twice = flags.Keys.Where(file.Settings.ContainsKey).ToList();
         return new(
             options, values, [.. problems],
-            [.. file.Unused,
+            [.. unused,
                 .. twice.Select(
                     key => $"{file.Settings[key].Where}: {key} is set both as a flag and in the configuration file: the flag wins")]);
+    }
+
+    /// <summary>Sets the valid values, so that an invalid item of a list does not cost the others, which may be restrictions.</summary>
+    private static DaemonOptions SetValid(DaemonOptions options, DaemonSetting setting, FileSetting given, List<string> unused)
+    {
+        ImmutableArray<string> valid = [];
+        foreach (var value in given.Values)
+        {
+            if (setting.Set(options, valid.Add(value)).Check().FirstOrDefault(p => p.Where == setting.Flag) is { } problem)
+                unused.Add($"{given.Where}: '{value}' in {setting.Key} has no effect: {problem.Message}");
+            else
+                valid = valid.Add(value);
+        }
+
+        return valid.IsEmpty ? options : setting.Set(options, valid);
     }
 
     /// <summary>Names the file's key instead of the flag, if the value is from the file.</summary>

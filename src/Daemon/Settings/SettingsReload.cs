@@ -82,6 +82,10 @@ internal sealed class SettingsReload(DaemonStartup startup, LoadedSettings inFor
                 ["max-concurrent-downloads"] = Number(settings.Registries.MaxDownloads),
                 ["max-concurrent-uploads"] = Number(settings.Registries.MaxUploads),
                 ["max-download-attempts"] = Number(settings.Registries.Attempts),
+                ["default-ipc-mode"] = settings.ContainerDefaults.EffectiveIpcMode,
+                ["default-shm-size"] = Number(settings.ContainerDefaults.EffectiveShmSize),
+                ["default-runtime"] = "orch",
+                ["runtimes"] = "orch",
                 ["live-restore"] = "true",
             },
         },
@@ -89,5 +93,5 @@ internal sealed class SettingsReload(DaemonStartup startup, LoadedSettings inFor
 
     private static string List(IEnumerable<string> texts) => $"[{string.Join(',', texts.Select(t => $"\"{JsonEncodedText.Encode(t)}\""))}]";
 
-    private static string Number(int number) => number.ToString(CultureInfo.InvariantCulture);
+    private static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
 }

@@ -78,7 +78,8 @@ public sealed record ClusterSecurity
     {
         TlsInfo = Desired(),
         RootRotationInProgress = Rotation is not null,
-        Spec = swarm.Spec with { Dispatcher = swarm.Spec.Dispatcher.Shown() },
+        // A client that sent a former signing certificate back with the spec would ask for a rotation to it.
+        Spec = swarm.Spec with { Dispatcher = swarm.Spec.Dispatcher.Shown(), CaConfig = swarm.Spec.CaConfig with { SigningCaCert = null } },
     };
 
     /// <summary>Without its secrets.</summary>

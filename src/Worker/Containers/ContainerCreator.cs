@@ -22,9 +22,7 @@ internal sealed class ContainerCreator(ContainerServices services, ContainerInde
         ContainerCreateRequest request, string? name, ContainerFiles files, CancellationToken stop)
     {
         if (string.IsNullOrEmpty(request.Image))
-            throw new InvalidContainerException(
-                "Image",
-                request is { Cmd: null or [], Entrypoint: null or [] } ? "no image and no command specified" : "no image specified");
+            throw new InvalidContainerException("Image", DescribeMissingImage(request));
         name = name?.TrimStart('/');
         if (!string.IsNullOrEmpty(name))
             RequestCheck.CheckName(name);
@@ -32,7 +30,8 @@ internal sealed class ContainerCreator(ContainerServices services, ContainerInde
         var image = await services.Images.ResolveAsync(request.Image, stop) ?? throw ImageException.NotFound(request.Image);
         services.Images.DemandSignature(image, request.Image);
         var defaults = services.Facts.Defaults;
-        var host = defaults.FillModes(LogPlan.Fill(request.HostConfig ?? new HostConfig(), services.Facts.DefaultLog));
+        var host = services.CurrentDefaults().Fill(request.HostConfig ?? new HostConfig());
+        host = defaults.FillModes(LogPlan.Fill(host, services.Facts.DefaultLog));
         var config = ImageDefaults.Merge(request, image.Config) with { StopTimeout = request.StopTimeout ?? defaults.StopTimeout };
         var problems = new List<Problem>();
         RequestCheck.Check(config, host, services.Facts, problems);
@@ -87,6 +86,13 @@ internal sealed class ContainerCreator(ContainerServices services, ContainerInde
         await MakeAsync(container, stop);
         return (container, warnings);
     }
+
+    private static string DescribeMissingImage(ContainerCreateRequest request) => request switch
+    {
+        { Hostname: null, Cmd: null, Entrypoint: null, HostConfig: null } => "config cannot be empty in order to create a container",
+        { Cmd: null or [], Entrypoint: null or [] } => "no image and no command specified",
+        _ => "no image specified",
+    };
 
     /// <summary>
     /// Claims the image, and makes the container's directory, record and volumes. After a failure nothing of them is left.

@@ -302,11 +302,12 @@ public sealed class ContainerHost : IAsyncDisposable
     {
         var supervisor = index.Find(reference);
         var inspect = ContainerViews.Inspect(supervisor.Snapshot, new ContainerDirectory(services.Root, supervisor.Id), services.AppArmor);
+        var host = services.Facts.WithDefaultUlimits(inspect.HostConfig);
         return inspect with
         {
             Mounts = [.. inspect.Mounts.Select(mount => ContainerViews.WithVolumePath(mount, services.Volumes))],
             ExecIds = Execs.ActiveIdsFor(supervisor.Id),
-            HostConfig = inspect.HostConfig with { Links = LinkPlan.Shown(supervisor.Snapshot.Container, TryFind) },
+            HostConfig = host with { Links = LinkPlan.Shown(supervisor.Snapshot.Container, TryFind) },
         };
     }
 

@@ -22,6 +22,9 @@ public sealed record ContainerServices
     public required EngineEvents Events { get; init; }
     public required HostFacts Facts { get; init; }
 
+    /// <summary>Returns the defaults that are in force now.</summary>
+    public Func<ReloadableDefaults> CurrentDefaults { get; init; } = () => new();
+
     /// <summary><c>DATA-ROOT/containers</c>.</summary>
     public required string Root { get; init; }
 

@@ -48,6 +48,12 @@ public sealed class DockerHabitsTests
         await OrchAsync("create", "--name", "web", "--link", "db:sql", "app:1", "/bin/busybox");
         Assert.Equal(target, (await host.GetAsync("/containers/web/sql/json")).GetProperty("Id").GetString());
 
+        // A build of version 2 needs no session. A filter by label finds one event for the build's name.
+        (await Shell.RunAsync("sh", ["-ec", $"cd {host.Root}; printf 'FROM app:1\\nLABEL team=a' >Dockerfile; tar -cf c.tar Dockerfile; "
+            + $"curl -sSf --unix-socket {host.Socket} -T c.tar -X POST 'http://orch/build?version=2&t=built'"])).Succeeded();
+        Assert.Equal("tag", await OrchAsync("events", "--since", "1h", "--until", "0s", "-f", "label=team=a", "--format", "{{.Action}}"));
+        Assert.Equal("nftables", (await host.GetAsync("/info")).GetProperty("FirewallBackend").GetProperty("Driver").GetString());
+
         // cAdvisor checks the version, and follows the container's mount id to its files.
         var info = await Shell.RunAsync("curl", ["-sS", "--unix-socket", host.Socket, "http://orch/info"]);
         Assert.Contains("\"ServerVersion\":\"28.2.2+orch\"", info.Output, StringComparison.Ordinal);

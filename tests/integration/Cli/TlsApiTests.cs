@@ -166,7 +166,8 @@ public sealed class TlsApiTests(ITestOutputHelper output) : IAsyncLifetime
         var hijack = await Shell.RunAsync("curl", ["-sS", "-X", "POST", "-H", "Connection: Upgrade", "-H", "Upgrade: tcp", "--cacert",
             $"{bare}/ca.pem", $"https://{host.Address}:2376/containers/x/attach?stream=1"]);
         Assert.Contains("this client sent none", hijack.Output, StringComparison.Ordinal);
-        Assert.Contains("the client's certificate 'CN=me' was not issued by a CA", host.DaemonLog, StringComparison.Ordinal);
+        Assert.Contains(
+            "bad certificate: the client's certificate 'CN=me' was not issued by a CA", host.DaemonLog, StringComparison.Ordinal);
     }
 
     [Fact]

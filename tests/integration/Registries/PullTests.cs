@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Images;
@@ -96,11 +97,30 @@ public sealed class PullTests
         Assert.Equal(id, await PullAsync(store, $"{registry.Address}/box:all"));
         var image = await store.Store.InspectAsync($"{registry.Address}/box@{indexDigest}", default);
         Assert.Equal((id, digest), (image.Id, image.ManifestDigest));
+        Assert.Equal([id], store.Store.DescendantsOf($"{registry.Address}/box@{indexDigest}"));
+        Assert.Empty(store.Store.DescendantsOf($"other@{indexDigest}"));
         Assert.Equal(
             2, (await store.Store.Registries.AskRegistryAsync($"{registry.Address}/box:all", RegistryAuth.Anonymous,
                 default)).Platforms.Length);
         Assert.Empty(await store.RestartAsync());
         Assert.Equal(id, (await store.Store.ResolveAsync($"{registry.Address}/box@{indexDigest}", default))?.Id);
+    }
+
+    [Fact]
+    public async Task The_push_of_a_plugin_ends_with_its_digest_for_programs()
+    {
+        await using var registry = await RegistryServer.StartAsync();
+        using var store = await StoreFixture.StartAsync();
+        using var folder = new ScratchFolder();
+        var layer = Path.Combine(folder.Path, "layer");
+        await File.WriteAllTextAsync(layer, "files", TestContext.Current.CancellationToken);
+
+        await store.Store.Registries.PushPluginAsync(
+            ImageReference.Parse($"{registry.Address}/nas:1"), _ => "{}"u8.ToArray(), layer, RegistryAuth.Anonymous, store, default);
+
+        var pushed = store.Progress.Last().Aux;
+        Assert.Equal("1", pushed?.Tag);
+        Assert.StartsWith("sha256:", pushed?.Digest, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -161,6 +161,7 @@ internal static class Preflight
     [
         .. ServiceSpecValidation.Check(spec), .. ServiceCapabilities.Check(spec, state.NodeIndex.Outdated.Values),
         .. SpecLimit.Check(spec, stored?.Spec), .. volumes.Check(spec, stored?.Spec), .. ScheduleValidation.CheckHostHasZones(spec),
+        .. MeshAddress.CheckIngress(state, spec),
     ];
 
     private static List<Problem> Stack(ClusterState state, DeployStack deploy)

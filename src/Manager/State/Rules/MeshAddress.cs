@@ -22,7 +22,16 @@ internal static class MeshAddress
     internal static bool IsMissing(ClusterState state, Service service, ServiceTask task) =>
         task is { Status.State: > TaskState.New, NetworksAttachments.Count: 0, Spec.Networks.Count: 0 } && IsPublished(state, service);
 
-    internal static bool HasMeshPort(Service service) => (service.Spec.EndpointSpec?.Ports ?? []).Any(p => p.PublishMode == "ingress");
+    internal static bool HasMeshPort(Service service) => HasMeshPort(service.Spec);
+
+    /// <summary>Refuses a service whose tasks would wait for an ingress network that was removed.</summary>
+    internal static IReadOnlyList<Problem> CheckIngress(ClusterState state, ServiceSpec spec) =>
+        spec.TaskTemplate.Networks.Count == 0 && HasMeshPort(spec) && state.Swarm is not null && !state.Networks.Values.Any(n => n.Ingress)
+            ? [new("EndpointSpec.Ports", "the published ports need the routing mesh, but no ingress network is present: "
+                + "create one with \"network create --driver overlay --ingress\"")]
+            : [];
+
+    private static bool HasMeshPort(ServiceSpec spec) => (spec.EndpointSpec?.Ports ?? []).Any(p => p.PublishMode == "ingress");
 
     private static bool IsPublished(ClusterState state, Service service) => HasMeshPort(service) || state.RouteIndex.Forwards(service.Id);
 }

@@ -105,7 +105,7 @@ internal sealed class MemberRules
 
         [typeof(InfoReply)] =
             """
-            * Warnings=null GenericResources=null CDISpecDirs=null -DiscoveredDevices -FirewallBackend ExperimentalBuild=false
+            * Warnings=null GenericResources=null -DiscoveredDevices -FirewallBackend ExperimentalBuild=false
             ContainerdCommit={"ID":""} RuncCommit={"ID":""} InitCommit={"ID":""} BridgeNfIptables<1.50=false BridgeNfIp6tables<1.50=false
             """,
         [typeof(InfoPlugins)] = "* Authorization=null",

@@ -46,9 +46,13 @@ internal static class HttpDownload
         }
         catch (Exception e) when (e is HttpRequestException or UriFormatException or IOException)
         {
-            var reason = e is HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError }
-                ? "this host cannot resolve its name"
-                : e.Message;
+            // Scripts tell a server that was not reached from a failed transfer by Go's "dial tcp".
+            var reason = (e as HttpRequestException)?.HttpRequestError switch
+            {
+                HttpRequestError.NameResolutionError => "dial tcp: this host cannot resolve its name",
+                HttpRequestError.ConnectionError => $"dial tcp: {e.Message}",
+                _ => e.Message,
+            };
             throw new ImageException(ImageFault.Unreachable, $"{url} cannot be downloaded: {reason}", e);
         }
     }

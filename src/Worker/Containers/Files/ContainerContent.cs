@@ -61,7 +61,7 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
     internal async Task ReadArchiveAsync(string reference, string path, Func<PathStat, Stream> begin, CancellationToken stop)
     {
         var supervisor = index.Find(reference);
-        await supervisor.WithRootAsync(write: false, root =>
+        await CopyAsync(supervisor, write: false, root =>
         {
             var paths = new RootedPaths(root);
             var (stat, resolved) = Stat(paths, reference, path);
@@ -81,7 +81,7 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
     internal async Task ExtractAsync(string reference, string path, UploadOptions options, Stream archive, CancellationToken stop)
     {
         var supervisor = index.Find(reference);
-        await supervisor.WithRootAsync(write: true, root =>
+        await CopyAsync(supervisor, write: true, root =>
         {
             var paths = new RootedPaths(root);
             var into = paths.Resolve(path, FinalSymlink.Followed);
@@ -111,6 +111,13 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
             return true;
         }, stop);
         services.Events.Publish(supervisor.Snapshot.Container, "extract-to-dir");
+    }
+
+    private async Task CopyAsync(ContainerSupervisor supervisor, bool write, Func<SafeFileHandle, bool> copy, CancellationToken stop)
+    {
+        await using var volumes = new PluginVolumeHold(services);
+        await volumes.AcquireAsync(supervisor.Snapshot);
+        await supervisor.WithRootAsync(write, copy, stop);
     }
 
     /// <summary>Lists what the container added, changed and deleted in its image.</summary>

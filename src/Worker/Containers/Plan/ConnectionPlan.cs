@@ -10,14 +10,19 @@ internal static class ConnectionPlan
     private const string Host = "host";
     private const string None = "none";
 
+    /// <summary>The text of Docker before version 28. Scripts match either it or the one that follows it.</summary>
+    private const string HostIsFixed = "container cannot be disconnected from host network or connected to host network";
+
     internal static (StoredContainer Next, EndpointRequest Endpoint)? Join(
         StoredContainer container, string network, EndpointSettings? settings, IReadOnlyList<HostNetwork> networks, List<Problem> problems)
     {
         var mode = ContainerNetworkPlan.NameOf(container.HostConfig.NetworkMode);
         void Refuse(string message) => problems.Add(new Problem("Container", message));
 
-        if (network == Host)
-            Refuse("container cannot be disconnected from host network or connected to host network");
+        if (network is Host or None or ContainerNetworkPlan.DefaultNetwork && settings is { Aliases.Count: > 0 })
+            problems.Add(ContainerNetworkPlan.AliasNeedsOwnNetwork);
+        else if (network == Host)
+            Refuse($"{HostIsFixed}: cannot connect container to host network - container must be created in host network mode");
         else if (mode == Host || NamespaceModes.ContainerOf(mode) is not null)
             Refuse("container sharing network namespace with another container or host cannot be connected to any other network");
         else if (network == None || (mode == None && !container.LeftMode))
@@ -40,7 +45,9 @@ internal static class ConnectionPlan
         var mode = ContainerNetworkPlan.NameOf(container.HostConfig.NetworkMode);
         if (network == Host)
         {
-            problems.Add(new Problem("Container", "container cannot be disconnected from host network or connected to host network"));
+            problems.Add(new Problem("Container", mode == Host
+                ? $"{HostIsFixed}: cannot disconnect container from host network - container was created in host network mode"
+                : HostIsFixed));
             return null;
         }
 

@@ -29,14 +29,8 @@ public sealed record ContainerDefaults
     /// <summary>The addresses that <c>host-gateway</c> stands for; empty: the gateways of the container's network.</summary>
     public IReadOnlyList<string> HostGateways { get; init; } = [];
 
-    /// <summary><c>private</c> or <c>shareable</c>; null: private.</summary>
-    public string? IpcMode { get; init; }
-
     /// <summary><c>private</c> or <c>host</c>; null: private.</summary>
     public string? CgroupnsMode { get; init; }
-
-    /// <summary>Bytes of /dev/shm; 0: 64 MiB.</summary>
-    public long ShmSize { get; init; }
 
     /// <summary>The grace period of a stop in seconds; null: ten.</summary>
     public int? StopTimeout { get; init; }
@@ -55,7 +49,6 @@ public sealed record ContainerDefaults
     /// <summary>Fills in the modes of namespaces, which the checks of a request depend on.</summary>
     internal HostConfig FillModes(HostConfig host) => host with
     {
-        IpcMode = string.IsNullOrEmpty(host.IpcMode) ? IpcMode : host.IpcMode,
         CgroupnsMode = string.IsNullOrEmpty(host.CgroupnsMode) ? CgroupnsMode : host.CgroupnsMode,
     };
 
@@ -75,7 +68,6 @@ public sealed record ContainerDefaults
         Dns = host.Dns.Count > 0 ? host.Dns : Dns,
         DnsOptions = host.DnsOptions.Count > 0 ? host.DnsOptions : DnsOptions,
         DnsSearch = host.DnsSearch.Count > 0 ? host.DnsSearch : DnsSearch,
-        ShmSize = host.ShmSize > 0 ? host.ShmSize : ShmSize,
         PidsLimit = host.PidsLimit > 0 ? host.PidsLimit : null, // stock clients send 0 for no limit
         SecurityOpt = NoNewPrivileges && !host.SecurityOpt.Any(ContainerSecurityPlan.IsAboutPrivileges)
             ? [.. host.SecurityOpt, ContainerSecurityPlan.NoNew]

@@ -24,6 +24,9 @@ internal sealed record ContainerNetworkPlan
 
     private static readonly IPNetwork LinkLocalRange = new(new IPAddress([169, 254, 0, 0]), 16);
 
+    internal static Problem AliasNeedsOwnNetwork { get; } =
+        new("NetworkingConfig", "network-scoped alias is supported only for containers in user defined networks");
+
     /// <summary>The container uses the host's own network and gets no sandbox.</summary>
     public bool HostNetwork { get; init; }
 
@@ -130,7 +133,7 @@ internal sealed record ContainerNetworkPlan
         HostNetwork network, EndpointSettings? settings, IReadOnlyList<string> names, List<Problem> problems)
     {
         if (network.Name == DefaultNetwork && settings is { Aliases.Count: > 0 })
-            problems.Add(new Problem("NetworkingConfig", "network-scoped alias is supported only for containers in user defined networks"));
+            problems.Add(AliasNeedsOwnNetwork);
         if (network.Name == DefaultNetwork && settings is { Links.Count: > 0 })
             problems.Add(
                 new Problem("NetworkingConfig", "links on the default network are set when the container is created, in HostConfig.Links"));

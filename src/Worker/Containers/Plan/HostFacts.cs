@@ -36,6 +36,10 @@ public sealed record HostFacts
     /// <summary>Further settings of containers that do not have their own.</summary>
     public ContainerDefaults Defaults { get; init; } = new();
 
+    /// <summary>Adds the ulimits that the container does not set. They are not recorded, so each start gets the present ones.</summary>
+    internal HostConfig WithDefaultUlimits(HostConfig host) =>
+        host with { Ulimits = [.. DefaultUlimits.Where(d => host.Ulimits.All(u => u.Name != d.Name)), .. host.Ulimits] };
+
     /// <summary>The id ranges of a container with these modes; null: it uses the host's ids.</summary>
     internal UserRemap? RemapOf(NamespaceModes modes) => modes.User == NamespaceModes.Host ? null : Remap;
 }

@@ -118,7 +118,7 @@ internal static class SpecPlan
         NoNewPrivileges = ContainerSecurityPlan.ForbidsPrivileges(host),
         OomScoreAdj = host.OomScoreAdj == 0 ? null : (int)host.OomScoreAdj,
         Rlimits = ResourcePlan.Rlimits(
-            host with { Ulimits = [.. facts.DefaultUlimits.Where(d => host.Ulimits.All(u => u.Name != d.Name)), .. host.Ulimits] }),
+            facts.WithDefaultUlimits(host)),
         Capabilities = Kept(capabilities, user.Uid),
     };
 

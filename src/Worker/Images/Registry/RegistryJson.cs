@@ -32,8 +32,8 @@ internal sealed record TagList
     [JsonPropertyName("tags")] public ImmutableArray<string>? Tags { get; init; }
 }
 
-/// <summary>Reads registries' responses.</summary>
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
+/// <summary>Reads registries' responses. Go's clients read member names in any case, and some servers rely on that.</summary>
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNameCaseInsensitive = true)]
 [JsonSerializable(typeof(RegistryErrors))]
 [JsonSerializable(typeof(TokenReply))]
 [JsonSerializable(typeof(TagList))]

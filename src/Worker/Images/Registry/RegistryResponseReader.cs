@@ -46,13 +46,14 @@ internal static class RegistryResponseReader
     internal static async Task<string> ErrorTextAsync(this RegistrySession session, HttpResponseMessage response, CancellationToken stop)
     {
         var status = $"{(int)response.StatusCode} {response.ReasonPhrase}".TrimEnd();
-        var errorText = ParseErrorText(await session.BytesAsync(response, $"the answer {status}", stop), response.Content.Headers.ContentType?.MediaType);
+        var body = await session.BytesAsync(response, $"the answer {status}", stop);
+        var errorText = ParseErrorText(body, response.Content.Headers.ContentType?.MediaType, (int)response.StatusCode);
         if (errorText.Length == 0 && response.StatusCode == HttpStatusCode.Unauthorized)
             errorText = "unauthorized: authentication required";
         return errorText.Length == 0 ? status : $"{Sanitize(errorText)} ({status})";
     }
 
-    private static string ParseErrorText(byte[] body, string? type)
+    internal static string ParseErrorText(byte[] body, string? type, int status)
     {
         try
         {
@@ -62,7 +63,13 @@ internal static class RegistryResponseReader
         }
         catch (JsonException)
         {
-            return type == "text/plain" ? Encoding.UTF8.GetString(body).Trim() : ""; // not a proxy's error page
+            var text = Encoding.UTF8.GetString(body).Trim();
+            return type switch
+            {
+                "text/plain" => text,
+                "application/json" when text.Length > 0 => $"error parsing HTTP {status} response body: {text}",
+                _ => "", // a proxy's error page
+            };
         }
     }
 

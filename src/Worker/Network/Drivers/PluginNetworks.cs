@@ -64,7 +64,8 @@ internal sealed class PluginNetworks(
             var driver = new NetworkPluginClient(await plugins.GetAsync(network.Driver, NetworkPluginClient.Kind, CancellationToken.None));
             if (!await driver.IsLocalAsync())
                 throw new PluginException(
-                    PluginFault.Refused, "its networks span hosts (scope global), and orch has drivers of its own for that: use overlay");
+                    PluginFault.Refused,
+                    "its networks span hosts (scope global), which is not supported in swarm mode or outside of it: use overlay");
             holds.Keep(hold with { Driver = network.Driver });
             try
             {

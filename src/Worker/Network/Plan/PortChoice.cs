@@ -17,9 +17,14 @@ internal static class PortChoice
             if (port.Protocol is not (PortProtocol.Tcp or PortProtocol.Udp))
                 throw new NetworkException($"container {request.Hostname}: port {port.HostPort}: sctp is not supported; use tcp or udp");
             if (!port.IsRange && publishedBy(port.Protocol, port.HostIp, port.HostPort) is { } reason)
-                throw new NetworkException(request.IsTask ? reason : $"{reason}: port is already allocated"); // clients match these words
+                throw new NetworkException(request.IsTask ? reason : DescribeTaken(port, reason));
         }
     }
+
+    /// <summary>Clients match Docker's phrases before and after the reason, for example to try another port.</summary>
+    private static string DescribeTaken(PortRequest port, string reason) =>
+        $"failed to set up container networking: {reason}: "
+        + $"Bind for {new IPEndPoint(port.HostIp ?? port.Wildcard ?? IPAddress.Any, port.HostPort)} failed: port is already allocated";
 
     /// <param name="isTaken">Whether a port is known to be taken.</param>
     /// <exception cref="NetworkException">A range has no port left.</exception>

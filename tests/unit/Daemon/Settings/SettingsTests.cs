@@ -183,13 +183,72 @@ public sealed class SettingsTests
 
     [Theory]
     [InlineData("default-gateway", "\"fd00::1\"")]
+    [InlineData("default-gateway", "5")]
     [InlineData("default-gateway-v6", "\"10.0.0.1\"")]
     [InlineData("host-gateway-ips", """["192.0.2.1", "192.0.2.2"]""")]
     [InlineData("host-gateway-ips", """["gate"]""")]
+    [InlineData("features", """{"cdi": "yes"}""")]
+    [InlineData("features", "[]")]
+    [InlineData("default-network-opts", "\"bridge\"")]
+    [InlineData("default-network-opts", """{"bridge": {"com.docker.network.driver.mtu": 1400}}""")]
     [InlineData("default-network-opts", """{"bridge": {"com.docker.network.driver.mtu": "5"}}""")]
     [InlineData("default-network-opts", """{"bridge": {"com.docker.network.bridge.name": "br0"}}""")]
-    public void A_wrong_gateway_or_default_option_is_named(string key, string value) =>
-        Assert.Contains($": {key}", Assert.Single(Load($"{{\"{key}\": {value}}}").Problems).Where, StringComparison.Ordinal);
+    public void An_invalid_value_that_a_released_version_ignored_gets_a_warning(string key, string value)
+    {
+        var loaded = Load($"{{\"{key}\": {value}}}");
+
+        Assert.Empty(loaded.Problems);
+        Assert.Matches($"{key}\\S* has no effect", Assert.Single(loaded.Warnings));
+    }
+
+    [Fact]
+    public void An_invalid_default_option_does_not_cost_the_valid_ones()
+    {
+        var loaded = Load("""{"default-network-opts": {"bridge": {"typo": "1", "com.docker.network.bridge.enable_icc": "false"}}}""");
+
+        Assert.Empty(loaded.Problems);
+        Assert.Contains("'typo=1'", Assert.Single(loaded.Warnings), StringComparison.Ordinal);
+        Assert.Equal(["com.docker.network.bridge.enable_icc"], loaded.Options.DefaultNetwork.NetworkDefaults.Options.Keys);
+    }
+
+    [Fact]
+    public void An_invalid_default_option_in_a_flag_is_refused() =>
+        Assert.Equal("--default-network-opt", Assert.Single(Load("{}", ("default-network-opts.bridge", ["bridge=typo=1"])).Problems).Where);
+
+    [Fact]
+    public void The_default_network_takes_the_IPv6_subnet_of_an_existing_bridge()
+    {
+        var network = Load("""{"bridge": "br0", "ipv6": true}""").Options.DefaultNetwork
+            .WithBridgeAddresses(["10.1.0.5/16", "fe80::1/64", "fd00:7::88/64"]);
+
+        Assert.Equal("fd00:7::/64 fd00:7::88", $"{network.Subnet6?.Prefix} {network.Subnet6?.Gateway}");
+    }
+
+    [Theory]
+    [InlineData("/batch", 0)]
+    [InlineData("batch/nightly", 0)]
+    [InlineData("../batch", 1)]
+    [InlineData("docker.slice", 1)]
+    public void A_cgroup_parent_may_be_relative_but_stays_below_the_root(string parent, int problems) =>
+        Assert.Equal(problems, Load("{}", ("cgroup-parent", [parent])).Problems.Length);
+
+    [Fact]
+    public void A_reload_changes_the_defaults_of_shared_memory_and_its_event_shows_them()
+    {
+        var after = Load("""{"default-shm-size": "128M", "default-ipc-mode": "shareable"}""");
+
+        var shown = SettingsReload.Event("id", "box", after.Options.Engine).Actor.Attributes;
+
+        Assert.Equal(["default-ipc-mode", "default-shm-size"], SettingsPlan.Reload(Load("{}").Values, after.Values).Live);
+        Assert.Equal(("shareable", "134217728"), (shown["default-ipc-mode"], shown["default-shm-size"]));
+    }
+
+    [Theory]
+    [InlineData(false, "/etc/d.json:1:2: debug", "failed to start daemon: the settings are not valid")]
+    [InlineData(true, "/etc/d.json:1:2: debug", "unable to configure the Docker daemon with file /etc/d.json")]
+    [InlineData(true, "--label", "the settings are not valid")]
+    public void The_last_line_about_invalid_settings_has_the_words_that_scripts_search_for(bool validate, string where, string line) =>
+        Assert.Equal(line, new DaemonStartup { ConfigFile = "/etc/d.json", Validate = validate }.Summarize([new(where, "is wrong")]));
 
     [Fact]
     public void Wrong_defaults_of_networks_and_containers_are_all_named()

@@ -181,6 +181,15 @@ public sealed class SecurityTests
     }
 
     [Fact]
+    public void The_shown_spec_has_no_signing_certificate_that_a_client_could_send_back()
+    {
+        var swarm = cluster.Current.Swarm!;
+        var rotated = swarm with { Spec = swarm.Spec with { CaConfig = new() { SigningCaCert = "PEM", ForceRotate = 2 } } };
+
+        Assert.True(Security.Show(rotated)!.Spec.CaConfig is { SigningCaCert: null, ForceRotate: 2 });
+    }
+
+    [Fact]
     public void A_CA_of_the_operators_own_needs_its_key_and_must_be_a_CA()
     {
         var own = CertificateAuthority.Create(Now);

@@ -74,6 +74,7 @@ public sealed class ResponseJsonTests
         { new Volume { Name = "v" }, "UsageData", "absent" },
         { new InfoReply(), "Plugins.Authorization", "null" },
         { new InfoReply(), "Swarm.RemoteManagers", "null" },
+        { new InfoReply(), "CDISpecDirs", "[]" },
         { new InfoReply(), "Swarm.Cluster", "absent" },
     };
 

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Api;
@@ -211,9 +212,10 @@ public sealed class DockerHabitsTests
     {
         var defaults = new ContainerDefaults
         {
-            CgroupnsMode = "host", ShmSize = 1 << 20, StopTimeout = 3, HostGateways = ["192.0.2.9"], Seccomp = "unconfined",
+            CgroupnsMode = "host", StopTimeout = 3, HostGateways = ["192.0.2.9"], Seccomp = "unconfined",
         };
-        await using var host = await new FakeHost(wrap: s => s with { Facts = s.Facts with { Defaults = defaults } }).StartAsync();
+        await using var host = await new FakeHost(
+            wrap: s => s with { Facts = s.Facts with { Defaults = defaults }, CurrentDefaults = () => new(ShmSize: 1 << 20) }).StartAsync();
         var plain = await host.Containers.CreateAsync(Request(new() { ExtraHosts = ["gate:host-gateway"] }), "plain", None);
         var own = await host.Containers.CreateAsync(
             Request(new() { CgroupnsMode = "private", ShmSize = 4096, SecurityOpt = ["seccomp=builtin"] }) with { StopTimeout = 0 },
@@ -232,5 +234,116 @@ public sealed class DockerHabitsTests
         Assert.Equal("private 4096 0 False", Settings(own.Id));
         var hosts = await File.ReadAllTextAsync(host.Containers.Inspect("plain").HostsPath, None);
         Assert.Contains("192.0.2.9\tgate\n", hosts, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Reloaded_defaults_reach_only_new_containers()
+    {
+        var defaults = new ReloadableDefaults();
+        await using var host = await new FakeHost(wrap: s => s with { CurrentDefaults = () => defaults }).StartAsync();
+        await host.Containers.CreateAsync(Request(), "old", None);
+
+        defaults = new("shareable", 4096);
+        await host.Containers.CreateAsync(Request(), "new", None);
+
+        Assert.True(host.Containers.Inspect("old").HostConfig is { IpcMode: "private", ShmSize: 64 << 20 });
+        Assert.True(host.Containers.Inspect("new").HostConfig is { IpcMode: "shareable", ShmSize: 4096 });
+    }
+
+    [Fact]
+    public async Task Inspect_shows_the_default_ulimits_that_a_container_does_not_replace()
+    {
+        Ulimit[] defaults = [new() { Name = "nofile", Soft = 300, Hard = 400 }, new() { Name = "core", Soft = 1, Hard = 1 }];
+        await using var host = await new FakeHost(wrap: s => s with { Facts = s.Facts with { DefaultUlimits = defaults } }).StartAsync();
+
+        await host.Containers.CreateAsync(Request(new() { Ulimits = [new() { Name = "nofile", Soft = 42, Hard = 42 }] }), "web", None);
+
+        Assert.Equal(["core=1", "nofile=42"], host.Containers.Inspect("web").HostConfig.Ulimits.Select(u => $"{u.Name}={u.Soft}"));
+    }
+
+    [Fact]
+    public async Task The_first_client_of_a_daemon_sees_the_containers_that_their_policy_starts()
+    {
+        var first = await new FakeHost().StartAsync();
+        await first.Containers.CreateAsync(Request(new() { RestartPolicy = new() { Name = "always" } }), "web", None);
+        await first.Containers.StartAsync("web", None);
+        await first.Containers.StopAsync("web", TimeSpan.Zero, null, None);
+        await first.StopDaemonAsync();
+
+        await using var second = await new FakeHost(first.Root, first.Runtime).StartAsync();
+        await PolicyRestarts.WaitAsync(second.Containers, new FakeTimeProvider(), None);
+
+        Assert.True(second.Containers.Inspect("web").State.Running);
+    }
+
+    [Fact]
+    public async Task A_slow_start_by_policy_delays_the_API_only_for_a_limited_time()
+    {
+        var first = await new FakeHost().StartAsync();
+        await first.Containers.CreateAsync(Request(new() { RestartPolicy = new() { Name = "always" } }), "web", None);
+        await first.Containers.StartAsync("web", None);
+        await first.Containers.StopAsync("web", TimeSpan.Zero, null, None);
+        await first.StopDaemonAsync();
+        using var mayStart = new ManualResetEventSlim();
+        first.Runtime.OnStart = () => mayStart.Wait(TestTimeout.Default);
+        await using var second = await new FakeHost(first.Root, first.Runtime).StartAsync();
+        var time = new FakeTimeProvider();
+
+        var waiting = PolicyRestarts.WaitAsync(second.Containers, time, None);
+        Assert.False(waiting.IsCompleted);
+        time.Advance(PolicyRestarts.MaxWait);
+        await waiting;
+
+        Assert.False(second.Containers.Inspect("web").State.Running);
+        mayStart.Set();
+    }
+
+    [Theory]
+    [InlineData("bridge")]
+    [InlineData("host")]
+    [InlineData("none")]
+    public async Task An_alias_on_a_predefined_network_is_refused_before_anything_else(string network)
+    {
+        await using var host = await new FakeHost().StartAsync();
+        await host.Containers.CreateAsync(Request(new() { NetworkMode = "none" }), "web", None);
+
+        var refused = await Assert.ThrowsAsync<InvalidContainerException>(
+            () => host.Containers.ConnectAsync("web", network, new() { Aliases = ["a"] }, None));
+
+        Assert.Contains("network-scoped alias is supported only", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Refusals_have_the_phrases_that_clients_match()
+    {
+        await using var host = await new FakeHost().StartAsync();
+        await host.Containers.CreateAsync(Request(new() { NetworkMode = "host" }), "web", None);
+
+        await RefusedAsync(() => host.Containers.CreateAsync(new(), null, None), "config cannot be empty");
+        await RefusedAsync(() => host.Containers.CreateAsync(new() { HostConfig = new() }, null, None), "no command specified");
+        await RefusedAsync(() => host.Containers.ConnectAsync("web", "host", null, None), "cannot connect container to host network");
+        await RefusedAsync(() => host.Containers.DisconnectAsync("web", "host", None), "cannot disconnect container from host network");
+
+        static async Task RefusedAsync(Func<Task> call, string words) =>
+            Assert.Contains(words, (await Assert.ThrowsAsync<InvalidContainerException>(call)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_request_without_a_mode_publishes_its_ports_by_the_network_that_it_names()
+    {
+        await using var host = await new FakeHost().StartAsync();
+        await host.Networks.EnsureNetworkAsync(Lan, None);
+        var endpoints = new Dictionary<string, EndpointSettings?>(StringComparer.Ordinal) { ["lan"] = new() };
+        var ports = new Dictionary<string, IReadOnlyList<PortBinding>>(StringComparer.Ordinal)
+        {
+            ["80/tcp"] = [new() { HostPort = "8080" }],
+        };
+        var made = await host.Containers.CreateAsync(
+            Request(new() { PortBindings = ports }) with { NetworkingConfig = new() { EndpointsConfig = endpoints } }, "web", None);
+
+        await host.Containers.StartAsync("web", None);
+
+        var attached = host.Networks.Attached[made.Id];
+        Assert.Equal((Lan.Id, 8080), (Assert.Single(attached.Endpoints).NetworkId, Assert.Single(attached.HostPorts).HostPort));
     }
 }

@@ -19,6 +19,12 @@ public sealed class PortChoiceTests
             port => port.Port == 8004).Select(held => held.Port));
 
     [Fact]
+    public void A_taken_port_is_reported_with_its_holder_between_the_phrases_that_clients_match() => Assert.Equal(
+        "failed to set up container networking: web has it: Bind for 0.0.0.0:80 failed: port is already allocated",
+        Assert.Throws<NetworkException>(
+            () => PortChoice.Check(new() { Id = "c", Hostname = "c", HostPorts = [Tcp(80)] }, (_, _, _) => "web has it")).Message);
+
+    [Fact]
     public void A_range_without_a_free_port_is_reported_with_what_to_do() => Assert.Equal(
         "no port of 8000-8001/tcp is free: all are published or in use on this host; use a wider range, or omit the host port to let the host choose one",
         Assert.Throws<NetworkException>(() => PortChoice.Choose([Tcp(8000, 8001)], _ => true)).Message);

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -13,6 +15,9 @@ internal abstract class FakePlugin : IAsyncDisposable
 
     /// <summary>Its recorded actions; without queries that change nothing.</summary>
     internal List<string> Done { get; } = [];
+
+    /// <summary>The body of each method's last call.</summary>
+    internal ConcurrentDictionary<string, string> Bodies { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The error of each method that fails.</summary>
     internal Dictionary<string, string> Errors { get; } = new(StringComparer.Ordinal);
@@ -49,6 +54,7 @@ internal abstract class FakePlugin : IAsyncDisposable
         await http.Request.Body.CopyToAsync(body);
         var request = body.Length == 0 ? [] : JsonNode.Parse(body.ToArray())!.AsObject();
         var method = http.Request.Path.Value!.Split('.')[^1];
+        Bodies[method] = Encoding.UTF8.GetString(body.ToArray()).Trim();
         JsonObject? response;
         lock (Done)
             response = Errors.TryGetValue(method, out var error) ? new() { ["Err"] = error } : Respond(method, request);

@@ -1,6 +1,9 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Tests.Unit.Worker.Containers;
 using Orchestrator.Tests.Unit.Worker.Plugins;
+using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Containers.Files;
 using Orchestrator.Worker.Plugins;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Plan;
@@ -81,6 +84,34 @@ public sealed class PluginVolumeTests : IAsyncLifetime
         plugin = await FakeVolumePlugin.StartAsync(Socket, Shares);
         await store.UnmountAsync("data", "c1", null);
         Assert.Equal(["Unmount data c1"], plugin.Done);
+    }
+
+    [Fact]
+    public async Task A_call_without_arguments_has_an_empty_object_for_plugins_that_decode_it()
+    {
+        await Start().CreateAsync(Named("data"), None);
+
+        Assert.Equal("{}", plugin.Bodies["Capabilities"]);
+    }
+
+    [Theory]
+    [InlineData(false, "Mount Unmount")]
+    [InlineData(true, "")]
+    public async Task A_copy_holds_the_volumes_of_a_running_container_and_goes_on_if_the_plugin_refuses(bool refuses, string calls)
+    {
+        ContainerServices services = null!;
+        await using var host = await new FakeHost(wrap: s => services = s with { Volumes = Start() }).StartAsync();
+        await services.Volumes.CreateAsync(Named("data"), None);
+        await host.Containers.CreateAsync(new() { Image = "app:1", HostConfig = new() { Binds = ["data:/data:nocopy"] } }, "web", None);
+        await host.Containers.StartAsync("web", None);
+        plugin.Done.Clear();
+        if (refuses)
+            plugin.Errors["Mount"] = "one mount at a time";
+
+        await using (var hold = new PluginVolumeHold(services))
+            await hold.AcquireAsync(host.Containers.TryFind("web")!);
+
+        Assert.Equal(calls, string.Join(' ', plugin.Done.Select(call => call.Split(' ')[0])));
     }
 
     [Fact]
