@@ -70,7 +70,8 @@ public sealed class DaemonHost
             await Console.Error.WriteLineAsync(problem.ToString());
         if (!loaded.Problems.IsEmpty)
         {
-            await Console.Error.WriteLineAsync(startup.Summarize(loaded.Problems));
+            if (!startup.Validate)
+                await Console.Error.WriteLineAsync("failed to start daemon: the settings are not valid"); // scripts match these words
             return 1;
         }
 

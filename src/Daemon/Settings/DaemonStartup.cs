@@ -43,16 +43,6 @@ public sealed record DaemonStartup
         };
     }
 
-    /// <summary>The line after the problems of the settings. It has Docker's words, which scripts search the output for.</summary>
-    internal string Summarize(IEnumerable<Problem> problems)
-    {
-        var path = ConfigFile ?? DefaultFile;
-        return !Validate ? "failed to start daemon: the settings are not valid"
-            : problems.Any(p => p.Where == "--config-file" || p.Where.StartsWith($"{path}:", StringComparison.Ordinal))
-                ? $"unable to configure the Docker daemon with file {path}"
-            : "the settings are not valid";
-    }
-
     private static IReadOnlyList<Problem> CheckRoots(DaemonOptions options)
     {
         if (!Path.IsPathRooted(options.DataRoot) || !Path.IsPathRooted(options.ExecRoot))

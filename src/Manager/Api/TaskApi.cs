@@ -52,7 +52,7 @@ internal sealed class TaskApi(ClusterAccess access, LoggedTasks logged)
         var state = ClusterAccess.Restrict(manager.Cluster.Current, request);
         var attempts = new NextAttempts(state);
         var filter = new TaskFilter(state, request.Filters(TaskFilter.Known), manager.Self);
-        return request.ReplyListAsync(filter.Tasks().Select(t => InClientsWords(request, Shown(state, attempts.Annotate(t)))));
+        return request.ReplyListAsync(filter.Tasks().Select(t => Shown(state, attempts.Annotate(t))));
     }
 
     private Task InspectAsync(ApiRequest request)
@@ -62,16 +62,6 @@ internal sealed class TaskApi(ClusterAccess access, LoggedTasks logged)
             && request.Deployer?.OwnsService(deleted.ServiceId.Value) != false
                 ? deleted
                 : ClusterLookup.Task(state, id);
-        return request.ReplyAsync(InClientsWords(request, Shown(state, new NextAttempts(state).Annotate(task))));
+        return request.ReplyAsync(Shown(state, new NextAttempts(state).Annotate(task)));
     }
-
-    /// <summary>
-    /// Programs written for Swarm recognize a failed health check by Swarm's prefix. The command line names no user agent, and scripts
-    /// read its errors without that prefix.
-    /// </summary>
-    private static ServiceTask InClientsWords(ApiRequest request, ServiceTask task) =>
-        task.Status.Err is { } error && error.StartsWith("unhealthy container", StringComparison.Ordinal)
-        && request.Http.Request.Headers.UserAgent.Count > 0
-            ? task with { Status = task.Status with { Err = $"dockerexec: {error}" } }
-            : task;
 }

@@ -243,13 +243,6 @@ public sealed class SettingsTests
         Assert.Equal(("shareable", "134217728"), (shown["default-ipc-mode"], shown["default-shm-size"]));
     }
 
-    [Theory]
-    [InlineData(false, "/etc/d.json:1:2: debug", "failed to start daemon: the settings are not valid")]
-    [InlineData(true, "/etc/d.json:1:2: debug", "unable to configure the Docker daemon with file /etc/d.json")]
-    [InlineData(true, "--label", "the settings are not valid")]
-    public void The_last_line_about_invalid_settings_has_the_words_that_scripts_search_for(bool validate, string where, string line) =>
-        Assert.Equal(line, new DaemonStartup { ConfigFile = "/etc/d.json", Validate = validate }.Summarize([new(where, "is wrong")]));
-
     [Fact]
     public void Wrong_defaults_of_networks_and_containers_are_all_named()
     {

@@ -1,10 +1,6 @@
-using Microsoft.AspNetCore.Http;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Json;
-using Orchestrator.Tests.Unit.Shared.Http;
 
 namespace Orchestrator.Tests.Unit.Manager.Api;
 
@@ -31,26 +27,6 @@ public sealed class SwarmHabitsTests : AppliedApiScene
         Assert.Contains(
             "no ingress network is present", await RefusalAsync("POST", "/services/create", Json(Published)), StringComparison.Ordinal);
         await CreateAsync(Scene.On(Published, "lan"));
-    }
-
-    [Theory]
-    [InlineData(null, "unhealthy container: broken")]
-    [InlineData("Go-http-client/1.1", "dockerexec: unhealthy container: broken")]
-    public async Task A_failed_health_check_has_Swarms_prefix_except_for_the_command_line(string? agent, string expected)
-    {
-        await CreateAsync(Scene.Spec("web"));
-        Converge();
-        var task = Assert.Single(Scene.Tasks);
-        Scene.Report(
-            task, new() { Timestamp = Scene.Now, State = TaskState.Failed, Err = "unhealthy container: broken" }, ApplyRules.Newest);
-        Node.Current = State;
-        var http = new DefaultHttpContext();
-        if (agent is not null)
-            http.Request.Headers.UserAgent = agent;
-
-        var call = await ApiCall.SendAsync(Node.Router(), http, "GET", $"/tasks/{task.Id}", null);
-
-        Assert.Equal(expected, ModelJson.Read<ServiceTask>(call.Bytes).Status.Err);
     }
 
     [Theory]
