@@ -18,9 +18,10 @@ part_relay() {
 }
 
 refuses_manager_behind_nat() {
-    local token manager
+    local token manager refusal
     token=$(orch swarm join-token --quiet manager) && manager=$(orch node inspect --format '{{.ManagerStatus.Addr}}' self) &&
-        orch_on host2 swarm leave && prints 'behind NAT' eval '! orch_on host2 swarm join --token "$token" "$manager" 2>&1' &&
+        orch_on host2 swarm leave && ! refusal=$(orch_on host2 swarm join --token "$token" "$manager" 2>&1) &&
+        prints 'behind NAT' echo "$refusal" &&
         prints '^inactive$' orch_on host2 info --format '{{.Swarm.LocalNodeState}}' &&
         eventually 30 prints '^1$' eval 'orch node ls --quiet --filter role=manager | wc -l'
 }

@@ -42,7 +42,7 @@ public sealed class ServiceTests : IAsyncLifetime
         (await RunAsync(client, null, "service", "create", "-d", "--name", "web", "--restart-delay", "100ms", Box, "sleep", "1000"))
             .Succeeded();
         await Shell.EventuallyAsync("a refusal with the registry's words", () => host.OrchAsync("service", "ps", "--no-trunc", "web"),
-            r => r.Output.Contains($"registry {registry.Address} answered authentication required", StringComparison.Ordinal));
+            r => r.Output.Contains($"registry {registry.Address} answered unauthorized: authentication required", StringComparison.Ordinal));
         (await RunAsync(client, null, "service", "update", "-d", "--with-registry-auth", "--image", Box, "web")).Succeeded();
         await RunsAsync("web");
 
