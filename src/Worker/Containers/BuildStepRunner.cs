@@ -92,10 +92,10 @@ internal sealed class BuildStepRunner(ContainerServices services, string scratch
         var hosts = sandbox is null
             ? HostsFile.BuildForHostNetwork(await File.ReadAllTextAsync("/etc/hosts", stop), host.ExtraHosts)
             : HostsFile.Build(hostname, null, addresses, gateways, host.ExtraHosts);
-        await File.WriteAllTextAsync(Path.Combine(directory, "hosts"), hosts, stop);
-        await File.WriteAllTextAsync(Path.Combine(directory, "hostname"), hostname + "\n", stop);
-        await File.WriteAllTextAsync(
-            Path.Combine(directory, "resolv.conf"), sandbox?.ResolvConf ?? await File.ReadAllTextAsync("/etc/resolv.conf", stop), stop);
+        MountedFile.Write(Path.Combine(directory, "hosts"), hosts);
+        MountedFile.Write(Path.Combine(directory, "hostname"), hostname + "\n");
+        MountedFile.Write(
+            Path.Combine(directory, "resolv.conf"), sandbox?.ResolvConf ?? await File.ReadAllTextAsync("/etc/resolv.conf", stop));
         var user = ContainerUser.Find(step.LowerDirs, step.User, []);
         var spec = SpecPlan.Build(
             step.Id, config, host,
