@@ -2,6 +2,7 @@ using System.Text.Json;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Contexts;
 using Orchestrator.Cli.Commands.Volumes;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Completions;
 
@@ -27,9 +28,9 @@ internal static class CompletionNames
                 "CONFIG" => await NamesAsync("/configs", "Spec", "Name"),
                 "NETWORK" => await NamesAsync("/networks", "Name"),
                 "CONTAINER" =>
-                    [.. (await ListAsync("/containers/json?all=1")).SelectMany(c => Strings(c, "Names").Take(1))
+                    [.. (await ListAsync("/containers/json?all=1")).SelectMany(c => c.Texts("Names").Take(1))
                         .Select(n => n.TrimStart('/'))],
-                "IMAGE" => [.. (await ListAsync("/images/json")).SelectMany(i => Strings(i, "RepoTags"))],
+                "IMAGE" => [.. (await ListAsync("/images/json")).SelectMany(i => i.Texts("RepoTags"))],
                 "CONTEXT" => [Client.Contexts.SelectedContext.Default, .. call.Contexts().List().Select(c => c.Name)],
                 "VOLUME" => [.. ((await call.Client.GetJsonAsync("/volumes", deadline.Token)).TryGetProperty("Volumes", out var volumes)
                     ? volumes.EnumerateArray().Select(v => v.GetProperty("Name").GetString()!) : [])
@@ -58,17 +59,9 @@ internal static class CompletionNames
                 ? [.. list.EnumerateArray()]
                 : [];
 
-        async Task<IReadOnlyList<string>> NamesAsync(string path, params string[] members) =>
-            [.. (await ListAsync(path)).Select(item => members.Aggregate(item, Member))
-                .Where(name => name.ValueKind == JsonValueKind.String).Select(name => name.GetString()!)];
-
         // A node that has not connected yet has no description.
-        static JsonElement Member(JsonElement value, string name) =>
-            value.ValueKind == JsonValueKind.Object && value.TryGetProperty(name, out var member) ? member : default;
-
-        static IEnumerable<string> Strings(JsonElement item, string name) =>
-            item.TryGetProperty(name, out var list) && list.ValueKind == JsonValueKind.Array
-                ? list.EnumerateArray().Select(t => t.GetString() ?? "")
-                : [];
+        async Task<IReadOnlyList<string>> NamesAsync(string path, params string[] members) =>
+            [.. (await ListAsync(path)).Select(item => members.Aggregate(item, JsonMembers.Member))
+                .Where(name => name.ValueKind == JsonValueKind.String).Select(name => name.GetString()!)];
     }
 }

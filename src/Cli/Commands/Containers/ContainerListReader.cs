@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Containers;
 
@@ -14,16 +14,16 @@ internal static class ContainerListReader
     private static ContainerSummary ReadContainer(JsonElement container) => new()
     {
         Id = container.Text("Id") ?? throw new JsonException("a container has no Id"),
-        Names = container.Items("Names", name => name.GetString() ?? ""),
+        Names = [.. container.Texts("Names")],
         Image = container.Text("Image") ?? "",
         Command = container.Text("Command") ?? "",
         Created = container.Number("Created") ?? 0,
-        Ports = container.Items("Ports", ReadPort),
+        Ports = [.. container.Items("Ports").Select(ReadPort)],
         Labels = container.Map("Labels", value => value.GetString() ?? ""),
         State = container.Choice<ContainerRunState>("State") ?? default,
         Status = container.Text("Status") ?? "",
         NetworkSettings = new() { Networks = container.Member("NetworkSettings").Map("Networks", _ => new EndpointSettings()) },
-        Mounts = container.Items("Mounts", ReadMount),
+        Mounts = [.. container.Items("Mounts").Select(ReadMount)],
         SizeRw = container.Number("SizeRw"),
         SizeRootFs = container.Number("SizeRootFs"),
     };

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Images;
 
@@ -36,13 +37,13 @@ internal static class ProgressStream
             if (line.TryGetProperty("errorDetail", out var detail) && detail.ValueKind == JsonValueKind.Object
                 && detail.TryGetProperty("message", out var message))
                 throw new CommandException(message.GetString() ?? "the daemon reported an error without a message");
-            if (Text(line, "error") is { } error)
+            if (line.Text("error") is { } error)
                 throw new CommandException(error);
             if (line.TryGetProperty("aux", out var aux) && aux.ValueKind == JsonValueKind.Object && aux.TryGetProperty("ID", out var given))
                 id = given.GetString();
-            if (Text(line, "stream") is { } text)
+            if (line.Text("stream") is { } text)
                 await to.Raw.WriteAsync(text); // the output of a build's steps, which is raw as logs are
-            else if (Text(line, "status") is { } status)
+            else if (line.Text("status") is { } status)
                 await WriteAsync(line, status, layers, to);
             await to.FlushAsync(stop);
         }
@@ -55,10 +56,10 @@ internal static class ProgressStream
     private static async Task WriteAsync(JsonElement line, string status, TransferLines? layers, TerminalWriter to)
     {
         var hasDetail = line.TryGetProperty("progressDetail", out var detail) && detail.ValueKind == JsonValueKind.Object;
-        var subject = Text(line, "id");
+        var subject = line.Text("id");
         if (layers is not null && subject is { Length: LayerId })
         {
-            await layers.ShowAsync(subject, status, Number(detail, "current"), Number(detail, "total"));
+            await layers.ShowAsync(subject, status, detail.Number("current") ?? 0, detail.Number("total") ?? 0);
         }
         else if (!hasDetail)
         {
@@ -66,12 +67,4 @@ internal static class ProgressStream
             await to.WriteLineAsync(ControlCharacters.Escape(subject is { Length: > 0 } ? $"{subject}: {status}" : status));
         }
     }
-
-    private static long Number(JsonElement detail, string name) =>
-        detail.ValueKind == JsonValueKind.Object && detail.TryGetProperty(name, out var value) && value.TryGetInt64(out var number)
-            ? number
-            : 0;
-
-    private static string? Text(JsonElement line, string name) =>
-        line.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String ? value.GetString() : null;
 }

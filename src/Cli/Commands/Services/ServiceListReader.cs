@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 
@@ -35,7 +34,7 @@ internal static class ServiceListReader
                     Placement = new() { MaxReplicas = template.Member("Placement").Count("MaxReplicas") ?? 0 },
                 },
             },
-            Endpoint = new() { Ports = service.Member("Endpoint").Items("Ports", ReadPort) },
+            Endpoint = new() { Ports = [.. service.Member("Endpoint").Items("Ports").Select(ReadPort)] },
             UpdateStatus = service.Member("UpdateStatus").Choice<UpdateState>("State") is { } state ? new() { State = state } : null,
             UpdatesPaused = service.Member("UpdatesPaused").ValueKind == JsonValueKind.True,
             ServiceStatus = !status.IsPresent() ? null : new()

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Systems;
 
@@ -55,19 +56,13 @@ internal static class Pruning
         using var response = await call.Client.OpenAsync(
             HttpMethod.Post, EngineClient.Query(path, [("filters", EngineClient.Filters(filters)), .. more]), null, stop);
         using var json = JsonDocument.Parse(await response.Content.ReadAsByteArrayAsync(stop));
-        var deleted = json.RootElement.TryGetProperty(member, out var list) && list.ValueKind == JsonValueKind.Array
-            ? list.EnumerateArray().Select(line).ToList()
-            : [];
-        var bytes = json.RootElement.TryGetProperty("SpaceReclaimed", out var space) && space.TryGetInt64(out var number) ? number : 0;
-        return new PruneSummary(title, deleted, bytes);
+        return new PruneSummary(title, [.. json.RootElement.Items(member).Select(line)], json.RootElement.Number("SpaceReclaimed") ?? 0);
     }
 
     private static string Text(JsonElement item) => item.GetString() ?? "";
 
     private static string Image(JsonElement item) =>
-        item.TryGetProperty("Deleted", out var deleted) && deleted.ValueKind == JsonValueKind.String
-        ? $"deleted: {deleted.GetString()}"
-        : $"untagged: {(item.TryGetProperty("Untagged", out var untagged) ? untagged.GetString() : "")}";
+        item.Text("Deleted") is { } deleted ? $"deleted: {deleted}" : $"untagged: {item.Text("Untagged")}";
 
     /// <param name="Member">The field of the response that lists the deleted objects.</param>
     /// <param name="Line">Formats one item of that list.</param>

@@ -60,10 +60,10 @@ internal static class SystemCommands
 
             Server: orch
              Engine:
-              Version:          {Text(s, "Version")}
-              API version:      {Text(s, "ApiVersion")} (minimum version {Text(s, "MinAPIVersion")})
-              OS/Arch:          {Text(s, "Os")}/{Text(s, "Arch")}
-              Kernel version:   {Text(s, "KernelVersion")}
+              Version:          {s.Text("Version")}
+              API version:      {s.Text("ApiVersion")} (minimum version {s.Text("MinAPIVersion")})
+              OS/Arch:          {s.Text("Os")}/{s.Text("Arch")}
+              Kernel version:   {s.Text("KernelVersion")}
 
             """;
     }
@@ -90,8 +90,6 @@ internal static class SystemCommands
         using var json = JsonDocument.Parse(stream.ToArray());
         return json.RootElement.Clone();
     }
-
-    private static string Text(JsonElement json, string name) => json.TryGetProperty(name, out var value) ? value.GetString() ?? "" : "";
 
     internal static Command Info(Shell shell)
     {

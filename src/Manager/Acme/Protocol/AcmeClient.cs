@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Json.Nodes;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Manager.Acme.Protocol;
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Manager.Acme.Protocol;
 
@@ -92,23 +93,4 @@ internal sealed record RenewalWindow(DateTimeOffset Start, DateTimeOffset End, T
             ? new(start, end, response.RetryAfter)
             : throw response.Malformed("a suggested window has a start and a later end");
     }
-}
-
-/// <summary>Reads an authority's JSON. A member of the wrong type counts as absent.</summary>
-internal static class AcmeJson
-{
-    internal static JsonElement Member(this JsonElement json, string name) =>
-        json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out var member) ? member : default;
-
-    internal static string? Text(this JsonElement json, string name) => AsText(json.Member(name));
-
-    internal static IEnumerable<string> Texts(this JsonElement json, string name) => json.Items(name).Select(AsText).OfType<string>();
-
-    internal static IEnumerable<JsonElement> Items(this JsonElement json, string name) =>
-        json.Member(name) is { ValueKind: JsonValueKind.Array } array ? array.EnumerateArray() : Enumerable.Empty<JsonElement>();
-
-    internal static DateTimeOffset? Time(this JsonElement json, string name) =>
-        json.Member(name) is { ValueKind: JsonValueKind.String } text && text.TryGetDateTimeOffset(out var time) ? time : null;
-
-    private static string? AsText(JsonElement json) => json.ValueKind == JsonValueKind.String ? json.GetString() : null;
 }
