@@ -1,5 +1,6 @@
 # Prometheus watches every node of the swarm, and warns by the rules in alerts.yml. Each daemon needs "metrics-addr": "0.0.0.0:9323" in its
-# /etc/orch/daemon.json; the address needs no certificate, so keep the port inside your own network.
+# /etc/orch/daemon.json; the address needs no certificate, so keep the port inside your own network. A host's firewall has to admit the
+# other nodes and the host's own containers to that port.
 #   examples/monitoring/prometheus/make
 #   orch stack deploy -c examples/monitoring/monitoring.yml monitoring
 #   examples/monitoring/check                    # every panel and every alert has data

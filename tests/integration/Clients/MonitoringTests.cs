@@ -15,6 +15,7 @@ public sealed class MonitoringTests
         (await Shell.RunAsync(Checkout.At("examples/monitoring/prometheus/make"), [],
             environment: new Dictionary<string, string> { ["ORCH"] = OrchBinary.Path, ["ORCH_HOST"] = $"unix://{journey.Host.Socket}" }))
             .Succeeded();
+        (await journey.Host.InsideAsync(StockNetwork.Allow("tcp", 9323))).Succeeded();
         await journey.Host.StopDaemonAsync();
         await journey.Host.StartDaemonAsync("--metrics-addr 0.0.0.0:9323");
         await journey.RunAsync(
