@@ -178,19 +178,7 @@ internal sealed class NetworkApi(ClusterAccess access, IHostNetworks host)
 
     private async Task RemoveAsync(ApiRequest request)
     {
-        var network = await FindAsync(request, scope: null);
-        try
-        {
-            await RemoveAsync(network, request);
-        }
-        catch (ApiException refused) when (network.Ingress && refused.Status == 409)
-        {
-            // Clients match Docker's words. Apply keeps the released ones, because the state stores its refusals.
-            var message = refused.Message.Replace(
-                $"ingress network {network.Name} cannot", "ingress network cannot", StringComparison.Ordinal);
-            throw new ApiException(409, message, refused.Problems, refused);
-        }
-
+        await RemoveAsync(await FindAsync(request, scope: null), request);
         await request.ReplyAsync(204);
     }
 

@@ -90,11 +90,12 @@ internal static class NetworkSteps
 
     private static void RefuseWhilePublished(Draft draft, Network ingress)
     {
+        // Clients match Docker's words, which lack the name. Released managers store the refusal with it.
+        var subject = draft.Has(ClusterCapabilities.IngressRefusals) ? "ingress network" : $"ingress network {ingress.Name}";
         foreach (var service in draft.Services.Values.Where(
             s => !s.PendingDelete && (MeshAddress.HasMeshPort(s) || (draft.Has(ClusterCapabilities.Routes)
                 && s.Spec.TaskTemplate.Networks.Count == 0 && draft.State.RouteIndex.Forwards(s.Id)))))
-            draft.Refuse(RefusalKind.Conflict,
-                $"ingress network {ingress.Name} cannot be removed because service {service.Spec.Name} depends on it");
+            draft.Refuse(RefusalKind.Conflict, $"{subject} cannot be removed because service {service.Spec.Name} depends on it");
     }
 
     private static IEnumerable<IpSubnet> Subnets(Ipam? ipam) =>

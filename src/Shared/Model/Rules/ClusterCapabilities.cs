@@ -106,6 +106,9 @@ public static partial class ClusterCapabilities
     /// <summary>An older leader removes every slot whose number is above the number of replicas.</summary>
     public static ClusterCapability SlotGaps { get; } = Add(new("the choice of the slots to remove", Release11, Managers));
 
+    /// <summary>The refusal to remove the ingress network has Docker's words.</summary>
+    public static ClusterCapability IngressRefusals { get; } = Add(new("another refusal for the ingress network", Release11, Managers));
+
     public static ClusterCapability WireGuard { get; } = Add(new("encrypting all traffic between nodes", Release11, AllNodes));
 
     /// <summary>The cluster keeps the state of its encryption, and knows which nodes can only call out.</summary>

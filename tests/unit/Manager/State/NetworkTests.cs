@@ -22,6 +22,9 @@ public sealed class NetworkTests
         var first = Ingress!.Id;
         Assert.Equal(
             "ingress network ingress cannot be removed because service web depends on it",
+            scene.Do(new RemoveNetwork(first) { At = scene.Now, Rules = ApplyRules.GetNumber(new(0, 10, 0)) }).Outcome.Refusal?.Message);
+        Assert.Equal(
+            "ingress network cannot be removed because service web depends on it",
             Refused(new RemoveNetwork(first) { At = scene.Now })?.Message);
         Assert.Null(Refused(new RemoveService(id) { At = scene.Now }));
         Assert.Null(Refused(new RemoveNetwork(first) { At = scene.Now }));
