@@ -66,6 +66,9 @@ public sealed record DaemonOptions
     /// </summary>
     public IReadOnlyList<string> DefaultAddressPools { get; init; } = [];
 
+    /// <summary>The address or interface that this node advertises if the request to enter a cluster names none; empty: not set.</summary>
+    public string DefaultAdvertiseAddress { get; init; } = "";
+
     /// <summary>The ranges for networks of this host, in the same forms; empty: Docker's.</summary>
     public IReadOnlyList<string> LocalAddressPools { get; init; } = [];
 

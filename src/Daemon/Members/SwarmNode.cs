@@ -103,6 +103,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         if (membership.Member is { } former)
             return request.ForceNewCluster ? await ForceNewClusterAsync(former, request, stop) : throw AlreadyMember;
         var now = parts.Time.GetUtcNow();
+        request = request with { AdvertiseAddr = Advertised(request.AdvertiseAddr) };
         var plan = SwarmInitPlan.Make(
             request, IdText.Cluster(RandomNumberGenerator.GetBytes(17)), await DescribeHostAsync(),
             [.. parts.Options.DefaultAddressPools.Select(AddressPoolParser.Parse).OfType<AddressRange>()], now);
@@ -122,6 +123,9 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         return plan.Identity.NodeId;
     }
 
+    private string Advertised(string? requested) =>
+        ClusterEndpoints.ChooseAdvertised(requested, parts.Options.DefaultAdvertiseAddress, NodeAddresses.Read());
+
     private async Task<BootstrapHost> DescribeHostAsync() => new(
         new(IdText.Cluster(RandomNumberGenerator.GetBytes(17))), await parts.Worker.DescribeAsync(), NodeAddresses.Read(),
         MemberFiles.DrawNumber());
@@ -132,6 +136,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         if (membership.Member is not null || membership.Damage is not null)
             throw AlreadyMember;
         var (header, backup) = await BackupFile.ReadAsync(request.Backup, new(request.Passphrase, request.Key), stop);
+        request = request with { AdvertiseAddr = Advertised(request.AdvertiseAddr) };
         var plan = SwarmRestorePlan.Make(request, backup, await DescribeHostAsync());
         Probe(plan.Endpoints.Listen);
         var state = RestorePlan.Make(backup, plan.FirstNode, parts.Time.GetUtcNow());
@@ -160,6 +165,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
 
         if (membership.Member is not null || membership.Damage is not null)
             throw AlreadyMember;
+        request = request with { AdvertiseAddr = Advertised(request.AdvertiseAddr) };
         var plan = SwarmJoinPlan.Make(request, NodeAddresses.Read(), ClusterEndpoints.SourceAddressFor);
         Probe(plan.Endpoints.Listen);
         var joined = await AdmittedAsync(plan, stop);

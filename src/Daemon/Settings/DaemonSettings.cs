@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Orchestrator.Daemon.Members.Identity;
 using Orchestrator.Daemon.Metrics.Otlp;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Validation;
@@ -55,6 +56,12 @@ public static class DaemonSettings
             (o, v) => o with { DefaultAddressPools = v })
         {
             HelpName = "pool",
+        },
+        new("--swarm-default-advertise-addr", ClusterEndpoints.DefaultAdvertiseKey, SettingKind.Text,
+            "Address or interface that swarm init, join and restore advertise without --advertise-addr",
+            (o, v) => o with { DefaultAdvertiseAddress = v[0] })
+        {
+            HelpName = "ip|interface", IsLenient = true,
         },
         new("--default-address-pool", "default-address-pools", SettingKind.Pools,
             "Default address pools for node specific local networks (base=172.30.0.0/16,size=24)",

@@ -65,7 +65,6 @@ internal static class IgnoredDockerSettings
         new("runtimes", OwnRuntime, []),
         new("shutdown-timeout", "containers keep running when the daemon stops", ["15"]),
         new("storage-driver", "orch always uses overlay file systems", ["overlay2", "overlayfs"]),
-        new("swarm-default-advertise-addr", "name the address with 'swarm init --advertise-addr'", []),
         new("swarm-raft-election-tick", "the managers choose their own times", ["0"]),
         new("swarm-raft-heartbeat-tick", "the managers choose their own times", ["0"]),
         new("tls", "TCP always uses TLS with certificates of both sides: see tlsverify", ["true", "false"]),

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 
@@ -20,6 +21,23 @@ internal sealed record ClusterEndpoints(IPEndPoint Listen, string Address, strin
 
     internal const int DefaultPort = 2377;
     internal const string DefaultListen = "0.0.0.0:2377";
+    internal const string DefaultAdvertiseKey = "swarm-default-advertise-addr";
+
+    /// <summary>It is not among the host's addresses, because it is never the default.</summary>
+    private const string LoopbackLink = "lo";
+
+    /// <summary>Returns the request's <c>--advertise-addr</c>, or else the daemon's setting.</summary>
+    /// <exception cref="ApiException">The setting is needed, and names neither an address nor an interface with one.</exception>
+    internal static string ChooseAdvertised(
+        string? requested, string configured, IReadOnlyList<(string Interface, IPAddress Address)> addresses)
+    {
+        if (requested is { Length: > 0 } || configured.Length == 0)
+            return requested ?? "";
+        var problems = new List<Problem>();
+        return Resolve(DefaultAdvertiseKey, configured, DefaultPort, addresses, problems) is null
+            ? throw new ApiException(400, $"the daemon's setting {problems[0]}: change it, or use --advertise-addr", problems)
+            : configured;
+    }
 
     /// <summary>
     /// Reads <c>--listen-addr</c> and <c>--advertise-addr</c>. Each is an address or an interface, with or without a port.
@@ -132,6 +150,8 @@ internal sealed record ClusterEndpoints(IPEndPoint Listen, string Address, strin
 
         if (addresses.FirstOrDefault(a => a.Interface == host) is { Address: { } ofInterface })
             return new(ofInterface, number);
+        if (host == LoopbackLink)
+            return new(IPAddress.Loopback, number);
         problems.Add(new(where, $"'{text}' is neither an address nor an interface of this host with an address"));
         return null;
     }
