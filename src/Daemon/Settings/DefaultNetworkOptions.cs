@@ -13,6 +13,8 @@ namespace Orchestrator.Daemon.Settings;
 /// <summary>The addresses and the MTU of the default network, as the operator wrote them.</summary>
 public sealed record DefaultNetworkOptions
 {
+    private static readonly IPNetwork EveryLink = IPNetwork.Parse("fe80::/64");
+
     internal static ImmutableArray<DaemonSetting> Settings { get; } =
     [
         new("--bip", "bip", SettingKind.Text, "Address and prefix length of the default network's bridge (such as 172.30.0.1/16)",
@@ -102,6 +104,9 @@ public sealed record DefaultNetworkOptions
     /// <summary>0: the uplink's.</summary>
     public int Mtu { get; init; }
 
+    /// <summary>See <see cref="Worker.WorkerHostOptions.DefaultBridgeConflict"/>.</summary>
+    internal string? BridgeConflict { get; private init; }
+
     /// <summary>Null: the host chooses one.</summary>
     internal Subnet? Subnet => Join(Read(BridgeAddress, isV6: false), Read(Range, isV6: false));
 
@@ -148,25 +153,31 @@ public sealed record DefaultNetworkOptions
         : WithBridgeAddresses(
         [
             .. NetworkInterface.GetAllNetworkInterfaces().Where(link => link.Name == bridgeName)
-                .SelectMany(link => link.GetIPProperties().UnicastAddresses).Select(own => $"{own.Address}/{own.PrefixLength}"),
+                .SelectMany(link => link.GetIPProperties().UnicastAddresses)
+                .Select(own => $"{new IPAddress(own.Address.GetAddressBytes())}/{own.PrefixLength}"), // without a link-local one's zone
         ]);
 
     /// <summary>
     /// A range without <c>bip</c> is a part of the bridge's subnet that contains it, and otherwise a subnet of its own. Without any
-    /// IPv6 address in the settings, the network takes the bridge's, but not the link-local one that every link has.
+    /// IPv6 address in the settings, the network takes the bridge's. The link-local one that every link has counts only for a range in it.
     /// </summary>
     /// <param name="addresses">Those of the bridge, each as <c>ADDRESS/LENGTH</c>.</param>
     internal DefaultNetworkOptions WithBridgeAddresses(IReadOnlyList<string> addresses)
     {
+        var chosen6 = addresses.Where(address => Read(address, isV6: true) is { } own && !EveryLink.Contains(own.Gateway)).ToList();
+        var bridge6 = BridgeAddress6.Length > 0 ? BridgeAddress6 : Find(Range6.Length > 0 ? addresses : chosen6, Range6, isV6: true);
         return this with
         {
-            BridgeAddress = Find(BridgeAddress, Range, isV6: false), BridgeAddress6 = Find(BridgeAddress6, Range6, isV6: true),
+            BridgeAddress = BridgeAddress.Length > 0 || Range.Length == 0 ? BridgeAddress : Find(addresses, Range, isV6: false),
+            BridgeAddress6 = bridge6,
+            BridgeConflict = HasIpv6 && bridge6.Length == 0 && chosen6.Count > 0
+                ? $"fixed-cidr-v6 {Range6} is not a part of a subnet of the bridge, which has {string.Join(" and ", chosen6)}: "
+                    + "choose a range in one of them, or give the bridge a further subnet with bip6"
+                : null,
         };
 
-        string Find(string given, string range, bool isV6) => given.Length > 0 || (range.Length == 0 && !isV6)
-            ? given
-            : addresses.Where(address => range.Length > 0 || Read(address, isV6) is { Gateway.IsIPv6LinkLocal: false })
-                .FirstOrDefault(address => !CheckAddresses(address, range, isV6).Any()) ?? "";
+        static string Find(IEnumerable<string> candidates, string range, bool isV6) =>
+            candidates.FirstOrDefault(address => !CheckAddresses(address, range, isV6).Any()) ?? "";
     }
 
     private static IEnumerable<Problem> CheckAddresses(string bridgeText, string rangeText, bool isV6)
@@ -186,8 +197,9 @@ public sealed record DefaultNetworkOptions
 
     private static Subnet? Join(Subnet? bridge, Subnet? range) =>
         bridge is not null ? bridge with { Range = range?.Prefix }
-        : range is not null ? range with { Gateway = InetAddress.From(range.Prefix.BaseAddress).Plus(1).ToIPAddress() }
-        : null;
+        : range is not null
+            ? new(range.Prefix, InetAddress.From(range.Prefix.BaseAddress).Plus(1).ToIPAddress()) { Range = range.Prefix }
+            : null;
 
     /// <summary>Reads <c>ADDRESS/LENGTH</c> as a subnet with that address as its gateway.</summary>
     private static Subnet? Read(string text, bool isV6) =>

@@ -225,6 +225,21 @@ public sealed class SettingsTests
     }
 
     [Theory]
+    [InlineData("fe80::/64", "fd00:7::88/64 fe80::5/64", "fe80::/64 fe80::5 fe80::/64")]
+    [InlineData("fe80:7::/64", "fe80::5/64 fe80:7::88/56", "fe80:7::/56 fe80:7::88 fe80:7::/64")]
+    [InlineData("fd00:7::/64", "fe80::5/64", "fd00:7::/64 fd00:7::1 fd00:7::/64")]
+    [InlineData("fd00:7::/60", "fe80::5/64 fd00:7::88/64", null)]
+    [InlineData("fd00:8::/64", "fe80::5/64 fd00:7::88/64", null)]
+    public void An_IPv6_range_has_to_fit_a_bridge_that_has_subnets(string range, string addresses, string? expected)
+    {
+        var network = Load($$"""{"bridge": "br0", "ipv6": true, "fixed-cidr-v6": "{{range}}"}""").Options.DefaultNetwork
+            .WithBridgeAddresses(addresses.Split(' '));
+        var subnet = network.Subnet6!;
+
+        Assert.Equal(expected, network.BridgeConflict is null ? $"{subnet.Prefix} {subnet.Gateway} {subnet.Range}" : null);
+    }
+
+    [Theory]
     [InlineData("/batch", 0)]
     [InlineData("batch/nightly", 0)]
     [InlineData("../batch", 1)]
