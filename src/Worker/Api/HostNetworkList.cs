@@ -170,7 +170,9 @@ public sealed class HostNetworkList(
             {
                 Driver = metadata?.Ipam?.Driver is { Length: > 0 } driver ? driver : "default",
                 Options = metadata?.Ipam?.Options,
-                Config = [.. network.Subnets.Select(s => Shown(s, metadata?.Ipam?.Config.FirstOrDefault(c => IsFor(c, s))))],
+                Config = network.HasNullIpam
+                    ? [new() { Subnet = NetworkPlugins.NullSubnet }]
+                    : [.. network.Subnets.Select(s => Shown(s, metadata?.Ipam?.Config.FirstOrDefault(c => IsFor(c, s))))],
             },
             Options = metadata?.Options ?? [],
             Labels = metadata?.Labels ?? [],

@@ -38,6 +38,10 @@ internal static class HostNetworkRequest
         var (ipv4, ipv6) = RequestedFamilies.Read(request, subnets, problems);
         if (ipv6 && (isOfPlugin || !NetworkPlugins.IsOwn(request.Ipam?.Driver ?? "")))
             problems.Add(new Problem("EnableIPv6", "the networks of plugins have only IPv4"));
+        if (request.Ipam is { Driver: NetworkPlugins.NullDriver } && !isOfPlugin && !request.ConfigOnly)
+            problems.Add(new("IPAM.Driver", $"the address driver null is only for networks of plugins: the driver {driver} needs a subnet"));
+        if (request.Ipam is { Driver: NetworkPlugins.NullDriver } && !subnets.IsEmpty)
+            problems.Add(new("IPAM.Config", "the null ipam driver does not handle specific address pool requests: leave out --subnet"));
         var options = RequestedFamilies.OtherOptions(request);
         var macvlan = driver == MacvlanOptions.Driver ? Macvlan(options, problems) : null;
         var bridge = isOfPlugin || macvlan is not null ? new BridgeSettings() : BridgeOptions.Read(options, problems);

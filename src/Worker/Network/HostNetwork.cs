@@ -39,6 +39,12 @@ public sealed record Subnet(IPNetwork Prefix, IPAddress Gateway)
 /// <summary>The settings of a network for its plugins.</summary>
 public sealed record NetworkPlugins
 {
+    /// <summary>The address driver that gives no addresses.</summary>
+    internal const string NullDriver = "null";
+
+    /// <summary>The subnet that plugins and clients see for a network of <see cref="NullDriver"/>.</summary>
+    internal const string NullSubnet = "0.0.0.0/0";
+
     /// <summary>The options for the network's driver, which only a plugin understands.</summary>
     public IReadOnlyDictionary<string, string> Options { get =>
         field ?? FrozenDictionary<string, string>.Empty; init; } = FrozenDictionary<string, string>.Empty;
@@ -46,8 +52,8 @@ public sealed record NetworkPlugins
     /// <summary>The addresses that the user asked for, and from which driver.</summary>
     public Ipam Ipam { get => field ?? new(); init; } = new();
 
-    /// <summary>The plugin that gives addresses; null: orch itself.</summary>
-    internal string? AddressDriver => IsOwn(Ipam.Driver) ? null : Ipam.Driver;
+    /// <summary>The plugin that gives addresses; null: orch itself, or the network's driver.</summary>
+    internal string? AddressDriver => IsOwn(Ipam.Driver) || Ipam.Driver == NullDriver ? null : Ipam.Driver;
 
     /// <summary>Whether orch itself gives the addresses.</summary>
     internal static bool IsOwn(string addressDriver) => addressDriver is "" or "default";
@@ -94,6 +100,9 @@ public sealed record HostNetwork
     /// <summary>A plugin connects the containers, so orch has no bridge for the network and no rules.</summary>
     internal bool IsOfPlugin => !HasBridge && Driver != MacvlanOptions.Driver;
 
+    /// <summary>The network has no subnet: its plugin or the containers themselves choose the addresses.</summary>
+    internal bool HasNullIpam => Plugins?.Ipam.Driver == NetworkPlugins.NullDriver;
+
     internal bool HasBridge => Driver is "bridge" or "overlay";
 
     /// <summary>The subnets whose gateway address the bridge has.</summary>
@@ -105,8 +114,8 @@ public sealed record HostNetwork
     internal bool Has(AddressFamily family) => Subnets.Any(subnet => subnet.Family == family);
 
     /// <summary>Whether the host has to choose a subnet of the family.</summary>
-    internal bool Lacks(AddressFamily family) =>
-        !Has(family) && (family == AddressFamily.InterNetworkV6 ? WantsIpv6 : WantsIpv4 || (Subnets.IsEmpty && !WantsIpv6));
+    internal bool Lacks(AddressFamily family) => !HasNullIpam
+        && !Has(family) && (family == AddressFamily.InterNetworkV6 ? WantsIpv6 : WantsIpv4 || (Subnets.IsEmpty && !WantsIpv6));
 
     internal IEnumerable<Subnet> SubnetsOf(AddressFamily family) => Subnets.Where(subnet => subnet.Family == family);
 

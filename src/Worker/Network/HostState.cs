@@ -173,7 +173,8 @@ internal sealed class HostState
     }
 
     internal bool HasOnlyIpv6(string sandboxId) =>
-        Sandboxes.GetValueOrDefault(sandboxId)?.Sandbox.Endpoints is [_, ..] endpoints && endpoints.All(one => one.Address is null);
+        Sandboxes.GetValueOrDefault(sandboxId)?.Sandbox.Endpoints is [_, ..] endpoints
+        && endpoints.All(one => one is { Address: null, Address6: not null });
 
     internal void RemoveNetwork(string id)
     {

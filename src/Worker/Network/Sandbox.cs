@@ -169,7 +169,7 @@ public sealed record EndpointInfo
     internal static string Name(int index, string? prefix = null) =>
         string.Create(CultureInfo.InvariantCulture, $"{prefix ?? DefaultPrefix}{index}");
 
-    /// <summary>Null: the network has only IPv6.</summary>
+    /// <summary>Null: the network has only IPv6, or has the address driver <c>null</c> and its plugin gave none.</summary>
     public IPAddress? Address { get; init; }
 
     public int PrefixLength { get; init; }
@@ -181,7 +181,7 @@ public sealed record EndpointInfo
 
     public IPAddress? Gateway6 { get; init; }
 
-    /// <summary>One or two addresses, IPv4 first.</summary>
+    /// <summary>At most two addresses, IPv4 first.</summary>
     internal ImmutableArray<IPAddress> Addresses => [.. new[] { Address, Address6 }.OfType<IPAddress>()];
 
     internal ImmutableArray<IPAddress> Gateways => [.. new[] { Gateway, Gateway6 }.OfType<IPAddress>()];

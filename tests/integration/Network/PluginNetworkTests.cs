@@ -75,6 +75,32 @@ public sealed class PluginNetworkTests
     }
 
     [Fact]
+    public async Task With_the_address_driver_null_a_container_has_the_plugin_s_address_or_none()
+    {
+        await using var world = await NetworkWorld.CreateAsync();
+        await using var plugin = await StartAsync(world);
+        var lan = new HostNetwork { Id = "lan", Name = "lan", Driver = "pets", Plugins = Both with { Ipam = new() { Driver = "null" } } };
+        Assert.Empty((await world.Networks.EnsureNetworkAsync(lan, default)).Subnets);
+        Assert.Contains("\"Pool\":\"0.0.0.0/0\"", plugin.Requests["CreateNetwork"], StringComparison.Ordinal);
+        var bare = await world.ContainerAsync("bare", "lan");
+        plugin.Chosen = "10.5.0.7/24";
+        var given = await world.ContainerAsync("given", "lan");
+        Assert.Null(bare.Endpoints[0].Address);
+
+        await world.CrashAsync();
+        Assert.Empty((await world.Networks.RecoverAsync(new HashSet<string> { "bare", "given" }, default)).Failed);
+        NetworkWorld.In(bare.NetnsPath, "ip", "addr", "add", "10.5.0.8/24", "dev", "pet0");
+        Assert.Equal(["10.5.0.7"], await NamesTests.AskAsync(bare.NetnsPath, "given"));
+        await using (await NamespaceServer.StartAsync(given.NetnsPath, 80, "given"))
+            Assert.Equal("given 10.5.0.8", await NamespaceClient.FetchAsync(bare.NetnsPath, "10.5.0.7", 80));
+
+        plugin.Chosen = "10.5.0.9";
+        var refused = await Assert.ThrowsAsync<NetworkException>(() => world.ContainerAsync("wrong", "lan"));
+        Assert.Contains("'10.5.0.9', which is not an IPv4 address such as", refused.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain(plugin.Done, call => call.StartsWith("Request", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Nothing_is_left_of_a_network_or_a_container_that_the_plugin_refuses()
     {
         await using var world = await NetworkWorld.CreateAsync();

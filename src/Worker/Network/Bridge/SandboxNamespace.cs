@@ -138,6 +138,13 @@ internal sealed class SandboxNamespace : IDisposable
         route.Execute(batch);
     }
 
+    internal void SetUp(string name)
+    {
+        var batch = new NetlinkBatch();
+        batch.SetUp(name);
+        route.Execute(batch);
+    }
+
     /// <summary>Sets the MTU of an interface. Does nothing if the container has renamed or moved it.</summary>
     internal void SetMtu(string name, int mtu)
     {

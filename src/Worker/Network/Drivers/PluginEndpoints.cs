@@ -88,7 +88,8 @@ internal sealed class PluginEndpoints(PluginHost plugins, PluginHoldStore holds,
             var driver = new NetworkPluginClient(await plugins.GetAsync(name, NetworkPluginClient.Kind, CancellationToken.None));
             var mac = wanted.Mac is null ? "" : string.Join(':', wanted.Mac.GetAddressBytes().Select(part => part.ToString("x2")));
             holds.Keep(hold = hold with { Driver = name });
-            var addresses = new DriverInterface { Address = $"{endpoint.Address}/{endpoint.PrefixLength}", MacAddress = mac };
+            var address = endpoint.Address is null ? "" : $"{endpoint.Address}/{endpoint.PrefixLength}";
+            var addresses = new DriverInterface { Address = address, MacAddress = mac };
             var created = await CreateAsync(driver, hold, addresses, PluginOptions.Build(container, wanted));
             var response = await driver.JoinAsync(hold.NetworkId, hold.Id, netns, PluginOptions.Build(container, wanted));
             return PluginResponsePlan.Joined(PluginResponsePlan.Created(endpoint, wanted.Mac, created), response);

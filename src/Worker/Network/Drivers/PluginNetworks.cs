@@ -84,7 +84,7 @@ internal sealed class PluginNetworks(
     {
         NetworkId = network.Id,
         Options = new() { Generic = network.Plugins!.Options, Internal = network.Internal },
-        Ipv4Data =
+        Ipv4Data = network.HasNullIpam ? [new(NetworkPlugins.NullDriver, NetworkPlugins.NullSubnet, Gateway: "")] :
         [
             .. network.Subnets.Select(
                 (subnet, i) =>

@@ -20,7 +20,9 @@ internal static class PluginResponsePlan
     /// <param name="mac">The MAC that the driver has been given; null: it may choose one.</param>
     internal static EndpointInfo Created(EndpointInfo endpoint, PhysicalAddress? mac, DriverInterface response)
     {
-        if (response.Address.Length > 0 && response.Address.Split('/')[0] != endpoint.Address?.ToString())
+        if (response.Address.Length > 0 && endpoint.Address is null)
+            endpoint = WithAddress(endpoint, response.Address);
+        else if (response.Address.Length > 0 && response.Address.Split('/')[0] != endpoint.Address?.ToString())
             throw Refused($"the driver wants the address {response.Address}, but the container already has {endpoint.Address}");
         if (response.MacAddress.Length == 0)
             return endpoint with { Mac = mac ?? PhysicalAddress.None };
@@ -51,6 +53,10 @@ internal static class PluginResponsePlan
             NeedsDefaultGateway = gateway is null && !response.DisableGatewayService && !routes.Any(IsDefault),
         };
     }
+
+    private static EndpointInfo WithAddress(EndpointInfo endpoint, string text) => IpSubnet.FromHostAddress(text) is { IsV6: false } subnet
+        ? endpoint with { Address = InetAddress.ParseHost(text)!.Value.ToIPAddress(), PrefixLength = subnet.ToIPNetwork().PrefixLength }
+        : throw Refused($"the driver answered '{text}', which is not an IPv4 address such as 10.1.2.3/24 (Interface.Address)");
 
     /// <summary>Leaves out routes to IPv6 addresses: the container has none.</summary>
     private static ImmutableArray<PluginRoute> Routes(DriverJoinResponse response)

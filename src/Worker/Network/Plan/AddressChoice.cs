@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.NetworkInformation;
 using System.Net.Sockets;
 
 namespace Orchestrator.Worker.Network.Plan;
@@ -19,8 +20,10 @@ internal static class AddressChoice
             (pool, address6) = Take(hostname, AddressFamily.InterNetworkV6, wanted.Address6, network with { Pool = pool }, holder);
 
         // A requested address comes back with the next container, so its MAC has to stay the same.
-        var first = wanted.Address ?? (wanted.Address6 is null ? null : address6) ?? address ?? address6 ?? throw new NetworkException(
-            $"container {hostname}: its sysctls switch IPv6 off, and network {network.Network.Name} has no IPv4 subnet");
+        var first = wanted.Address ?? (wanted.Address6 is null ? null : address6) ?? address ?? address6;
+        if (first is null && !network.Network.HasNullIpam)
+            throw new NetworkException(
+                $"container {hostname}: its sysctls switch IPv6 off, and network {network.Network.Name} has no IPv4 subnet");
         var (subnet, subnet6) = (address is null ? null : network.SubnetOf(address), address6 is null ? null : network.SubnetOf(address6));
         var hasGateway = network.Network is not { Macvlan: not null, Internal: true };
         return (pool, new()
@@ -37,7 +40,7 @@ internal static class AddressChoice
             PrefixLength6 = subnet6?.Prefix.PrefixLength ?? 0,
             // A link-local source is never forwarded.
             Gateway6 = hasGateway && address6 is { IsIPv6LinkLocal: false } ? subnet6?.NextHop : null,
-            Mac = wanted.Mac ?? LinkNames.Mac(first),
+            Mac = wanted.Mac ?? (first is null ? PhysicalAddress.None : LinkNames.Mac(first)),
             LinkLocal = wanted.LinkLocal,
             HoldId = wanted.HoldId,
             IsGatewayOnly = wanted.IsGatewayOnly,
@@ -57,6 +60,9 @@ internal static class AddressChoice
             return (pool, free);
         }
 
+        if (network.Network.HasNullIpam)
+            throw new NetworkException(
+                $"container {hostname}: network {network.Network.Name} has the address driver null, so it cannot give {address}");
         if (address.AddressFamily != family || !network.Pool.Contains(address))
             throw new NetworkException(
                 $"container {hostname}: address {address} is not a host address of {network.Ranges} (network {network.Network.Name})");

@@ -46,7 +46,7 @@ internal sealed class NameViewPlan
                 let id = pair.First.NetworkId
                 where own.ContainsKey(id)
                 select plan.View(OwnId(id, file.Request), id,
-                    plan.Links(pair.First).Concat(plan.Peers(id, own[id], pair.Second.Addresses[0]))));
+                    plan.Links(pair.First).Concat(pair.Second.Addresses is [var first, ..] ? plan.Peers(id, own[id], first) : [])));
 
             bool IsContested(string name) => used.Exists(id => plan.networks[id].TryGetValue(name, out var all)
                 && all.Addresses.Length != own[id].GetValueOrDefault(name)?.Addresses.Length);

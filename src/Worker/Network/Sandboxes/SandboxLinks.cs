@@ -98,6 +98,8 @@ internal sealed class SandboxLinks(HostState state, HostKernel kernel)
     /// <summary>Sets the addresses of plugged interfaces, and the default routes by way of the gateways. Other routes stay.</summary>
     internal void Configure(IReadOnlyCollection<EndpointInfo> endpoints, SandboxNamespace ns, IEnumerable<IPAddress> gateways)
     {
+        foreach (var bare in endpoints.Where(endpoint => endpoint.Addresses.IsEmpty))
+            ns.SetUp(bare.InterfaceName);
         ns.Configure(
             [.. endpoints.SelectMany(Addresses)], state.Beside(endpoints),
             [.. endpoints.SelectMany(endpoint => endpoint.Routes).Where(route => route.NextHop is not null)], gateways);

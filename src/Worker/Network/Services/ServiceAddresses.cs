@@ -156,7 +156,7 @@ internal sealed class ServiceAddresses(HostState state, HostKernel kernel, Actio
 
     /// <summary>Containers with consecutive addresses begin with different backends.</summary>
     private static int Rotation(ImmutableArray<EndpointInfo> endpoints) =>
-        endpoints.IsEmpty ? 0 : endpoints[0].Addresses[0].GetAddressBytes()[^1];
+        endpoints is [{ Addresses: [var first, ..] }, ..] ? first.GetAddressBytes()[^1] : 0;
 
     /// <summary>The virtual addresses in the rules inside a container.</summary>
     private sealed class ContainerAddresses(SandboxRequest container)

@@ -27,6 +27,9 @@ internal sealed class FakeNetworkPlugin : FakePlugin
     /// <summary>The address that it gives, whatever the range; null: the next free one.</summary>
     internal string? Given { get; set; }
 
+    /// <summary>The address, with its prefix length, that it gives to an endpoint without one; empty: none.</summary>
+    internal string Chosen { get; set; } = "";
+
     internal string Scope { get; set; } = "local";
 
     internal string Connectivity { get; set; } = "";
@@ -60,6 +63,7 @@ internal sealed class FakeNetworkPlugin : FakePlugin
             "RequestPool" => new() { ["PoolID"] = "pool", ["Pool"] = Text(request, "Pool") is { Length: > 0 } wanted ? wanted : Range },
             "RequestAddress" => Address(Text(request, "Address")),
             "ReleaseAddress" => given.Remove(Text(request, "Address")) ? [] : new JsonObject { ["Err"] = "not given" },
+            "CreateEndpoint" when Chosen.Length > 0 => new() { ["Interface"] = new JsonObject { ["Address"] = Chosen } },
             "Join" => Join(names[Text(request, "EndpointID")]),
             "ProgramExternalConnectivity" or "RevokeExternalConnectivity" when Published is not null => [],
             "EndpointOperInfo" when Published is not null =>
@@ -84,7 +88,7 @@ internal sealed class FakeNetworkPlugin : FakePlugin
         if (method == "CreateNetwork")
             names[Text(request, "NetworkID")] = Text(request["Options"]!["com.docker.network.generic"]!.AsObject(), "color");
         if (method == "CreateEndpoint")
-            names[Text(request, "EndpointID")] = Text(request["Interface"]!.AsObject(), "Address").Split('/')[0];
+            names[Text(request, "EndpointID")] = (Text(request["Interface"]!.AsObject(), "Address") + Chosen).Split('/')[0];
         var id = request.ContainsKey("EndpointID") ? Text(request, "EndpointID") : Text(request, "NetworkID");
         return id.Length > 0 ? names[id] : method == "ReleaseAddress" ? Text(request, "Address") : "";
     }
