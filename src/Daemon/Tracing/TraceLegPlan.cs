@@ -112,7 +112,7 @@ internal static class TraceLegPlan
                 TraceNamePlan.Connect(sender, network.Name));
         }
 
-        return network.IsIsolated
+        return network.IsIsolated && !leg.Received.IsLinked
             ? Failed(Rule, leg.FromNode, $"the network {network.Name} has enable_icc=false, so its containers cannot reach each other",
                 "connect both to a network without that option")
             : null;

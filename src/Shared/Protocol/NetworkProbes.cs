@@ -197,6 +197,9 @@ public sealed record ReceivedFlow
     /// <summary>The container's network with the address.</summary>
     public ProbedNetwork? Network { get; init; }
 
+    /// <summary>A link opens the port to the sender, although the network separates its containers.</summary>
+    public bool IsLinked { get; init; }
+
     public bool IsHost { get; init; }
     public ProbedBalancer? PublishedPort { get; init; }
 

@@ -23,7 +23,7 @@ namespace Orchestrator.Worker.Network;
 /// The host's networks. One thread, inside the host's network namespace, owns the state and talks to the kernel. Calls to the shim are
 /// awaited outside that thread.
 /// </summary>
-internal sealed class HostNetworks : INetworks, IAsyncDisposable
+internal sealed partial class HostNetworks : INetworks, IAsyncDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
@@ -40,6 +40,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
     private readonly HostCleanUp cleanUp;
     private readonly TunnelUpdater tunnels;
     private readonly HostSandboxes sandboxes;
+    private readonly SandboxConnections changes;
     private readonly RunningConnections connections;
     private readonly PluginHoldStore holds;
     private readonly PluginHoldReleaser releaser;
@@ -82,7 +83,7 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
         addresses = new ServiceAddresses(state, kernel, lost.ScheduleFlush, log);
         ejected = new EjectedBackends(state, kernel, time, log);
         publishing = new PublishLoop(PublishAsync);
-        var changes = new SandboxConnections(state, kernel, store, forwarding);
+        changes = new SandboxConnections(state, kernel, store, forwarding);
         var wayOut = new DefaultGateway(state, networks, changes);
         sandboxes = new HostSandboxes(state, kernel, store, forwarding, addresses) { DefaultGateway = wayOut };
         holds = new PluginHoldStore(Path.Combine(options.DataRoot, "network", "plugins"),
@@ -154,6 +155,9 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
 
     public async Task<Sandbox> DisconnectAsync(string sandboxId, string networkId, CancellationToken stop)
         => await UpdateNamesAsync(await connections.DisconnectAsync(sandboxId, networkId), stop);
+
+    public Task SetLinksAsync(string sandboxId, ImmutableArray<LinkTarget> targets, CancellationToken stop) =>
+        kernel.Thread.RunAsync(() => changes.SetLinks(sandboxId, targets));
 
     public Task<IReadOnlyDictionary<string, Sandbox>> ListSandboxesAsync(CancellationToken stop)
         => kernel.Thread.RunAsync<IReadOnlyDictionary<string, Sandbox>>(
@@ -227,59 +231,6 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
 
     internal Task ProbeTunnelsAsync() =>
         kernel.Thread.RunAsync(() => kernel.Probe.Run(kernel.Tunnels.Table, kernel.Tunnels.IsFailing ? 0 : kernel.Monitor.MeshIndex));
-
-    public async Task<CleanUpReport> RecoverAsync(IReadOnlySet<string> liveSandboxIds, CancellationToken stop)
-    {
-        var report = await kernel.Thread.RunAsync(() => Recover(liveSandboxIds));
-        try
-        {
-            await PublishAgainAsync(stop); // after a crash the rules inside containers may not match the stored table
-            await ResyncAsync(stop);
-            return report;
-        }
-        catch (ShimException error)
-        {
-            return report with { Failed = report.Failed.Add($"shim: {error.Message}") };
-        }
-    }
-
-    public async Task<CleanUpReport> RemoveAllAsync(CancellationToken stop)
-    {
-        var work = new CleanUpWork();
-        foreach (var id in await kernel.Thread.RunAsync(() => state.Sandboxes.Keys.ToList()))
-        {
-            try
-            {
-                await DetachAsync(id, stop);
-                work.Removed($"sandbox {id}");
-            }
-            catch (Exception error) when (error is IOException or ShimException)
-            {
-                work.Failed($"sandbox {id}: {error.Message}");
-            }
-        }
-
-        try
-        {
-            await ports.SyncAsync([], stop);
-            await dns.SyncAsync(new([], DnsTable.Empty), stop);
-        }
-        catch (ShimException error)
-        {
-            // If the shim has ended, it holds no ports and no listeners any more.
-            work.Failed($"shim: {error.Message}");
-        }
-
-        holds.Recover(hold => keepsRecords && hold.IsNetwork);
-        await releaser.ReleaseUnusedAsync();
-        foreach (var left in holds.Unused)
-            work.Failed(
-                $"network {left.Network}: its plugin {left.Driver ?? left.AddressDriver} is not available, and may keep what it has made");
-        await Firewall.WithdrawAsync(work, stop);
-        await kernel.Thread.RunAsync(() => Remove(work));
-        await cleanUp.AwaitLinksGoneAsync(work, stop);
-        return work.Report;
-    }
 
     public async ValueTask DisposeAsync()
     {
@@ -356,42 +307,5 @@ internal sealed class HostNetworks : INetworks, IAsyncDisposable
             if (removed)
                 await PublishAgainAsync(stop);
         };
-    }
-
-    private CleanUpReport Recover(IReadOnlySet<string> live)
-    {
-        var work = new CleanUpWork();
-        var file = store.LoadNetworks();
-        kernel.Tunnels.Adopt(kernel.WireGuard.Adopt(store.LoadTunnels() ?? TunnelTable.None));
-        sandboxes.Recover(live, work);
-        if (store.LoadServices()?.WithDefaultAddress(hostAddress) is { } services)
-        {
-            work.Adopt("services' ports and names", () =>
-            {
-                addresses.Use(services);
-                state.Services = services;
-            });
-        }
-
-        networks.Recover(file, work);
-        tunnels.Recovered();
-        var endpoints = state.Sandboxes.Values.SelectMany(sandbox => sandbox.Sandbox.Endpoints).Select(endpoint => endpoint.HoldId)
-            .ToHashSet();
-        holds.Recover(hold => hold.IsNetwork ? state.Networks.ContainsKey(hold.Id) : endpoints.Contains(hold.Id));
-        replay.Recover(holds.InUse);
-        cleanUp.RemoveLeftovers(live, work);
-        return work.Report;
-    }
-
-    private void Remove(CleanUpWork work)
-    {
-        kernel.Tunnels.Adopt(store.LoadTunnels() ?? kernel.Tunnels.Table); // a teardown has not recovered
-        work.Remove("IPv6 forwarding and rules", forwarding.RemoveIpv6);
-        cleanUp.RemoveAll(work);
-        state.Clear();
-        addresses.Clear();
-        forwarding.Clear();
-        if (!keepsRecords)
-            store.DeleteAll();
     }
 }

@@ -111,6 +111,9 @@ internal sealed class HostState
     internal ImmutableArray<DirectPort> WantedDirectPorts(AddressFamily family) =>
         [.. ContainerPorts().SelectMany(published => published.Direct).Where(port => port.Address.AddressFamily == family).Distinct()];
 
+    internal ImmutableArray<LinkedPort> WantedLinkedPorts() =>
+        Bridged.Any(network => network.Network.Bridge.Isolated) ? LinkedPortPlan.Build(Sandboxes, Networks) : [];
+
     /// <summary>The ports that the shim relays, because the kernel cannot forward them.</summary>
     internal ImmutableArray<RelayedPort> WantedRelays() => PortRelayPlan.Build(ContainerPorts(), HealthyServices.Ports, RelaysIpv6);
 

@@ -34,6 +34,9 @@ public interface INetworks
     /// <summary>Disconnects a running container from a network; does nothing if it is not connected. Returns its sandbox.</summary>
     Task<Sandbox> DisconnectAsync(string sandboxId, string networkId, CancellationToken stop);
 
+    /// <summary>Replaces a running container's <see cref="SandboxRequest.LinkTargets"/>.</summary>
+    Task SetLinksAsync(string sandboxId, ImmutableArray<LinkTarget> targets, CancellationToken stop);
+
     /// <summary>Releases the sandbox's addresses and ports and deletes its namespace; does nothing if the sandbox does not exist.</summary>
     Task DetachAsync(string sandboxId, CancellationToken stop);
 

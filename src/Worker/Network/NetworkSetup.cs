@@ -124,6 +124,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         if (state.Bridges.Count > 0)
         {
             ports.Rebuild(); // a failure here stops the daemon's start: without these rules networks are not separated from each other
+            ports.ApplyLinks();
             kernel.Bridges.AdmitThroughForeignRules(state.NamedBridges, log);
         }
 

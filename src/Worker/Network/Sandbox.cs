@@ -44,7 +44,14 @@ public sealed record SandboxRequest
 
     /// <summary>The stack whose names it finds before those of others; null: none.</summary>
     public string? Stack { get; init; }
+
+    /// <summary>The containers whose ports it may reach also where their network separates containers.</summary>
+    public ImmutableArray<LinkTarget> LinkTargets { get => field.IsDefault ? [] : field; init; } = [];
 }
+
+/// <summary>A container that another one is linked to, with its exposed ports.</summary>
+/// <param name="Network">The name of the network on which the link holds.</param>
+public sealed record LinkTarget(string Id, string Network, ImmutableArray<ContainerPort> Ports);
 
 /// <summary>One attachment of a container to a network.</summary>
 public sealed record EndpointRequest

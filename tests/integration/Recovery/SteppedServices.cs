@@ -98,6 +98,9 @@ internal sealed class SteppedNetworks(INetworks real, StepGate gate) : INetworks
     public Task<Sandbox> DisconnectAsync(string sandboxId, string networkId, CancellationToken stop) =>
         real.DisconnectAsync(sandboxId, networkId, stop);
 
+    public Task SetLinksAsync(string sandboxId, ImmutableArray<LinkTarget> targets, CancellationToken stop) =>
+        real.SetLinksAsync(sandboxId, targets, stop);
+
     public Task<HostNetwork> EnsureNetworkAsync(HostNetwork network, CancellationToken stop) => real.EnsureNetworkAsync(network, stop);
 
     public Task RemoveNetworkAsync(string id, CancellationToken stop) => real.RemoveNetworkAsync(id, stop);

@@ -3,6 +3,8 @@ using System.Globalization;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Worker.Network;
+using PortProtocol = Orchestrator.Runtime.Network.PortProtocol;
 
 namespace Orchestrator.Worker.Containers.Plan;
 
@@ -16,7 +18,7 @@ internal sealed record LinkedContainer(string Alias, StoredContainer Target, str
 /// <summary>
 /// Docker's links between containers on the default network, which has no name resolution: the target's names are in the container's
 /// <c>/etc/hosts</c>, and its ports and variables in the environment. On other networks a link is only a name
-/// (<see cref="Network.EndpointRequest.Links"/>).
+/// (<see cref="EndpointRequest.Links"/>).
 /// </summary>
 internal static class LinkPlan
 {
@@ -93,6 +95,18 @@ internal static class LinkPlan
            let address = AddressOf(link.Target)
            where address is not null
            select new LinkedContainer(link.Alias, link.Target.Container, address!),
+    ];
+
+    /// <summary>The containers that this one is linked to, whether they run or not, with the TCP and UDP ports that they expose.</summary>
+    internal static ImmutableArray<LinkTarget> Reachable(StoredContainer container, Func<string, ContainerSnapshot?> find) =>
+    [
+        .. Targets(container, find).Select(link => link.Target).DistinctBy(target => target.Id).Select(target => new LinkTarget(
+            target.Id, ContainerNetworkPlan.DefaultNetwork,
+            [
+                .. from port in target.Container.Config.ExposedPorts.Keys.Select(Port)
+                   where port is { Number: > 0 and <= ushort.MaxValue, Protocol: "tcp" or "udp" }
+                   select new ContainerPort(port.Protocol == "tcp" ? PortProtocol.Tcp : PortProtocol.Udp, port.Number),
+            ])),
     ];
 
     /// <summary>The links as inspect shows them: <c>/target:/container/alias</c>.</summary>

@@ -80,6 +80,7 @@ internal sealed class ContainerConnections(
             throw new ContainerNotFoundException($"{container.Name}/{alias}");
         var target = LinkPlan.Running(container, find).FirstOrDefault(l => l.Alias == alias);
         recorded.Set(container with { Links = [.. container.Links.Where(l => l != link)] });
+        await services.Networks.SetLinksAsync(recorded.Id, LinkPlan.Reachable(recorded.Container, find), CancellationToken.None);
         if (recorded.State.Status == ContainerStatus.Running && target is not null)
             await ChangeHostsAsync(text => HostsFile.Unlink(text, alias, target.Hostname));
     }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
@@ -21,6 +22,8 @@ internal sealed class ContainerLauncher(
     ContainerServices services, RecordedContainer recorded, SharedMemory memory, PayloadFiles given, Func<string, ContainerSnapshot?> find)
 {
     private const string HostHosts = "/etc/hosts";
+
+    internal ImmutableArray<LinkTarget> LinkTargets => LinkPlan.Reachable(recorded.Container, find);
 
     /// <exception cref="RuntimeException">The program could not be started.</exception>
     internal async Task<StartedContainer> StartAsync(LayerStack layers, Sandbox? sandbox, MountedVolumes mounted)

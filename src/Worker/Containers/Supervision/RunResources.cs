@@ -153,6 +153,7 @@ internal sealed class RunResources(
                 HostPorts = ContainerNetworkPlan.PreferPreviousPorts(plan.Ports, recorded.State.Ports),
                 IsTask = ContainerNetworks.IsTask(container.Config),
                 Stack = container.Config.Labels.GetValueOrDefault(StackSpec.NamespaceLabel),
+                LinkTargets = launch.LinkTargets,
                 DnsServers = [.. host.Dns],
                 DnsSearch = [.. host.DnsSearch],
                 DnsOptions = [.. host.DnsOptions],

@@ -82,6 +82,7 @@ internal static class RuleSet
         batch.AddBaseChain("postrouting", "nat", NftHook.PostRouting, 100);
         batch.AddBaseChain("input", "filter", NftHook.Input, 0);
         batch.AddChain(DirectAccessRules.Chain);
+        batch.AddChain(LinkedPortRules.Chain);
         WriteLoopback(batch);
         foreach (var chain in (ReadOnlySpan<string>)["prerouting", "output"])
         {
@@ -278,6 +279,11 @@ internal static class RuleSet
             if (network.Settings.Isolated)
             {
                 // The bridge's ports are isolated, too. This is for packets that a container sends by way of the host.
+                batch.AddRule("forward", rule =>
+                {
+                    rule.OutputName(NftExpressions.Equal, network.Bridge);
+                    rule.Jump(LinkedPortRules.Chain);
+                });
                 batch.AddRule("forward", rule =>
                 {
                     rule.OutputName(NftExpressions.Equal, network.Bridge);

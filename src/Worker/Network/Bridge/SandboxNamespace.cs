@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
+using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using Orchestrator.Worker.Network.Plan;
@@ -151,6 +152,26 @@ internal sealed class SandboxNamespace : IDisposable
         var batch = new NetlinkBatch();
         batch.SetMtu(name, mtu);
         route.Execute(batch, Errno.ENODEV);
+    }
+
+    /// <summary>Does nothing if the container has renamed or moved the interface.</summary>
+    internal void SetNeighbour(string name, IPAddress address, PhysicalAddress mac)
+    {
+        if (Find(name) is not { } link)
+            return;
+        var batch = new NetlinkBatch();
+        batch.SetNeighbour(link.Index, address, mac);
+        route.Execute(batch);
+    }
+
+    /// <summary>Does nothing if the interface or the entry does not exist.</summary>
+    internal void DeleteNeighbour(string name, IPAddress address)
+    {
+        if (Find(name) is not { } link)
+            return;
+        var batch = new NetlinkBatch();
+        batch.DeleteNeighbour(link.Index, address);
+        route.Execute(batch, Errno.ENOENT);
     }
 
     /// <summary>Renames a new link. If the name is taken, the link is deleted.</summary>

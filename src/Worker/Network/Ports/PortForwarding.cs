@@ -6,6 +6,7 @@ using Orchestrator.Linux.Netlink;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Worker.Network.Bridge;
 using Orchestrator.Worker.Network.Plan;
+using Orchestrator.Worker.Network.Sandboxes;
 using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.Ports;
@@ -15,6 +16,7 @@ namespace Orchestrator.Worker.Network.Ports;
 internal sealed class PortForwarding(HostState state, HostKernel kernel, NetworkStore store, Action whenLost)
 {
     private readonly List<LostBackends> lost = [];
+    private readonly LinkedNeighbours neighbours = new(state, kernel);
 
     /// <summary>The tables that exist. That of IPv6, and IPv6 forwarding, exist only while the host uses them.</summary>
     private readonly Dictionary<AddressFamily, RuleTable> tables = new() { [AddressFamily.InterNetwork] = new() };
@@ -85,6 +87,19 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
         if (lost.Count > 0)
             whenLost();
     }
+
+    /// <summary>Opens and closes the ports between linked containers to match the state.</summary>
+    internal void ApplyLinks()
+    {
+        var (desired, table) = (state.WantedLinkedPorts(), tables[AddressFamily.InterNetwork]);
+        if (!desired.SequenceEqual(table.Linked))
+            Change(LinkedPortRules.Replace(kernel.Names, desired));
+        table.Linked = desired;
+        neighbours.Follow(desired);
+    }
+
+    /// <summary>Repairs the ways between linked containers after their interfaces or their bridge have changed.</summary>
+    internal void RestoreLinks() => neighbours.Restore(state.WantedLinkedPorts());
 
     /// <summary>Deletes the conntrack entries of connections that a removed backend never replied to.</summary>
     internal void FlushUnreplied()
@@ -158,6 +173,9 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
         kernel.Bridges.Apply(RuleSet.Rebuild(kernel.Names, family, state.RuledNetworks, foreign, desired.Ports));
         if (!direct.IsEmpty)
             kernel.Bridges.Apply(DirectAccessRules.Replace(kernel.Names, family, direct));
+        var linked = family == AddressFamily.InterNetwork ? state.WantedLinkedPorts() : [];
+        if (!linked.IsEmpty)
+            kernel.Bridges.Apply(LinkedPortRules.Replace(kernel.Names, linked));
         kernel.Outliers[family].Create(desired.Balanced);
         if (tables.TryAdd(family, new()))
         {
@@ -165,7 +183,8 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
             kernel.Bridges.Foreign.HasIpv6 = true;
         }
 
-        (tables[family].Forwarded, tables[family].Foreign, tables[family].Direct) = (desired, foreign, direct);
+        var table = tables[family];
+        (table.Forwarded, table.Foreign, table.Direct, table.Linked) = (desired, foreign, direct, linked);
     }
 
     private void ApplyDirect(AddressFamily family, RuleTable table)
@@ -221,6 +240,8 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
         internal ForwardedPorts Ports => Forwarded.Ports;
 
         internal ImmutableArray<DirectPort> Direct { get; set; } = [];
+
+        internal ImmutableArray<LinkedPort> Linked { get; set; } = [];
 
         internal ForeignLinks Foreign { get; set; } = ForeignLinks.Routed;
     }

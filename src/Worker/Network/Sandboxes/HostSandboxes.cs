@@ -94,6 +94,7 @@ internal sealed class HostSandboxes(
         kernel.FastPath.FollowContainers(state.Sandboxes.Values);
         if (!file.Sandbox.Ports.IsEmpty)
             ports.Apply();
+        ports.ApplyLinks();
         store.SaveSandbox(file);
         state.Busy.Remove(file.Request.Id);
         return addresses.IsOutdated(file.Request.Id, file.Sandbox.Endpoints);
@@ -124,6 +125,7 @@ internal sealed class HostSandboxes(
             endpoints = file.Sandbox.Endpoints;
         if (file is { Sandbox.Ports.IsEmpty: false })
             ports.Apply();
+        ports.ApplyLinks();
         kernel.FastPath.FollowContainers(state.Sandboxes.Values);
         addresses.Remove(id);
         Namespaces.Unpin(kernel.NetnsPath(id));

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using Orchestrator.Worker.Network.Bridge;
 using Orchestrator.Worker.Network.Plan;
@@ -90,6 +91,16 @@ internal sealed class SandboxConnections(HostState state, HostKernel kernel, Net
         return Store(next);
     }
 
+    /// <summary>Does nothing if the container has no sandbox.</summary>
+    internal void SetLinks(string sandboxId, ImmutableArray<LinkTarget> targets)
+    {
+        if (!state.Sandboxes.TryGetValue(sandboxId, out var file))
+            return;
+        file = file with { Request = file.Request with { LinkTargets = targets } };
+        store.SaveSandbox(file);
+        Store(file);
+    }
+
     internal SandboxFile Running(string id)
         => state.Sandboxes.TryGetValue(id, out var file) && !state.Busy.Contains(id)
             ? file
@@ -100,6 +111,7 @@ internal sealed class SandboxConnections(HostState state, HostKernel kernel, Net
         state.Sandboxes[file.Request.Id] = file;
         kernel.FastPath.FollowContainers(state.Sandboxes.Values);
         ports.Apply(); // published ports lead to the address that has the default route
+        ports.ApplyLinks();
         return file;
     }
 

@@ -113,6 +113,8 @@ internal sealed class FlowObserver(HostView view, ObservedNamespace host)
         {
             Container = view.Describe(receiver),
             Network = endpoint is null ? null : view.Describe(endpoint),
+            IsLinked = view.LinkedPorts.Any(link => link.Client.Address.Equals(packet.Source)
+                && link.Server.Address.Equals(packet.Destination) && $"{link.Port}" == $"{flow.Port}/{flow.Protocol}"),
             Sockets = Sockets(inside, flow),
             Faults = faults,
         };

@@ -14,6 +14,8 @@ internal sealed record HostView(LinkNames Names, ServiceTable Services, TunnelTa
 
     internal ImmutableArray<SandboxFile> Sandboxes { get; init; } = [];
 
+    internal ImmutableArray<LinkedPort> LinkedPorts { get; init; } = [];
+
     internal ImmutableHashSet<IPAddress> Ejected { get; init; } = [];
 
     /// <summary>The tunnels' entries that the kernel should have and lacks.</summary>

@@ -110,6 +110,7 @@ internal sealed class NetworkProber(HostState state, HostKernel kernel, Firewall
     {
         Networks = state.Networks.ToImmutableDictionary(StringComparer.Ordinal),
         Sandboxes = [.. state.Sandboxes.Values],
+        LinkedPorts = state.WantedLinkedPorts(),
         Ejected = state.Ejected,
         MissingEntries = readsEntries ? kernel.Tunnels.ReadMissing(state.Bridges) : TunnelEntries.None,
         ClusterPort = firewall.ClusterPort,

@@ -321,6 +321,13 @@ internal sealed class FakeNetworks : INetworks
     public Task<Sandbox> ConnectAsync(string sandboxId, EndpointRequest endpoint, CancellationToken stop) =>
         Task.FromResult(Made(Attached[sandboxId] = Attached[sandboxId] with { Endpoints = Attached[sandboxId].Endpoints.Add(endpoint) }));
 
+    public Task SetLinksAsync(string sandboxId, ImmutableArray<LinkTarget> targets, CancellationToken stop)
+    {
+        if (Attached.TryGetValue(sandboxId, out var request))
+            Attached[sandboxId] = request with { LinkTargets = targets };
+        return Task.CompletedTask;
+    }
+
     public Task<Sandbox> DisconnectAsync(string sandboxId, string networkId, CancellationToken stop) =>
         Task.FromResult(
             Made(Attached[sandboxId] = Attached[sandboxId] with

@@ -39,7 +39,9 @@ public sealed class LinkTests
         await FakeHost.UntilAsync(
             () => Hosts().Contains($"{AddressOf("db")}\tstore ", StringComparison.Ordinal), "the new address is there");
 
+        Assert.Equal(db.Id, Assert.Single(host.Networks.Attached[web.Id].LinkTargets).Id);
         await host.Containers.UnlinkAsync("web", "store", None);
+        Assert.Empty(host.Networks.Attached[web.Id].LinkTargets);
         Assert.DoesNotContain("\tstore ", Hosts(), StringComparison.Ordinal);
         Assert.Empty(host.Containers.Inspect("web").HostConfig.Links);
         await Assert.ThrowsAsync<ContainerNotFoundException>(() => host.Containers.UnlinkAsync("web", "store", None));
