@@ -32,7 +32,6 @@ internal static class WorkerOptionsFactory
             DefaultSubnet = network.Subnet,
             DefaultHasIpv6 = options.DefaultNetwork.HasIpv6,
             DefaultSubnet6 = network.Subnet6,
-            DefaultBridgeConflict = network.BridgeConflict,
             DefaultRouters = options.DefaultNetwork.Routers,
             Routing = options.DefaultNetwork.Routing,
             DefaultMtu = options.DefaultNetwork.Mtu > 0 ? options.DefaultNetwork.Mtu : null,

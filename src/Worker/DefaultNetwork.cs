@@ -10,18 +10,12 @@ internal static class DefaultNetwork
 {
     /// <summary>Creates it with the operator's settings. If the host has come to use its subnet, an unused one gets another.</summary>
     /// <returns>The reason why it runs without the configured addresses, MTU or bridge; null if it has them.</returns>
-    /// <exception cref="NetworkException">
-    /// Settings that protect containers have changed while containers use it, or its IPv6 range does not fit the operator's bridge.
-    /// </exception>
+    /// <exception cref="NetworkException">Settings that protect containers have changed while containers use it.</exception>
     internal static async Task<string?> EnsureAsync(INetworks networks, WorkerHostOptions options, CancellationToken stop)
     {
         const string name = ContainerNetworkPlan.DefaultNetwork;
         var id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{InstanceId.FromDataRoot(options.DataRoot)}/{name}")));
         var present = (await networks.ListNetworksAsync(stop)).FirstOrDefault(n => n.Name == name) ?? new() { Id = id, Name = name };
-
-        // Once the network has IPv6 on the bridge, the addresses there may be those of its former settings.
-        if (options.DefaultBridgeConflict is { } conflict && !(present.WantsIpv6 && present.Bridge.Name == options.DefaultBridge.Name))
-            throw new NetworkException(conflict);
         var wanted = present with
         {
             Subnets =

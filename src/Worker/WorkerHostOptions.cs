@@ -45,9 +45,6 @@ public sealed record WorkerHostOptions
     /// <summary>The IPv6 addresses of the default network; null: a free range.</summary>
     public Subnet? DefaultSubnet6 { get; init; }
 
-    /// <summary>The reason why <see cref="DefaultSubnet6"/> does not fit the addresses of the existing bridge; null: it fits.</summary>
-    public string? DefaultBridgeConflict { get; init; }
-
     /// <summary>The gateways of the default network's containers, in its subnets; empty: the bridge.</summary>
     public IReadOnlyList<IPAddress> DefaultRouters { get; init; } = [];
 

@@ -13,7 +13,7 @@ namespace Orchestrator.Daemon.Settings;
 /// <summary>The addresses and the MTU of the default network, as the operator wrote them.</summary>
 public sealed record DefaultNetworkOptions
 {
-    private static readonly IPNetwork EveryLink = IPNetwork.Parse("fe80::/64");
+    private static readonly IPNetwork LinkLocalSubnet = IPNetwork.Parse("fe80::/64");
 
     internal static ImmutableArray<DaemonSetting> Settings { get; } =
     [
@@ -104,9 +104,6 @@ public sealed record DefaultNetworkOptions
     /// <summary>0: the uplink's.</summary>
     public int Mtu { get; init; }
 
-    /// <summary>See <see cref="Worker.WorkerHostOptions.DefaultBridgeConflict"/>.</summary>
-    internal string? BridgeConflict { get; private init; }
-
     /// <summary>Null: the host chooses one.</summary>
     internal Subnet? Subnet => Join(Read(BridgeAddress, isV6: false), Read(Range, isV6: false));
 
@@ -164,16 +161,12 @@ public sealed record DefaultNetworkOptions
     /// <param name="addresses">Those of the bridge, each as <c>ADDRESS/LENGTH</c>.</param>
     internal DefaultNetworkOptions WithBridgeAddresses(IReadOnlyList<string> addresses)
     {
-        var chosen6 = addresses.Where(address => Read(address, isV6: true) is { } own && !EveryLink.Contains(own.Gateway)).ToList();
-        var bridge6 = BridgeAddress6.Length > 0 ? BridgeAddress6 : Find(Range6.Length > 0 ? addresses : chosen6, Range6, isV6: true);
+        var candidates6 = addresses.Where(
+            address => Range6.Length > 0 || (Read(address, isV6: true) is { } own && !LinkLocalSubnet.Contains(own.Gateway)));
         return this with
         {
             BridgeAddress = BridgeAddress.Length > 0 || Range.Length == 0 ? BridgeAddress : Find(addresses, Range, isV6: false),
-            BridgeAddress6 = bridge6,
-            BridgeConflict = HasIpv6 && bridge6.Length == 0 && chosen6.Count > 0
-                ? $"fixed-cidr-v6 {Range6} is not a part of a subnet of the bridge, which has {string.Join(" and ", chosen6)}: "
-                    + "choose a range in one of them, or give the bridge a further subnet with bip6"
-                : null,
+            BridgeAddress6 = BridgeAddress6.Length > 0 ? BridgeAddress6 : Find(candidates6, Range6, isV6: true),
         };
 
         static string Find(IEnumerable<string> candidates, string range, bool isV6) =>

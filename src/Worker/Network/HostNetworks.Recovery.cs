@@ -1,7 +1,6 @@
 using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Worker.Network.Overlay;
-using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Worker.Network;
 

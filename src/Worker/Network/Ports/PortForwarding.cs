@@ -98,7 +98,7 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
         neighbours.Follow(desired);
     }
 
-    /// <summary>Repairs the ways between linked containers after their interfaces or their bridge have changed.</summary>
+    /// <summary>Repairs the neighbour entries of linked containers after their interfaces or their bridge have changed.</summary>
     internal void RestoreLinks() => neighbours.Restore(state.WantedLinkedPorts());
 
     /// <summary>Deletes the conntrack entries of connections that a removed backend never replied to.</summary>

@@ -28,6 +28,22 @@ public sealed class ClusterEndpointsTests
     }
 
     [Theory]
+    [InlineData(null, "", "")]
+    [InlineData("", "eth1", "eth1")]
+    [InlineData(null, "lo", "lo")]
+    [InlineData("eth0", "eth1", "eth0")]
+    [InlineData("eth0", "eth9", "eth0")]
+    public void The_daemon_s_advertise_address_counts_if_the_request_has_none(string? requested, string configured, string expected) =>
+        Assert.Equal(expected, ClusterEndpoints.ChooseAdvertised(requested, configured, Host));
+
+    [Fact]
+    public void A_wrong_advertise_address_of_the_daemon_is_refused_by_its_key()
+    {
+        var refused = Assert.Throws<ApiException>(() => ClusterEndpoints.ChooseAdvertised(null, "eth9", Host));
+        Assert.Equal((400, "swarm-default-advertise-addr"), (refused.Status, Assert.Single(refused.Problems).Where));
+    }
+
+    [Theory]
     [InlineData("eth9", null, "ListenAddr")]
     [InlineData(null, "eth9", "AdvertiseAddr")]
     [InlineData(null, "eth0:port", "AdvertiseAddr")]

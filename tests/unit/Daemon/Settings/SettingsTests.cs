@@ -228,15 +228,14 @@ public sealed class SettingsTests
     [InlineData("fe80::/64", "fd00:7::88/64 fe80::5/64", "fe80::/64 fe80::5 fe80::/64")]
     [InlineData("fe80:7::/64", "fe80::5/64 fe80:7::88/56", "fe80:7::/56 fe80:7::88 fe80:7::/64")]
     [InlineData("fd00:7::/64", "fe80::5/64", "fd00:7::/64 fd00:7::1 fd00:7::/64")]
-    [InlineData("fd00:7::/60", "fe80::5/64 fd00:7::88/64", null)]
-    [InlineData("fd00:8::/64", "fe80::5/64 fd00:7::88/64", null)]
-    public void An_IPv6_range_has_to_fit_a_bridge_that_has_subnets(string range, string addresses, string? expected)
+    [InlineData("fd00:8::/64", "fe80::5/64 fd00:7::88/64", "fd00:8::/64 fd00:8::1 fd00:8::/64")]
+    public void An_IPv6_range_is_in_a_subnet_of_the_bridge_or_is_a_further_one(string range, string addresses, string expected)
     {
         var network = Load($$"""{"bridge": "br0", "ipv6": true, "fixed-cidr-v6": "{{range}}"}""").Options.DefaultNetwork
             .WithBridgeAddresses(addresses.Split(' '));
         var subnet = network.Subnet6!;
 
-        Assert.Equal(expected, network.BridgeConflict is null ? $"{subnet.Prefix} {subnet.Gateway} {subnet.Range}" : null);
+        Assert.Equal(expected, $"{subnet.Prefix} {subnet.Gateway} {subnet.Range}");
     }
 
     [Theory]
