@@ -83,6 +83,19 @@ public sealed class EngineResponsesTests
             problems.Select(p => p.Where).Order(StringComparer.Ordinal));
     }
 
+    [Theory]
+    [InlineData("pets", null, "")]
+    [InlineData("pets", "10.1.2.0/24", "IPAM.Config")]
+    [InlineData("bridge", null, "IPAM.Driver")]
+    [InlineData("macvlan", null, "IPAM.Driver")]
+    public void The_address_driver_null_needs_a_plugin_s_network_without_subnets(string driver, string? subnet, string fields)
+    {
+        var problems = new List<Problem>();
+        var ipam = new Ipam { Driver = "null", Config = subnet is null ? [] : [new IpamConfig { Subnet = subnet }] };
+        HostNetworkRequest.Plan("id", new NetworkCreateRequest { Name = "lan", Driver = driver, Ipam = ipam }, problems);
+        Assert.Equal(fields, string.Join(' ', problems.Select(problem => problem.Where)));
+    }
+
     [Fact]
     public void A_subnet_without_gateway_takes_its_first_address()
     {
