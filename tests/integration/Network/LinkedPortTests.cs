@@ -49,7 +49,8 @@ public sealed class LinkedPortTests
         Assert.StartsWith("db ", await NamespaceClient.FetchAsync(web.NetnsPath, AddressOf(db), 80));
     }
 
-    private static async Task<(Sandbox Db, Sandbox Web)> StartAsync(NetworkWorld world)
+    /// <summary>Starts two containers, of which <c>web</c> has a link to port 80 of <c>db</c>.</summary>
+    internal static async Task<(Sandbox Db, Sandbox Web)> StartAsync(NetworkWorld world)
     {
         await world.Networks.EnsureNetworkAsync(
             new()

@@ -58,6 +58,18 @@ public sealed class TraceTests
         Assert.Empty((await ProbeAsync(world, sender: null, probe)).Incoming[0].Faults);
     }
 
+    [Fact]
+    public async Task A_probe_finds_the_ports_that_a_link_opens()
+    {
+        await using var world = await NetworkWorld.CreateAsync();
+        var (db, web) = await LinkedPortTests.StartAsync(world);
+        var exposed = new ProbeFlow($"{db.Endpoints[0].Address}", 80, "tcp") { Source = $"{web.Endpoints[0].Address}" };
+
+        var result = await ProbeAsync(world, sender: null, new() { Incoming = [exposed, exposed with { Port = 81 }] });
+
+        Assert.Equal([true, false], result.Incoming.Select(received => received.IsLinked));
+    }
+
     private static Task<NetworkProbeResult> ProbeAsync(NetworkWorld world, Sandbox? sender, NetworkProbe probe) =>
         world.Networks.Prober.RunAsync(
             probe, new ProbeOrigin(Path.GetFileName(sender?.NetnsPath), Hosts: "", "nameserver 127.0.0.11"),

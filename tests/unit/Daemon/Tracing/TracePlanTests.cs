@@ -89,6 +89,15 @@ public sealed class TracePlanTests
         "orch service update --network-add back client", Judge(Lost with { Received = Lost.Received! with { Network = Back } }).Cause!.Fix);
 
     [Fact]
+    public void A_network_without_icc_is_the_cause_unless_a_link_opens_the_port()
+    {
+        var received = Lost.Received! with { Network = Front with { IsIsolated = true } };
+
+        Assert.Equal("Fails rule one", Cause(Lost with { Received = received }));
+        Assert.Equal("Fails connection one", Cause(Lost with { Received = received with { IsLinked = true } }));
+    }
+
+    [Fact]
     public void A_routed_network_that_carries_only_the_handshake_fails()
     {
         var report = Judge(Good with
