@@ -140,7 +140,7 @@ public sealed class SettingsTests
     [Theory]
     [InlineData("""{"bip": "10.9.0.254/16"}""", "10.9.0.0/16 10.9.0.254 ")]
     [InlineData("""{"bip": "10.9.0.1/16", "fixed-cidr": "10.9.4.0/24"}""", "10.9.0.0/16 10.9.0.1 10.9.4.0/24")]
-    [InlineData("""{"fixed-cidr": "10.9.4.0/24"}""", "10.9.4.0/24 10.9.4.1 ")]
+    [InlineData("""{"fixed-cidr": "10.9.4.0/24"}""", "10.9.4.0/24 10.9.4.1 10.9.4.0/24")]
     [InlineData("""{"bip": "", "bridge": "", "mtu": 0}""", "  ")]
     public void The_default_network_gets_the_operators_addresses(string json, string expected)
     {
