@@ -82,6 +82,7 @@ public sealed class PluginNetworkTests
         var lan = new HostNetwork { Id = "lan", Name = "lan", Driver = "pets", Plugins = Both with { Ipam = new() { Driver = "null" } } };
         Assert.Empty((await world.Networks.EnsureNetworkAsync(lan, default)).Subnets);
         Assert.Contains("\"Pool\":\"0.0.0.0/0\"", plugin.Requests["CreateNetwork"], StringComparison.Ordinal);
+        Assert.DoesNotContain("Gateway", plugin.Requests["CreateNetwork"], StringComparison.Ordinal);
         var bare = await world.ContainerAsync("bare", "lan");
         plugin.Chosen = "10.5.0.7/24";
         var given = await world.ContainerAsync("given", "lan");

@@ -32,8 +32,11 @@ internal sealed record DriverNetworkOptions
 }
 
 /// <summary>A range of addresses. <c>Gateway</c> and the auxiliary addresses have the range's prefix length.</summary>
-internal sealed record DriverRange(string AddressSpace, string Pool, string Gateway)
+internal sealed record DriverRange(string AddressSpace, string Pool)
 {
+    /// <summary>Null: the range has none. Plugins refuse an empty text as an invalid address.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] public string? Gateway { get; init; }
+
     public IReadOnlyDictionary<string, string> AuxAddresses { get => field ?? FrozenDictionary<string, string>.Empty; init; } =
         FrozenDictionary<string, string>.Empty;
 }

@@ -84,7 +84,7 @@ internal sealed class PluginNetworks(
     {
         NetworkId = network.Id,
         Options = new() { Generic = network.Plugins!.Options, Internal = network.Internal },
-        Ipv4Data = network.HasNullIpam ? [new(NetworkPlugins.NullDriver, NetworkPlugins.NullSubnet, Gateway: "")] :
+        Ipv4Data = network.HasNullIpam ? [new(NetworkPlugins.NullDriver, NetworkPlugins.NullSubnet)] :
         [
             .. network.Subnets.Select(
                 (subnet, i) =>
@@ -95,8 +95,9 @@ internal sealed class PluginNetworks(
     private static DriverRange Described(PluginHold hold, Subnet subnet, IReadOnlyDictionary<string, string> reserved)
     {
         var length = subnet.Prefix.PrefixLength;
-        return new(hold.Space, subnet.Prefix.ToString(), $"{subnet.Gateway}/{length}")
+        return new(hold.Space, subnet.Prefix.ToString())
         {
+            Gateway = $"{subnet.Gateway}/{length}",
             AuxAddresses = reserved.ToDictionary(named => named.Key, named => $"{named.Value}/{length}", StringComparer.Ordinal),
         };
     }
