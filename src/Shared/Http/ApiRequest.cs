@@ -140,13 +140,13 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
     /// <summary>The same as <see cref="BodyAsync{T}(string[])"/>, but null when there is no body or it is null.</summary>
     public async Task<T?> BodyOrNullAsync<T>() where T : class
     {
-        using var json = await ParseAsync(typeof(T).Name);
+        using var json = await ParseAsync(NameOf<T>());
         return json is null ? null : Read<T>(json.RootElement, (body, type) => UnknownMembers.FindLacking(body, type));
     }
 
     private async Task<T> BodyAsync<T>(Func<JsonElement, JsonTypeInfo, IReadOnlyList<Problem>> find)
     {
-        using var json = await ParseAsync(typeof(T).Name) ?? JsonDocument.Parse("{}");
+        using var json = await ParseAsync(NameOf<T>()) ?? JsonDocument.Parse("{}");
         return Read<T>(json.RootElement, find);
     }
 
@@ -261,6 +261,9 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
         }
     }
 
+    /// <summary>A body's type in messages. The only generic bodies are lists.</summary>
+    private static string NameOf<T>() => typeof(T).IsGenericType ? "list" : typeof(T).Name;
+
     private static T Read<T>(JsonElement body, Func<JsonElement, JsonTypeInfo, IReadOnlyList<Problem>> find)
     {
         var type = ModelJson.TypeInfo<T>();
@@ -273,7 +276,7 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
         }
         catch (JsonException e)
         {
-            throw new ApiException(400, $"the body is not a valid {typeof(T).Name}: {JsonErrorMessage.Describe(body, e)}", inner: e);
+            throw new ApiException(400, $"the body is not a valid {NameOf<T>()}: {JsonErrorMessage.Describe(body, e)}", inner: e);
         }
     }
 }

@@ -114,6 +114,15 @@ public sealed class ApiRouterTests
         Assert.Contains(sentence, call.Text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_bad_list_is_called_a_list()
+    {
+        var router = ApiCall.Router();
+        router.Map("POST", "/set", Permission.Admin, r => r.BodyAsync<IReadOnlyList<string>>());
+        var call = await ApiCall.SendAsync(router, "POST", "/set", "[");
+        Assert.Contains("not valid JSON for a list:", call.Text, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(null)]
     [InlineData("null")]
