@@ -232,7 +232,7 @@ public sealed class BridgeTests
         // The range has one address: it must be free again.
         await world.ContainerAsync("b", "web");
         var error = await Assert.ThrowsAsync<NetworkException>(() => world.ContainerAsync("c", "web"));
-        Assert.Equal("network web has no free address left in 10.77.0.0/30", error.Message);
+        Assert.Equal("no available IPv4 addresses: network web has no free address left in 10.77.0.0/30", error.Message);
 
         // Without their flags: the kernel notices a bridge's missing carrier asynchronously.
         string[] Links() =>

@@ -55,8 +55,9 @@ internal static class AddressChoice
             if (!network.Network.Has(family))
                 return (network.Pool, null);
             var (pool, free) = network.Pool.Allocate(family) ?? throw new NetworkException(
-                $"network {network.Network.Name} has no free address left in "
-                + string.Join(" and ", network.Network.SubnetsOf(family).Select(subnet => subnet.Prefix)));
+                $"no available {(family == AddressFamily.InterNetworkV6 ? "IPv6" : "IPv4")} addresses: "
+                + $"network {network.Network.Name} has no free address left in "
+                + string.Join(" and ", network.Network.SubnetsOf(family).Select(subnet => subnet.Range ?? subnet.Prefix)));
             return (pool, free);
         }
 
