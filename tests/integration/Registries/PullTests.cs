@@ -124,6 +124,21 @@ public sealed class PullTests
     }
 
     [Fact]
+    public async Task An_image_is_refused_as_a_plugin_in_the_words_that_Docker_s_client_matches()
+    {
+        await using var registry = await RegistryServer.StartAsync();
+        using var store = await StoreFixture.StartAsync();
+        var name = $"{registry.Address}/box:1";
+        await store.LoadAsync(TestImages.Busybox(name));
+        await PushAsync(store, $"{registry.Address}/box", "1");
+
+        var refused = await Assert.ThrowsAsync<ImageException>(() => store.Store.Registries.WithPluginAsync(
+            ImageReference.Parse(name), RegistryAuth.Anonymous, store, image => image.ConfigAsync(default), default));
+
+        Assert.Contains("(image) when fetching", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_guarded_registry_takes_the_right_password_alone()
     {
         await using var registry = await RegistryServer.StartAsync(isGuarded: true);

@@ -25,8 +25,9 @@ internal sealed class PluginImage(
         var manifests = new Manifests(session, name);
         var remote = await manifests.ForAsync(Platforms.Host, await manifests.HeadAsync(stop), stop);
         manifest = RegistryResponseReader.Parse(remote.Bytes, $"the manifest of {name.Familiar}", OciContentJson.Default.OciManifest);
-        if (manifest.Config.MediaType != ConfigType)
-            throw ImageException.Invalid($"{name.Familiar} is an image, not a plugin: its config is {manifest.Config.MediaType}");
+        if (manifest.Config.MediaType != ConfigType) // Docker's client matches the end of the message, and suggests an image pull
+            throw ImageException.Invalid(
+                $"{name.Familiar} is an image, not a plugin: Encountered remote \"{manifest.Config.MediaType}\"(image) when fetching");
         if (manifest.Config.Size > RegistryResponseReader.MaxDocumentBytes)
             throw ImageException.Bad($"the config of {name.Familiar} is too large: {manifest.Config.Size} bytes");
         await using var config = await BringAsync(manifest.Config, $"the config of {name.Familiar}", stop);
