@@ -217,7 +217,7 @@ internal sealed record ContainerNetworkPlan
     {
         if (string.IsNullOrEmpty(text))
             return null;
-        var name = family == AddressFamily.InterNetworkV6 ? "IPv6" : "IPv4";
+        var name = NetworkFamilies.Name(family);
         var address = InetAddress.Parse(text)?.ToIPAddress();
         var subnets = network.SubnetsOf(family).Select(subnet => subnet.Prefix).ToList();
         var problem = address is null || address.AddressFamily != family ? $"invalid {name} address: {text}"

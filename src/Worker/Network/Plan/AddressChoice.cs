@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Worker.Network.Plan;
 
@@ -55,8 +56,7 @@ internal static class AddressChoice
             if (!network.Network.Has(family))
                 return (network.Pool, null);
             var (pool, free) = network.Pool.Allocate(family) ?? throw new NetworkException(
-                $"no available {(family == AddressFamily.InterNetworkV6 ? "IPv6" : "IPv4")} addresses: "
-                + $"network {network.Network.Name} has no free address left in "
+                $"no available {NetworkFamilies.Name(family)} addresses: network {network.Network.Name} has no free address left in "
                 + string.Join(" and ", network.Network.SubnetsOf(family).Select(subnet => subnet.Range ?? subnet.Prefix)));
             return (pool, free);
         }

@@ -58,7 +58,7 @@ internal sealed class HostReconciler(HostState state, HostKernel kernel, PortFor
             {
                 report.Run("forwarding", ports.EnableForwarding);
                 report.Run("the host's links", () => links.Reconcile(report));
-                report.Run("the links between containers", ports.RestoreLinks);
+                report.Run("the neighbour entries of linked containers", ports.RestoreLinks);
             }
 
             foreach (var network in state.Bridged)

@@ -72,7 +72,7 @@ internal sealed class NetworkStore(string root, CorruptRecordStore unreadable)
     private static Func<byte[], T?> Json<T>(JsonTypeInfo<T> type) => text => JsonSerializer.Deserialize(text, type);
 
     private static bool IsValid(HostNetwork network) =>
-        network is { Id: not null, Name: not null, Subnets.IsDefault: false } && (network.HasNullIpam || !network.Subnets.IsEmpty);
+        network is { Id: not null, Name: not null } && (network.HasNullIpam || !network.Subnets.IsEmpty);
 
     private static bool IsValid(SandboxFile file) =>
         file is { Request: { Endpoints.IsDefault: false }, Sandbox: { Endpoints.IsDefault: false, Ports.IsDefault: false } };
