@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Shared.Model.Rules;
 
-/// <summary>The capabilities of released versions.</summary>
+/// <summary>The capabilities of release 0.10.0.</summary>
 public static partial class ClusterCapabilities
 {
     private static readonly Version Release10 = new(0, 10, 0);
