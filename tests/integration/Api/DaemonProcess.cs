@@ -3,7 +3,6 @@ using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Recovery;
 
 namespace Orchestrator.Tests.Integration.Api;

@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Api;
 

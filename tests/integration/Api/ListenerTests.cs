@@ -1,5 +1,3 @@
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Api;
 
 /// <summary>The listeners that ask for no certificate.</summary>

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Api;
 
@@ -54,7 +53,7 @@ public sealed class SettingsTests
         await using var host = await OrchHost.StartAsync();
         await host.StopDaemonAsync();
         await host.StartDaemonAsync("--builder-network-host=false --builder-security-insecure=false");
-        await Cli.CliHost.LoadBusyboxAsync(host);
+        await CliHost.LoadBusyboxAsync(host);
         foreach (var (step, flag, key) in new[]
         {
             ("--security=insecure", "--allow=security.insecure", "security-insecure"),

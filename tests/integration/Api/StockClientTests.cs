@@ -1,5 +1,3 @@
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Api;
 
 /// <summary>The stock docker client against a real daemon with real containers.</summary>

@@ -1,5 +1,3 @@
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Cli;
 
 /// <summary><c>network connect</c> and <c>disconnect</c>, by the stock client and by ours.</summary>

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Cli;
 

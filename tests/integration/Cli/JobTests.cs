@@ -1,5 +1,3 @@
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Cli;
 
 /// <summary>Jobs on the real kernel, made and waited for by the stock client and by ours.</summary>

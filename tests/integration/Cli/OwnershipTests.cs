@@ -1,5 +1,4 @@
 using Orchestrator.Runtime.Cgroups;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Cli;
 

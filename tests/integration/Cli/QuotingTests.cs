@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Cli;
 

@@ -1,5 +1,3 @@
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Cli;
 
 public sealed class RefusalTests : IAsyncLifetime

@@ -1,5 +1,3 @@
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Cli;
 
 /// <summary><c>orch system check</c> on this machine's kernel, in namespaces of its own.</summary>

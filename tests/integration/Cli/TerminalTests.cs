@@ -1,5 +1,4 @@
-using Orchestrator.Tests.Integration.Fixtures;
-using static Orchestrator.Tests.Integration.Fixtures.Terminal;
+using static Orchestrator.Tests.Support.Terminal;
 
 namespace Orchestrator.Tests.Integration.Cli;
 

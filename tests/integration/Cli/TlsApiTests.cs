@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
-using Orchestrator.Tests.Integration.Fixtures;
-using static Orchestrator.Tests.Integration.Fixtures.Terminal;
+using static Orchestrator.Tests.Support.Terminal;
 
 namespace Orchestrator.Tests.Integration.Cli;
 

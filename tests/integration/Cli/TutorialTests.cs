@@ -1,5 +1,3 @@
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Cli;
 
 /// <summary>The first steps of every tutorial, through the stock client.</summary>

@@ -1,6 +1,4 @@
 using System.Text.Json;
-using Orchestrator.Tests.Integration.Cli;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Clients;
 

@@ -1,5 +1,3 @@
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Clients;
 
 /// <summary>The example that watches a swarm with the distribution's Prometheus.</summary>

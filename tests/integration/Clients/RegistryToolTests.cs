@@ -1,5 +1,3 @@
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Clients;
 
 /// <summary>The cluster's registry in the hands of skopeo, umoci, buildah and Docker's own registry.</summary>

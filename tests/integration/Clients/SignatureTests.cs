@@ -1,5 +1,3 @@
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Clients;
 
 /// <summary>Signatures that cosign itself made.</summary>

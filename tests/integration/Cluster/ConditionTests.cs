@@ -1,7 +1,6 @@
 using System.Net;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shim.Ports;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Cluster;
 

@@ -1,7 +1,6 @@
 using Orchestrator.Daemon.Members.Identity;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Security;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Cluster;
 

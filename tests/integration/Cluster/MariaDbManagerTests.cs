@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Security.Cryptography;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Raft;
 
 namespace Orchestrator.Tests.Integration.Cluster;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Security.Cryptography;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Cluster;
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Cluster;
 

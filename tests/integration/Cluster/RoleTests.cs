@@ -27,13 +27,13 @@ public sealed class RoleTests
 
         // The leader itself: it hands over, leaves Raft and goes on as a worker.
         (await world[2].OrchAsync("node", "demote", await world.NodeAsync(0))).Succeeded();
-        await Fixtures.Shell.EventuallyAsync("a leader among the other two", () => world.NodeStatesAsync(from: 2),
+        await Shell.EventuallyAsync("a leader among the other two", () => world.NodeStatesAsync(from: 2),
             s => s is "ready ready/leader ready/reachable" or "ready ready/reachable ready/leader");
         // It is out of Raft before it has become a worker.
-        await Fixtures.Shell.EventuallyAsync("no manager there", () => world[0].OrchAsync("node", "ls"),
+        await Shell.EventuallyAsync("no manager there", () => world[0].OrchAsync("node", "ls"),
             r => r.Error.Contains("not a swarm manager", StringComparison.Ordinal));
         await world.SpreadEventuallyAsync("web", "1 1 1", from: 1);
-        await Fixtures.Shell.EventuallyAsync("no journal and no member number on the demoted manager",
+        await Shell.EventuallyAsync("no journal and no member number on the demoted manager",
             () => Task.FromResult((Directory.Exists($"{world[0].Root}/data/manager"), world.Number(0))), kept => kept is (false, null));
 
         // And back.
@@ -56,11 +56,11 @@ public sealed class RoleTests
         (await world[0].OrchAsync("node", "demote", node)).Succeeded();
         await world.EventuallyAsync("ready/leader ready/reachable ready");
         (await world[0].OrchAsync("node", "promote", node)).Succeeded();
-        await Fixtures.Shell.EventuallyAsync(
+        await Shell.EventuallyAsync(
             "a third manager",
             () => world.NodeStatesAsync(), s => s.Split(' ').All(m => m.StartsWith("ready/", StringComparison.Ordinal)));
         // The session that would have notified it of the demotion is over.
-        await Fixtures.Shell.EventuallyAsync("the session's end", () => Task.FromResult(world[2].DaemonLog),
+        await Shell.EventuallyAsync("the session's end", () => Task.FromResult(world[2].DaemonLog),
             log => log.Contains("Lost the session", StringComparison.Ordinal));
         await world.HealAsync(2);
 

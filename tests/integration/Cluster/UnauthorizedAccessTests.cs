@@ -7,7 +7,6 @@ using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Rpc;
 
 namespace Orchestrator.Tests.Integration.Cluster;

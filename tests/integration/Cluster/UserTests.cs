@@ -1,5 +1,3 @@
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Cluster;
 
 /// <summary>Users come from the worker's network to the manager's port. The deployer's task runs on the worker.</summary>
@@ -20,7 +18,7 @@ public sealed class UserTests
     [Fact]
     public async Task A_deployer_and_a_viewer_get_their_roles_rights_with_both_clients_until_they_are_removed()
     {
-        Assert.SkipUnless(Clients.ClientPrograms.Has("docker"), "needs the docker client on PATH");
+        Assert.SkipUnless(ClientPrograms.Has("docker"), "needs the docker client on PATH");
         await using var world = await ClusterWorld.StartAsync(managers: 1, workers: 1);
         await world.LoadBusyboxAsync();
         var (admin, folder) = (world[0], Directory.CreateDirectory(Path.Combine(world[0].Root, "ci")).FullName);

@@ -1,5 +1,3 @@
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Compatibility;
 
 /// <summary>Data of released versions opens with all its content. The expected values are those in <c>make-fixtures</c>.</summary>

@@ -1,5 +1,3 @@
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Compatibility;
 
 /// <summary>A fixture that a released version wrote: the files in <c>Released/VERSION</c>, made by <c>make-fixtures</c>.</summary>

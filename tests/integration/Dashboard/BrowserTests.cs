@@ -1,6 +1,6 @@
 using System.Globalization;
+
 using Orchestrator.Tests.Integration.Clients;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Dashboard;
 

@@ -3,7 +3,6 @@ using Orchestrator.Manager.Gossip;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Rpc;
 
 namespace Orchestrator.Tests.Integration.Gossip;

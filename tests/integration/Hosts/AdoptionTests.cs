@@ -20,7 +20,7 @@ public sealed class AdoptionTests
 
         await File.WriteAllTextAsync($"/proc/{before.Pid}/root/go", "");
         await File.WriteAllTextAsync($"/proc/{ending.Pid}/root/go", "");
-        await Fixtures.Shell.EventuallyAsync("the end of one", () => Task.FromResult(HostWorld.IsAlive(ending.Pid)), alive => !alive);
+        await Shell.EventuallyAsync("the end of one", () => Task.FromResult(HostWorld.IsAlive(ending.Pid)), alive => !alive);
         await world.StartDaemonAsync();
 
         var after = world.Containers.Inspect(stays).State;
@@ -31,7 +31,7 @@ public sealed class AdoptionTests
         Assert.Equal("last\n", await world.OutputAsync(ends));
         await world.UntilOutputAsync(stays, "first\nsecond\n");
         // The ended one's network is taken down beside the start, not before it.
-        await Fixtures.Shell.EventuallyAsync("one sandbox left", () => world.Host.Networks.ListSandboxesAsync(HostWorld.Soon),
+        await Shell.EventuallyAsync("one sandbox left", () => world.Host.Networks.ListSandboxesAsync(HostWorld.Soon),
             sandboxes => sandboxes.Keys.SequenceEqual([stays]));
         await world.Containers.RemoveAsync(stays, new() { Force = true }, HostWorld.Soon);
         Assert.False(HostWorld.IsAlive(before.Pid));

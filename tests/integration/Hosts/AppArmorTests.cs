@@ -1,6 +1,4 @@
 using Orchestrator.Linux;
-using Orchestrator.Tests.Integration.Cli;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Hosts;
 

@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Hosts;
 

@@ -2,7 +2,6 @@ using System.Formats.Tar;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Build;
 
 namespace Orchestrator.Tests.Integration.Hosts;

@@ -1,6 +1,5 @@
 using Orchestrator.Runtime.Logs;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Containers;
 
 namespace Orchestrator.Tests.Integration.Hosts;

@@ -6,7 +6,6 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Images;

@@ -1,6 +1,5 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Containers;
 
 namespace Orchestrator.Tests.Integration.Hosts;

@@ -5,7 +5,6 @@ using Orchestrator.Runtime;
 using Orchestrator.Runtime.Logs;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shim.Logs;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Containers;
 
 namespace Orchestrator.Tests.Integration.Hosts;

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Containers;
 
 namespace Orchestrator.Tests.Integration.Hosts;

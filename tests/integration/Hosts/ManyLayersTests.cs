@@ -1,5 +1,3 @@
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Hosts;
 
 public sealed class ManyLayersTests

@@ -1,6 +1,5 @@
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Containers.Payloads;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Containers;
 
 namespace Orchestrator.Tests.Integration.Hosts;

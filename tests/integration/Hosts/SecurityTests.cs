@@ -123,7 +123,7 @@ public sealed class SecurityTests
         var id = await world.RunAsync(HostWorld.Script("sleep 4242 & echo $!; exit 0", new HostConfig { PidMode = "host" }));
         await world.EndAsync(id);
         var pid = int.Parse((await world.OutputAsync(id)).Trim(), System.Globalization.CultureInfo.InvariantCulture);
-        await Fixtures.Shell.EventuallyAsync($"the end of process {pid}", () => Task.FromResult(HostWorld.IsAlive(pid)), alive => !alive);
+        await Shell.EventuallyAsync($"the end of process {pid}", () => Task.FromResult(HostWorld.IsAlive(pid)), alive => !alive);
     }
 
     [Fact]

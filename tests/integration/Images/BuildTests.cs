@@ -1,7 +1,6 @@
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Build;
 using Orchestrator.Worker.Images;
 

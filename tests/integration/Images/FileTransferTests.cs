@@ -2,7 +2,6 @@ using Google.Protobuf;
 using Orchestrator.Files;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.BuildKit;
 using Orchestrator.Worker.BuildKit.Messages;
 using Orchestrator.Worker.Images.Unpack;

@@ -2,7 +2,6 @@ using System.IO.Compression;
 using System.Text;
 using Orchestrator.Files.Archives;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Build.Dockerfile;
 
 namespace Orchestrator.Tests.Integration.Images;

@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Images;
 
 namespace Orchestrator.Tests.Integration.Images;

@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Build;
 using Orchestrator.Worker.Build.Caches;
 using Orchestrator.Worker.Build.Context;

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Orchestrator.Files.Archives;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Build;
 using Orchestrator.Worker.Build.Steps;
 using Orchestrator.Worker.Images;

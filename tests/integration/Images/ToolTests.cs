@@ -1,5 +1,3 @@
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Images;
 
 /// <summary>Archives written and read by other tools (Debian packages skopeo and umoci).</summary>

@@ -1,5 +1,3 @@
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Lab;
 
 /// <summary><c>orch lab up</c> ends with one cluster of all hosts, which outlives what the lab does to single ones.</summary>

@@ -1,6 +1,5 @@
 using Orchestrator.Cli.Commands.Lab;
 using Orchestrator.Lab;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Lab;
 

@@ -6,7 +6,6 @@ using System.Text;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shim.Dns;
 using Orchestrator.Shim.Ports;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Tests.Integration.Network;

@@ -9,7 +9,6 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shim;
 using Orchestrator.Shim.Dns;
 using Orchestrator.Shim.Ports;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Plugins;
 using Orchestrator.Worker.Shim;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Network;
 

@@ -1,6 +1,5 @@
 using System.Net;
 using Orchestrator.Shared.Model;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Network.Overlay;
 
 namespace Orchestrator.Tests.Integration.Network;

@@ -1,6 +1,5 @@
 using System.Net;
 using Orchestrator.Shared.Model;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.WireGuard;
 

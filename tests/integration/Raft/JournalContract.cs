@@ -2,7 +2,6 @@ using System.Text;
 using Orchestrator.Manager.Raft.Core;
 using Orchestrator.Manager.Raft.Storage;
 using Orchestrator.Manager.Raft.Storage.Keys;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Raft;
 

@@ -7,7 +7,6 @@ using Orchestrator.Manager.Raft.Transport;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Rpc;
 
 namespace Orchestrator.Tests.Integration.Raft;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Orchestrator.Manager.Raft.Storage;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Raft;
 

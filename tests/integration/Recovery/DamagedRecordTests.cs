@@ -1,5 +1,3 @@
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Recovery;
 
 /// <summary>A damaged file costs what it describes. The journal, whose damage stops a manager, has tests of its own.</summary>

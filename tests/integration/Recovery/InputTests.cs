@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Runtime.Wire;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Hosts;
 using Orchestrator.Tests.Integration.Runtime;
 using Orchestrator.Worker.Shim;

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Hosts;
 
 namespace Orchestrator.Tests.Integration.Recovery;

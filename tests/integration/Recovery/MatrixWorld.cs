@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Hosts;
 using Orchestrator.Worker.Containers;
 

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Runtime.Wire;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Hosts;
 using Orchestrator.Tests.Integration.Runtime;
 using Orchestrator.Worker.Shim;

@@ -6,7 +6,6 @@ using System.Text;
 using System.Text.Json;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Images;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Images.Registry;

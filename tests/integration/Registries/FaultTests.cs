@@ -3,7 +3,6 @@ using System.Text;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Integration.Api;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Images;
 using Orchestrator.Worker.Images.Registry;
 

@@ -5,7 +5,6 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Rules;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Images;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Content;

@@ -1,6 +1,3 @@
-using Orchestrator.Tests.Integration.Cluster;
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Registries;
 
 /// <summary>The registry inside the cluster, with real nodes and clients.</summary>

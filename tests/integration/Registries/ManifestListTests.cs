@@ -1,6 +1,3 @@
-using Orchestrator.Tests.Integration.Cli;
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Registries;
 
 /// <summary><c>orch manifest</c> and <c>orch search</c>, against Debian's registry.</summary>

@@ -1,6 +1,4 @@
 using Orchestrator.Shared.Model.Rules;
-using Orchestrator.Tests.Integration.Cluster;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Registries;
 

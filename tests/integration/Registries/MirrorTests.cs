@@ -1,6 +1,3 @@
-using Orchestrator.Tests.Integration.Cluster;
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Registries;
 
 /// <summary>The cluster's registry as a mirror of another one, for which Debian's <c>docker-registry</c> stands.</summary>

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using Orchestrator.Tests.Integration.Cli;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Registries;
 

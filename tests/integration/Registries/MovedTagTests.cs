@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Images;
 
 namespace Orchestrator.Tests.Integration.Registries;

@@ -1,6 +1,5 @@
 using System.Text;
 using Orchestrator.Files.Archives;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Images;
 
 namespace Orchestrator.Tests.Integration.Registries;

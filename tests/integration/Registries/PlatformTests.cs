@@ -1,6 +1,5 @@
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Rules;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Images;
 using Orchestrator.Worker.Build;
 using Orchestrator.Worker.Images.Content;

@@ -3,7 +3,6 @@ using System.Text;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Images;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Images.Registry;

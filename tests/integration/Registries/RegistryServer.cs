@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Registries;
 

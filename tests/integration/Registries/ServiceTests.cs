@@ -1,6 +1,3 @@
-using Orchestrator.Tests.Integration.Cli;
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Registries;
 
 /// <summary>Images of services from a registry that wants a password, with docker's client and ours.</summary>

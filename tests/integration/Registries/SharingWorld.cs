@@ -6,7 +6,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Streams;
-using Orchestrator.Tests.Integration.Fixtures;
 using Orchestrator.Tests.Integration.Images;
 using Orchestrator.Worker.Api;
 using Orchestrator.Worker.Images.Registry;

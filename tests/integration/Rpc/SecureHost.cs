@@ -4,7 +4,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Rpc;
 

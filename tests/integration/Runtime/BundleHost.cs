@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Text.Json;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shim.Oci;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Runtime;
 

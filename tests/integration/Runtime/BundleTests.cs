@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Orchestrator.Runtime.Spec;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Runtime;
 

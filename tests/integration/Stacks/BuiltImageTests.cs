@@ -1,6 +1,3 @@
-using Orchestrator.Tests.Integration.Cli;
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Stacks;
 
 /// <summary>Stacks whose images are built where they are deployed, and deploys that change nothing.</summary>

@@ -1,5 +1,3 @@
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Stacks;
 
 /// <summary><c>post_start</c> and <c>pre_stop</c> on the real kernel.</summary>

@@ -1,6 +1,3 @@
-using Orchestrator.Tests.Integration.Cli;
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Stacks;
 
 /// <summary>A readiness check, a fixed address and kills for memory on the real kernel.</summary>

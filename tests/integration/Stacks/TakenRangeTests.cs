@@ -1,5 +1,3 @@
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Stacks;
 
 /// <summary>A host whose routes overlap what networks are made from.</summary>

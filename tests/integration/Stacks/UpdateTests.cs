@@ -1,5 +1,3 @@
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Stacks;
 
 /// <summary>Handovers, canaries and pauses, from the command line to the containers.</summary>

@@ -1,6 +1,3 @@
-using Orchestrator.Tests.Integration.Cli;
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Volumes;
 
 /// <summary>Files in and out of containers, and what they changed.</summary>

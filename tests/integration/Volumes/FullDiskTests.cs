@@ -1,5 +1,4 @@
 using System.Globalization;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Volumes;
 

@@ -1,6 +1,3 @@
-using Orchestrator.Tests.Integration.Cli;
-using Orchestrator.Tests.Integration.Fixtures;
-
 namespace Orchestrator.Tests.Integration.Volumes;
 
 /// <summary>Read-only mounts of a folder below which another file system is mounted.</summary>

@@ -1,6 +1,4 @@
 using Orchestrator.Files.Archives;
-using Orchestrator.Tests.Integration.Cli;
-using Orchestrator.Tests.Integration.Fixtures;
 
 namespace Orchestrator.Tests.Integration.Volumes;
 

@@ -111,7 +111,7 @@ internal sealed class FakeFirewalld(NetworkWorld host) : IPathMethodHandler, IDi
             + $"chain filter_IN_public {{ tcp dport 2377 accept; udp dport 4789 accept; {opened}reject; }}; "
             + $"chain filter_INPUT {{ type filter hook input priority 10; {known} jump filter_IN_public; }}; "
             + $"chain filter_FORWARD {{ type filter hook forward priority 10; {known} {trusted} reject; }}; }}");
-        await Fixtures.Shell.EventuallyAsync(
+        await Shell.EventuallyAsync(
             "firewalld's table", () => Task.FromResult(NetworkWorld.In(host.HostNs, "nft", "list", "chains")),
             chains => chains.Contains($"version{version} ", StringComparison.Ordinal), TimeSpan.FromSeconds(30));
     }

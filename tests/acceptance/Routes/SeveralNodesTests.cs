@@ -1,0 +1,91 @@
+namespace Orchestrator.Tests.Acceptance.Routes;
+
+/// <summary>The proxies of other nodes reach a task through the tunnels.</summary>
+public sealed class SeveralNodesTests
+{
+    [Fact]
+    public async Task A_worker_without_the_task_serves_the_route_while_the_manager_is_away_and_only_while_it_has_the_label()
+    {
+        await using var lab = await UpAsync();
+        await RespondsAsync(lab, "host1", "hello\n");
+        await RespondsAsync(lab, "host2", "hello\n");
+        await Shell.EventuallyAsync(
+            "the requests of both nodes", () => OrchAsync(lab, "route", "logs", "--format", "{{.Node}} {{.Status}}"),
+            log => log.Contains("host1 200", StringComparison.Ordinal) && log.Contains("host2 200", StringComparison.Ordinal));
+
+        await lab.KillDaemonAsync("host1");
+        await lab.KillDaemonAsync("host2");
+        Assert.Equal("hello\n", (await FetchAsync(lab, "host2")).Output);
+        await lab.StartDaemonsAsync("host1", "host2");
+
+        await OrchAsync(lab, "node", "update", "--label-add", "edge=yes", "host1");
+        await OrchAsync(lab, "swarm", "update", "--proxy-node-label", "edge");
+        await Shell.EventuallyAsync("a closed port", () => FetchAsync(lab, "host2"), result => result.ExitCode == 7);
+        await RespondsAsync(lab, "host1", "hello\n");
+    }
+
+    [Fact]
+    public async Task A_canary_whose_requests_fail_is_rolled_back()
+    {
+        await using var lab = await UpAsync();
+        await OrchAsync(lab, "service", "scale", "web=2");
+
+        await OrchAsync(
+            lab, "service", "update", "--detach", "--update-failure-action", "rollback", "--label-add", "orch.canary.replicas=1",
+            "--label-add", "orch.canary.weight=50", "--label-add", "orch.canary.max_errors=10%",
+            "--args", """nc -ll -p 3000 -e sh -c 'while read -r line && [ ${#line} -gt 1 ]; do :; done; printf "HTTP/1.0 500 No\r\n\r\n"'""",
+            "web");
+        await Shell.EventuallyAsync(
+            "the rollback",
+            async () =>
+            {
+                await lab.InsideAsync("switch", [.. Curl(lab, "host2"), "http://shop.test/?[1-20]"]);
+                return await OrchAsync(lab, "service", "inspect", "--format", "{{json .UpdateStatus}}", "web");
+            },
+            status => status.Contains("rollback_", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_canary_gets_its_weight_of_the_requests()
+    {
+        await using var lab = await UpAsync();
+        await OrchAsync(lab, "service", "scale", "web=2");
+
+        await OrchAsync(
+            lab, "service", "update", "--canary-replicas", "1", "--canary-weight", "10%",
+            "--args", $"sh -c '{RoutedHost.Program.Replace("hello", "canary", StringComparison.Ordinal)}'", "web");
+
+        await Shell.EventuallyAsync(
+            "20 responses of the canary among 200", () => lab.InsideAsync("switch", [.. Curl(lab, "host2"), "http://shop.test/?[1-200]"]),
+            result => result.Output.Split('\n') is var lines && (lines.Count("canary"), lines.Count("hello")) is (20, 180));
+    }
+
+    private static async Task<LabCluster> UpAsync()
+    {
+        var lab = await LabCluster.UpAsync(2, "--managers", "1");
+        try
+        {
+            await OrchAsync(
+                lab, "service", "create", "--name", "web", "--init", "--constraint", "node.hostname==host1", "--route", "http://shop.test",
+                "busybox:latest", "sh", "-c", RoutedHost.Program);
+            return lab;
+        }
+        catch
+        {
+            await lab.DisposeAsync();
+            throw;
+        }
+    }
+
+    private static async Task<string> OrchAsync(LabCluster lab, params string[] arguments) =>
+        (await lab.OrchAsync("host1", arguments)).Succeeded().Output;
+
+    private static string[] Curl(LabCluster lab, string host) =>
+        ["curl", "-sS", "--noproxy", "*", "--max-time", "60", "--connect-to", $"::{lab.Address(host)}:"];
+
+    private static Task<ShellResult> FetchAsync(LabCluster lab, string host) =>
+        lab.InsideAsync("switch", [.. Curl(lab, host), "http://shop.test/"]);
+
+    private static Task<ShellResult> RespondsAsync(LabCluster lab, string host, string text) =>
+        Shell.EventuallyAsync($"a response of {host}", () => FetchAsync(lab, host), result => result.Output == text);
+}

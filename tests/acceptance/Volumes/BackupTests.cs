@@ -1,0 +1,104 @@
+using System.Text;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Volumes.Backups;
+using static Orchestrator.Tests.Acceptance.Volumes.BackupSteps;
+
+namespace Orchestrator.Tests.Acceptance.Volumes;
+
+/// <summary>Backups of a volume on one host, with the real restic and a folder as the repository.</summary>
+public sealed class BackupTests
+{
+    private const string Replaced = "shop_data.diverged-1";
+
+    /// <summary>Only leap days, so that the tests make all backups themselves.</summary>
+    private const string Schedule = "0 0 29 2 *";
+
+    [Fact]
+    public async Task A_restore_brings_the_backup_back_and_keeps_the_replaced_data_and_restic_alone_restores_the_same_files()
+    {
+        await using var host = await CliHost.StartAsync();
+        var first = await DeployWithHookAsync(host);
+        await ExecAsync(host, first, "echo old >/data/row; chown 7:8 /data /data/row; chmod 750 /data");
+
+        var saved = await OrchAsync(host, "volume", "backup", Volume);
+        var snapshot = await OrchAsync(host, "volume", "snapshots", "--quiet", Volume);
+        Assert.Equal($"Saved snapshot {snapshot} of volume {Volume} in {host.Root}/repository.", saved);
+        await ExecAsync(host, first, "echo new >/data/row; touch /data/later");
+        await OrchAsync(host, "volume", "restore", Volume);
+
+        Assert.Equal("dump\nrow\nold\nold\n7:8 750\n7:8", await ExecAsync(
+            host, await RunningAsync(host, except: first), "cd /data; ls -1; cat row dump; stat -c '%u:%g %a' .; stat -c %u:%g row"));
+        await UntilAsync(host, "the replaced data is kept", volume => volume.FormerCopies is [{ KeptAs: Replaced }]);
+        var kept = await OrchAsync(host, "volume", "inspect", "--format", "{{.Mountpoint}}", Replaced);
+        Assert.Equal("new\n", (await host.InsideAsync("cat", $"{kept}/row")).Succeeded().Output);
+        await UntilAsync(host, "the schedule is in force again", volume => volume.Policy.Backup?.Schedule == Schedule);
+
+        await ResticAsync(host, Password, "restore", snapshot, "--target", $"{host.Root}/alone");
+        var restored = await OrchAsync(host, "volume", "inspect", "--format", "{{.Mountpoint}}", Volume);
+        (await host.InsideAsync("diff", "-r", restored, $"{host.Root}/alone")).Succeeded();
+    }
+
+    [Fact]
+    public async Task A_wrong_password_fails_a_backup_and_a_restore_and_stops_no_task()
+    {
+        await using var host = await CliHost.StartAsync();
+        await ResticAsync(host, "another password", "init");
+        var task = await DeployWithHookAsync(host);
+        await ExecAsync(host, task, "echo precious >/data/row");
+
+        foreach (var verb in new[] { "backup", "restore" })
+        {
+            var error = await FailAsync(host, "volume", verb, Volume);
+            Assert.Contains($"the password does not open {host.Root}/repository", error, StringComparison.Ordinal);
+            Assert.DoesNotContain(Password, error + host.DaemonLog, StringComparison.Ordinal);
+        }
+
+        await UntilAsync(host, "the record has the failure", volume => volume is { Epoch: 1, Reset: null, Status.Backup.Error: not null });
+        Assert.Equal("precious", await ExecAsync(host, task, "cat /data/row"));
+    }
+
+    [Fact]
+    public async Task A_failing_hook_fails_the_backup_with_its_output_and_adds_no_snapshot()
+    {
+        await using var host = await CliHost.StartAsync();
+        var task = await DeployWithHookAsync(host);
+        await ExecAsync(host, task, "touch /data/other");
+
+        var error = await FailAsync(host, "volume", "backup", Volume);
+        Assert.Contains("the 'before' hook 'cp /data/row /data/dump' exited with 1: cp: ", error, StringComparison.Ordinal);
+        Assert.Equal("", await OrchAsync(host, "volume", "snapshots", "--quiet", Volume));
+
+        await ExecAsync(host, task, "echo precious >/data/row");
+        Assert.StartsWith("Saved snapshot ", await OrchAsync(host, "volume", "backup", Volume), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Retention_removes_only_snapshots_of_its_own_history()
+    {
+        using var scratch = new ScratchFolder();
+        var (data, stop) = (Directory.CreateDirectory(scratch.At("data")).FullName, TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync($"{data}/row", "precious", stop);
+        var access = new BackupAccess { Repository = scratch.At("repository"), Password = Encoding.UTF8.GetBytes(Password) };
+        using var repository = new ResticRepository(new(scratch.Path, TimeProvider.System), access, Volume);
+        await repository.CreateAsync(stop);
+        foreach (var (day, history) in new[] { (1, "earlier"), (2, "present"), (3, "present") })
+        {
+            var snapshot = new BackupSnapshot { Id = "", Time = new(2026, 1, day, 0, 0, 0, TimeSpan.Zero), History = history };
+            await repository.SaveAsync(data, snapshot, parent: null, isClone: false, stop);
+        }
+
+        await repository.ApplyRetentionAsync("present", new Dictionary<string, string> { ["last"] = "1" }, stop);
+
+        var left = await repository.ListAsync(stop);
+        Assert.NotNull(left);
+        Assert.Equal([1, 3], left.Select(one => one.Time.Day));
+    }
+
+    /// <summary>Returns the task's container. The hook fails while the volume has no file <c>row</c>.</summary>
+    private static Task<string> DeployWithHookAsync(OrchHost host) =>
+        DeployAsync(host, $"to: {host.Root}/repository, schedule: '{Schedule}', before: [cp, /data/row, /data/dump]");
+
+    private static async Task ResticAsync(OrchHost host, string password, params string[] arguments) => (await Shell.RunAsync(
+        "restic", ["--no-cache", "--repo", $"{host.Root}/repository", .. arguments],
+        environment: new Dictionary<string, string> { ["RESTIC_PASSWORD"] = password })).Succeeded();
+}
