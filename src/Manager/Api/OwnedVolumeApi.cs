@@ -22,6 +22,7 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
             r => ChangeAsync(r, new AbandonVolume(r.Argument("name")) { At = access.Now }));
         router.Map("POST", "/orch/volumes/{name}/backup", Permission.Admin,
             r => ChangeAsync(r, new BackUpVolume(r.Argument("name")) { At = access.Now }));
+        router.Map("POST", "/orch/volumes/{name}/promote", Permission.Admin, PromoteAsync);
         router.Map("POST", "/orch/volumes/{name}/restore", Permission.Admin, RestoreAsync);
     }
 
@@ -34,6 +35,7 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
                 .Select(service => (Id: service.Id.Value, service.Spec.Name)))
             .Distinct().ToDictionary(named => named.Id, named => named.Name, StringComparer.Ordinal),
         Problems = VolumeProblems.List(state, volume, now),
+        CannotFailOver = volume is { Users.Count: > 0, Policy.Copies: > 0 } && FailoverRules.FindBlocker(state, volume, now) is not null,
     };
 
     private Task ListAsync(ApiRequest request)
@@ -67,14 +69,26 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
             .Select(p => p with { Where = $"From.{p.Where}" }).ToList();
         if (snapshot != "latest" && (snapshot.Length > 64 || !snapshot.All(char.IsAsciiHexDigitLower)))
             problems.Add(new("Snapshot", "expected \"latest\", or an id from \"orch volume snapshots\""));
-        if (name.Length is < 2 or > MaxNameLength || !char.IsAsciiLetterOrDigit(name[0])
-            || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '.' or '-'))
-            problems.Add(new("name",
-                "a volume's name has at least two letters, digits, '_', '.' or '-', and begins with a letter or digit"));
-        Require(problems);
-        var node = wanted.Node is { Length: > 0 } reference ? ClusterLookup.Node(access.State, reference).Id : default(NodeId?);
+        Require([.. problems, .. CheckName("name", name)]);
+        var node = FindNode(wanted.Node);
         await ChangeAsync(request, new RestoreVolume(name, ClusterAccess.NewId(), snapshot, node, wanted.From) { At = access.Now });
     }
+
+    private async Task PromoteAsync(ApiRequest request)
+    {
+        var (wanted, name) = (await request.StrictBodyAsync<VolumePromoteRequest>(), request.Argument("name"));
+        var copy = wanted.Copy is { Length: > 0 } given ? given : null;
+        Require([.. CheckName("name", name), .. copy is null ? [] : CheckName("Copy", copy)]);
+        await ChangeAsync(request, new PromoteVolume(name, ClusterAccess.NewId(), FindNode(wanted.Node), copy) { At = access.Now });
+    }
+
+    private NodeId? FindNode(string? reference) => reference is { Length: > 0 } ? ClusterLookup.Node(access.State, reference).Id : null;
+
+    private static List<Problem> CheckName(string where, string name) =>
+        name.Length is < 2 or > MaxNameLength || !char.IsAsciiLetterOrDigit(name[0])
+        || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '.' or '-')
+            ? [new(where, "a volume's name has at least two letters, digits, '_', '.' or '-', and begins with a letter or digit")]
+            : [];
 
     private async Task ChangeAsync(ApiRequest request, VolumeCommand command)
     {

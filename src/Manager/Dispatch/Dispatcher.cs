@@ -116,6 +116,7 @@ internal sealed class Dispatcher : IDispatcher
             // A manager that has lost the leadership without knowing it would send a set without the newest tasks, and the node would
             // remove those.
             await session.BeginAsync(() => leases.ConfirmAsync(session.Ended), stop);
+            await session.BeginAsync(() => volumeReports.AdoptAsync(request, session.Ended), stop);
             await registration.RegisterAsync(session, stop);
             log.SessionOpened(node, session.Id);
             while (await loop.NextAsync(session, stop) is { } messages)

@@ -28,6 +28,18 @@ internal sealed class VolumeReportWriter(Cluster cluster, Func<RpcException> not
 
     internal Task RunAsync(CancellationToken stop) => writer.RunAsync(stop);
 
+    /// <summary>Runs before the session's first assignments, so the node never acts on a record that is older than its disk.</summary>
+    internal async Task AdoptAsync(SessionRequest request, CancellationToken stop)
+    {
+        var state = cluster.Current;
+        var due = request.VolumeEpochs.DistinctBy(known => known.Name, StringComparer.Ordinal)
+            .Where(known => EpochAdoption.Merge(state, request.NodeId, known) is not null).ToList();
+        if (due.Count > 0 && FailoverRules.AreStored(state)
+            && await cluster.ProposeAsync(new AdoptVolumeEpochs(request.NodeId, due) { At = cluster.Clock.Now(time) }, stop)
+                is { Refusal: { } refusal })
+            throw new RpcException(RpcStatus.Internal, $"the epochs of the node's volumes could not be applied: {refusal.Message}");
+    }
+
     /// <summary>Completes when the reports are stored. After an error the agent repeats them.</summary>
     internal async Task StoreAsync(TaskStatusReport report, CancellationToken stop)
     {

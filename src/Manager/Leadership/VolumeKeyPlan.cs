@@ -35,6 +35,15 @@ internal static class VolumeKeyPlan
 
         if (after.Volumes.Count == 0)
             return;
+
+        // Managers seldom change, so this pass over the volumes needs no index.
+        if (!ReferenceEquals(before.Nodes, after.Nodes) && (before.NodeIndex.Managers.Count != after.NodeIndex.Managers.Count
+            || FailoverRules.AreStored(before) != FailoverRules.AreStored(after)))
+        {
+            foreach (var volume in after.Volumes.Values)
+                AddVolume(keys, volume);
+        }
+
         foreach (var change in after.Nodes.ChangesSince(before.Nodes))
         {
             keys.Add(Volumes);

@@ -1,12 +1,11 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes;
 
-/// <summary>Promotes the standby with the newest instant when the primary is lost, or has lost the data.</summary>
+/// <summary>Promotes the newest standby that <see cref="FailoverRules"/> admit, when the primary is lost, or has lost the data.</summary>
 internal static class FailoverPlan
 {
     /// <summary>Covers clocks that run at different rates, and the time that a node needs to freeze its containers.</summary>
@@ -17,17 +16,14 @@ internal static class FailoverPlan
         var state = group.State;
         var noted = VolumeDecision.Edit(group.Volumes.Where(volume => FindLoss(state, volume, now) != volume.Loss)
             .Select(volume => volume with { Loss = FindLoss(state, volume, now) }));
-        var lost = group.Volumes.Where(v => v.Follows(state) && v.Reset is null && (v.PrimaryIfUp(state) is null || v.HasLostData))
-            .ToList();
-        if (noted.Edits.Count > 0 || lost.Count == 0 || group.Live.Count == 0)
+        var first = group.Volumes.FirstOrDefault(v => v.Follows(state) && v.Reset is null && IsLost(state, v));
+        if (noted.Edits.Count > 0 || first is null || group.Live.Count == 0)
             return noted;
 
-        // Without a copy of each lost volume the tasks could not start, and a primary that returns would have lost writes for nothing.
-        var standby = lost[0].Standbys.Select(state.Nodes.GetValueOrDefault).OfType<Node>()
-            .Where(node => node.Status.State == NodeState.Ready && ClusterCapabilities.VolumeRoles.IsSupportedBy(node)
-                && lost.TrueForAll(volume => volume.CopyOn(node.Id) is not null))
-            .OrderByDescending(node => (lost[0].CopyOn(node.Id)!.Epoch, lost[0].CopyOn(node.Id)!.Sequence))
-            .ThenByDescending(node => NodeFit.TakesVolumes(node) && group.IsAllowedOn(node)).FirstOrDefault();
+        // A volume without copies whose node is up follows by a move.
+        var lost = FailoverRules.Unit(group, first).FindAll(volume => IsLost(state, volume) || volume.Policy.Copies > 0);
+        var standby = FailoverRules.Candidates(state, first)
+            .FirstOrDefault(node => FailoverRules.FindBlocker(state, lost, node, now) is null);
         if (standby is null || lost.Exists(volume => FencedAt(state, volume) is null || IsAboutToMove(state, volume)))
             return VolumeDecision.Nothing;
         var due = lost.Max(volume => state.Nodes.GetValueOrDefault(volume.Primary) is { Status.State: NodeState.Down } node
@@ -45,6 +41,8 @@ internal static class FailoverPlan
         volume.Loss is { } loss ? state.CountedFrom(loss.NoticedAt) + VolumeConditions.Lease + LeaseMargin
         : volume.PrimaryIfUp(state) is not null && volume.MayBeWritten(state) ? null
         : DateTimeOffset.MinValue;
+
+    private static bool IsLost(ClusterState state, OwnedVolume volume) => volume.PrimaryIfUp(state) is null || volume.HasLostData;
 
     /// <summary>The target has all writes, which no standby may have.</summary>
     private static bool IsAboutToMove(ClusterState state, OwnedVolume volume) => volume is { Move.IsFinal: true, Progress.IsComplete: true }

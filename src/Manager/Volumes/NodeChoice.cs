@@ -53,7 +53,7 @@ internal sealed class NodeChoice(VolumeGroup group)
     }
 
     /// <summary>
-    /// The best node for another standby copy: one that has copies of the group's other volumes, then one in a zone without a copy, without
+    /// The best node for another standby copy: by <see cref="StandbyRank"/>, then one in a zone without a copy, without
     /// other members of the service, and with the fewest volumes. It passes over all nodes.
     /// </summary>
     internal NodeId? FindStandby(OwnedVolume volume)
@@ -64,13 +64,23 @@ internal sealed class NodeChoice(VolumeGroup group)
         return State.Nodes.Values
             .Where(node => node.Id != volume.Primary && !volume.Standbys.Contains(node.Id) && MayReceive(node)
                 && !volume.FormerCopies.Any(copy => copy.Node == node.Id && copy.KeptAs is null))
-            .OrderByDescending(node => group.Volumes.Count(other => other.Standbys.Contains(node.Id)))
+            .OrderBy(StandbyRank)
             .ThenBy(node => Candidates.Find(node.Id)!.IsImpaired)
             .ThenBy(node => zones.Count(zone => zone == Zone(node)))
             .ThenBy(node => TasksOfServices(node.Id))
             .ThenBy(node => State.VolumeIndex.OnNode(node.Id).Count())
             .FirstOrDefault()?.Id;
     }
+
+    /// <summary>
+    /// Lower is better. A standby should be able to run the tasks. It should not be a manager that the quorum needs: its loss would end
+    /// both sources of the primary's lease.
+    /// </summary>
+    internal int StandbyRank(Node node) => (NodeFit.TakesVolumes(node) && !CanRun(node) ? 2 : 0)
+        + (State.NodeIndex.Managers.Count < 3 && State.NodeIndex.Managers.ContainsKey(node.Id) ? 1 : 0);
+
+    /// <summary>Whether the scheduler could place all tasks of the group on the node.</summary>
+    internal bool CanRun(Node node) => group.IsAllowedOn(node) && HasCapacity(node.Id);
 
     private bool AllowsStay(NodeId id) => State.Nodes.GetValueOrDefault(id) is
         { Status.State: not NodeState.Down, Spec.Availability: not NodeAvailability.Drain } node && group.IsAllowedOn(node);

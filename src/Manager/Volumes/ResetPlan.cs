@@ -4,15 +4,25 @@ using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes;
 
-/// <summary>Begins the epoch of an abandoned or restored volume, once its tasks have ended or their node is down.</summary>
+/// <summary>Begins the epoch of an abandoned, restored or promoted volume, once its tasks have ended or their node is down.</summary>
 internal static class ResetPlan
 {
-    internal static VolumeDecision Plan(VolumeGroup group, DateTimeOffset now) => group.Volumes.Where(volume => volume.Reset is not null)
-        .Aggregate(VolumeDecision.Nothing, (earlier, volume) => earlier.OrElse(() => Plan(group, volume, now)));
+    internal static VolumeDecision Plan(VolumeGroup group, DateTimeOffset now) => group.Volumes
+        .Where(volume => volume.Reset is { Origin.IsRequested: false })
+        .Aggregate(Promote(group, now), (earlier, volume) => earlier.OrElse(() => Plan(group, volume, now)));
+
+    /// <summary>Copies of one instant take over in one entry.</summary>
+    private static VolumeDecision Promote(VolumeGroup group, DateTimeOffset now)
+    {
+        var steps = group.Volumes.Where(v => v.Reset is { Origin.IsRequested: true }).Select(volume => Plan(group, volume, now)).ToList();
+        return steps.Find(step => step.Edits.Count == 0) ?? VolumeDecision.Edit(steps.SelectMany(step => step.Edits));
+    }
 
     private static VolumeDecision Plan(VolumeGroup group, OwnedVolume volume, DateTimeOffset now)
     {
         var (state, reset) = (group.State, volume.Reset!);
+        if (reset is { Origin.IsRequested: true, Node: { } holder } && !state.Nodes.ContainsKey(holder))
+            return new([volume with { Reset = null }]);
 
         // The slots stop their tasks first, so the former primary gets the order to stop no later than the next epoch.
         if (volume.Tasks(state).Any(task => task.IsLive && task.OccupiesNode) || FailoverPlan.FencedAt(state, volume) is not { } fenced)
@@ -21,7 +31,7 @@ internal static class ResetPlan
             return VolumeDecision.WaitFor(VolumeWaits.None, fenced);
         if (Choose(group, volume) is not { } node)
             return VolumeDecision.WaitFor(VolumeWaits.Capacity);
-        var next = VolumeEdits.BeginEpoch(state, volume, node, reset.Origin);
+        var next = VolumeEdits.BeginEpoch(state, volume, node, reset.Origin with { FencedAt = reset.Origin.IsRequested ? now : null });
         return new([reset.From is { } from ? next with { Policy = next.Policy with { Backup = from } } : next]);
     }
 

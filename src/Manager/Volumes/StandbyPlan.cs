@@ -6,8 +6,9 @@ using Orchestrator.Shared.Model.Volumes;
 namespace Orchestrator.Manager.Volumes;
 
 /// <summary>
-/// Gives each volume its number of standbys, on nodes where its writers could run. A standby that no longer fits keeps its copy until the
-/// others have theirs, and nothing changes while the primary is down.
+/// Gives each volume its number of standbys, on nodes where its writers could run. The volumes of a group take them from one list, so that
+/// they can fail over together. A standby that is replaced keeps its copy until the others have theirs, and nothing changes while the
+/// primary is down.
 /// </summary>
 internal static class StandbyPlan
 {
@@ -23,9 +24,12 @@ internal static class StandbyPlan
         var state = group.State;
         if (volume.PrimaryIfUp(state) is null || volume is not { IsActive: true, Reset: null } || volume.IsOnOlderNode(state))
             return VolumeDecision.Nothing;
-        var nodes = volume.Standbys.Select(state.Nodes.GetValueOrDefault).OfType<Node>().ToList();
-        var fitting = nodes.Where(node => Fits(group.Writers, node) && !(ReplacedAt(group, node) <= now)).Select(node => node.Id)
-            .OrderByDescending(node => volume.CopyOn(node) is not null).Take(volume.Policy.Copies).ToList();
+        var choice = new NodeChoice(group.Writers);
+        var nodes = group.Volumes.SelectMany(other => other.Standbys).Distinct().Where(node => node != volume.Primary)
+            .Select(state.Nodes.GetValueOrDefault).OfType<Node>().ToList();
+        var fitting = nodes.Where(node => Fits(group.Writers, node) && !(ReplacedAt(group, node) <= now)).OrderBy(choice.StandbyRank)
+            .ThenByDescending(node => group.Volumes.Count(other => other.CopyOn(node.Id) is not null))
+            .ThenBy(node => node.Id.Value, StringComparer.Ordinal).Select(node => node.Id).Take(volume.Policy.Copies).ToList();
         var isCovered = fitting.Count(node => volume.CopyOn(node) is not null) == volume.Policy.Copies;
         foreach (var node in volume.Standbys.Except(fitting))
         {
@@ -34,11 +38,24 @@ internal static class StandbyPlan
         }
 
         var wakeAt = nodes.Select(node => ReplacedAt(group, node)).Where(time => time > now).Min();
-        if (fitting.Count == volume.Policy.Copies || volume.Users.Count == 0 || volume.Move is not null)
+        if (volume.Policy.Copies == 0 || volume.Users.Count == 0 || volume.Move is not null)
             return VolumeDecision.WaitFor(VolumeWaits.None, wakeAt);
-        return (new NodeChoice(group).FindStandby(volume) ?? new NodeChoice(group.Writers).FindStandby(volume)) is { } chosen
-            ? new([volume with { Standbys = [.. volume.Standbys, chosen] }])
-            : VolumeDecision.WaitFor(VolumeWaits.Capacity, wakeAt);
+        if (fitting.Except(volume.Standbys).ToList() is [_, ..] lacking)
+        {
+            // A node that has yet to retire a replica could delete the new one.
+            return lacking.FindAll(node => !volume.FormerCopies.Any(copy => copy.Node == node && copy.KeptAs is null)) is [var shared, ..]
+                ? Add(shared)
+                : VolumeDecision.WaitFor(VolumeWaits.None, wakeAt);
+        }
+
+        var worst = fitting.Count < volume.Policy.Copies ? int.MaxValue : choice.StandbyRank(state.Nodes[fitting[^1]]);
+        if (worst == 0)
+            return VolumeDecision.WaitFor(VolumeWaits.None, wakeAt);
+        return (Better(new(group)) ?? Better(choice)) is { } chosen ? Add(chosen) : VolumeDecision.WaitFor(VolumeWaits.Capacity, wakeAt);
+
+        NodeId? Better(NodeChoice by) => by.FindStandby(volume) is { } node && choice.StandbyRank(state.Nodes[node]) < worst ? node : null;
+
+        VolumeDecision Add(NodeId node) => new([volume with { Standbys = [.. volume.Standbys, node] }]);
     }
 
     private static bool Fits(VolumeGroup group, Node node) => node.Spec.Availability != NodeAvailability.Drain

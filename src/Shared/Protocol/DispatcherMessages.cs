@@ -14,6 +14,8 @@ public sealed record SessionRequest
     public string Address { get => field ?? ""; init; } = "";
     /// <summary>The address of the node's tunnels, if its operator set one; empty: <see cref="Address"/>.</summary>
     public string DataAddress { get => field ?? ""; init; } = "";
+    /// <summary>The volumes in which the node has had a role until now. Releases before 0.12.0 neither send nor read them.</summary>
+    public IReadOnlyList<VolumeEpoch> VolumeEpochs { get; init => field = value ?? []; } = [];
     /// <summary>See <see cref="Node.BoundAddr"/>.</summary>
     public string? BoundAddress { get; init; }
     /// <summary>The node's conditions. Releases before 0.11.0 neither send nor read them.</summary>

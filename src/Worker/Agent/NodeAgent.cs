@@ -117,6 +117,7 @@ internal sealed class NodeAgent(
             var request = new SessionRequest
             {
                 NodeId = options.Node, Description = describer.Current, Address = options.Address, Conditions = conditions.Current,
+                VolumeEpochs = options.Volumes?.Agent.Epochs ?? [],
             };
             await foreach (var batch in AssignmentBacklog.ReadBatchesAsync(ends => dispatcher.SessionAsync(request, ends), session.Token))
             {

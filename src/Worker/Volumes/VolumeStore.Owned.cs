@@ -65,14 +65,28 @@ public sealed partial class VolumeStore
     /// <exception cref="VolumeException">A container has mounted it.</exception>
     internal Task<string> RetireAsync(KeptCopy copy) => DoAsync(copy.Volume, async entry =>
     {
-        var volume = entry.Volume ?? throw VolumeException.NotFound(copy.Volume);
-        if (entry.Mounted.Count > 0)
-            throw new VolumeException(VolumeFault.Conflict, $"volume {copy.Volume} is in use - [{string.Join(", ", entry.Mounted)}]");
+        var volume = RequireUnmounted(entry, copy.Volume);
         var name = await KeepCopyAsync(entry.Folder, volume, copy);
         Set(entry, null);
         Publish("destroy", volume);
         return name;
     }, CancellationToken.None);
+
+    /// <summary>Takes a volume out of the store.</summary>
+    /// <param name="move">Renames its folder away.</param>
+    /// <exception cref="VolumeException">A container has mounted it.</exception>
+    internal Task WithdrawAsync(string name, Action<VolumeFolder> move) => DoAsync(name, entry =>
+    {
+        var volume = RequireUnmounted(entry, name);
+        move(entry.Folder);
+        Set(entry, null);
+        Publish("destroy", volume);
+        return Task.FromResult(true);
+    }, CancellationToken.None);
+
+    private static StoredVolume RequireUnmounted(VolumeEntry entry, string name) => entry.Mounted.Count > 0
+        ? throw new VolumeException(VolumeFault.Conflict, $"volume {name} is in use - [{string.Join(", ", entry.Mounted)}]")
+        : entry.Volume ?? throw VolumeException.NotFound(name);
 
     /// <summary>Makes a local volume with a new name of a volume's folder, and returns the name.</summary>
     internal async Task<string> KeepCopyAsync(VolumeFolder folder, StoredVolume volume, KeptCopy copy)

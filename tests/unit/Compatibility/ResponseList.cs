@@ -73,6 +73,7 @@ internal static class ResponseList
         ["GET /orch/volumes"] = typeof(IReadOnlyList<VolumeOverview>),
         ["GET /orch/volumes/{name}"] = typeof(VolumeOverview),
         ["POST /orch/volumes/{name}/move"] = typeof(VolumeOverview),
+        ["POST /orch/volumes/{name}/promote"] = typeof(VolumeOverview),
         ["POST /orch/volumes/{name}/abandon"] = typeof(VolumeOverview),
         ["POST /orch/volumes/{name}/backup"] = typeof(VolumeOverview),
         ["POST /orch/volumes/{name}/restore"] = typeof(VolumeOverview),

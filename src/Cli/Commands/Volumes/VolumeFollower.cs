@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Volumes;
 
-/// <summary>Waits for the end of a backup or a restore. It prints the volume's problems, which may explain a delay.</summary>
+/// <summary>Waits for the end of a backup, a restore or a promotion. It prints the volume's problems, which may explain a delay.</summary>
 internal static class VolumeFollower
 {
     /// <summary>The exit code after Ctrl-C.</summary>
@@ -12,6 +12,26 @@ internal static class VolumeFollower
 
     /// <summary>A shorter wait needs no explanation, and the problems may be the very ones that the work ends.</summary>
     private static readonly TimeSpan WarningDelay = TimeSpan.FromSeconds(10);
+
+    internal static ulong RequestedEpoch(OwnedVolume begun) => begun.Epoch + (begun.Reset is null ? 0u : 1u);
+
+    /// <summary>Waits until the data of a requested epoch is in place, and says so.</summary>
+    /// <exception cref="CommandException">The node cannot put it in place, or another request came in between.</exception>
+    internal static async Task<VolumeOverview?> UntilEpochAsync(
+        Invocation call, VolumeOverview begun, string work, string done, CancellationToken stop)
+    {
+        var (name, epoch) = (begun.Volume.Name, RequestedEpoch(begun.Volume));
+        if (await UntilAsync(
+            call, begun, seen => seen.Reset is null && (seen.Epoch != epoch || seen.IsActive || seen.Status.Error is not null), work,
+            stop) is not { } ended)
+            return null;
+        if (ended.Volume.Epoch < epoch || (ended.Volume.Epoch > epoch && ended.Volume.Origin.Kind != VolumeOriginKind.Move))
+            throw new CommandException($"the {work} of volume {name} was replaced by another change: see \"orch volume inspect\"");
+        if (ended.Volume.Epoch == epoch && !ended.Volume.IsActive)
+            throw new CommandException($"volume {name} is not {done} yet, and its node goes on trying: {ended.Volume.Status.Error}");
+        await call.Shell.Out.WriteLineAsync($"Volume {name} is {done}.");
+        return ended;
+    }
 
     /// <summary>Returns the volume as it is at the end; null if the user has stopped the wait.</summary>
     internal static async Task<VolumeOverview?> UntilAsync(

@@ -43,16 +43,9 @@ internal static class VolumeRestoreCommand
 
     private static async Task<int> FollowAsync(Invocation call, VolumeOverview begun, CancellationToken stop)
     {
-        var (name, epoch) = (begun.Volume.Name, begun.Volume.Epoch + (begun.Volume.Reset is null ? 0u : 1u));
-        if (await VolumeFollower.UntilAsync(
-            call, begun, seen => seen.Reset is null && (seen.Epoch != epoch || seen.IsActive || seen.Status.Error is not null), "restore",
-            stop) is not { } ended)
+        if (await VolumeFollower.UntilEpochAsync(call, begun, "restore", "restored", stop) is not { } ended)
             return VolumeFollower.Interrupted;
-        if (ended.Volume.Epoch != epoch && ended.Volume.Origin.Kind != VolumeOriginKind.Move)
-            throw new CommandException($"the restore of volume {name} was replaced by another change: see \"orch volume inspect\"");
-        if (ended.Volume.Epoch == epoch && !ended.Volume.IsActive)
-            throw new CommandException($"volume {name} is not restored yet, and its node goes on trying: {ended.Volume.Status.Error}");
-        await call.Shell.Out.WriteLineAsync($"Volume {name} is restored.");
+        var epoch = VolumeFollower.RequestedEpoch(begun.Volume);
         foreach (var copy in ended.Volume.FormerCopies.Where(copy => copy.KeptAs is not null && copy.Epoch == epoch - 1))
             await call.Shell.Out.WriteLineAsync(ControlCharacters.Escape($"{ended.NameOf(copy.Node)} keeps the former data as volume {copy.KeptAs}."));
         if (ended.Volume.FormerCopies.Any(copy => copy is { KeptAs: null, Kind: FormerCopyKind.Diverged } && copy.Epoch == epoch - 1))

@@ -34,7 +34,7 @@ internal sealed record VolumeRow(Volume Volume, string Node, VolumeOverview? Own
             new("Node", "NODE", r => r.Owned is { } owned ? owned.NameOf(owned.Volume.Primary) : r.Node) { InTable = r => r.Node },
             Column("Size", "SIZE", owned => VolumeText.Size(owned.Volume)),
             Column("UsedBy", "USED BY", VolumeText.Users),
-            Column("Copies", "COPIES", owned => VolumeText.Copies(owned.Volume, now)) with { Brief = Humanized.Abbreviate },
+            Column("Copies", "COPIES", owned => VolumeText.Copies(owned, now)) with { Brief = Humanized.Abbreviate },
             Column("LastBackup", "LAST BACKUP", owned => VolumeText.LastBackup(owned.Volume, now)) with { Brief = Humanized.Abbreviate },
             Column("Progress", "PROGRESS", owned => VolumeText.Progress(owned) ?? ""),
             Column("Problems", "PROBLEMS", owned => string.Join("; ", owned.Problems)),

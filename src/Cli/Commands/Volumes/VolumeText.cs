@@ -20,8 +20,9 @@ internal static class VolumeText
     internal static string Users(VolumeOverview overview) => string.Join(',', overview.Volume.Users
         .Select(user => $"{overview.Names.GetValueOrDefault(user.ServiceId.Value, user.ServiceId.Value)}.{user.Slot}"));
 
-    /// <summary>The standby copies that exist, of those that are wanted, and the age of the newest.</summary>
-    internal static string Copies(OwnedVolume volume, DateTimeOffset now) => volume.Policy.Copies == 0 ? ""
+    /// <summary>The standby copies that could take over, of those that are wanted, and the age of the newest.</summary>
+    internal static string Copies(VolumeOverview overview, DateTimeOffset now) => overview.Volume is not { Policy.Copies: > 0 } volume ? ""
+        : overview.CannotFailOver ? $"0/{volume.Policy.Copies} (no failover)"
         : $"{volume.StandbyInstants().Count()}/{volume.Policy.Copies}"
             + (volume.NewestStandbyInstant() is { } newest ? $" ({Ago(newest, now)})" : "");
 

@@ -20,6 +20,9 @@ internal static class RecoveredVolume
         var map = new YamlMap().Add("data", labels.GetValueOrDefault(VolumeLabels.Data))
             .Add("copies", Number(labels.GetValueOrDefault(VolumeLabels.Copies)))
             .Add("every", labels.GetValueOrDefault(VolumeLabels.Every));
+        map = labels.TryGetValue(VolumeLabels.FailoverMaxAge, out var maxAge)
+            ? map.Add("failover", new YamlMap().Add("max_age", maxAge))
+            : map.Add("failover", labels.GetValueOrDefault(VolumeLabels.Failover));
         return VolumeMounts.Policy(mount).Backup is not { } backup ? map : map.Add("backup", new YamlMap()
             .Add("to", backup.To).Add("schedule", backup.Schedule)
             .Add("keep", BackupPolicyValidation.Periods.Aggregate(

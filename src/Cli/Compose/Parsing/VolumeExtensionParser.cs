@@ -27,6 +27,7 @@ internal sealed class VolumeExtensionParser
         Add(VolumeLabels.Data, extension, "data", extension.OneOf("data", "follow", "local"));
         Add(VolumeLabels.Copies, extension, "copies", Count(extension, "copies"));
         Add(VolumeLabels.Every, extension, "every", extension.TextOrNumber("every"));
+        ReadFailover();
         var backup = extension.Map("backup");
         if (backup is not null)
             ReadBackup(backup);
@@ -41,12 +42,27 @@ internal sealed class VolumeExtensionParser
             var setting = settings.GetValueOrDefault(label);
             var isConsequence = setting is null
                 ? backup!.IsRefused(label[VolumeLabels.BackupPrefix.Length..])
-                : label == VolumeLabels.Every && !labels.ContainsKey(VolumeLabels.Copies) && extension.IsRefused("copies");
+                : (label == VolumeLabels.Every || VolumeLabels.IsFailover(label))
+                    && !labels.ContainsKey(VolumeLabels.Copies) && extension.IsRefused("copies");
             if (!isConsequence)
                 extension.Problems.Add(setting?.At ?? extension.LocationOf("backup")!.Value, $"{extension.Subject}.{key}: {message}");
         }
 
         return settings;
+    }
+
+    private void ReadFailover()
+    {
+        if (extension.Take("failover") is ScalarNode)
+        {
+            Add(VolumeLabels.Failover, extension, "failover", extension.TextOrNumber("failover"));
+        }
+        else if (extension.Map("failover") is { } map)
+        {
+            var maxAge = map.TextOrNumber("max_age");
+            Add(maxAge == FailoverPolicy.Manual ? VolumeLabels.Failover : VolumeLabels.FailoverMaxAge, map, "max_age", maxAge);
+            map.Close();
+        }
     }
 
     private void ReadBackup(MapReader map)

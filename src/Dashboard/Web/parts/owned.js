@@ -33,7 +33,8 @@ export function standbys(row) {
     const { Standbys: nodes = [], Status: status, Epoch: epoch } = row.Volume;
     return nodes.length === 0 ? h('span.soft', 'none') : nodes.map(id => {
         const instant = status?.Standbys?.find(standby => standby.Node === id && standby.Epoch === epoch)?.Instant;
-        return h('div', { key: id }, nodeLink(id, nameOf(row, id)), h('span.soft', ', ', instant ? time(instant) : 'no copy yet'));
+        return h('div', { key: id }, nodeLink(id, nameOf(row, id)), h('span.soft', ', ', instant ? time(instant) : 'no copy yet'),
+            row.CannotFailOver && [' ', h('span.tag.fails', 'no failover')]);
     });
 }
 

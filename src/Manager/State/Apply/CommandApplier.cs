@@ -156,6 +156,8 @@ internal static class CommandApplier
             case MoveVolume move: VolumeRequestSteps.Move(draft, move); break;
             case AbandonVolume abandon: VolumeRequestSteps.Abandon(draft, abandon); break;
             case BackUpVolume backup: VolumeRequestSteps.BackUp(draft, backup); break;
+            case PromoteVolume promote: VolumePromotionSteps.Promote(draft, promote); break;
+            case AdoptVolumeEpochs adopt: VolumeSteps.Adopt(draft, adopt); break;
             case RestoreVolume restore: VolumeRequestSteps.Restore(draft, restore); break;
             case EditVolumes edit: VolumeSteps.Edit(draft, edit); break;
             case ReportVolumes report: VolumeSteps.Report(draft, report); break;

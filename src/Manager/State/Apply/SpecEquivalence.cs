@@ -29,7 +29,9 @@ internal static class SpecEquivalence
 
     /// <summary>The same by the rules of the draft's entry. In older ones, the settings of volumes are part of a task.</summary>
     internal static bool HasSameTasks(Draft draft, ServiceSpec a, ServiceSpec b) =>
-        draft.Has(ClusterCapabilities.VolumeSettings) ? HasSameTasks(a, b) : IsSame(a.Mode, a.TaskTemplate, b.TaskTemplate);
+        !draft.Has(ClusterCapabilities.VolumeSettings) ? IsSame(a.Mode, a.TaskTemplate, b.TaskTemplate)
+        : HasSameTasks(a, b) && (draft.Has(ClusterCapabilities.BoundedFailover)
+            || VolumeMounts.FailoverSettings(a.TaskTemplate).ToHashSet().SetEquals(VolumeMounts.FailoverSettings(b.TaskTemplate)));
 
     private static bool IsSame(ServiceMode mode, TaskSpec a, TaskSpec b) =>
         IsSame(new() { Mode = mode, TaskTemplate = a }, new() { Mode = mode, TaskTemplate = b });

@@ -141,7 +141,7 @@ internal static class VolumeRequestSteps
         return volume;
     }
 
-    private static string? CheckNode(Draft draft, VolumeGroup? group, NodeId id)
+    internal static string? CheckNode(Draft draft, VolumeGroup? group, NodeId id)
     {
         var name = VolumeReasons.Hostname(draft.State, id);
         return !draft.Nodes.TryGetValue(id, out var node) ? $"node {name} is not in the cluster"
@@ -169,7 +169,7 @@ internal static class VolumeRequestSteps
     /// A task that is not a user stays on its node, and goes on with an empty volume. That is acceptable for a reader, and for a global
     /// service beside the volume's users.
     /// </summary>
-    private static string? CheckMounts(Draft draft, OwnedVolume volume) => draft.Tasks.OnNode(volume.Primary).FirstOrDefault(task =>
+    internal static string? CheckMounts(Draft draft, OwnedVolume volume) => draft.Tasks.OnNode(volume.Primary).FirstOrDefault(task =>
             task.IsLive && task.OccupiesNode && !draft.State.VolumeIndex.IsUsedBy(volume.Name, task.ServiceId, task.Slot)
             && (task.Slot > 0 || volume.Users.Count == 0)
             && VolumeMounts.All(task.Spec).Any(mount => !mount.ReadOnly && mount.Source == volume.Name))

@@ -32,12 +32,24 @@ internal static class VolumeSteps
         }
     }
 
-    /// <summary>Every write of a record goes through here.</summary>
+    internal static void Adopt(Draft draft, AdoptVolumeEpochs command)
+    {
+        foreach (var known in command.Epochs)
+        {
+            if (EpochAdoption.Merge(draft.State, command.NodeId, known) is { } merged)
+                Store(draft, merged, revision: null);
+        }
+    }
+
+    /// <summary>Every write of a record goes through here, except the adoption of an epoch that an earlier leader began.</summary>
     internal static void Put(Draft draft, OwnedVolume volume, string? revision = null)
     {
         Invariant.Assert(VolumeEdits.IsValid(draft.State, volume), "a volume's roles change only by its protocol");
-        draft.Put(StoredKinds.Volumes, volume with { Revision = revision ?? FormattableString.Invariant($"{draft.Version.Index}") });
+        Store(draft, volume, revision);
     }
+
+    private static void Store(Draft draft, OwnedVolume volume, string? revision) =>
+        draft.Put(StoredKinds.Volumes, volume with { Revision = revision ?? FormattableString.Invariant($"{draft.Version.Index}") });
 
     /// <summary>The record is as the leader saw it. A primary that is replaced because it is down has not been back since.</summary>
     private static bool IsCurrent(Draft draft, OwnedVolume planned)

@@ -47,6 +47,8 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(MoveVolume), "volume-move")]
 [JsonDerivedType(typeof(AbandonVolume), "volume-abandon")]
 [JsonDerivedType(typeof(BackUpVolume), "volume-backup")]
+[JsonDerivedType(typeof(PromoteVolume), "volume-promote")]
+[JsonDerivedType(typeof(AdoptVolumeEpochs), "volumes-adopt")]
 [JsonDerivedType(typeof(RestoreVolume), "volume-restore")]
 [JsonDerivedType(typeof(EditVolumes), "volumes-edit")]
 [JsonDerivedType(typeof(ReportVolumes), "volumes-report")]

@@ -20,6 +20,16 @@ internal sealed record BackUpVolume(string Name) : VolumeCommand(Name);
 /// <param name="Id">The record's id, if the cluster does not know the volume.</param>
 internal sealed record RestoreVolume(string Name, string Id, string Snapshot, NodeId? Node, VolumeBackupPolicy? From) : VolumeCommand(Name);
 
+/// <summary>Asks for an epoch with the data of a standby copy, a kept copy or a node's plain volume.</summary>
+/// <param name="Id">The record's id, if the cluster does not know the volume.</param>
+internal sealed record PromoteVolume(string Name, string Id, NodeId? Node, string? Copy) : VolumeCommand(Name);
+
+/// <summary>The epochs that a node knew when its session began, as far as they contradict the records.</summary>
+internal sealed record AdoptVolumeEpochs(NodeId NodeId, IReadOnlyList<VolumeEpoch> Epochs) : LeaderCommand
+{
+    public IReadOnlyList<VolumeEpoch> Epochs { get; init => field = value ?? []; } = Epochs ?? [];
+}
+
 /// <summary>Stores the leader's decisions on volumes: all of them or, if a record has changed since they were planned, none.</summary>
 /// <param name="Revision">The records' next revision.</param>
 internal sealed record EditVolumes(IReadOnlyList<OwnedVolume> Volumes, string Revision) : LeaderCommand

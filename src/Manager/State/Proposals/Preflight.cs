@@ -39,6 +39,7 @@ internal static class Preflight
                 ClusterCapability.CountsAsManager(node) ? [] : NewManager(state, node),
             ControlUpdate => ClusterCapabilities.ResumableUpdates.Check(state.NodeIndex.Outdated.Values),
             BeginRebalance or CancelRebalance => ClusterCapabilities.Rebalancing.Check(state.NodeIndex.Outdated.Values),
+            PromoteVolume => ClusterCapabilities.BoundedFailover.Check(state.NodeIndex.Outdated.Values),
             VolumeCommand => ClusterCapabilities.OwnedVolumes.Check(state.NodeIndex.Outdated.Values),
             RunJob => ClusterCapabilities.Schedules.Check(state.NodeIndex.Outdated.Values),
             SetPrivateCa => ClusterCapabilities.SiteCertificates.Check(state.NodeIndex.Outdated.Values),

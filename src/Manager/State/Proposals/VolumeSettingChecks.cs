@@ -28,6 +28,9 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
             .Concat(changed.SelectMany(mount => CheckSecrets(mount).Concat(CheckOthers(spec.Name, mount))))
             .Concat(changed.Exists(VolumeMounts.NeedsOwner)
                 ? ClusterCapabilities.VolumeSettings.Check(state.NodeIndex.Outdated.Values, Where)
+                : [])
+            .Concat(changed.Exists(mount => VolumeMounts.Labels(mount).Keys.Any(VolumeLabels.IsFailover))
+                ? ClusterCapabilities.BoundedFailover.Check(state.NodeIndex.Outdated.Values, Where)
                 : []);
     }
 

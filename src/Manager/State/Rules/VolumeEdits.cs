@@ -65,17 +65,18 @@ internal static class VolumeEdits
     /// <summary>Begins the next epoch on a node, which may be the primary.</summary>
     internal static OwnedVolume BeginEpoch(ClusterState state, OwnedVolume volume, NodeId primary, VolumeOrigin origin)
     {
+        var continues = origin is { Kind: VolumeOriginKind.Move or VolumeOriginKind.Failover, Copy: null };
         var next = origin.Kind == VolumeOriginKind.Move ? volume with { Move = null } : EndMove(state, volume);
         next = origin.Kind switch
         {
             VolumeOriginKind.Move => Retire(next, volume.Primary, FormerCopyKind.Source),
             VolumeOriginKind.Existing => LeaveInPlace(EndHistory(state, next), volume.Primary),
-            VolumeOriginKind.Failover => Retire(KeepNewerCopies(next, volume.CopyOn(primary)!), volume.Primary, FormerCopyKind.Diverged),
+            VolumeOriginKind.Failover when continues =>
+                Retire(KeepNewerCopies(next, volume.CopyOn(primary) ?? new() { Node = primary }), volume.Primary, FormerCopyKind.Diverged),
             VolumeOriginKind.Rejoin => EndHistory(state, next),
             _ => Retire(EndHistory(state, next), volume.Primary, FormerCopyKind.Diverged),
         };
-        next = WithoutStandby(origin.Kind is VolumeOriginKind.Move or VolumeOriginKind.Failover ? KeepReplica(next, primary) : next,
-            primary);
+        next = WithoutStandby(continues ? KeepReplica(next, primary) : next, primary);
         return next with
         {
             Epoch = volume.Epoch + 1, Primary = primary, Origin = origin, Reset = null, Loss = null,
@@ -85,7 +86,7 @@ internal static class VolumeEdits
             {
                 ActiveEpoch = volume.Status.ActiveEpoch, Standbys = next.Status.Standbys, Backup = volume.Status.Backup,
                 Repair = volume.Status.Repair,
-                SizeBytes = origin.Kind is VolumeOriginKind.Move or VolumeOriginKind.Failover ? volume.Status.SizeBytes : null,
+                SizeBytes = continues ? volume.Status.SizeBytes : null,
             },
         };
     }

@@ -18,7 +18,7 @@ public static class VolumeProblems
     [
         .. new[]
         {
-            FindLoss(state, volume),
+            FindLoss(state, volume), FindFailoverProblem(state, volume, now),
             VolumeReasons.ExplainError(state, volume), VolumeReasons.ExplainMoveFailure(state, volume), FindStay(state, volume),
             FindGap(volume, now), FindRepair(state, volume, now), FindBackupProblem(state, volume),
         }.OfType<string>(),
@@ -27,6 +27,13 @@ public static class VolumeProblems
 
     internal static string? FindLoss(ClusterState state, OwnedVolume volume) =>
         volume.Users.Count > 0 && volume.IsCarried(state) ? VolumeReasons.ExplainLoss(state, volume) : null;
+
+    /// <summary>While the primary is down, <see cref="FindLoss"/> has the reason. A move or a new epoch is about to change it.</summary>
+    internal static string? FindFailoverProblem(ClusterState state, OwnedVolume volume, DateTimeOffset now) =>
+        volume is { Users.Count: > 0, Policy.Copies: > 0 } and ({ IsChanging: false } or { HasLostData: true })
+        && volume.PrimaryIfUp(state) is not null && FailoverRules.FindBlocker(state, volume, now) is { } blocker
+            ? $"volume {volume.Name} cannot fail over: {blocker}{(volume.HasLostData ? $". You can {VolumeReasons.Promote(volume)}" : "")}"
+            : null;
 
     private static string? FindStay(ClusterState state, OwnedVolume volume)
     {
@@ -69,7 +76,7 @@ public static class VolumeProblems
     {
         if (volume.Users.Count == 0)
             yield break;
-        if (volume.Standbys.Count < volume.Policy.Copies)
+        if (volume.Standbys.Count < volume.Policy.Copies && !volume.IsChanging)
         {
             var remedy = volume.IsOnOlderNode(state)
                 ? Upgrade(state, volume)
@@ -102,7 +109,8 @@ public static class VolumeProblems
             {
                 yield return $"node {node} has other data of volume {volume.Name}, which may hold writes that no other copy has: "
                     + (copy.KeptAs is { } kept
-                        ? $"take what you need from its volume {kept}, then remove that there"
+                        ? $"take what you need from its volume {kept}, then remove that there; "
+                            + $"or go on from it with \"orch volume promote {volume.Name} --from {node}:{kept}\""
                         : "it becomes a volume with another name when that node reports");
             }
             else if (volume.Policy.Data != VolumeDataMode.Local)

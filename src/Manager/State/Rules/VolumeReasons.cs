@@ -23,8 +23,8 @@ internal static class VolumeReasons
     {
         if (volume.Reset is { } reset)
         {
-            return $"volume {volume.Name} is about to be {(reset.Origin.Kind == VolumeOriginKind.Restore ? "restored" : "emptied")}: "
-                + "that needs its tasks to have ended, and a node that is ready for them";
+            var change = reset.Origin.Kind == VolumeOriginKind.Restore ? "restored" : reset.Origin.IsRequested ? "promoted" : "emptied";
+            return $"volume {volume.Name} is about to be {change}: that needs its tasks to have ended, and a node that is ready for them";
         }
 
         return ExplainLoss(state, volume) ?? ExplainError(state, volume)
@@ -38,10 +38,12 @@ internal static class VolumeReasons
             return null;
         var isRemoved = !state.Nodes.ContainsKey(volume.Primary);
         var where = $"volume {volume.Name} is on node {Hostname(state, volume.Primary)}, which {(isRemoved ? "was removed" : "is down")}";
-        return volume.Standbys.Any(node =>
-            volume.CopyOn(node) is not null && state.Nodes.GetValueOrDefault(node)?.Status.State == NodeState.Ready)
-            ? $"{where}: a standby copy takes over when the node counts as lost"
-            : $"{where}: {BringBack(state, volume)}, or {GiveUp(volume)}";
+        if (!FailoverRules.Candidates(state, volume).Any())
+            return $"{where}: {BringBack(state, volume)}, or {GiveUp(volume)}";
+        if (FailoverRules.FindBlocker(state, volume, now: default) is { } blocker)
+            return $"{where}, and no standby copy takes over: {blocker}. Either {BringBack(state, volume)}, or {Promote(volume)}";
+        return $"{where}: a standby copy takes over when "
+            + (volume.Tasks(state).Any(task => task.IsLive) ? "the node counts as lost" : "a task needs the volume");
     }
 
     internal static string? ExplainError(ClusterState state, OwnedVolume volume) => volume.Status.Error is { } error
@@ -75,6 +77,8 @@ internal static class VolumeReasons
         state.SecretNamed(policy.Password) is null ? "the secret that backup.password names does not exist: create it"
         : policy.Env is { } env && state.SecretNamed(env) is null ? "the secret that backup.env names does not exist: create it"
         : null;
+
+    internal static string Promote(OwnedVolume volume) => $"go on without the last writes with \"orch volume promote {volume.Name}\"";
 
     private static string BringBack(ClusterState state, OwnedVolume volume) => volume.MayRejoin(state)
         ? $"join its host again and run \"orch volume move {volume.Name} NODE\" with the id of the new node"

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Users;
 
@@ -9,6 +10,9 @@ internal sealed class DeployerScope(ClusterState state, UserSpec user)
     internal ClusterState State => state;
 
     internal UserSpec User => user;
+
+    /// <summary>The rules number of the entry that is judged.</summary>
+    internal int Rules { get; init; } = ApplyRules.Newest;
 
     /// <summary>Passes over all services, so it is made only for a change that names a volume or an image.</summary>
     internal UsedNames Used => field ??= new(state, user);

@@ -1,4 +1,6 @@
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -58,11 +60,12 @@ internal static class MountPolicy
         {
             if (VolumeLabels.NamesSecret(name))
                 yield return ServicePolicy.RefuseUse(scope, after.SecretNamed(value));
-            else if (name == StackSpec.NamespaceLabel ? !scope.User.HasStack(value) : IsReserved(name))
+            else if (name == StackSpec.NamespaceLabel ? !scope.User.HasStack(value) : IsReserved(scope, name))
                 yield return $"only an admin can give a volume the label {name}={value}";
         }
     }
 
-    private static bool IsReserved(string label) => label.StartsWith("com.docker.volume.", StringComparison.Ordinal)
+    private static bool IsReserved(DeployerScope scope, string label) => label.StartsWith("com.docker.volume.", StringComparison.Ordinal)
+        || (VolumeLabels.IsFailover(label) && !ApplyRules.Includes(scope.Rules, ClusterCapabilities.BoundedFailover))
         || (label.StartsWith(VolumeLabels.Prefix, StringComparison.Ordinal) && !VolumeLabels.IsPolicy(label));
 }

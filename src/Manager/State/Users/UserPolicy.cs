@@ -24,7 +24,7 @@ internal static class UserPolicy
         var stack = command switch { DeployStack deploy => deploy.Name, RestoreStack restore => restore.Name, _ => null };
         if (stack is not null && !user.HasStack(stack))
             return [new("", $"user {user.Name} may not use stack {stack}")];
-        var scope = new DeployerScope(before, user);
+        var scope = new DeployerScope(before, user) { Rules = command.Rules };
         return
         [
             .. changes.SelectMany(change => CheckChange(scope, after, change)

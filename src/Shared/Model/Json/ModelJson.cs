@@ -210,6 +210,7 @@ internal sealed partial class ShortJsonContext : JsonSerializerContext;
 [JsonSerializable(typeof(VolumeOverview))]
 [JsonSerializable(typeof(IReadOnlyList<VolumeOverview>))]
 [JsonSerializable(typeof(VolumeMoveRequest))]
+[JsonSerializable(typeof(VolumePromoteRequest))]
 [JsonSerializable(typeof(VolumeRestoreRequest))]
 [JsonSerializable(typeof(IReadOnlyList<Routes.RouteOverview>))]
 [JsonSerializable(typeof(IReadOnlyList<Routes.RouteTraffic>))]

@@ -28,7 +28,10 @@ public static partial class ClusterCapabilities
     public static ClusterCapability VolumeGroupCopies { get; } = Add(new("one instant for a task's volumes", Release12, Managers));
 
     /// <summary>A copy that is too old takes over only when an operator promotes it.</summary>
-    public static ClusterCapability BoundedFailover { get; } = Add(new("a bound on a volume's failover", Release12, Managers));
+    public static ClusterCapability BoundedFailover { get; } = Add(new("the control of a volume's failover", Release12, Managers)
+    {
+        StoredMembers = ["(kind=volume-promote)", "(kind=volumes-adopt)", "Origin.IsRequested", "Origin.Copy", "UnfitStandbys"],
+    });
 
     /// <summary>The cluster knows which nodes have the images that no registry has.</summary>
     public static ClusterCapability ImageReplicas { get; } = Add(new("a second copy of a built image", Release12, Managers));

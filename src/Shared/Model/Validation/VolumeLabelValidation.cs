@@ -15,12 +15,13 @@ public static class VolumeLabelValidation
     private static readonly TimeSpan MinEvery = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxEvery = TimeSpan.FromDays(7);
 
-    private static readonly string[] Families = [VolumeLabels.Data, VolumeLabels.Copies, VolumeLabels.Every, VolumeLabels.Backup];
+    private static readonly string[] Families =
+        [VolumeLabels.Data, VolumeLabels.Copies, VolumeLabels.Every, VolumeLabels.Failover, VolumeLabels.Backup];
 
     private static readonly string[] Known =
     [
         VolumeLabels.Data, VolumeLabels.Copies, VolumeLabels.Every, VolumeLabels.BackupTo, VolumeLabels.BackupSchedule,
-        VolumeLabels.BackupPassword, VolumeLabels.BackupEnv, VolumeLabels.BackupBefore,
+        VolumeLabels.BackupPassword, VolumeLabels.BackupEnv, VolumeLabels.BackupBefore, VolumeLabels.Failover, VolumeLabels.FailoverMaxAge,
     ];
 
     /// <summary>Each problem names its label, which may be one that is missing.</summary>
@@ -37,6 +38,7 @@ public static class VolumeLabelValidation
             "standby copies need data that follows its task, but data is 'local': remove one of the two");
         found.When(labels.ContainsKey(VolumeLabels.Every) && !labels.ContainsKey(VolumeLabels.Copies), VolumeLabels.Every,
             "it is the time between two standby copies, and the volume has none: set copies too");
+        CheckFailover(found, labels);
         if (labels.Keys.Any(label => label.StartsWith(VolumeLabels.BackupPrefix, StringComparison.Ordinal)))
             CheckBackup(found, labels);
         return found.Problems;
@@ -51,6 +53,8 @@ public static class VolumeLabelValidation
         VolumeLabels.Every => GoDuration.Parse(value) is { } every && every >= MinEvery && every <= MaxEvery
             ? null
             : $"expected a duration from {MinEvery.Seconds}s to {MaxEvery.Days * 24}h, such as 10s or 5m, not '{value}'",
+        VolumeLabels.Failover => value == FailoverPolicy.Manual ? null : $"expected manual, or the setting max_age, not '{value}'",
+        VolumeLabels.FailoverMaxAge => GoDuration.Parse(value) is null ? $"expected a duration, such as 10m or 2h, not '{value}'" : null,
         VolumeLabels.BackupBefore when string.IsNullOrWhiteSpace(value) || value == "[]" => "the command is empty",
         VolumeLabels.BackupBefore when value.Contains("{{", StringComparison.Ordinal) => "the command cannot contain a template",
         _ when Known.Contains(label, StringComparer.Ordinal) || label.StartsWith(VolumeLabels.BackupKeepPrefix, StringComparison.Ordinal) =>
@@ -59,6 +63,18 @@ public static class VolumeLabelValidation
             $"unknown setting: use {string.Join(", ", Known)} or {VolumeLabels.BackupKeepPrefix}PERIOD",
         _ => null,
     };
+
+    private static void CheckFailover(ProblemCollector found, IReadOnlyDictionary<string, string> labels)
+    {
+        foreach (var label in labels.Keys.Where(VolumeLabels.IsFailover))
+            found.When(!labels.ContainsKey(VolumeLabels.Copies), label, "a failover needs a standby copy: set copies too");
+        if (!labels.TryGetValue(VolumeLabels.FailoverMaxAge, out var maxAge))
+            return;
+        found.When(labels.ContainsKey(VolumeLabels.Failover), VolumeLabels.FailoverMaxAge,
+            "it bounds an automatic failover, but failover is manual: remove one of the two");
+        found.When(GoDuration.Parse(maxAge) <= VolumeLabels.Parse(labels).Every, VolumeLabels.FailoverMaxAge,
+            $"it must be longer than the time between two copies (every: {labels.GetValueOrDefault(VolumeLabels.Every, "1m")})");
+    }
 
     private static void CheckBackup(ProblemCollector found, IReadOnlyDictionary<string, string> labels)
     {

@@ -41,6 +41,9 @@ public sealed record OwnedVolume
     public PrimaryLoss? Loss { get; init; }
     public IReadOnlyList<NodeId> Standbys { get; init => field = value ?? []; } = [];
 
+    /// <summary>The standbys that are up, but on which the scheduler could not place the volume's writers.</summary>
+    public IReadOnlyList<NodeId> UnfitStandbys { get; init => field = value ?? []; } = [];
+
     /// <summary>The nodes that have to retire a copy, or still keep a retired one.</summary>
     public IReadOnlyList<FormerCopy> FormerCopies { get; init => field = value ?? []; } = [];
 
@@ -67,7 +70,7 @@ public enum VolumeOriginKind
     /// <summary>The node's replica, which must be the final copy of the epoch before.</summary>
     [JsonStringEnumMemberName("move")] Move,
 
-    /// <summary>The node's standby copy. Later writes of the former primary are missing.</summary>
+    /// <summary>The node's standby copy, or <see cref="VolumeOrigin.Copy"/>. Later writes of the former primary are missing.</summary>
     [JsonStringEnumMemberName("failover")] Failover,
 
     /// <summary>A new volume: the data was given up.</summary>
@@ -89,6 +92,12 @@ public sealed record VolumeOrigin
 
     /// <summary>For a failover: the leader's time by which the former primary had stopped writing.</summary>
     public DateTimeOffset? FencedAt { get; init; }
+
+    /// <summary>For a failover: an operator has asked for it with <c>volume promote</c>.</summary>
+    public bool IsRequested { get; init; }
+
+    /// <summary>For a requested failover: the node's local volume that takes over. Null: its standby copy.</summary>
+    public string? Copy { get; init; }
 }
 
 /// <summary>The change of a volume's primary while both nodes are up.</summary>

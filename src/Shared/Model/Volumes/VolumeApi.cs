@@ -10,6 +10,19 @@ public sealed record VolumeOverview
 
     /// <summary>Sentences for the operator, each with what to do.</summary>
     public IReadOnlyList<string> Problems { get; init => field = value ?? []; } = [];
+
+    /// <summary>No standby copy would take over if the primary were lost now, against the settings. A problem gives the reason.</summary>
+    public bool CannotFailOver { get; init; }
+}
+
+/// <summary>The body of <c>POST /orch/volumes/{name}/promote</c>. Without members it asks for the newest standby copy.</summary>
+public sealed record VolumePromoteRequest
+{
+    /// <summary>The id or hostname of the node that has the copy.</summary>
+    public string? Node { get; init; }
+
+    /// <summary>The name of a kept copy, or the volume's own name for a node's plain volume.</summary>
+    public string? Copy { get; init; }
 }
 
 /// <summary>The body of <c>POST /orch/volumes/{name}/move</c>. Naming the primary cancels a move.</summary>

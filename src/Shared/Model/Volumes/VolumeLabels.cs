@@ -14,6 +14,8 @@ public static class VolumeLabels
     public const string Data = "orch.data";
     public const string Copies = "orch.copies";
     public const string Every = "orch.every";
+    public const string Failover = "orch.failover";
+    public const string FailoverMaxAge = Failover + ".max_age";
     public const string Backup = "orch.backup";
     public const string BackupPrefix = Backup + ".";
     public const string BackupTo = BackupPrefix + "to";
@@ -26,7 +28,10 @@ public static class VolumeLabels
     public const string BackupBefore = BackupPrefix + "before";
 
     public static bool IsPolicy(string label) =>
-        label is Data or Copies or Every || label.StartsWith(BackupPrefix, StringComparison.Ordinal);
+        label is Data or Copies or Every || IsFailover(label) || label.StartsWith(BackupPrefix, StringComparison.Ordinal);
+
+    /// <summary>Release 0.11.0 takes these settings for plain labels.</summary>
+    public static bool IsFailover(string label) => label is Failover or FailoverMaxAge;
 
     public static bool NamesSecret(string label) => label is BackupPassword or BackupEnv;
 

@@ -18,6 +18,13 @@ public static class VolumeMounts
     public static IEnumerable<KeyValuePair<string, string>> Settings(Mount mount) =>
         Labels(mount).Where(l => VolumeLabels.IsPolicy(l.Key)).OrderBy(l => l.Key, StringComparer.Ordinal);
 
+    /// <summary>The settings of all mounts that <see cref="VolumeLabels.IsFailover"/>, with their targets.</summary>
+    public static IEnumerable<string> FailoverSettings(TaskSpec task) =>
+        from mount in All(task)
+        from label in Settings(mount)
+        where VolumeLabels.IsFailover(label.Key)
+        select $"{mount.Target} {label.Key}={label.Value}";
+
     public static VolumePolicy Policy(Mount mount) => VolumeLabels.Parse(Labels(mount));
 
     /// <summary>Whether the settings ask for more than Swarm does.</summary>

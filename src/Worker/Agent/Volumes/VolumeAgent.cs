@@ -21,9 +21,14 @@ public sealed class VolumeAgent
     private readonly VolumeServices services;
     private readonly Lock guard = new();
     private readonly AsyncSignal assigned = new();
-    private volatile ImmutableDictionary<string, VolumeRunner> runners = ImmutableDictionary<string, VolumeRunner>.Empty;
+    private volatile ImmutableSortedDictionary<string, VolumeRunner> runners =
+        ImmutableSortedDictionary.Create<string, VolumeRunner>(StringComparer.Ordinal);
 
     internal VolumeAgent(VolumeServices services) => this.services = services;
+
+    /// <summary>For the request of a session.</summary>
+    internal IReadOnlyList<VolumeEpoch> Epochs =>
+        [.. runners.Values.Select(runner => runner.Context.Newest).OfType<VolumeRole>().Select(role => VolumeEpoch.From(role.Record))];
 
     /// <summary>Reads the records of the last daemon. Call it before any container starts.</summary>
     internal void Recover(CorruptRecordStore unreadable)

@@ -28,6 +28,9 @@ internal enum VolumeStepKind
     /// <summary>Stage the replica as the epoch's data.</summary>
     StageReplica,
 
+    /// <summary>Stage a kept copy as the epoch's data.</summary>
+    StageKept,
+
     /// <summary>Stage a backup as the epoch's data.</summary>
     StageBackup,
 
@@ -66,7 +69,7 @@ internal enum VolumeStepKind
 /// <summary>An action with its arguments.</summary>
 internal sealed record VolumeStep(VolumeStepKind Action)
 {
-    /// <summary>The local volume that is discarded or marked.</summary>
+    /// <summary>The local volume that is staged, discarded or marked.</summary>
     public string? Name { get; init; }
 
     public KeptCopy? Copy { get; init; }

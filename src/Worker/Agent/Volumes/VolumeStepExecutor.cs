@@ -49,6 +49,9 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
                     facts, facts.Role!.Record.Origin.Kind == VolumeOriginKind.Failover ? mark.Instant : null,
                     ReceivePlan.AncestorsAfter(facts.State.Ancestors, mark)));
                 break;
+            case VolumeStepKind.StageKept:
+                await store.WithdrawAsync(step.Name!, folder.StageKept);
+                break;
             case VolumeStepKind.StageBackup:
                 await volume.Changed.RunWhileAsync(
                     () => facts.Role!.HasEpochOf(volume.Newest),
@@ -57,7 +60,9 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
                     stop);
                 break;
             case VolumeStepKind.Install:
-                await store.InstallAsync(folder.Staging, facts.Staged!);
+                if (facts.Staged!.Owner is null)
+                    folder.Staging.Save(NewVolume(facts, dataFrom: null, []));
+                await store.InstallAsync(folder.Staging, folder.Staged!);
                 break;
             case VolumeStepKind.StoreActive:
                 volume.State.Update(state => state with { ActiveEpoch = facts.Role!.Record.Epoch });

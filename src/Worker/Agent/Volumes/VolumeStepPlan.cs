@@ -65,26 +65,30 @@ internal static class VolumeStepPlan
     internal static string Moving(OwnedVolume record) => $"volume {record.Name} is moving to another node";
 
     private static bool IsAwaited(VolumeFacts facts, StoredVolume staged) =>
-        facts is { IsActive: false, Role.IsPrimary: true } && staged.Owner?.IsOf(facts.Role.Record) == true;
+        facts is { IsActive: false, Role.IsPrimary: true }
+        && (staged.Owner?.IsOf(facts.Role.Record) ?? (staged.Name != facts.Name && staged.Name == facts.Role.Record.Origin.Copy));
 
     /// <summary>Without a record, an ended lease is the only sign that another node may have taken over.</summary>
     private static bool MustKill(VolumeFacts facts, VolumeOwner owner) => facts.Role is { } role && role.Record.Id == owner.Id
-        ? owner.Epoch < role.Record.Epoch && (facts.State.IsLeased || IsReplaced(role, owner))
+        ? HasPassed(role, owner) && (facts.State.IsLeased || IsReplaced(role, owner))
         : facts.State.IsLeased && !facts.HoldsLease;
 
     /// <summary>
     /// Whether the data of an earlier epoch has to give up the volume's name. In Swarm's way, the next epoch begins with what its node has,
     /// and every node keeps its volume as it is.
     /// </summary>
-    private static bool IsReplaced(VolumeRole role, VolumeOwner owner) => owner.Id == role.Record.Id && owner.Epoch < role.Record.Epoch
-        && role.Record.Origin.Kind != VolumeOriginKind.Existing;
+    private static bool IsReplaced(VolumeRole role, VolumeOwner owner) => owner.Id == role.Record.Id && HasPassed(role, owner)
+        && (role.Record.Origin.Kind != VolumeOriginKind.Existing || owner.Epoch >= role.Record.Epoch);
+
+    /// <summary>Managers that have gone back in time may have given the same number, or a lower one, to another primary.</summary>
+    private static bool HasPassed(VolumeRole role, VolumeOwner owner) => owner.Epoch < role.Record.Epoch || !role.IsPrimary;
 
     private static VolumeStep Activate(VolumeFacts facts, OwnedVolume record)
     {
         if (facts.IsRemoved)
             return new(VolumeStepKind.Wait);
 
-        // The cluster's state has been restored from a backup that is older than the data.
+        // Managers of release 0.11.0 do not adopt a later epoch when their state has been restored from a backup.
         if (facts.Local?.Volume.Owner is { } newer && newer.Id == record.Id && newer.Epoch > record.Epoch)
             return new(VolumeStepKind.Claim);
         if (facts.IsMissing && facts.Staged is null)
@@ -98,6 +102,8 @@ internal static class VolumeStepPlan
         // After a move, the former primary's containers have ended. In every other case it may still count on this node's lease.
         if (record.Origin.Kind != VolumeOriginKind.Move && facts.Granted > TimeSpan.Zero)
             return new(VolumeStepKind.Wait) { WakeAfter = facts.Granted };
+        if (facts.Staged is null && record.Origin.Copy is { } copy)
+            return Promote(facts, copy);
         if (facts.Staged is null && record.Origin.Kind != VolumeOriginKind.Empty)
             return Stage(facts, record);
         if (facts.Local is { } local)
@@ -116,6 +122,12 @@ internal static class VolumeStepPlan
             Error = $"this node does not have the data of the node that has left: 'orch volume move {facts.Name} NODE' names another one. "
                 + Remedy(facts.Name),
         };
+
+    /// <summary>A mistaken request must neither start the tasks on an empty volume, nor take the data of another one.</summary>
+    private static VolumeStep Promote(VolumeFacts facts, string copy) =>
+        copy == facts.Name && facts.Local is { IsEmpty: false, Volume.IsDirectory: true } ? new(VolumeStepKind.Claim)
+        : facts.Kept.Any(view => view.Volume.Name == copy) ? new(VolumeStepKind.StageKept) { Name = copy }
+        : new(VolumeStepKind.Wait) { Error = $"this node has no copy {copy} with data. {Remedy(facts.Name)}" };
 
     private static VolumeStep Stage(VolumeFacts facts, OwnedVolume record)
     {
@@ -179,5 +191,6 @@ internal static class VolumeStepPlan
         + Remedy(facts.Name);
 
     private static string Remedy(string name) =>
-        $"'orch volume restore {name}' goes on from a backup, and 'orch volume abandon {name}' from an empty volume";
+        $"'orch volume promote {name} --from COPY' goes on from a kept copy, 'orch volume restore {name}' from a backup, "
+        + $"and 'orch volume abandon {name}' from an empty volume";
 }

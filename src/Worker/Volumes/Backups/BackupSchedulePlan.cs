@@ -46,7 +46,8 @@ public sealed record BackupSchedulePlan(bool IsDue, bool IsOverdue, DateTimeOffs
     /// <param name="fresh">An id for a new history.</param>
     internal static BackupHistory ContinueHistory(OwnedVolume volume, bool beganEmpty, string fresh) =>
         volume.Status.Backup?.History is { } known && (known.Epoch == volume.Epoch
-            || (known.Epoch + 1 == volume.Epoch && volume.Origin.Kind is VolumeOriginKind.Move or VolumeOriginKind.Failover))
+            || (known.Epoch + 1 == volume.Epoch
+                && volume.Origin is { Kind: VolumeOriginKind.Move or VolumeOriginKind.Failover, Copy: null }))
             ? known with { Epoch = volume.Epoch }
             : new() { Id = fresh, Epoch = volume.Epoch, BeganEmpty = beganEmpty };
 }

@@ -45,6 +45,14 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
         DeleteReplica();
     }
 
+    /// <summary>Stages a kept copy with its own record, so that it is kept again if the epoch passes.</summary>
+    internal void StageKept(VolumeFolder kept)
+    {
+        Invariant.Assert(Staged is null, "staged data is never replaced");
+        Delete(Create(Path.GetDirectoryName(Staging.Data)!));
+        kept.MoveTo(Staging);
+    }
+
     /// <param name="fill">Receives an empty folder, and returns the volume that it has made of it.</param>
     internal async Task StageAsync(Func<string, Task<StoredVolume>> fill)
     {

@@ -75,7 +75,8 @@ public sealed class VolumeListTests
             },
         };
         Assert.Equal(
-            ("1/2 (30 seconds ago)", "3 hours ago (failing)"), (VolumeText.Copies(volume, now), VolumeText.LastBackup(volume, now)));
+            ("1/2 (30 seconds ago)", "3 hours ago (failing)"),
+            (VolumeText.Copies(new() { Volume = volume }, now), VolumeText.LastBackup(volume, now)));
     }
 
     [Fact]

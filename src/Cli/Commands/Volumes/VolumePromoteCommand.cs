@@ -1,0 +1,53 @@
+using System.CommandLine;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Cli.Commands.Volumes;
+
+/// <summary><c>orch volume promote</c>: a failover by hand.</summary>
+internal static class VolumePromoteCommand
+{
+    internal static Command Create(Shell shell)
+    {
+        var from = Flags.Text("--from", "The copy to go on from: NODE, COPY or NODE:COPY (default: the newest standby copy)");
+        var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the copy to take over", "-d");
+        var name = Flags.One("VOLUME");
+        return new Command("promote", "Continue a volume from a standby, kept or orphaned copy. Its present data is kept under another name")
+            .WithAction(shell, [from, detach, name], async (call, stop) =>
+        {
+            var begun = await call.Client.SendAsync<VolumePromoteRequest, VolumeOverview>(
+                HttpMethod.Post, $"{VolumeQueries.PathOf(call.Get(name))}/promote", Parse(call.Get(from)), stop);
+            var group = (await call.Client.GetAsync<IReadOnlyList<VolumeOverview>>("/orch/volumes", stop))
+                .Where(other => other.Volume.Name != begun.Volume.Name && other.Volume.Users.Intersect(begun.Volume.Users).Any());
+            foreach (var member in group.Prepend(begun))
+                await shell.Out.WriteLineAsync(Describe(member));
+            return call.Get(detach) ? 0 : await FollowAsync(call, begun, stop);
+        });
+    }
+
+    internal static VolumePromoteRequest Parse(string? from) => from?.Split(':') switch
+    {
+        null => new(),
+        [{ Length: > 0 } node, { Length: > 0 } copy] => new() { Node = node, Copy = copy },
+        [var copy] when copy.Contains(".diverged-", StringComparison.Ordinal) || copy.Contains(".moved-", StringComparison.Ordinal) =>
+            new() { Copy = copy },
+        [{ Length: > 0 } node] => new() { Node = node },
+        _ => throw new CommandException($"--from: expected NODE, COPY or NODE:COPY, not '{from}'"),
+    };
+
+    private static string Describe(VolumeOverview overview)
+    {
+        var volume = overview.Volume;
+        var node = overview.NameOf(volume.Reset?.Node ?? volume.Primary);
+        return (volume.Reset?.Origin ?? volume.Origin) is { IsRequested: true } origin
+            ? $"Volume {volume.Name} goes on from {origin.Copy ?? "its standby copy"} on {node}."
+            : $"Volume {volume.Name}, which the same tasks use, has no copy of that instant, and keeps its data of {node}.";
+    }
+
+    private static async Task<int> FollowAsync(Invocation call, VolumeOverview begun, CancellationToken stop)
+    {
+        if (await VolumeFollower.UntilEpochAsync(call, begun, "promotion", "promoted", stop) is not { } ended)
+            return VolumeFollower.Interrupted;
+        await call.WarnAsync(VolumeText.Warnings([ended]));
+        return 0;
+    }
+}
