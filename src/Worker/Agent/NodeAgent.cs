@@ -181,6 +181,7 @@ internal sealed class NodeAgent(
         {
             if (runners.TryGetValue(gone.Id, out var entry) && entry.Runner == gone)
                 runners.Remove(gone.Id);
+            await reporter.ForgetAsync(gone.Id, stop);
         }
 
         if (options.Volumes?.Agent.Apply(options.Node, assignments) == true)
@@ -190,6 +191,7 @@ internal sealed class NodeAgent(
         load.Follow(assignments);
         if (assignments.Complete)
         {
+            await reporter.ResyncAsync(assignments.Tasks, stop);
             foreach (var task in assignments.Tasks.Where(t => runners.ContainsKey(t.Task.Id) && !t.Task.Status.State.IsTerminal()))
                 await work.TryAsync("restoring secrets and configs", () => executor.RestoreFilesAsync(task, stop), stop);
         }

@@ -24,6 +24,9 @@ internal sealed class StatusReporter(IDispatcher dispatcher, AgentOptions option
 
     private readonly Mailbox<Message> inbox = new(4096, OverflowPolicy.Wait);
     private readonly Dictionary<TaskId, ServiceTaskStatus> pending = [];
+
+    /// <summary>The newest state of each task that is on this node.</summary>
+    private readonly Dictionary<TaskId, ServiceTaskStatus> newest = [];
     private string? session;
 
     /// <summary>One of the pending states is final for now, although it comes before <c>running</c>.</summary>
@@ -38,6 +41,17 @@ internal sealed class StatusReporter(IDispatcher dispatcher, AgentOptions option
 
     /// <summary>Sends reports through this session from now on.</summary>
     internal ValueTask<bool> UseSessionAsync(string id, CancellationToken stop) => inbox.SendAsync(new Message(null, id), stop);
+
+    /// <summary>
+    /// Takes the complete set of a session, and reports again where the leader's state of a task is behind. Managers that were restored
+    /// from a backup have forgotten what they acknowledged.
+    /// </summary>
+    internal ValueTask<bool> ResyncAsync(IReadOnlyList<TaskAssignment> all, CancellationToken stop) =>
+        inbox.SendAsync(new Message(null, null) { Stored = all }, stop);
+
+    /// <summary>The task has left this node. A state that is pending is still sent.</summary>
+    internal ValueTask<bool> ForgetAsync(TaskId task, CancellationToken stop) =>
+        inbox.SendAsync(new Message(null, null) { Removed = task }, stop);
 
     internal async Task RunAsync(CancellationToken stop)
     {
@@ -149,12 +163,25 @@ internal sealed class StatusReporter(IDispatcher dispatcher, AgentOptions option
         while (inbox.Reader.TryRead(out var message))
         {
             if (message.Update is { } update)
-                pending[update.TaskId] = update.Status;
+                pending[update.TaskId] = newest[update.TaskId] = update.Status;
+            if (message.Removed is { } removed)
+                newest.Remove(removed);
+            foreach (var stored in message.Stored)
+            {
+                if (newest.TryGetValue(stored.Task.Id, out var status) && status.State > stored.Task.Status.State)
+                    pending[stored.Task.Id] = status;
+            }
+
             if (message.Session is { } id)
                 session = id;
             isAwaited |= message.IsAwaited;
         }
     }
 
-    private sealed record Message(TaskStatusUpdate? Update, string? Session, bool IsAwaited = false);
+    private sealed record Message(TaskStatusUpdate? Update, string? Session, bool IsAwaited = false)
+    {
+        internal IReadOnlyList<TaskAssignment> Stored { get; init; } = [];
+
+        internal TaskId? Removed { get; init; }
+    }
 }

@@ -41,7 +41,7 @@ internal static class FailoverRules
             return $"node {name}, which has the copy, cannot run its tasks: check its availability, its resources and their constraints";
         if (unit.Find(volume => volume.CopyOn(standby.Id) is null) is { } missing)
             return $"node {name} has no copy of volume {missing.Name} yet, which its tasks use too";
-        if (unit.DistinctBy(volume => volume.CopyOn(standby.Id)!.Instant).Count() > 1 && AreCopiedTogether(state, unit[0], standby))
+        if (unit.DistinctBy(volume => volume.CopyOn(standby.Id)!.Instant).Count() > 1 && ShareInstants(state, unit[0], standby))
             return $"the copies of {string.Join(" and ", unit.Select(volume => volume.Name))} on node {name} are of different instants";
         return unit.Select(volume => FindPolicyBlocker(state, volume, standby.Id, now)).FirstOrDefault(blocker => blocker is not null);
     }
@@ -68,7 +68,7 @@ internal static class FailoverRules
     }
 
     /// <summary>With a node of release 0.11.0, each volume has its own instant.</summary>
-    private static bool AreCopiedTogether(ClusterState state, OwnedVolume volume, Node standby) =>
+    private static bool ShareInstants(ClusterState state, OwnedVolume volume, Node standby) =>
         AreStored(state) && ClusterCapabilities.BoundedFailover.IsSupportedBy(standby)
         && (state.Nodes.GetValueOrDefault(volume.Primary) is not { } primary || ClusterCapabilities.BoundedFailover.IsSupportedBy(primary));
 }
