@@ -1,0 +1,49 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Diagnostics;
+using Orchestrator.Linux;
+
+namespace Orchestrator.Tests.Acceptance.Library;
+
+/// <summary>A command that runs beside the test.</summary>
+internal sealed class BackgroundCommand : IAsyncDisposable
+{
+    private const int Terminate = 15;
+
+    private readonly ConcurrentQueue<string?> lines = new();
+    private readonly Process process;
+
+    internal BackgroundCommand(ImmutableArray<string> words)
+    {
+        var start = new ProcessStartInfo(words[0], words[1..])
+        {
+            RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
+        };
+        process = new Process { StartInfo = start };
+        process.OutputDataReceived += (_, line) => lines.Enqueue(line.Data);
+        process.ErrorDataReceived += (_, line) => lines.Enqueue(line.Data);
+        process.Start();
+        process.BeginOutputReadLine();
+        process.BeginErrorReadLine();
+    }
+
+    /// <summary>Returns as soon as the command has printed the text. It must still run then.</summary>
+    internal async Task PrintsAsync(string text)
+    {
+        await Shell.AtOnceAsync(() => process.HasExited || lines.Any(line => line?.Contains(text, StringComparison.Ordinal) == true));
+        Assert.False(process.HasExited, $"the command has ended: {string.Join('\n', lines)}");
+    }
+
+    internal Task EndsAsync() => process.WaitForExitAsync().WaitAsync(TestTimeout.Default);
+
+    internal void Kill() => process.Kill();
+
+    /// <summary>Sends SIGTERM, which <c>orch lab exec</c> passes on to its program.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (!process.HasExited)
+            PidFd.Kill(process.Id, Terminate);
+        await EndsAsync();
+        process.Dispose();
+    }
+}

@@ -1,0 +1,82 @@
+using static Orchestrator.Tests.Acceptance.Library.CommandRunner;
+
+namespace Orchestrator.Tests.Acceptance.Library;
+
+/// <summary>A file system for each host of a lab, so that a power cut loses what was not synced.</summary>
+/// <remarks>Needs loop devices, e2fsprogs and xfsprogs.</remarks>
+internal sealed class LabDisks : IAsyncDisposable
+{
+    private readonly LabCluster lab;
+    private readonly ScratchFolder images = new();
+    private readonly HashSet<string> mounted = [];
+
+    private LabDisks(LabCluster lab) => this.lab = lab;
+
+    /// <summary>Moves the data of all hosts to new disks. Dispose of the result before the lab.</summary>
+    internal static async Task<LabDisks> AttachAsync(LabCluster lab)
+    {
+        Assert.SkipUnless(File.Exists("/dev/loop-control"), "needs loop devices");
+        await lab.PowerOffAsync([.. lab.Hosts]);
+        // Shared, so that a disk that is unmounted here is unmounted in the other hosts too.
+        await Machine.RunAsync($"mount --bind --make-shared {lab.Folder} {lab.Folder}");
+        var disks = new LabDisks(lab);
+        try
+        {
+            foreach (var host in lab.Hosts)
+                await disks.FormatAsync(host, $"-d {lab.DataRoot(host)}");
+            await disks.PowerOnAsync([.. lab.Hosts]);
+            return disks;
+        }
+        catch
+        {
+            await disks.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Gives a host that is off a new disk.</summary>
+    internal async Task FormatAsync(string host, string options = "")
+    {
+        File.Delete(images.At(host));
+        await Machine.RunAsync($"mkfs.ext4 -q -E lazy_itable_init=1,lazy_journal_init=1 {options} {images.At(host)} 8G");
+    }
+
+    /// <summary>The disk goes first, because the end of a host's mounts syncs it. The cut hides the I/O errors from other hosts.</summary>
+    internal async Task PowerOffAsync(params string[] hosts)
+    {
+        foreach (var host in hosts)
+            await lab.CutAsync(host);
+        foreach (var host in hosts)
+            await Machine.RunAsync($"xfs_io -x -c shutdown {lab.DataRoot(host)}");
+        await lab.PowerOffAsync(hosts);
+        foreach (var host in hosts)
+        {
+            await Machine.EventuallyAsync($"umount {lab.DataRoot(host)}");
+            mounted.Remove(host);
+        }
+    }
+
+    internal async Task PowerOnAsync(params string[] hosts)
+    {
+        foreach (var host in hosts)
+        {
+            // A new device each time: another mount namespace may still hold the file system that was shut down.
+            var device = await Machine.RunAsync($"losetup --find --show {images.At(host)}");
+            var mount = await Machine.TryAsync($"mount -o noinit_itable {device} {lab.DataRoot(host)}");
+            await Machine.RunAsync($"losetup --detach {device}"); // takes effect with the last unmount
+            mount.Succeeded();
+            mounted.Add(host);
+            await lab.HealAsync(host);
+        }
+        await lab.PowerOnAsync(hosts);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await lab.PowerOffAsync([.. lab.Hosts]);
+        foreach (var host in mounted)
+            await Machine.RunAsync($"umount --lazy {lab.DataRoot(host)}");
+        await Machine.RunAsync($"umount --lazy {lab.Folder}");
+        images.Dispose();
+    }
+}
