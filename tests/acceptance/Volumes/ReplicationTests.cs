@@ -35,7 +35,7 @@ public sealed class ReplicationTests : IDisposable
             var result = await copy.SendAsync(CopyKind.Instant);
             Assert.Equal(frozen, CopyFixture.Describe(copy.Copy));
             Assert.True(round == 0 || result.SentBytes < 50_000);
-            await using var snapshot = await copy.Sender.SnapshotAsync(CancellationToken.None);
+            await using var snapshot = await copy.Sender.SnapshotAsync(null, CancellationToken.None);
             Assert.Equal(frozen, CopyFixture.Describe(snapshot.Folder));
             Assert.Equal(keepsInodes, snapshot.KeepsInodes);
         }

@@ -64,7 +64,7 @@ internal sealed class BackupSender(ActiveVolume volume, bool beganEmpty)
         if (policy.Before.Count > 0 && given.Volume.Users.Count > 0)
             await RunHookAsync(policy.Before, stop);
         BackupResult saved;
-        await using (var instant = await volume.Sender.SnapshotAsync(stop))
+        await using (var instant = await volume.Sender.SnapshotAsync(null, stop))
             saved = await writer.SaveAsync(instant.Folder, instant.Instant, isClone: !instant.KeepsInodes, stop);
         return await writer.FinishAsync(saved, policy.Keep, stop);
     }

@@ -26,6 +26,12 @@ public sealed record CopyRequest(string VolumeId, ulong Epoch, ulong Sequence, C
 {
     /// <summary>A final copy is to follow, so a replica that has not been read lately is first checked for damage.</summary>
     public bool IsBeforeMove { get; init; } = Kind == CopyKind.Ahead;
+
+    /// <summary>Null: the sender's own freeze.</summary>
+    public SharedFreeze? Freeze { get; init; }
+
+    /// <summary>For a final copy: a time at which the writers had ended, which becomes its instant. Null: the present.</summary>
+    public DateTimeOffset? StoppedAt { get; init; }
 }
 
 /// <summary>A copy that the replica has durably.</summary>

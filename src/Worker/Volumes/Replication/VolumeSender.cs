@@ -46,15 +46,16 @@ public sealed class VolumeSender
     /// Makes a folder with one instant: of reflinks, or else a replica that stays in the work folder, so that the next snapshot writes only
     /// the changes. It waits until the former snapshot is disposed.
     /// </summary>
-    public async Task<VolumeSnapshot> SnapshotAsync(CancellationToken cancel)
+    /// <param name="shared">Null: the sender's own freeze.</param>
+    public async Task<VolumeSnapshot> SnapshotAsync(SharedFreeze? shared, CancellationToken cancel)
     {
         await snapshotTurn.Writer.WriteAsync(true, cancel);
         try
         {
             var data = Path.Combine(SnapshotFolder, "data");
-            if (await BlockingWork.Start(() => ClonedSnapshot.TryCreate(volume, data, cancel), cancel) is { } instant)
+            if (await BlockingWork.Start(() => ClonedSnapshot.TryCreate(volume, data, shared, cancel), cancel) is { } instant)
                 return new(data, instant, keepsInodes: false, () => BlockingWork.Start(DeleteClones, CancellationToken.None));
-            return new(data, await CopyLocallyAsync(cancel), keepsInodes: true, () => snapshotTurn.Reader.ReadAsync().AsTask());
+            return new(data, await CopyLocallyAsync(shared, cancel), keepsInodes: true, () => snapshotTurn.Reader.ReadAsync().AsTask());
         }
         catch (Exception e)
         {
@@ -78,7 +79,7 @@ public sealed class VolumeSender
         }
     }
 
-    private async Task<DateTimeOffset> CopyLocallyAsync(CancellationToken cancel)
+    private async Task<DateTimeOffset> CopyLocallyAsync(SharedFreeze? shared, CancellationToken cancel)
     {
         var replica = await BlockingWork.Start(() => Replica.Open(SnapshotFolder), cancel);
         var options = new PipeOptions(
@@ -88,7 +89,7 @@ public sealed class VolumeSender
         try
         {
             var streams = (back.Reader.AsStream(), forth.Writer.AsStream());
-            var request = new CopyRequest("snapshot", 0, 0, CopyKind.Instant);
+            var request = new CopyRequest("snapshot", 0, 0, CopyKind.Instant) { Freeze = shared };
             return (await BlockingWork.Start(() => SendSession.Run(volume, streams, request, null, cancel), cancel)).Mark.Instant;
         }
         finally

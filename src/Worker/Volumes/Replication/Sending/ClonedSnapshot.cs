@@ -10,7 +10,7 @@ internal static class ClonedSnapshot
 {
     /// <summary>Returns the tree's instant, or null if the data cannot be cloned.</summary>
     /// <param name="tree">Its parent is replaced.</param>
-    internal static DateTimeOffset? TryCreate(SourceVolume volume, string tree, CancellationToken cancel)
+    internal static DateTimeOffset? TryCreate(SourceVolume volume, string tree, SharedFreeze? shared, CancellationToken cancel)
     {
         if (!volume.CanClone)
             return null;
@@ -24,7 +24,7 @@ internal static class ClonedSnapshot
         {
             using var first = Pass(volume, tree, null, ScanMode.Live, cancel);
             return volume.Freeze.Run(
-                stop => Pass(volume, tree, first, ScanMode.Still, stop).Dispose(), volume.Limits.MaxFreeze, null, cancel);
+                stop => Pass(volume, tree, first, ScanMode.Still, stop).Dispose(), volume.Limits.MaxFreeze, null, shared, cancel);
         }
         catch (Exception e)
         {

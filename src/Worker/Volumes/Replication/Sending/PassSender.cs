@@ -26,6 +26,8 @@ internal sealed class PassSender(
     /// </summary>
     internal required Action AwaitReceiver { get; init; }
 
+    internal required CopyRequest Request { get; init; }
+
     internal UInt128 Digest => manifest.Digest;
 
     /// <summary>The volume's size in the last pass.</summary>
@@ -37,7 +39,7 @@ internal sealed class PassSender(
     /// <param name="isRecent">The replica is complete and its stamps are known, so few files are expected to need reading.</param>
     internal DateTimeOffset Send(CopyKind kind, bool isRecent)
     {
-        var instant = volume.Time.GetUtcNow();
+        var instant = Request.StoppedAt ?? volume.Time.GetUtcNow();
         if (kind == CopyKind.Instant)
             instant = SendInstant(isRecent);
         else
@@ -162,7 +164,7 @@ internal sealed class PassSender(
     };
 
     private DateTimeOffset Freeze(Action<CancellationToken> work, TimeSpan limit) =>
-        volume.Freeze.Run(work, limit, duration => Frozen += duration, cancel);
+        volume.Freeze.Run(work, limit, duration => Frozen += duration, Request.Freeze, cancel);
 
     private void SendDiff(Func<TreeDiff, TreeManifest> run)
     {

@@ -48,6 +48,7 @@ internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Acti
         var cached = manifests.Find(offer.Digest);
         using var passes = new PassSender(volume, manifests, cached ?? Fetch(offer.Digest), channel.Writer, stop.Token)
         {
+            Request = request,
             Progress = Report, AwaitReceiver = () => finishedPasses.Reader.ReadAsync(stop.Token).AsTask().GetAwaiter().GetResult(),
         };
         if (cached is not null)

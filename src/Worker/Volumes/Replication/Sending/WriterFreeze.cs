@@ -30,43 +30,67 @@ internal sealed class WriterFreeze(Func<CancellationToken, Task<IAsyncDisposable
     /// Returns the instant that the work has seen. The writers are thawed at the limit, also if the work is stuck in a read.
     /// </summary>
     /// <param name="thawed">Gets the freeze's duration, also if the work fails.</param>
-    internal DateTimeOffset Run(Action<CancellationToken> work, TimeSpan limit, Action<TimeSpan>? thawed, CancellationToken cancel)
+    /// <param name="shared">Null: only this volume's writers are frozen.</param>
+    internal DateTimeOffset Run(
+        Action<CancellationToken> work, TimeSpan limit, Action<TimeSpan>? thawed, SharedFreeze? shared, CancellationToken cancel)
     {
+        // Without the gate: two groups of copies that each had the gate of one volume would wait for each other.
+        if (shared is not null)
+            return RunFrozen(work, limit, thawed, shared, cancel);
         lock (gate)
+            return RunFrozen(work, limit, thawed, FreezeAloneAsync, cancel);
+    }
+
+    private DateTimeOffset RunFrozen(
+        Action<CancellationToken> work, TimeSpan limit, Action<TimeSpan>? thawed, SharedFreeze begin, CancellationToken cancel)
+    {
+        EnsureAllowed();
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        var frozen = begin(cancel).GetAwaiter().GetResult();
+        var (working, failure) = (Task.CompletedTask, (string?)null);
+        try
         {
-            EnsureAllowed();
-            using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-            var began = time.GetTimestamp();
-            var frozen = freeze(cancel).GetAwaiter().GetResult();
-            var working = Task.CompletedTask;
+            working = BlockingWork.Start(() => work(stop.Token), stop.Token);
+            working.WaitAsync(limit, time, cancel).GetAwaiter().GetResult();
+        }
+        catch (TimeoutException)
+        {
+            overrun = limit < limits.MaxFreeze ? null : time.GetTimestamp();
+            failure = TooLong(limit).Message;
+            throw TooLong(limit);
+        }
+        catch (Exception e)
+        {
+            failure = e.Message;
+            throw;
+        }
+        finally
+        {
+            stop.Cancel();
             try
             {
-                var instant = time.GetUtcNow();
-                working = BlockingWork.Start(() => work(stop.Token), stop.Token);
-                working.WaitAsync(limit, time, cancel).GetAwaiter().GetResult();
-                return instant;
-            }
-            catch (TimeoutException)
-            {
-                overrun = limit < limits.MaxFreeze ? null : time.GetTimestamp();
-                throw TooLong(limit);
+                (var duration, failure) = frozen.EndAsync(failure).GetAwaiter().GetResult();
+                WasShort = duration < limits.ShortFreeze / 2;
+                thawed?.Invoke(duration);
             }
             finally
             {
-                stop.Cancel();
-                try
-                {
-                    frozen.DisposeAsync().AsTask().GetAwaiter().GetResult();
-                }
-                finally
-                {
-                    var duration = time.GetElapsedTime(began);
-                    WasShort = duration < limits.ShortFreeze / 2;
-                    thawed?.Invoke(duration);
-                    BlockingWork.Join(working);
-                }
+                BlockingWork.Join(working);
             }
         }
+
+        return failure is null ? frozen.Instant : throw new ReplicationException(failure) { IsWorthRetrying = true };
+    }
+
+    private async Task<FrozenInstant> FreezeAloneAsync(CancellationToken cancel)
+    {
+        var began = time.GetTimestamp();
+        var frozen = await freeze(cancel);
+        return new(time.GetUtcNow(), async failure =>
+        {
+            await frozen.DisposeAsync();
+            return new(time.GetElapsedTime(began), failure);
+        });
     }
 
     private ReplicationException TooLong(TimeSpan limit) => new(

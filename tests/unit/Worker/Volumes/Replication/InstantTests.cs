@@ -38,7 +38,7 @@ public sealed class InstantTests
             for (var round = 0; round < 4; round++)
             {
                 await copy.SendAsync(CopyKind.Instant);
-                await using var snapshot = await copy.Sender.SnapshotAsync(CancellationToken.None);
+                await using var snapshot = await copy.Sender.SnapshotAsync(null, CancellationToken.None);
                 Assert.All(
                     [copy.Copy, snapshot.Folder], tree => Assert.Equal(File.ReadAllText($"{tree}/a"), File.ReadAllText($"{tree}/z")));
             }
@@ -72,10 +72,10 @@ public sealed class InstantTests
         using var copy = new CopyFixture();
         copy.Change("echo 1 >a");
         FileStatus? before;
-        await using (var first = await copy.Sender.SnapshotAsync(CancellationToken.None))
+        await using (var first = await copy.Sender.SnapshotAsync(null, CancellationToken.None))
             before = FileOps.Status($"{first.Folder}/a");
         copy.Change("echo 2 >b");
-        await using var second = await copy.Sender.SnapshotAsync(CancellationToken.None);
+        await using var second = await copy.Sender.SnapshotAsync(null, CancellationToken.None);
         Assert.Equal(before, FileOps.Status($"{second.Folder}/a"));
         Assert.Equal(CopyFixture.List(copy.Data), CopyFixture.List(second.Folder));
     }
@@ -131,7 +131,7 @@ public sealed class InstantTests
         using var copy = new CopyFixture(limits: LongBackoff, time: time);
         var held = (await copy.SendAsync(CopyKind.Instant)).Mark;
         copy.Write("a", "1");
-        Assert.Throws<ReplicationException>(() => copy.Sender.Freeze.Run(Stall(time), LongBackoff.MaxFreeze, null, default));
+        Assert.Throws<ReplicationException>(() => copy.Sender.Freeze.Run(Stall(time), LongBackoff.MaxFreeze, null, null, default));
         await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Instant));
         Assert.Equal(held, copy.Replica.Mark);
         Assert.Equal(CopyKind.Ahead, (await copy.SendAsync(CopyKind.Ahead)).Mark.Kind);
