@@ -12,16 +12,16 @@ namespace Orchestrator.Worker.Agent.Volumes;
 internal sealed class ActiveVolume(
     VolumeContext volume, StoredVolume local, VolumeLease lease, VolumeFreezer freezer, VolumePeerConnect connect)
 {
-    /// <summary>The number of sequence numbers that one write to the disk reserves.</summary>
-    private const ulong SequenceBlock = 1000;
-
     private readonly Lock guard = new();
     private readonly VolumeRole first = volume.Stored!;
     private volatile VolumeStatus observed = new();
     private volatile bool isSealed;
-    private ulong sequence = volume.State.Current.MaxSequence;
 
     internal VolumeContext Context => volume;
+
+    internal VolumeFreezer Freezer => freezer;
+
+    internal CopyHistory History { get; } = new(volume, local.Owner!);
 
     /// <summary>The newest record of this epoch that is on the disk. <see cref="VolumeContext.Changed"/> announces the next.</summary>
     internal VolumeRole Role => volume.Stored is { } stored && first.HasEpochOf(stored) ? stored : first;
@@ -75,32 +75,29 @@ internal sealed class ActiveVolume(
         volume.Wake();
     }
 
-    /// <summary>Sends one copy to a standby or a move's target. The connection comes first, so a lost node costs no freeze.</summary>
+    /// <summary>Sends one copy to a standby or a move's target, together with the other volumes of the group.</summary>
     /// <exception cref="IOException">The message is for the operator.</exception>
     internal async Task<CopyResult> CopyAsync(
         NodeId node, CopyKind kind, long bytesPerSecond, Action<CopyProgress>? progress, CancellationToken stop)
     {
-        var (role, sender) = (Role, Sender);
-        var (id, epoch) = (role.Record.Id, role.Record.Epoch);
+        while (true)
+        {
+            var part = new VolumeCopy(this, node, kind, bytesPerSecond, progress);
+            var group = await volume.Services.Groups.JoinCopyAsync(part, node, kind, stop);
+            if (await group.TrySendAsync(part, stop) is { } result)
+                return result;
+        }
+    }
+
+    /// <summary>Returns the stream for a copy, when the node is ready for it.</summary>
+    internal async Task<Stream> ConnectAsync(NodeId node, CopyKind kind, GroupCommitRequest? commit, CancellationToken stop)
+    {
+        var role = Role;
         if (kind == CopyKind.Instant)
             await lease.PrepareCopyAsync(role, node, connect, stop);
-        await using var stream =
-            await VolumePeers.CallAsync(connect, role, node, new(volume.Name, id, epoch) { Ancestors = local.Owner!.Ancestors }, stop);
-        var request = new CopyRequest(id, epoch, NextSequence(), kind, bytesPerSecond)
-        {
-            IsBeforeMove = kind != CopyKind.Final && role.Record.Move?.Target == node,
-        };
-        var result = await sender.SendAsync(stream, request, progress, stop);
-        if (result.IsRepaired)
-        {
-            volume.Services.Log.ReplicaRepaired(volume.Name, node);
-            Report(status => status with { Repair = new() { Node = node, At = volume.Services.Time.GetUtcNow() } });
-        }
-
-        Report(status => status with { SizeBytes = result.TotalBytes });
-        if (kind == CopyKind.Instant)
-            ReportStandby(node, _ => new() { Node = node, Epoch = epoch, Sequence = result.Mark.Sequence, Instant = result.Mark.Instant });
-        return result;
+        var stream = await VolumePeers.CallAsync(connect, role, node, History.RequestFor(node, role.Record) with { Commit = commit }, stop);
+        History.Accept(node);
+        return stream;
     }
 
     internal void ReportStandby(NodeId node, Func<StandbyStatus, StandbyStatus> change) => Report(status => status with
@@ -141,13 +138,6 @@ internal sealed class ActiveVolume(
                 await volume.Changed.UntilAsync(() => keyOf(Role) != key, ends);
             }, stop);
         }
-    }
-
-    private ulong NextSequence()
-    {
-        var next = Interlocked.Increment(ref sequence);
-        volume.State.Update(state => next > state.MaxSequence ? state with { MaxSequence = next + SequenceBlock } : state);
-        return next;
     }
 
     /// <summary>The delays between the attempts at a copy that fails.</summary>

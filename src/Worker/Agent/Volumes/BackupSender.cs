@@ -60,13 +60,17 @@ internal sealed class BackupSender(ActiveVolume volume, bool beganEmpty)
         var given = volume.Role.Assignment;
         using var repository = Open(services.Restic, given);
         var (policy, writer) = (given.Volume.Policy.Backup!, new BackupWriter(repository, given.Volume.Id, history));
-        await writer.PrepareAsync(services.RepositoryLock!, stop);
-        if (policy.Before.Count > 0 && given.Volume.Users.Count > 0)
-            await RunHookAsync(policy.Before, stop);
         BackupResult saved;
-        await using (var instant = await volume.Sender.SnapshotAsync(null, stop))
+        await using (var instant = await services.Groups.JoinBackup(volume).SnapshotAsync(volume, PrepareAsync, stop))
             saved = await writer.SaveAsync(instant.Folder, instant.Instant, isClone: !instant.KeepsInodes, stop);
         return await writer.FinishAsync(saved, policy.Keep, stop);
+
+        async Task PrepareAsync()
+        {
+            await writer.PrepareAsync(services.RepositoryLock!, stop);
+            if (policy.Before.Count > 0 && given.Volume.Users.Count > 0)
+                await RunHookAsync(policy.Before, stop);
+        }
     }
 
     private async Task RunHookAsync(IReadOnlyList<string> command, CancellationToken stop)

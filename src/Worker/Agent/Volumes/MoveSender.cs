@@ -28,7 +28,6 @@ internal sealed class MoveSender(ActiveVolume volume)
             try
             {
                 await (move.IsFinal ? SendFinalAsync(move, stop) : SendAheadAsync(move, stop));
-                return;
             }
             catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
             {
@@ -37,14 +36,20 @@ internal sealed class MoveSender(ActiveVolume volume)
                 Report(progress => progress with { IsCaughtUp = move.IsFinal, Error = e.Message, IsBlocked = false });
             }
 
-            await Task.Delay(ActiveVolume.CopyRetry.Delay(attempt, 0), services.Time, stop);
+            await PauseAsync(move, ActiveVolume.CopyRetry.Delay(attempt, 0), stop);
         }
     }
 
+    /// <summary>A standby's copy has to stay one instant.</summary>
+    private CopyKind KindOf(VolumeMove move) =>
+        move.IsFinal ? CopyKind.Final : volume.Role.Record.Standbys.Contains(move.Target) ? CopyKind.Instant : CopyKind.Ahead;
+
+    private Task PauseAsync(VolumeMove move, TimeSpan? duration, CancellationToken stop) =>
+        services.Groups.PauseAsync(volume.Context.Name, move.Target, KindOf(move), duration, stop);
+
     private async Task SendAheadAsync(VolumeMove move, CancellationToken stop)
     {
-        // A standby's copy has to stay one instant.
-        var kind = volume.Role.Record.Standbys.Contains(move.Target) ? CopyKind.Instant : CopyKind.Ahead;
+        var kind = KindOf(move);
         var (passes, isCaughtUp) = (new List<CopyPass>(), false);
         while (true)
         {
@@ -61,7 +66,7 @@ internal sealed class MoveSender(ActiveVolume volume)
                 IsBlocked = writer is not null,
             });
             if (isCaughtUp)
-                await Task.Delay(duration > IdleInterval ? duration : IdleInterval, services.Time, stop);
+                await PauseAsync(move, duration > IdleInterval ? duration : IdleInterval, stop);
         }
     }
 
@@ -82,6 +87,13 @@ internal sealed class MoveSender(ActiveVolume volume)
             CopiedBytes = completed.TotalBytes, TotalBytes = completed.TotalBytes, IsCaughtUp = true, IsComplete = true, Error = null,
             IsBlocked = false,
         });
+
+        // Another volume of the group may have joined late, or have lost its completion in a crash. This one's data stays as it is.
+        while (true)
+        {
+            await PauseAsync(move, duration: null, stop);
+            await SendSealedAsync(move, stop);
+        }
     }
 
     private async Task<CopyResult> SendSealedAsync(VolumeMove move, CancellationToken stop)

@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Worker.Volumes.Owned;
 using Orchestrator.Worker.Volumes.Replication;
 
 namespace Orchestrator.Worker.Agent.Volumes;
@@ -9,9 +8,6 @@ internal static class ReceivePlan
 {
     /// <summary>A longer lease would keep the standby from ever taking over.</summary>
     private static readonly TimeSpan MaxLease = TimeSpan.FromDays(1);
-
-    /// <summary>Bounds the message. A replica that is older than all of them is kept as a volume.</summary>
-    private const int MaxAncestors = 32;
 
     /// <summary>The reason why the request is refused; null: it is accepted.</summary>
     /// <param name="caller">The node of the caller's certificate.</param>
@@ -29,14 +25,4 @@ internal static class ReceivePlan
     internal static bool Admits(VolumeRole? role, NodeId caller, VolumePeerRequest request, CopyMark copy) =>
         Refusal(role, caller, request) is null && copy.VolumeId == request.Id && copy.Epoch == request.Epoch
         && (copy.Kind == CopyKind.Instant || (role!.IsTarget && (copy.Kind == CopyKind.Final || !role.IsStandby)));
-
-    /// <summary>Whether the primary's data has all writes of the replica, so that its copy may replace that.</summary>
-    internal static bool Supersedes(VolumePeerRequest request, CopyMark replica) =>
-        replica.VolumeId == request.Id && (replica.Epoch == request.Epoch || request.Ancestors.Any(
-            ancestor => ancestor.Epoch == replica.Epoch && replica.Sequence <= ancestor.Sequence && replica.Instant <= ancestor.Instant));
-
-    /// <summary>The ancestors of an epoch that begins with this replica.</summary>
-    /// <param name="known">Those that the last primary has sent. They may be of an epoch of which no copy has arrived.</param>
-    internal static IReadOnlyList<VolumeAncestor> AncestorsAfter(IReadOnlyList<VolumeAncestor> known, CopyMark replica) =>
-        [.. known.Where(a => a.Epoch < replica.Epoch).TakeLast(MaxAncestors - 1), new(replica.Epoch, replica.Sequence, replica.Instant)];
 }

@@ -3,6 +3,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
+using Orchestrator.Worker.Volumes.Replication;
 
 namespace Orchestrator.Worker.Agent.Volumes;
 
@@ -13,6 +14,10 @@ internal sealed class ReplicaReceiver(VolumeContext volume) : IDisposable
     private readonly Lock guard = new();
     private TimeSpan grantedUntil;
     private long calls;
+    private int waitingCalls;
+
+    /// <summary>A copy waits for the <see cref="Turn"/>.</summary>
+    internal bool IsCallWaiting => Volatile.Read(ref waitingCalls) > 0;
 
     /// <summary>Held for every use of the replica and of the staged data.</summary>
     internal SemaphoreSlim Turn { get; } = new(1, 1);
@@ -59,14 +64,17 @@ internal sealed class ReplicaReceiver(VolumeContext volume) : IDisposable
         volume.Changed.NotifyAll();
         return volume.Changed.RunWhileAsync(() => Interlocked.Read(ref calls) == call && Refusal(caller, request) is null, async ends =>
         {
-            await Turn.WaitAsync(ends);
+            await WaitForTurnAsync(ends);
             try
             {
-                var refusal = await PrepareAsync(request, ends);
-                await VolumePeers.WriteAsync(stream, new VolumePeerReply(refusal), ends);
-                if (refusal is not null)
+                if (await PrepareAsync(request, ends) is { } refusal)
+                {
+                    await VolumePeers.WriteAsync(stream, new VolumePeerReply(refusal), ends);
                     return;
-                await volume.Folder.Replica.ReceiveAsync(stream, copy => ReceivePlan.Admits(volume.Newest, caller, request, copy), ends);
+                }
+
+                await services.Commits.ReceiveAsync(
+                    caller, request, volume.Folder.Replica, commit => AcceptAsync(caller, request, stream, commit, ends), ends);
             }
             finally
             {
@@ -90,6 +98,41 @@ internal sealed class ReplicaReceiver(VolumeContext volume) : IDisposable
 
     public void Dispose() => Turn.Dispose();
 
+    private async Task WaitForTurnAsync(CancellationToken stop)
+    {
+        Interlocked.Increment(ref waitingCalls);
+        try
+        {
+            await Turn.WaitAsync(stop);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref waitingCalls);
+        }
+    }
+
+    private async Task AcceptAsync(NodeId caller, VolumePeerRequest request, Stream stream, Func<Task>? commit, CancellationToken stop)
+    {
+        var (held, hasGoneBack) = (volume.Folder.Replica.Mark, false);
+        await VolumePeers.WriteAsync(stream, new VolumePeerReply(null), stop);
+        try
+        {
+            await volume.Folder.Replica.ReceiveAsync(stream, Admits, commit, stop);
+            volume.State.Update(state => state with { HasGroupInstant = request.LastSent is not null });
+        }
+        catch (IOException) when (hasGoneBack)
+        {
+            await KeepReplicaAsync();
+            throw;
+        }
+
+        bool Admits(CopyMark copy)
+        {
+            hasGoneBack = request.LastSent is null && AncestryPlan.Repeats(copy, held);
+            return !hasGoneBack && ReceivePlan.Admits(volume.Newest, caller, request, copy);
+        }
+    }
+
     /// <summary>Returns the reason why the node cannot receive a copy; null: it is ready.</summary>
     private async Task<string?> PrepareAsync(VolumePeerRequest request, CancellationToken stop)
     {
@@ -98,7 +141,7 @@ internal sealed class ReplicaReceiver(VolumeContext volume) : IDisposable
             return writer;
         try
         {
-            if (volume.Folder.Replica.Mark is { } mark && !ReceivePlan.Supersedes(request, mark))
+            if (volume.Folder.Replica.Mark is { } mark && !AncestryPlan.Supersedes(request, volume.Stored!.Node, mark))
                 await KeepReplicaAsync();
             if (!volume.State.Current.Ancestors.SequenceEqual(request.Ancestors))
                 volume.State.Update(state => state with { Ancestors = request.Ancestors });

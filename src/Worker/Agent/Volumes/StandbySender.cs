@@ -4,7 +4,7 @@ using Orchestrator.Worker.Volumes.Replication;
 
 namespace Orchestrator.Worker.Agent.Volumes;
 
-/// <summary>Sends each standby an instant at the policy's interval. A slow standby does not hold up the others.</summary>
+/// <summary>Sends each standby an instant at the shortest interval of the group. A slow standby does not hold up the others.</summary>
 internal sealed class StandbySender(ActiveVolume volume)
 {
     private readonly VolumeServices services = volume.Context.Services;
@@ -30,6 +30,7 @@ internal sealed class StandbySender(ActiveVolume volume)
         while (true)
         {
             var began = services.Time.GetTimestamp();
+            var group = services.Groups.CopiedWith(volume.Context.Name, node, CopyKind.Instant);
             TimeSpan pause;
             try
             {
@@ -51,7 +52,10 @@ internal sealed class StandbySender(ActiveVolume volume)
                 pause = e is ReplicationException && failures > 3 && every > pause ? every : pause;
             }
 
-            await Task.Delay(pause.Clamp(), services.Time, stop);
+            // Volumes that have just become one group have different instants.
+            await volume.Context.Changed.RunWhileAsync(
+                () => group.SequenceEqual(services.Groups.CopiedWith(volume.Context.Name, node, CopyKind.Instant), StringComparer.Ordinal),
+                ends => services.Groups.PauseAsync(volume.Context.Name, node, CopyKind.Instant, pause, ends), stop);
         }
     }
 }

@@ -9,6 +9,7 @@ internal sealed class VolumeFreezer(VolumeContext volume)
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly VolumeServices services = volume.Services;
+    private readonly string name = volume.Name;
     private volatile Tally tally = new(TimeSpan.Zero, Since: null);
 
     /// <summary>The sum of all freezes so far.</summary>
@@ -16,11 +17,17 @@ internal sealed class VolumeFreezer(VolumeContext volume)
 
     /// <summary>The result's disposal thaws the containers, and throws if they have run in between.</summary>
     /// <exception cref="IOException">They cannot be frozen.</exception>
-    internal async Task<IAsyncDisposable> FreezeAsync(CancellationToken stop)
+    internal Task<IAsyncDisposable> FreezeAsync(CancellationToken stop) => FreezeAllAsync([this], stop);
+
+    /// <inheritdoc cref="FreezeAsync"/>
+    internal static async Task<IAsyncDisposable> FreezeAllAsync(IEnumerable<VolumeFreezer> volumes, CancellationToken stop)
     {
+        // Every freeze locks its volumes in the same order.
+        var all = volumes.OrderBy(freezer => freezer.name, StringComparer.Ordinal).ToList();
+        var services = all[0].services;
         for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
-            if (await TryFreezeAsync(stop) is { } freeze)
+            if (await TryFreezeAsync(all, services, stop) is { } freeze)
                 return freeze;
             await Task.Delay(RetryInterval, services.Time, stop);
         }
@@ -28,19 +35,21 @@ internal sealed class VolumeFreezer(VolumeContext volume)
         throw new IOException("its containers cannot be frozen, because one is being started or stopped all the time");
     }
 
-    private async Task<Freeze?> TryFreezeAsync(CancellationToken stop)
+    private static async Task<Freeze?> TryFreezeAsync(List<VolumeFreezer> all, VolumeServices services, CancellationToken stop)
     {
         var released = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Freeze? freeze = null;
         try
         {
-            var mounted = await services.Store.LockAsync(volume.Name, released.Task, stop);
+            List<string> mounted = [];
+            foreach (var freezer in all)
+                mounted = [.. mounted.Union(await services.Store.LockAsync(freezer.name, released.Task, stop), StringComparer.Ordinal)];
             var began = services.BootTime();
             var frozen = mounted.Count == 0 ? null : await services.Freezer.TryFreezeAsync(mounted, stop);
             if (frozen is null && mounted.Count > 0)
                 return null;
-            tally = tally with { Since = began };
-            return freeze = new(this, frozen, released);
+            all.ForEach(freezer => freezer.tally = freezer.tally with { Since = began });
+            return freeze = new(all, frozen, released);
         }
         catch (ShimException e)
         {
@@ -58,7 +67,7 @@ internal sealed class VolumeFreezer(VolumeContext volume)
         internal TimeSpan At(TimeSpan now) => Ended + (now - Since ?? TimeSpan.Zero);
     }
 
-    private sealed class Freeze(VolumeFreezer owner, IAsyncDisposable? frozen, TaskCompletionSource released) : IAsyncDisposable
+    private sealed class Freeze(List<VolumeFreezer> owners, IAsyncDisposable? frozen, TaskCompletionSource released) : IAsyncDisposable
     {
         public async ValueTask DisposeAsync()
         {
@@ -75,7 +84,7 @@ internal sealed class VolumeFreezer(VolumeContext volume)
             }
             finally
             {
-                owner.tally = new(owner.FrozenTime, Since: null);
+                owners.ForEach(owner => owner.tally = new(owner.FrozenTime, Since: null));
                 released.SetResult();
             }
         }

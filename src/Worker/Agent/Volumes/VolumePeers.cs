@@ -15,7 +15,16 @@ internal sealed record VolumePeerRequest(string Volume, string Id, ulong Epoch)
 
     /// <summary>See <see cref="VolumeOwner.Ancestors"/>.</summary>
     public IReadOnlyList<VolumeAncestor> Ancestors { get; init => field = value ?? []; } = [];
+
+    /// <summary>The newest copy of this epoch that the node can have got from the primary's data. Null: the primary is of 0.11.0.</summary>
+    public VolumeAncestor? LastSent { get; init; }
+
+    /// <summary>Null: the copy is committed alone, as a node of 0.11.0 always does.</summary>
+    public GroupCommitRequest? Commit { get; init; }
 }
+
+/// <summary>Asks to commit the copies of so many volumes together. Each comes in a call of its own, with the same id.</summary>
+internal sealed record GroupCommitRequest(string Id, int Volumes);
 
 /// <summary>The reply to a <see cref="VolumePeerRequest"/>.</summary>
 /// <param name="Refusal">Null: the lease is granted, or the node is ready for the copy.</param>

@@ -10,9 +10,20 @@ namespace Orchestrator.Worker.Volumes.Replication;
 /// </summary>
 public sealed class Replica
 {
-    private readonly Lock gate = new();
+    /// <summary>A scrub reads at least so much before it pauses, so that it ends also if copies follow each other at once.</summary>
+    private const long MinScrubBytes = 8 << 20;
 
-    private Replica(string folder) => Folder = new(Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder)));
+    /// <summary>The bounds of <see cref="FindDamageAsync"/>, which take about a second.</summary>
+    private const int QuickCheckBytes = 128 << 20, QuickCheckEntries = 20_000;
+
+    private readonly Lock gate = new();
+    private readonly ReplicaScrub scrub;
+
+    private Replica(string folder, string? commits)
+    {
+        Folder = new(Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder))) { Commits = commits is null ? null : new(commits) };
+        scrub = new(Folder);
+    }
 
     /// <summary>Null if the replica holds no complete copy. It may be read during an operation.</summary>
     public CopyMark? Mark => Folder.Record.Mark;
@@ -23,10 +34,11 @@ public sealed class Replica
     internal ReplicaFolder Folder { get; }
 
     /// <summary>Creates the replica, or finishes or discards an update that a crash has interrupted.</summary>
+    /// <param name="commits">The folder that it shares with the replicas with which it may commit.</param>
     /// <exception cref="ReplicationException">The folder or its record cannot be read.</exception>
-    public static Replica Open(string folder)
+    public static Replica Open(string folder, string? commits = null)
     {
-        var replica = new Replica(folder);
+        var replica = new Replica(folder, commits);
         replica.Run(replica.Folder.Load);
         try
         {
@@ -43,10 +55,51 @@ public sealed class Replica
 
     /// <summary>Receives one copy from a <see cref="VolumeSender"/>. The stream stays open, but cannot be read afterwards.</summary>
     /// <param name="admits">Gets the mark that the sender asks for: at the start, and again before the update commits.</param>
-    public async Task ReceiveAsync(Stream duplex, Func<CopyMark, bool> admits, CancellationToken cancel)
+    /// <param name="commit">
+    /// Called when the update is prepared. It ends after <see cref="CommitAsync"/>, or fails without one. Null: the replica commits alone.
+    /// </param>
+    public async Task ReceiveAsync(Stream duplex, Func<CopyMark, bool> admits, Func<Task>? commit, CancellationToken cancel)
     {
         await using var input = new ReadAhead(duplex);
-        await ReceiveAsync(new CopyChannel(input.Stream, duplex, null, cancel), admits, keepsInstant: true, cancel);
+        var channel = new CopyChannel(input.Stream, duplex, null, cancel);
+        await RunSessionAsync(channel, () => new(Folder, channel, admits, cancel) { CommitGroup = commit }, cancel);
+    }
+
+    /// <summary>Commits the prepared updates of the replicas: after a crash at any step, all have theirs or none has.</summary>
+    public static Task CommitAsync(IReadOnlyList<Replica> replicas) => BlockingWork.Start(
+        () =>
+        {
+            var records = replicas.Select(replica => replica.Folder.Prepared).OfType<ReplicaRecord>().ToList();
+            if (records.Count < replicas.Count || records.Exists(record => record.Mark!.Instant != records[0].Mark!.Instant))
+                throw new InvalidDataException("the copies of one commit are not of one instant");
+            replicas[0].Folder.Commits!.Commit(records, replicas[0].Folder.Step);
+        },
+        CancellationToken.None);
+
+    /// <summary>
+    /// Compares every block with its hash, from where the last call has paused. Returns false after a pause. The next copy repairs damage.
+    /// </summary>
+    /// <param name="bytesPerSecond">0: no limit.</param>
+    /// <param name="isAwaited">Whether another operation waits for the replica.</param>
+    public async Task<bool> ScrubAsync(long bytesPerSecond, Func<bool> isAwaited, TimeProvider time, CancellationToken cancel)
+    {
+        var (limit, read, isDone) = (bytesPerSecond > 0 ? new RateLimit(bytesPerSecond, time) : null, 0L, false);
+        await ReadAsync(() => isDone = scrub.Run(Pauses, cancel), cancel);
+        return isDone;
+
+        bool Pauses(int bytes)
+        {
+            limit?.Wait(bytes, cancel);
+            return (read += bytes) >= MinScrubBytes && isAwaited();
+        }
+    }
+
+    /// <summary>Names the damage that a scrub has found, or that a check of bounded length finds now. Null: there is none.</summary>
+    public async Task<string?> FindDamageAsync(CancellationToken cancel)
+    {
+        var (check, read) = (new ReplicaScrub(Folder) { StatusLookahead = QuickCheckEntries }, 0L);
+        await ReadAsync(() => check.Run(bytes => (read += bytes) >= QuickCheckBytes, cancel), cancel);
+        return Folder.Record.Damage is { Length: > 0 } damage ? damage : null;
     }
 
     /// <summary>
@@ -81,12 +134,23 @@ public sealed class Replica
     public void Delete() => Run(Folder.Delete);
 
     internal Task ReceiveAsync(CopyChannel channel, Func<CopyMark, bool> admits, bool keepsInstant, CancellationToken cancel) =>
+        RunSessionAsync(channel, () => new(Folder, channel, admits, cancel) { KeepsInstant = keepsInstant }, cancel);
+
+    private Task ReadAsync(Action read, CancellationToken cancel) => BlockingWork.Start(
+        () => Run(() =>
+        {
+            Finish();
+            read();
+        }),
+        cancel);
+
+    private Task RunSessionAsync(CopyChannel channel, Func<ReceiveSession> create, CancellationToken cancel) =>
         BlockingWork.Start(
             () =>
             {
                 try
                 {
-                    Run(() => Receive(new(Folder, channel, admits, cancel) { KeepsInstant = keepsInstant }));
+                    Run(() => Receive(create()));
                 }
                 catch (ReplicationException e)
                 {

@@ -27,7 +27,7 @@ public sealed class ReplicationException(string message, Exception? inner = null
     };
 
     /// <summary>Messages name files, and a container chooses those names: any bytes, in paths of any length.</summary>
-    private static string Printable(string message)
+    internal static string Printable(string message)
     {
         var text = new StringBuilder();
         var shortened = message.Length > MaxLength ? $"{message[..(MaxLength / 2)]}…{message[^(MaxLength / 2)..]}" : message;

@@ -1,4 +1,5 @@
 using Orchestrator.Linux;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Volumes.Replication.Format;
 
 namespace Orchestrator.Worker.Volumes.Replication.Receiving;
@@ -19,6 +20,9 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
     /// <summary>False for a replica whose former instant has no value.</summary>
     internal bool KeepsInstant { get; init; } = true;
 
+    /// <summary>Commits <see cref="ReplicaFolder.Prepared"/> with the updates of other replicas. Null: this one commits alone.</summary>
+    internal Func<Task>? CommitGroup { get; init; }
+
     internal void Run()
     {
         (var asked, var canFreeze, isBeforeMove) = CopyProposal.Read(channel.Reader);
@@ -28,7 +32,8 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
         DirectoryStack.CreatePrivate(folder.Update);
         isLogged = KeepsInstant && folder.Record.Mark is { Kind: not CopyKind.Ahead } && (canFreeze || asked.Kind != CopyKind.Ahead);
         var kind = isLogged && asked.Kind == CopyKind.Ahead ? CopyKind.Instant : asked.Kind;
-        Offer(kind, FindManifest(asked));
+        FindManifest(asked);
+        Offer(kind, isDamaged: folder.Record.Damage.Length > 0);
         for (var isCommitted = false; !isCommitted;)
         {
             var trailer = ReceivePass();
@@ -59,8 +64,8 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
         }
     }
 
-    /// <summary>Returns whether the data differs from the manifest that was recorded for it.</summary>
-    private bool FindManifest(CopyMark asked)
+    /// <summary>Reads the data if its manifest is missing or in doubt. Damage stays on record until a copy has repaired it.</summary>
+    private void FindManifest(CopyMark asked)
     {
         var isNew = !Directory.Exists(folder.Data);
         if (isNew)
@@ -72,13 +77,14 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
         var record = folder.Record;
         var needsScrub = isBeforeMove && (asked.Instant - record.LastAhead).Duration() > ScrubInterval;
         if (record.Digest is { } digest && !needsScrub && (manifest = folder.Manifests.Find(digest)) is not null)
-            return false;
+            return;
         // After an interrupted copy, blocks may be only in memory.
         if (record.Digest is null && !isNew)
             FileOps.SyncFileSystem(folder.Data);
         (manifest, var bytes) = ReplicaCheck.ReadAll(folder, cancel);
+        if (record.Digest is not null && record.Digest != manifest.Digest)
+            record = record with { Damage = "some of its files" };
         Save(record with { Digest = manifest.Digest, Bytes = bytes, LastAhead = needsScrub ? asked.Instant : record.LastAhead });
-        return record.Digest is not null && record.Digest != manifest.Digest;
     }
 
     private void Offer(CopyKind kind, bool isDamaged)
@@ -133,9 +139,10 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
         var record = folder.Record with
         {
             Mark = asked with { Kind = kind }, Digest = trailer.Digest, Bytes = trailer.Bytes, Logs = 0, AppliedLogs = 0, PromotedTo = "",
-            LastAhead = isBeforeMove ? trailer.Now : folder.Record.LastAhead,
+            LastAhead = isBeforeMove ? trailer.Now : folder.Record.LastAhead, Damage = "",
         };
-        if (isLogged && passes > 0)
+        var hasLogs = isLogged && passes > 0;
+        if (hasLogs)
         {
             // A file system that copies on write needs new space also for the blocks that are overwritten.
             space.Require(loggedBytes + (loggedInodes * BlockList.BlockBytes), loggedInodes);
@@ -144,21 +151,42 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
             manifest!.Sync();
             Confirm(asked);
             // The copy is Final only after it has been verified.
-            folder.Save(record with { Mark = asked with { Kind = CopyKind.Instant }, Logs = passes });
-            folder.ApplyLogs();
+            Publish(record with { Mark = asked with { Kind = CopyKind.Instant }, Logs = passes });
             if (kind != CopyKind.Final)
                 return;
         }
 
         if (kind == CopyKind.Final && ReplicaCheck.FindDifference(folder, manifest!, cancel) is { } path)
         {
-            folder.Save(folder.Record with { Digest = null });
+            folder.Save(folder.Record with { Digest = null, Damage = ReplicationException.Printable(path) });
             throw new InvalidDataException($"{path} in {folder.Data} is not as it was sent");
         }
 
         manifest!.Sync();
         Confirm(asked);
-        folder.Save(record);
+        if (hasLogs)
+            folder.Save(record);
+        else
+            Publish(record);
+    }
+
+    /// <summary>Gives the replica its next instant. Each copy calls it once.</summary>
+    private void Publish(ReplicaRecord record)
+    {
+        if (CommitGroup is null)
+        {
+            folder.Save(record);
+        }
+        else
+        {
+            folder.Step?.Invoke();
+            folder.Prepared = record;
+            CommitGroup().GetAwaiter().GetResult();
+            folder.Step?.Invoke();
+        }
+
+        folder.ApplyLogs();
+        Invariant.Assert(folder.Record.Mark == record.Mark, "a commit gives the replica its mark");
     }
 
     private void Confirm(CopyMark asked)

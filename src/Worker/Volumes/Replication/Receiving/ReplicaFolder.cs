@@ -14,6 +14,12 @@ internal sealed class ReplicaFolder(string path)
 
     internal ReplicaRecord Record { get; private set; } = ReplicaRecord.Create();
 
+    /// <summary>Null for a replica that never commits with others.</summary>
+    internal CommitFolder? Commits { get; init; }
+
+    /// <summary>The record of a durable update that waits for the commit of its group.</summary>
+    internal ReplicaRecord? Prepared { get; set; }
+
     internal ManifestFolder Manifests => new(ManifestsPath, Record.Key);
 
     /// <summary>Called between all steps that change the disk. Tests stop the replica there.</summary>
@@ -36,6 +42,7 @@ internal sealed class ReplicaFolder(string path)
         }
 
         Record = ReplicaRecord.Read(RecordPath) ?? ReplicaRecord.Create();
+        TakeCommitted();
         if (!Directory.Exists(Data))
             Record = ReplicaRecord.Create() with { PromotedTo = Record.PromotedTo };
         // A process may have ended between the rename of a record and its sync. Nothing may rely on a record that a power cut can undo.
@@ -58,6 +65,7 @@ internal sealed class ReplicaFolder(string path)
     /// <summary>Applies the committed redo logs. Each is durable before the next begins, because only one pass can be repeated.</summary>
     internal void ApplyLogs()
     {
+        TakeCommitted();
         while (Record.AppliedLogs < Record.Logs)
         {
             var log = LogPath(Record.AppliedLogs);
@@ -105,5 +113,11 @@ internal sealed class ReplicaFolder(string path)
         File.Delete(RecordPath);
         FileOps.SyncDirectory(path);
         FileTree.Delete(path);
+    }
+
+    private void TakeCommitted()
+    {
+        Prepared = null;
+        Commits?.Take(Record.Key, RecordPath, record => Record = record);
     }
 }

@@ -31,6 +31,9 @@ internal sealed record ReplicaRecord(long Key)
     /// <summary>The path to which the data is being renamed, or was.</summary>
     internal string PromotedTo { get; init; } = "";
 
+    /// <summary>The first part of the data that was found to differ from the mark's copy; empty: none. 0.11.0 does not write it.</summary>
+    internal string Damage { get; init; } = "";
+
     internal static ReplicaRecord Create() => new(BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))));
 
     /// <summary>Null if the file does not exist.</summary>
@@ -47,6 +50,7 @@ internal sealed record ReplicaRecord(long Key)
                 Mark = input.ReadFlag() ? MarkCodec.Read(input) : null, Digest = input.ReadFlag() ? input.ReadHash() : null,
                 Bytes = input.ReadNumber(), Logs = (int)input.ReadNumber(int.MaxValue), AppliedLogs = (int)input.ReadNumber(int.MaxValue),
                 LastAhead = input.ReadTime(), PromotedTo = input.ReadText(),
+                Damage = ChunkWriter.HeaderBytes + input.Position < Inodes.Status(file).Size ? input.ReadText() : "",
             };
         }
         catch (InvalidDataException e)
@@ -71,6 +75,8 @@ internal sealed record ReplicaRecord(long Key)
         output.WriteNumber(AppliedLogs);
         output.WriteTime(LastAhead);
         output.WriteText(PromotedTo);
+        if (Damage.Length > 0)
+            output.WriteText(Damage);
         Invariant.Assert(output.WrittenBytes == 0, "a record is one chunk");
         output.Flush();
         FileOps.SyncDirectory(Path.GetDirectoryName(path)!);

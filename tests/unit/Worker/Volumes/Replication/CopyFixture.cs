@@ -9,15 +9,17 @@ namespace Orchestrator.Tests.Unit.Worker.Volumes.Replication;
 /// <summary>A volume, its sender and a replica, which are connected by a pair of sockets for each copy.</summary>
 internal sealed class CopyFixture : IDisposable
 {
+    private readonly string? commits;
     private ulong sequence;
 
     /// <param name="parent">By default memory, in which the hundreds of syncs of a test cost nothing.</param>
-    internal CopyFixture(string parent = "/dev/shm", CopyLimits? limits = null, TimeProvider? time = null)
+    internal CopyFixture(string parent = "/dev/shm", CopyLimits? limits = null, TimeProvider? time = null, string? commits = null)
     {
         Root = Directory.CreateDirectory(Path.Combine(parent, $"orch-test-{Guid.NewGuid():N}")).FullName;
         Data = Directory.CreateDirectory(Path.Combine(Root, "data")).FullName;
         Sender = new(Data, Path.Combine(Root, "work"), FreezeAsync, time ?? TimeProvider.System, limits ?? Patient);
-        Replica = Replica.Open(Path.Combine(Root, "replica"));
+        Replica = Replica.Open(Path.Combine(Root, "replica"), commits);
+        this.commits = commits;
     }
 
     /// <summary>Limits that a starved machine does not reach.</summary>
@@ -38,6 +40,9 @@ internal sealed class CopyFixture : IDisposable
     internal Action? OnThaw { get; set; }
 
     internal Func<CopyMark, bool> Admits { get; set; } = _ => true;
+
+    /// <summary>Runs the receiver, and gives it the commit of its group.</summary>
+    internal Func<Func<Func<Task>?, Task>, Task> Join { get; set; } = receive => receive(null);
 
     internal Action<CopyProgress>? Progress { get; set; }
 
@@ -93,7 +98,7 @@ internal sealed class CopyFixture : IDisposable
 
     internal void AssertEqual() => Assert.Equal(List(Data), List(Copy));
 
-    internal void Reopen() => Replica = Replica.Open(Replica.Folder.Root);
+    internal void Reopen() => Replica = Replica.Open(Replica.Folder.Root, commits);
 
     internal Task<CopyResult> SendAsync(CopyKind kind) => SendAsync(new CopyRequest("v", 1, ++sequence, kind), CancellationToken.None);
 
@@ -136,7 +141,7 @@ internal sealed class CopyFixture : IDisposable
     private async Task ReceiveAsync(Socket socket)
     {
         await using var stream = new NetworkStream(socket, ownsSocket: true);
-        await Replica.ReceiveAsync(stream, Admits, CancellationToken.None);
+        await Join(commit => Replica.ReceiveAsync(stream, Admits, commit, CancellationToken.None));
     }
 
     private Task<IAsyncDisposable> FreezeAsync(CancellationToken cancel)

@@ -1,0 +1,59 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Volumes.Owned;
+using Orchestrator.Worker.Volumes.Replication;
+
+namespace Orchestrator.Worker.Agent.Volumes;
+
+/// <summary>Decides whether a primary's data descends from a replica, and keeps the lists that prove it.</summary>
+internal static class AncestryPlan
+{
+    /// <summary>Bounds the lists. A replica whose entry was dropped is kept as a volume.</summary>
+    private const int MaxEntries = 32;
+
+    /// <summary>Whether the primary's data has all writes of the node's replica, so that its copy may replace that.</summary>
+    internal static bool Supersedes(VolumePeerRequest request, NodeId node, CopyMark replica)
+    {
+        if (replica.VolumeId != request.Id)
+            return false;
+        if (replica.Epoch == request.Epoch)
+            return request.LastSent is not { } sent || Covers(sent, replica);
+        var bounds = request.Ancestors.Where(ancestor => ancestor.Epoch == replica.Epoch && (ancestor.Node ?? node) == node).ToList();
+        return bounds.Exists(bound => bound.Node is null) && bounds.TrueForAll(bound => Covers(bound, replica));
+    }
+
+    /// <summary>A sequence number that comes again. It is the only sign that a primary of 0.11.0 has gone back in time.</summary>
+    internal static bool Repeats(CopyMark copy, CopyMark? replica) =>
+        replica is not null && copy.Epoch == replica.Epoch && copy.Sequence <= replica.Sequence;
+
+    /// <summary>The ancestors of an epoch that begins with this replica.</summary>
+    /// <param name="known">Those that the last primary has sent. They may be of an epoch of which no copy has arrived.</param>
+    internal static IReadOnlyList<VolumeAncestor> AncestorsAfter(IReadOnlyList<VolumeAncestor> known, CopyMark replica)
+    {
+        List<VolumeAncestor> all =
+        [
+            .. known.Where(ancestor => ancestor.Epoch < replica.Epoch), new(replica.Epoch, replica.Sequence, replica.Instant),
+            .. known.Where(bound => bound.Node is not null && bound.Epoch == replica.Epoch && bound.Sequence < replica.Sequence),
+        ];
+        return [.. all.TakeLast(MaxEntries)];
+    }
+
+    /// <summary>The newest copy of this data that the node can have.</summary>
+    /// <param name="unrecorded">The bound of the copies that 0.11.0 has sent.</param>
+    internal static VolumeAncestor LastSent(IReadOnlyList<VolumeAncestor> sent, VolumeAncestor unrecorded, NodeId node) =>
+        sent.FirstOrDefault(copy => copy.Node == node && copy.Epoch == unrecorded.Epoch && copy.Sequence > unrecorded.Sequence)
+            ?? unrecorded with { Node = node };
+
+    /// <summary>A node's entry never goes back with the clock, because the new copy may not arrive.</summary>
+    internal static IReadOnlyList<VolumeAncestor> WithSent(IReadOnlyList<VolumeAncestor> sent, VolumeAncestor copy) =>
+    [
+        .. sent.Where(other => other.Node != copy.Node).TakeLast(MaxEntries - 1),
+        sent.Where(last => last.Node == copy.Node).Aggregate(copy, (next, last) => next with
+        {
+            Sequence = Math.Max(next.Sequence, last.Sequence), Instant = next.Instant > last.Instant ? next.Instant : last.Instant,
+        }),
+    ];
+
+    /// <summary>Two histories can reach the same number, but not at the same time. A copy ahead is recorded before it has a time.</summary>
+    private static bool Covers(VolumeAncestor bound, CopyMark replica) =>
+        replica.Sequence <= bound.Sequence && (replica.Instant <= bound.Instant || replica.Kind == CopyKind.Ahead);
+}

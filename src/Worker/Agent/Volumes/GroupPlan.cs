@@ -1,0 +1,57 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Volumes.Replication;
+
+namespace Orchestrator.Worker.Agent.Volumes;
+
+/// <summary>The data with which a volume's epoch begins after a failover.</summary>
+/// <param name="Instant">Null: the node has no complete copy.</param>
+/// <param name="IsGrouped">See <see cref="VolumeState.HasGroupInstant"/>.</param>
+internal sealed record FailoverCopy(string Volume, ulong Epoch, DateTimeOffset? Instant, bool IsGrouped);
+
+/// <summary>Decides which of a primary's volumes are copied and promoted together.</summary>
+internal static class GroupPlan
+{
+    /// <summary>For each volume, those that a chain of users connects it with, itself among them, sorted by name.</summary>
+    internal static IReadOnlyDictionary<string, IReadOnlyList<OwnedVolume>> Partition(IReadOnlyList<OwnedVolume> volumes)
+    {
+        var byUser = volumes.SelectMany(volume => volume.Users, (volume, user) => (volume, user)).ToLookup(u => u.user, u => u.volume);
+        var groups = new Dictionary<string, IReadOnlyList<OwnedVolume>>(StringComparer.Ordinal);
+        foreach (var first in volumes)
+        {
+            List<OwnedVolume> group = [first];
+            if (!groups.TryAdd(first.Name, group))
+                continue;
+            for (var i = 0; i < group.Count; i++)
+                group.AddRange(group[i].Users.SelectMany(user => byUser[user]).Where(other => groups.TryAdd(other.Name, group)));
+            group.Sort((one, other) => string.CompareOrdinal(one.Name, other.Name));
+        }
+
+        return groups;
+    }
+
+    /// <summary>The volumes that go to the node in one copy. The given one is missing if its record asks for no such copy.</summary>
+    internal static IReadOnlyList<string> CopiedWith(IReadOnlyList<OwnedVolume> group, string volume, NodeId node, CopyKind kind) =>
+        kind == CopyKind.Ahead ? [volume]
+        : [.. group.Where(v => kind == CopyKind.Final ? v.Move?.Target == node : v.Standbys.Contains(node)).Select(v => v.Name)];
+
+    /// <summary>The step that keeps a standby copy from being promoted; null: it has the instant of its group.</summary>
+    /// <param name="copies">Of the volumes that fail over together. Null for one whose replica has not been read yet.</param>
+    internal static VolumeStep? HoldPromotion(OwnedVolume record, IReadOnlyList<FailoverCopy?> copies)
+    {
+        if (record.Origin.IsRequested)
+            return null;
+        if (copies.Contains(null))
+            return new(VolumeStepKind.Wait);
+
+        // A primary of 0.11.0 never makes equal instants, and its volumes fail over as they did in that release.
+        if (!copies.Any(copy => copy!.IsGrouped) || copies.All(copy => copy!.Instant == copies[0]!.Instant))
+            return null;
+        return new(VolumeStepKind.Wait)
+        {
+            Error = $"the standby copies of {string.Join(", ", copies.Select(copy => copy!.Volume))} on this node are not of one instant, "
+                + $"so a database may not start on them. 'orch volume promote {record.Name} --from NODE' goes on from them all the same, "
+                + "or from the data of another node",
+        };
+    }
+}

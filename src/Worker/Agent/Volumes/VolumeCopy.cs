@@ -1,0 +1,48 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Volumes.Replication;
+
+namespace Orchestrator.Worker.Agent.Volumes;
+
+/// <summary>One volume's part in a <see cref="GroupCopy"/>.</summary>
+internal sealed class VolumeCopy(ActiveVolume volume, NodeId node, CopyKind kind, long bytesPerSecond, Action<CopyProgress>? progress)
+{
+    private readonly VolumeServices services = volume.Context.Services;
+    private ulong sequence;
+
+    internal ActiveVolume Volume => volume;
+
+    internal string Name => volume.Context.Name;
+
+    internal CopyResult? Result { get; private set; }
+
+    /// <summary>The connection comes first, so a lost node costs no freeze.</summary>
+    internal async Task SendAsync(GroupCopy group, CancellationToken stop)
+    {
+        var (record, sender) = (volume.Role.Record, volume.Sender);
+        await using var stream = await volume.ConnectAsync(node, kind, group.Commit, stop);
+        sequence = volume.History.NextSequence();
+        if (kind != CopyKind.Instant)
+            await RecordAsync(group.BeganAt);
+        var request = new CopyRequest(record.Id, record.Epoch, sequence, kind, bytesPerSecond)
+        {
+            IsBeforeMove = kind != CopyKind.Final && record.Move?.Target == node, Freeze = group.Freeze.For(Name),
+            StoppedAt = kind == CopyKind.Final ? group.BeganAt : null,
+        };
+        Result = await sender.SendAsync(stream, request, progress, stop);
+        if (Result.IsRepaired)
+        {
+            services.Log.ReplicaRepaired(Name, node);
+            volume.Report(status => status with { Repair = new() { Node = node, At = services.Time.GetUtcNow() } });
+        }
+    }
+
+    internal Task RecordAsync(DateTimeOffset instant) => volume.History.RecordAsync(node, sequence, instant);
+
+    internal void Report()
+    {
+        var mark = Result!.Mark;
+        volume.Report(status => status with { SizeBytes = Result.TotalBytes });
+        if (kind == CopyKind.Instant)
+            volume.ReportStandby(node, _ => new() { Node = node, Epoch = mark.Epoch, Sequence = mark.Sequence, Instant = mark.Instant });
+    }
+}

@@ -1,0 +1,110 @@
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Volumes.Replication;
+
+namespace Orchestrator.Worker.Agent.Volumes;
+
+/// <summary>The groups of the volumes whose primary this node is. The loops of a group's volumes meet here. Thread-safe.</summary>
+internal sealed class VolumeGroups(TimeProvider time)
+{
+    private readonly Lock guard = new();
+    private readonly AsyncSignal changed = new();
+    private readonly List<GroupCopy> copies = [];
+    private readonly List<GroupBackup> backups = [];
+    private readonly Dictionary<string, Promotion> promotions = new(StringComparer.Ordinal);
+    private volatile IReadOnlyDictionary<string, IReadOnlyList<OwnedVolume>> groups = GroupPlan.Partition([]);
+
+    /// <summary>Takes all of the node's roles. Call it before their loops get them.</summary>
+    internal void Assign(IEnumerable<VolumeRole> roles)
+    {
+        lock (guard)
+        {
+            groups = GroupPlan.Partition([.. roles.Where(role => role.IsPrimary).Select(role => role.Record)]);
+            foreach (var copy in copies.Where(copy => copy.IsOpen))
+            {
+                if (!copy.Volumes.SequenceEqual(CopiedWith(copy.Volumes[0], copy.Node, copy.Kind), StringComparer.Ordinal))
+                    copy.Cancel();
+            }
+
+            foreach (var name in promotions.Keys.Where(name => !groups.ContainsKey(name)).ToList())
+                promotions.Remove(name);
+        }
+
+        changed.NotifyAll();
+    }
+
+    internal IReadOnlyList<string> CopiedWith(string volume, NodeId node, CopyKind kind) =>
+        GroupPlan.CopiedWith(GroupOf(volume), volume, node, kind);
+
+    /// <summary>Adds the part to the copy that waits for it, or to a new one. A job whose record is outdated waits for its end.</summary>
+    internal async Task<GroupCopy> JoinCopyAsync(VolumeCopy part, NodeId node, CopyKind kind, CancellationToken stop)
+    {
+        stop.ThrowIfCancellationRequested();
+        var joined = await changed.UntilAsync(() =>
+        {
+            lock (guard)
+            {
+                var volumes = CopiedWith(part.Name, node, kind);
+                if (!volumes.Contains(part.Name, StringComparer.Ordinal))
+                    return null;
+                if (FindCopy(part.Name, node, kind) is not { } copy)
+                    copies.Add(copy = new(node, kind, volumes, part.Volume.Context.Services));
+                copy.Add(part);
+                copies.RemoveAll(other => !other.IsOpen);
+                return copy;
+            }
+        }, stop);
+        if (joined.IsOpen)
+            changed.NotifyAll();
+        return joined;
+    }
+
+    /// <summary>The pause between a volume's copies. It ends early when another volume of the group begins one.</summary>
+    /// <param name="duration">Null: it ends only then.</param>
+    internal Task PauseAsync(string volume, NodeId node, CopyKind kind, TimeSpan? duration, CancellationToken stop) =>
+        changed.UntilAsync(() => FindCopy(volume, node, kind) is not null, duration, time, stop);
+
+    /// <summary>Adds the volume to the backup of its group that has not taken its instant yet, or to a new one.</summary>
+    internal GroupBackup JoinBackup(ActiveVolume volume)
+    {
+        lock (guard)
+        {
+            backups.RemoveAll(backup => !backup.IsOpen);
+            var group = GroupOf(volume.Context.Name) is [var first, ..] ? first.Name : volume.Context.Name;
+            if (backups.Find(backup => backup.Group == group && backup.TryAdd(volume)) is not { } joined)
+                backups.Add(joined = new(group, volume, time));
+            return joined;
+        }
+    }
+
+    /// <summary>Shows the volume's copy to the others of its failover, and returns <see cref="VolumeFacts.FailoverCopies"/>.</summary>
+    internal IReadOnlyList<FailoverCopy?> ExchangeCopies(VolumeContext volume, VolumeFacts facts)
+    {
+        if (facts.Role is not { IsPrimary: true, Record: { Origin.Kind: VolumeOriginKind.Failover } record })
+            return [];
+        var promoted = new[] { facts.Local?.Volume.Owner, facts.Staged?.Owner }.FirstOrDefault(owner => owner?.IsOf(record) == true);
+        var own = new FailoverCopy(record.Name, record.Epoch, promoted?.DataFrom ?? facts.Replica?.Instant, facts.State.HasGroupInstant);
+        lock (guard)
+        {
+            var isNew = promotions.GetValueOrDefault(record.Name)?.Copy != own;
+            promotions[record.Name] = new(volume, own);
+            var together = GroupOf(record.Name).Where(other => other.Origin == record.Origin)
+                .Select(other => promotions.GetValueOrDefault(other.Name) is { } known && known.Copy.Epoch == other.Epoch ? known : null)
+                .ToList();
+            if (isNew)
+                together.ForEach(other => other?.Volume.Wake());
+            return together.ConvertAll(other => other?.Copy);
+        }
+    }
+
+    private IReadOnlyList<OwnedVolume> GroupOf(string volume) => groups.GetValueOrDefault(volume) ?? [];
+
+    private GroupCopy? FindCopy(string volume, NodeId node, CopyKind kind)
+    {
+        lock (guard)
+            return copies.Find(copy => copy.Node == node && copy.Kind == kind && copy.Awaits(volume));
+    }
+
+    private sealed record Promotion(VolumeContext Volume, FailoverCopy Copy);
+}

@@ -1,0 +1,122 @@
+using System.Runtime.InteropServices;
+using Orchestrator.Linux;
+using Orchestrator.Worker.Volumes.Replication.Format;
+using Orchestrator.Worker.Volumes.Replication.Reading;
+
+namespace Orchestrator.Worker.Volumes.Replication.Receiving;
+
+/// <summary>
+/// Compares a replica's disk with its manifest, and records damage. It can pause at any block, and goes on from that path and block with
+/// the manifest of a later copy.
+/// </summary>
+internal sealed class ReplicaScrub(ReplicaFolder folder)
+{
+    /// <summary>Opening a file that is not cached takes as long as reading so many bytes.</summary>
+    private const int OpenBytes = 64 << 10;
+
+    /// <summary>A longer hole is not compared block by block, and must be a hole in the manifest.</summary>
+    private const int MaxComparedHoleBlocks = 1 << 20;
+
+    private static readonly byte[] Zeros = new byte[BlockList.BlockBytes];
+
+    private string[] pausedAt = [];
+    private long pausedBlock;
+
+    /// <summary>After a pause, the status of so many further entries is still compared.</summary>
+    internal int StatusLookahead { get; init; }
+
+    /// <summary>Returns false after a pause, and true at the end of the tree or at the first damage.</summary>
+    /// <param name="pauses">Gets the bytes that were read since its last call.</param>
+    internal bool Run(Func<int, bool> pauses, CancellationToken cancel)
+    {
+        if (folder.Record.Digest is not { } digest)
+            return true; // the next copy reads all of it
+        using var manifest = folder.Manifests.Find(digest);
+        using var walker = new PrefetchingWalker(folder.Data, folder.Root);
+        string? damage;
+        try
+        {
+            damage = manifest is null ? "the list of its files"
+                : Compare(walker, manifest.Read(), pauses, cancel)
+                    ?? (pausedAt is [] ? ReplicaCheck.FindDifference(folder, manifest, cancel) : null);
+        }
+        catch (LinuxException e) when (e.Errno == Errno.EIO)
+        {
+            damage = $"/{walker.Path}";
+        }
+
+        if (damage is not null)
+        {
+            folder.Save(folder.Record with { Digest = null, Damage = ReplicationException.Printable(damage) });
+            pausedAt = [];
+        }
+
+        return pausedAt is [];
+    }
+
+    /// <summary>Returns the first damaged path; null if there is none.</summary>
+    private string? Compare(PrefetchingWalker walker, ManifestCursor expected, Func<int, bool> pauses, CancellationToken cancel)
+    {
+        using var hasher = new BlockHasher(folder.Record.Key);
+        var (path, from, lookahead) = (new List<string>(), pausedAt, StatusLookahead);
+        for (pausedAt = []; expected.Entry is { } entry && (pausedAt is [] || lookahead-- > 0); expected.MoveNext())
+        {
+            cancel.ThrowIfCancellationRequested();
+            path.RemoveRange(entry.Depth, path.Count - entry.Depth);
+            path.Add(entry.Name);
+            if (!walker.MoveNext() || expected.Match(walker.Depth, walker.Name) is null
+                || (entry.Kind != TreeEntry.HardLink && !entry.Matches(walker.Status)))
+                return $"/{string.Join('/', path.Skip(1))}";
+            var order = CollectionsMarshal.AsSpan(path).SequenceCompareTo(from, StringComparer.Ordinal);
+            if (entry.Kind != FileKind.Regular || order < 0 || pausedAt is not [])
+                continue;
+            var first = order == 0 ? Math.Min(pausedBlock, entry.Size / BlockList.BlockBytes) : 0;
+            var rest = entry.Size - (first * BlockList.BlockBytes);
+            expected.Blocks.Skip(first);
+            foreach (var run in ReadEnd(walker, hasher, rest))
+            {
+                cancel.ThrowIfCancellationRequested();
+                if (!IsIntact(run, rest, expected.Blocks))
+                    return $"/{walker.Path}";
+                if (!pauses(Math.Max(run.Data.Length, OpenBytes)))
+                    continue;
+                (pausedAt, pausedBlock) = ([.. path], first + run.First + run.Count);
+                if (pausedBlock == BlockList.Count(entry.Size))
+                    pausedAt = [.. path, ""]; // sorts just after the file
+                break;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Reads the last bytes of the walker's file from the disk, and not from the page cache.</summary>
+    private static IEnumerable<BlockRun> ReadEnd(PrefetchingWalker walker, BlockHasher hasher, long bytes)
+    {
+        using var pinned = Inodes.Pin(walker.Directory, walker.Name) ?? throw new IOException($"/{walker.Path} has vanished");
+        using var file = Inodes.OpenPinned(pinned, FileAccess.Read);
+        FileBlocks.DropCache(file);
+        foreach (var run in hasher.Read(new(file, walker.Status.Size - bytes), bytes))
+            yield return run;
+    }
+
+    /// <summary>A hole equals zeros, because file systems turn each into the other.</summary>
+    /// <param name="size">The length of the data that the run is a part of.</param>
+    private bool IsIntact(in BlockRun run, long size, BlockList expected)
+    {
+        if (run.Hashes is null && run.Count > MaxComparedHoleBlocks)
+            return !expected.Skip(run.Count);
+        for (var i = 0; i < run.Count; i++)
+        {
+            var (found, wanted) = (run.Hashes?[i], expected.Next());
+            if (found == wanted)
+                continue;
+            var length = (int)Math.Min(BlockList.BlockBytes, size - ((run.First + i) * BlockList.BlockBytes));
+            var zeros = BlockList.Hash(Zeros.AsSpan(0, length), 0, folder.Record.Key);
+            if ((found ?? zeros) != (wanted ?? zeros))
+                return false;
+        }
+
+        return true;
+    }
+}
