@@ -3,6 +3,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 
@@ -21,10 +22,15 @@ internal sealed class VolumeReportWriter(Cluster cluster, Func<RpcException> not
         .. from report in reports
            let volume = VolumeReports.FindRecord(state, report)
            where volume is not null
-           let limited = VolumeReports.Limit(volume, report)
+           let limited = VolumeReports.Limit(volume, ForAllManagers(state, report))
            where VolumeReports.Merge(state, volume, node, limited) is not { } merged || !StateJson.Same(volume, merged, StateJson.Volume)
            select new NodeVolumeReport(node, limited),
     ];
+
+    private static VolumeReport ForAllManagers(ClusterState state, VolumeReport report) =>
+        report.Status is { Damage: not null } && !ClusterCapabilities.VolumeGroupCopies.IsAvailable(state.NodeIndex.Managers.Values)
+            ? report with { Status = report.Status with { Damage = null } }
+            : report;
 
     internal Task RunAsync(CancellationToken stop) => writer.RunAsync(stop);
 

@@ -20,7 +20,7 @@ public static class VolumeProblems
         {
             FindLoss(state, volume), FindFailoverProblem(state, volume, now),
             VolumeReasons.ExplainError(state, volume), VolumeReasons.ExplainMoveFailure(state, volume), FindStay(state, volume),
-            FindGap(volume, now), FindRepair(state, volume, now), FindBackupProblem(state, volume),
+            FindGap(volume, now), FindDamage(state, volume, now), FindRepair(state, volume, now), FindBackupProblem(state, volume),
         }.OfType<string>(),
         .. ListStandbys(state, volume, now), .. ListDiverged(state, volume), .. ListSeparate(state, volume),
     ];
@@ -51,6 +51,12 @@ public static class VolumeProblems
         volume is { Origin: { Kind: VolumeOriginKind.Failover, FencedAt: { } until }, Status.DataFrom: { } from }
         && (now < until + ShownFor || volume.FormerCopies.Any(c => c.Kind == FormerCopyKind.Diverged && c.Epoch == volume.Epoch - 1))
             ? $"volume {volume.Name} went on from a standby copy: the writes between {Time(from)} and {Time(until)} are missing"
+            : null;
+
+    private static string? FindDamage(ClusterState state, OwnedVolume volume, DateTimeOffset now) =>
+        volume.Status.Damage is { } damage && FindGap(volume, now) is not null
+            ? $"volume {volume.Name} went on from a standby copy that is damaged, at least in {damage}: check the data and the disk of "
+                + $"node {VolumeReasons.Hostname(state, volume.Primary)}, or use \"orch volume promote\" or \"orch volume restore\""
             : null;
 
     private static string? FindRepair(ClusterState state, OwnedVolume volume, DateTimeOffset now) =>

@@ -35,7 +35,7 @@ internal static class VolumeReports
         FormerCopies = report.FormerCopies?.Take(MaxCopiesOfNode).Select(copy => copy with { KeptAs = Cut(copy.KeptAs) }).ToList(),
         Status = report.Status is not { } status ? null : status with
         {
-            Error = Cut(status.Error),
+            Error = Cut(status.Error), Damage = Cut(status.Damage),
             Move = status.Move is { } move ? move with { Error = Cut(move.Error) } : null,
             Backup = status.Backup is { } backup ? backup with { Error = Cut(backup.Error), Snapshot = Cut(backup.Snapshot) } : null,
             Standbys =

@@ -24,8 +24,11 @@ public static partial class ClusterCapabilities
         StoredMembers = ["Status.ShutdownAt"],
     });
 
-    /// <summary>The volumes of a group are copied in one freeze and one commit.</summary>
-    public static ClusterCapability VolumeGroupCopies { get; } = Add(new("one instant for a task's volumes", Release12, Managers));
+    /// <summary>The volumes of a group are copied in one freeze and one commit, and a failover reports a damaged copy.</summary>
+    public static ClusterCapability VolumeGroupCopies { get; } = Add(new("one instant for a task's volumes", Release12, Managers)
+    {
+        StoredMembers = ["Status.Damage"],
+    });
 
     /// <summary>A copy that is too old takes over only when an operator promotes it.</summary>
     public static ClusterCapability BoundedFailover { get; } = Add(new("the control of a volume's failover", Release12, Managers)

@@ -12,6 +12,9 @@ public sealed record VolumeStatus
     /// <summary>After a failover or a restore: the instant of the data with which the epoch began. Later writes are missing.</summary>
     public DateTimeOffset? DataFrom { get; init; }
 
+    /// <summary>After a failover: the first part of the standby copy that was found damaged, such as a path.</summary>
+    public string? Damage { get; init; }
+
     public long? SizeBytes { get; init; }
     public MoveProgress? Move { get; init; }
     public IReadOnlyList<StandbyStatus> Standbys { get; init => field = value ?? []; } = [];

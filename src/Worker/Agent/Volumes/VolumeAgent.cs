@@ -49,6 +49,8 @@ public sealed class VolumeAgent
                 unreadable.Move(file, $"volume {runner.Context.Name}", damaged.Message); // the leader sends the record again
             }
         }
+
+        services.Groups.Assign(runners.Values.Select(runner => runner.Context.Newest).OfType<VolumeRole>());
     }
 
     /// <summary>Runs the volumes' loops until cancelled, also while the node has no session.</summary>
@@ -172,6 +174,7 @@ public sealed class VolumeAgent
     {
         lock (guard)
         {
+            services.Groups.Assign(roles);
             foreach (var role in roles)
             {
                 var name = role.Record.Name;
@@ -219,7 +222,7 @@ public sealed class VolumeAgent
                 return false;
             runners = runners.Remove(name);
             services.Store.Guards.TryRemove(name, out _);
-            services.Reporter.Set(name, null);
+            services.Reporter.Set(name, () => null);
             runner.Dispose();
             return true;
         }

@@ -78,11 +78,11 @@ internal sealed class VolumeGroups(TimeProvider time)
         }
     }
 
-    /// <summary>Shows the volume's copy to the others of its failover, and returns <see cref="VolumeFacts.FailoverCopies"/>.</summary>
-    internal IReadOnlyList<FailoverCopy?> ExchangeCopies(VolumeContext volume, VolumeFacts facts)
+    /// <summary>Shows the volume's copy to the others of its failover, and adds theirs to its facts.</summary>
+    internal VolumeFacts WithFailoverCopies(VolumeContext volume, VolumeFacts facts)
     {
         if (facts.Role is not { IsPrimary: true, Record: { Origin.Kind: VolumeOriginKind.Failover } record })
-            return [];
+            return facts;
         var promoted = new[] { facts.Local?.Volume.Owner, facts.Staged?.Owner }.FirstOrDefault(owner => owner?.IsOf(record) == true);
         var own = new FailoverCopy(record.Name, record.Epoch, promoted?.DataFrom ?? facts.Replica?.Instant, facts.State.HasGroupInstant);
         lock (guard)
@@ -94,7 +94,7 @@ internal sealed class VolumeGroups(TimeProvider time)
                 .ToList();
             if (isNew)
                 together.ForEach(other => other?.Volume.Wake());
-            return together.ConvertAll(other => other?.Copy);
+            return facts with { FailoverCopies = together.ConvertAll(other => other?.Copy) };
         }
     }
 

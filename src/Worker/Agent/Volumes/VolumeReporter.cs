@@ -18,6 +18,7 @@ internal sealed class VolumeReporter(TimeProvider time)
     private readonly AsyncSignal changed = new();
     private readonly Dictionary<string, (string All, string Decisive)> digests = new(StringComparer.Ordinal);
     private readonly Dictionary<string, VolumeReport> pending = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Func<VolumeReport?>> builders = new(StringComparer.Ordinal);
     private volatile string? session;
     private volatile bool isUrgent;
 
@@ -33,21 +34,24 @@ internal sealed class VolumeReporter(TimeProvider time)
             session = id;
             digests.Clear();
             pending.Clear();
+            builders.Clear();
         }
     }
 
-    /// <param name="report">Null: there is nothing to report.</param>
-    internal void Set(string name, VolumeReport? report)
+    /// <param name="build">Makes the report with the present results of the volume's jobs; null: there is nothing to report.</param>
+    internal void Set(string name, Func<VolumeReport?> build)
     {
         lock (guard)
         {
-            if (report is null || session is null)
+            if (session is null || build() is not { } report)
             {
+                builders.Remove(name);
                 digests.Remove(name);
                 pending.Remove(name);
                 return;
             }
 
+            builders[name] = build;
             var next = (All: ModelJson.Digest(report), Decisive: ModelJson.Digest(VolumeReportPlan.WithoutFigures(report)));
             var last = digests.GetValueOrDefault(name);
             if (next == last)
@@ -59,11 +63,28 @@ internal sealed class VolumeReporter(TimeProvider time)
         changed.NotifyAll();
     }
 
+    /// <summary>Changes the results of several volumes so that the leader gets all changes in one message.</summary>
+    internal void ChangeTogether(IEnumerable<string> names, Action<string> change)
+    {
+        lock (guard)
+        {
+            foreach (var name in names)
+            {
+                change(name);
+                if (builders.GetValueOrDefault(name) is { } build)
+                    Set(name, build);
+            }
+        }
+    }
+
     /// <summary>Lets the volume's next report pass although it may equal the last one, because the record has changed.</summary>
     internal void Forget(string name)
     {
         lock (guard)
+        {
             digests.Remove(name);
+            builders.Remove(name);
+        }
     }
 
     internal async Task RunAsync(IDispatcher dispatcher, NodeId node, LoopWork work, CancellationToken stop)

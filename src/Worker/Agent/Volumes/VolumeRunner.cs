@@ -91,6 +91,8 @@ internal sealed class VolumeRunner : IVolumeGuard, IDisposable
     internal async Task RunAsync(VolumePeerConnect connect, CancellationToken stop)
     {
         var failures = 0;
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var scrubbing = new ReplicaScrubber(volume, Receiver).RunAsync(ends.Token);
         try
         {
             while (true)
@@ -113,6 +115,8 @@ internal sealed class VolumeRunner : IVolumeGuard, IDisposable
         }
         finally
         {
+            await ends.CancelAsync();
+            await scrubbing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             await EndJobsAsync();
             services.Conditions.Set(ConditionTypes.VolumeStuck, volume.Name, null);
         }
@@ -142,7 +146,7 @@ internal sealed class VolumeRunner : IVolumeGuard, IDisposable
             facts = await steps.ObserveAsync(role, stop);
             step = VolumeStepPlan.Next(facts);
             if (hasTurn && step.Action is not (VolumeStepKind.KillContainers or VolumeStepKind.StoreRecord))
-                step = VolumeStepPlan.Next(facts = steps.WithReplica(facts));
+                step = VolumeStepPlan.Next(facts = services.Groups.WithFailoverCopies(volume, steps.WithReplica(facts)));
             await FollowJobsAsync(facts, connect, stop);
             if (facts is { IsActive: true, IsStored: true } || step.Action is VolumeStepKind.None or VolumeStepKind.Wait)
                 Report(facts, step);
@@ -171,7 +175,7 @@ internal sealed class VolumeRunner : IVolumeGuard, IDisposable
         var error = facts.Role is { IsPrimary: true } ? null : step.Error;
         services.Conditions.Set(ConditionTypes.VolumeStuck, volume.Name, error is null ? null : $"volume {volume.Name}: {error}");
         if (ReferenceEquals(facts.Role, volume.Newest))
-            services.Reporter.Set(volume.Name, VolumeReportPlan.Build(facts, step, jobs?.Volume.Observed));
+            services.Reporter.Set(volume.Name, () => VolumeReportPlan.Build(facts, step, jobs?.Volume.Observed));
     }
 
     private async Task FollowJobsAsync(VolumeFacts facts, VolumePeerConnect connect, CancellationToken stop)

@@ -18,6 +18,10 @@ internal sealed record VolumeServices(
 
     internal VolumeReporter Reporter { get; } = new(Time);
 
+    internal VolumeGroups Groups { get; } = new(Time);
+
+    internal GroupCommits Commits { get; } = new();
+
     internal LeaderLease Leader { get; } = new();
 
     /// <summary>Set before the volumes' loops run, because it belongs to the node's membership in a cluster.</summary>

@@ -20,11 +20,20 @@ internal sealed record VolumeState
     /// <summary>The last epoch whose data an operator has removed here.</summary>
     public ulong RemovedEpoch { get; init; }
 
-    /// <summary>The last move whose final copy has arrived. That copy is never sent again: the leader may already rely on it.</summary>
+    /// <summary>The last move whose final copy has arrived. That copy never changes again: the leader may already rely on it.</summary>
     public CompletedMove? Completed { get; init; }
 
     /// <summary>No copy has had a higher sequence number.</summary>
     public ulong MaxSequence { get; init; }
+
+    /// <summary>The same for the copies that 0.11.0 has sent, which <see cref="VolumeOwner.Sent"/> lacks. Null: all so far.</summary>
+    public ulong? MaxUnrecordedSequence { get; init; }
+
+    /// <summary>The replica's last copy is from a primary that copies a group at one instant, as that of 0.11.0 does not.</summary>
+    public bool HasGroupInstant { get; init; }
+
+    /// <summary>The time from which the next full read of the replica is counted.</summary>
+    public DateTimeOffset? ScrubbedAt { get; init; }
 
     /// <summary>The shim may have a lease for the volume.</summary>
     public bool IsLeased { get; init; }

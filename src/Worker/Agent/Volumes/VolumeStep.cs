@@ -107,6 +107,9 @@ internal sealed record VolumeFacts
     /// <summary>Null: the replica has no complete copy.</summary>
     public CopyMark? Replica { get; init; }
 
+    /// <summary>See <see cref="GroupPlan.HoldPromotion"/>.</summary>
+    public IReadOnlyList<FailoverCopy?> FailoverCopies { get; init; } = [];
+
     /// <summary>The local volumes that are former copies of a volume with this name.</summary>
     public IReadOnlyList<VolumeView> Kept { get; init; } = [];
 

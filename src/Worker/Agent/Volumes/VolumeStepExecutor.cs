@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
+using Orchestrator.Worker.Volumes.Replication;
 
 namespace Orchestrator.Worker.Agent.Volumes;
 
@@ -44,10 +45,7 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
                 await store.ClaimAsync(new() { Name = volume.Name, Labels = LabelsOf(record) }, new(record.Id, record.Epoch));
                 break;
             case VolumeStepKind.StageReplica:
-                var mark = facts.Replica!;
-                folder.StageReplica(NewVolume(
-                    facts, facts.Role!.Record.Origin.Kind == VolumeOriginKind.Failover ? mark.Instant : null,
-                    ReceivePlan.AncestorsAfter(facts.State.Ancestors, mark)));
+                await StageReplicaAsync(facts, facts.Replica!, stop);
                 break;
             case VolumeStepKind.StageKept:
                 await store.WithdrawAsync(step.Name!, folder.StageKept);
@@ -102,6 +100,16 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
             default:
                 throw new UnreachableException();
         }
+    }
+
+    /// <summary>Damaged data has no ancestors, so that the other standbys keep their intact copies.</summary>
+    private async Task StageReplicaAsync(VolumeFacts facts, CopyMark mark, CancellationToken stop)
+    {
+        var isFailover = facts.Role!.Record.Origin.Kind == VolumeOriginKind.Failover;
+        var damage = isFailover ? await folder.Replica.FindDamageAsync(stop) : null;
+        var next = NewVolume(
+            facts, isFailover ? mark.Instant : null, damage is null ? AncestryPlan.AncestorsAfter(facts.State.Ancestors, mark) : []);
+        folder.StageReplica(next with { Owner = next.Owner! with { Damage = damage } });
     }
 
     private static VolumeState WithRole(VolumeState state, VolumeRole role)

@@ -142,7 +142,7 @@ internal static class VolumeStepPlan
                     + $".moved-{record.Epoch - 1}. {Remedy(facts.Name)}",
             },
             VolumeOriginKind.Failover when mark is { Kind: not CopyKind.Ahead } && mark.Epoch < record.Epoch =>
-                new(VolumeStepKind.StageReplica),
+                GroupPlan.HoldPromotion(record, facts.FailoverCopies) ?? new(VolumeStepKind.StageReplica),
             VolumeOriginKind.Failover =>
                 new(VolumeStepKind.Wait) { Error = $"the standby copy is missing on this node. {Remedy(facts.Name)}" },
 

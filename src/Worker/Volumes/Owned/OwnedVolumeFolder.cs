@@ -23,7 +23,7 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
 
     internal bool HasReplica => Directory.Exists(ReplicaPath);
 
-    internal Replica Replica => replica ??= Replica.Open(Create(ReplicaPath));
+    internal Replica Replica => replica ??= Replica.Open(Create(ReplicaPath), Path.Combine(volumes, ".owned", ".commits"));
 
     private string ReplicaPath => Path.Combine(root, "replica");
 

@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Worker.Volumes.Owned;
@@ -11,11 +12,21 @@ internal sealed record VolumeOwner(string Id, ulong Epoch)
     /// <summary>For earlier epochs, the copy with which the next one began. The data has all writes of those copies.</summary>
     public IReadOnlyList<VolumeAncestor> Ancestors { get; init => field = value ?? []; } = [];
 
+    /// <summary>For each node, the last copy of this data that it was sent.</summary>
+    public IReadOnlyList<VolumeAncestor> Sent { get; init => field = value ?? []; } = [];
+
+    /// <summary>See <see cref="VolumeStatus.Damage"/>.</summary>
+    public string? Damage { get; init; }
+
     internal bool IsOf(OwnedVolume record) => Id == record.Id && Epoch == record.Epoch;
 }
 
-/// <summary>A copy from which later epochs descend.</summary>
-internal sealed record VolumeAncestor(ulong Epoch, ulong Sequence, DateTimeOffset Instant);
+/// <summary>A copy from which the data descends.</summary>
+internal sealed record VolumeAncestor(ulong Epoch, ulong Sequence, DateTimeOffset Instant)
+{
+    /// <summary>If set, a later copy of the epoch on that node is of another history.</summary>
+    public NodeId? Node { get; init; }
+}
 
 /// <summary>Marks a local volume as a former copy of an owned one. Prunes leave it.</summary>
 /// <param name="Volume">The owned volume's name.</param>

@@ -183,10 +183,10 @@ public sealed class VolumeStepPlanTests
     [Fact]
     public void A_copy_replaces_a_replica_only_if_it_has_all_its_writes()
     {
-        var request = new VolumePeerRequest("data", "id", 3) { Ancestors = ReceivePlan.AncestorsAfter([], Mark(2, CopyKind.Instant)) };
-        Assert.True(ReceivePlan.Supersedes(request, Mark(2, CopyKind.Instant)));
-        Assert.False(ReceivePlan.Supersedes(request, Mark(2, CopyKind.Instant) with { Sequence = 6 }));
-        Assert.False(ReceivePlan.Supersedes(request, Mark(1, CopyKind.Instant)));
+        var request = new VolumePeerRequest("data", "id", 3) { Ancestors = AncestryPlan.AncestorsAfter([], Mark(2, CopyKind.Instant)) };
+        Assert.True(AncestryPlan.Supersedes(request, Other, Mark(2, CopyKind.Instant)));
+        Assert.False(AncestryPlan.Supersedes(request, Other, Mark(2, CopyKind.Instant) with { Sequence = 6 }));
+        Assert.False(AncestryPlan.Supersedes(request, Other, Mark(1, CopyKind.Instant)));
     }
 
     [Theory]
