@@ -1,0 +1,63 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Agent.Volumes;
+using Orchestrator.Worker.Volumes.Owned;
+using Orchestrator.Worker.Volumes.Replication;
+
+namespace Orchestrator.Tests.Unit.Worker.Agent.Volumes;
+
+public sealed class AncestryPlanTests
+{
+    private static readonly NodeId Standby = new("standby"), Other = new("other");
+
+    [Theory]
+    [InlineData(5, 50, true)]
+    [InlineData(4, 40, true)]
+    [InlineData(6, 60, false)]
+    [InlineData(6, 40, false)]
+    [InlineData(5, 60, false)]
+    public void A_replica_is_replaced_up_to_the_last_copy_that_its_own_node_was_sent(ulong sequence, int second, bool isReplaced) =>
+        Assert.Equal(isReplaced, Supersedes(AncestryPlan.WithSent([Sent(Standby, 5, 50)], Sent(Other, 1002, 900)), Mark(sequence, second)));
+
+    [Fact]
+    public void A_disk_from_before_the_first_copy_replaces_no_replica() => Assert.False(Supersedes([], Mark(1, 10)));
+
+    [Fact]
+    public void A_clock_that_is_set_back_makes_no_second_history() =>
+        Assert.True(Supersedes(AncestryPlan.WithSent([Sent(Standby, 5, 50)], Sent(Standby, 6, 10)), Mark(5, 50)));
+
+    [Fact]
+    public void An_upgraded_primary_replaces_only_the_copies_that_it_may_have_sent_before()
+    {
+        Assert.True(Supersedes([], Mark(7, 70), unrecorded: 1001));
+        Assert.False(Supersedes([], Mark(1002, 80), unrecorded: 1001));
+    }
+
+    [Fact]
+    public void A_primary_without_a_proof_is_trusted_until_a_number_comes_again()
+    {
+        Assert.True(AncestryPlan.Supersedes(new("data", "id", 1), Standby, Mark(7, 70)));
+        Assert.False(AncestryPlan.Repeats(Mark(8, 80), Mark(7, 70)));
+        Assert.True(AncestryPlan.Repeats(Mark(7, 80), Mark(7, 70)));
+    }
+
+    [Fact]
+    public void The_bound_for_a_standby_that_was_away_outlasts_later_epochs()
+    {
+        var second = AncestryPlan.AncestorsAfter([Sent(Standby, 5, 50)], Mark(1002, 900));
+        var third = AncestryPlan.AncestorsAfter(second, Mark(1, 950) with { Epoch = 2 });
+        var request = new VolumePeerRequest("data", "id", 3) { Ancestors = third };
+
+        Assert.True(AncestryPlan.Supersedes(request, Standby, Mark(5, 50)));
+        Assert.False(AncestryPlan.Supersedes(request, Standby, Mark(6, 60)));
+        Assert.True(AncestryPlan.Supersedes(request, Other, Mark(6, 60)));
+    }
+
+    private static bool Supersedes(IReadOnlyList<VolumeAncestor> sent, CopyMark replica, ulong unrecorded = 0) => AncestryPlan.Supersedes(
+        new("data", "id", 1) { LastSent = AncestryPlan.LastSent(sent, new(1, unrecorded, At(800)), Standby) }, Standby, replica);
+
+    private static VolumeAncestor Sent(NodeId node, ulong sequence, int second) => new(1, sequence, At(second)) { Node = node };
+
+    private static CopyMark Mark(ulong sequence, int second) => new("id", 1, sequence, CopyKind.Instant, At(second));
+
+    private static DateTimeOffset At(int second) => DateTimeOffset.UnixEpoch.AddSeconds(second);
+}
