@@ -118,7 +118,8 @@ public sealed class InstantTests
     {
         var (time, limits) = (new FakeTimeProvider(), LongBackoff);
         var freeze = new WriterFreeze(_ => Task.FromResult<IAsyncDisposable>(Stream.Null), time, limits);
-        Assert.Contains("xfs", Assert.Throws<ReplicationException>(() => freeze.Run(Stall(time), limits.MaxFreeze, null, default)).Message);
+        Assert.Contains(
+            "xfs", Assert.Throws<ReplicationException>(() => freeze.Run(Stall(time), limits.MaxFreeze, null, null, default)).Message);
         Assert.Throws<ReplicationException>(freeze.EnsureAllowed);
         time.Advance(limits.FreezeBackoff);
         freeze.EnsureAllowed();
