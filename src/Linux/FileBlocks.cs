@@ -9,7 +9,7 @@ public static unsafe partial class FileBlocks
     private const int SEEK_DATA = 3, SEEK_HOLE = 4;
     private const int FALLOC_FL_KEEP_SIZE = 1, FALLOC_FL_PUNCH_HOLE = 2;
     private const uint SYNC_FILE_RANGE_WRITE = 2, SYNC_FILE_RANGE_WRITE_AND_WAIT = 7;
-    private const int POSIX_FADV_DONTNEED = 4;
+    private const int POSIX_FADV_WILLNEED = 3, POSIX_FADV_DONTNEED = 4;
     private const nuint FICLONERANGE = 0x4020940d;
 
     /// <summary>Fills the buffer, and returns less than its length only at the file's end.</summary>
@@ -51,6 +51,13 @@ public static unsafe partial class FileBlocks
     /// Writes the file's dirty pages, which also write-protects them in every shared mapping. It does not make them durable.
     /// </summary>
     public static void WriteBack(SafeFileHandle file) => Check(sync_file_range(file, 0, 0, SYNC_FILE_RANGE_WRITE_AND_WAIT), "write back");
+
+    /// <summary>Starts to read a range into the page cache.</summary>
+    public static void Prefetch(SafeFileHandle file, long offset, long length)
+    {
+        if (posix_fadvise(file, offset, length, POSIX_FADV_WILLNEED) is not 0 and var errno)
+            throw new LinuxException("read ahead", errno);
+    }
 
     /// <summary>Drops the file's clean pages, so that the next read comes from the disk.</summary>
     public static void DropCache(SafeFileHandle file)

@@ -22,11 +22,9 @@ public static unsafe partial class FileSystems
 
     public static SafeFileHandle OpenDirectory(string path) => KernelFile.Open(path, KernelFile.Directory);
 
-    public static FileSystemMagic Magic(SafeFileHandle directory)
-    {
-        var status = stackalloc long[16]; // f_type comes first
-        return fstatfs(directory, status) == 0 ? (FileSystemMagic)status[0] : throw LinuxException.Last("statfs");
-    }
+    public static FileSystemMagic Magic(SafeFileHandle directory) => (FileSystemMagic)Status(directory).Type;
+
+    internal static long BlockBytes(SafeFileHandle directory) => Status(directory).BlockBytes;
 
     /// <summary>Writes everything to disk. It also reports the write errors that occurred since the directory was opened.</summary>
     public static void Sync(SafeFileHandle directory)
@@ -43,6 +41,12 @@ public static unsafe partial class FileSystems
         CallBtrfs(parent, BTRFS_IOC_SNAP_CREATE, subvolume.DangerousGetHandle(), name);
 
     public static void DeleteSnapshot(SafeFileHandle parent, string name) => CallBtrfs(parent, BTRFS_IOC_SNAP_DESTROY, 0, name);
+
+    private static (long Type, long BlockBytes) Status(SafeFileHandle directory)
+    {
+        var status = stackalloc long[16]; // f_type and f_bsize come first
+        return fstatfs(directory, status) == 0 ? (status[0], status[1]) : throw LinuxException.Last("statfs");
+    }
 
     private static void CallBtrfs(SafeFileHandle parent, nuint request, long fd, string name)
     {
