@@ -25,6 +25,15 @@ internal sealed record CopyLimits
     /// <summary>The most that a freeze reads without a pass before it. Another one follows, after such a pass.</summary>
     internal long MaxUnpreparedBytes { get; init; } = 64 << 20;
 
+    /// <summary>The most that a freeze with tracked writes, or a round before it, reads. Another one follows, after a pass.</summary>
+    internal long MaxRoundBytes { get; init; } = 512 << 20;
+
+    /// <summary>Every block for which copies rely on tracked writes is read once in this time.</summary>
+    internal TimeSpan CheckInterval { get; init; } = TimeSpan.FromDays(1);
+
+    /// <summary>A larger volume is not frozen for reading its changed files before a trial has shown that this ends in time.</summary>
+    internal long MaxUntriedBytes { get; init; } = 1L << 30;
+
     /// <summary>
     /// A ctime proves a file unchanged only if it was this old when the file was read. A second write within one tick of the file system's
     /// clock, which may be a second, leaves the same ctime, and a direct write sets the ctime before its data arrives.

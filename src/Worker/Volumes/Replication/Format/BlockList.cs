@@ -32,16 +32,19 @@ internal sealed class BlockList(ChunkReader? input)
     }
 
     /// <summary>Passes blocks, and returns whether any of them had data.</summary>
-    internal bool Skip(long count)
+    /// <param name="visit">Gets each block with data: its distance from the first one, and its hash.</param>
+    internal bool Skip(long count, Action<long, UInt128>? visit = null)
     {
         var hadData = false;
-        while (count > 0)
+        for (var done = 0L; done < count;)
         {
-            var taken = Take(count);
-            if (!isHole)
+            var taken = Take(count - done);
+            if (!isHole && visit is null)
                 rest!.Skip(taken * HashBytes);
+            for (var i = 0L; !isHole && visit is not null && i < taken; i++)
+                visit(done + i, rest!.ReadHash());
             hadData |= !isHole;
-            count -= taken;
+            done += taken;
         }
 
         return hadData;
@@ -54,8 +57,8 @@ internal sealed class BlockList(ChunkReader? input)
             var taken = Take(count);
             if (isHole)
                 manifest.AddHoles(taken);
-            for (var i = 0L; !isHole && i < taken; i++)
-                manifest.AddBlock(rest!.ReadHash());
+            else
+                manifest.AddBlocks(rest!, taken);
             count -= taken;
         }
     }

@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Worker.Volumes.Replication.Format;
@@ -7,7 +8,7 @@ namespace Orchestrator.Worker.Volumes.Replication.Format;
 /// <param name="key">The replica's random seed of all hashes. Containers do not know it, and so cannot prepare colliding blocks.</param>
 internal sealed class ManifestFolder(string folder, long key)
 {
-    internal const string StampSuffix = ".stamps";
+    internal const string StampSuffix = ".stamps", OutlineSuffix = ".outline";
 
     internal long Key => key;
 
@@ -26,11 +27,13 @@ internal sealed class ManifestFolder(string folder, long key)
         return null;
     }
 
-    /// <summary>Takes a finished file, with its stamps if it has any.</summary>
+    /// <summary>Takes a finished file, with its stamps and its outline if it has them.</summary>
     internal TreeManifest Add(string path, UInt128 digest)
     {
         if (File.Exists(path + StampSuffix))
             FileOps.Rename(path + StampSuffix, PathOf(digest) + StampSuffix);
+        if (File.Exists(path + OutlineSuffix))
+            FileOps.Rename(path + OutlineSuffix, PathOf(digest) + OutlineSuffix);
         FileOps.Rename(path, PathOf(digest));
         return Open(digest);
     }
@@ -49,9 +52,9 @@ internal sealed class ManifestFolder(string folder, long key)
 
     private TreeManifest Open(UInt128 digest)
     {
-        var stamps = PathOf(digest) + StampSuffix;
-        return new(
-            KernelFile.Open(PathOf(digest), KernelFile.ReadOnly), File.Exists(stamps) ? KernelFile.Open(stamps, KernelFile.ReadOnly) : null,
-            digest);
+        var path = PathOf(digest);
+        return new(KernelFile.Open(path, KernelFile.ReadOnly), TryOpen(path + StampSuffix), TryOpen(path + OutlineSuffix), digest);
+
+        static SafeFileHandle? TryOpen(string path) => File.Exists(path) ? KernelFile.Open(path, KernelFile.ReadOnly) : null;
     }
 }

@@ -14,8 +14,8 @@ internal sealed class ManifestWriter : IDisposable
     private readonly XxHash128 digest;
     private readonly ChunkWriter entries;
     private readonly UInt128[] run = new UInt128[256];
-    private SafeFileHandle? stampFile;
-    private ChunkWriter? stamps;
+    private SafeFileHandle? stampFile, outlineFile;
+    private ChunkWriter? stamps, outline;
     private int blocks;
     private long holes, length;
     private bool isInFile;
@@ -44,16 +44,36 @@ internal sealed class ManifestWriter : IDisposable
         entry.Write(entries);
         isInFile = entry.Kind == FileKind.Regular;
         stamp?.Write(stamps ??= ChunkWriter.ToFile(stampFile = Create(path + ManifestFolder.StampSuffix)));
+
+        // Only a sender knows inodes, and only a sender scans in a freeze.
+        if (entry.Depth == 0 && stamp is { Inode: not 0 })
+            outline = ChunkWriter.ToFile(outlineFile = Create(path + ManifestFolder.OutlineSuffix));
+        if (outline is null)
+            return;
+        entry.Write(outline);
+        outline.WriteNumber(entries.Position);
     }
 
     internal void AddBlock(UInt128 hash)
     {
-        if (holes > 0)
-            entries.WriteNumber((holes << 1) | 1);
-        holes = 0;
+        EndHoles();
         run[blocks++] = hash;
         if (blocks == run.Length)
             EndRun();
+    }
+
+    /// <summary>Takes hashes from another manifest.</summary>
+    internal void AddBlocks(ChunkReader hashes, long count)
+    {
+        EndHoles();
+        while (count > 0)
+        {
+            var taken = (int)Math.Min(count, run.Length - blocks);
+            hashes.Read(MemoryMarshal.AsBytes(run.AsSpan(blocks, taken)));
+            (blocks, count) = (blocks + taken, count - taken);
+            if (blocks == run.Length)
+                EndRun();
+        }
     }
 
     internal void AddHoles(long count)
@@ -70,6 +90,9 @@ internal sealed class ManifestWriter : IDisposable
             TreeEntry.WriteEnd(entries);
         entries.Flush();
         stamps?.Flush();
+        if (outline is not null)
+            TreeEntry.WriteEnd(outline);
+        outline?.Flush();
         return folder.Add(path, digest.GetCurrentHashAsUInt128());
     }
 
@@ -77,11 +100,20 @@ internal sealed class ManifestWriter : IDisposable
     {
         file.Dispose();
         stampFile?.Dispose();
+        outlineFile?.Dispose();
         File.Delete(path);
+        File.Delete(path + ManifestFolder.OutlineSuffix);
         File.Delete(path + ManifestFolder.StampSuffix);
     }
 
     private static SafeFileHandle Create(string path) => File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write);
+
+    private void EndHoles()
+    {
+        if (holes > 0)
+            entries.WriteNumber((holes << 1) | 1);
+        holes = 0;
+    }
 
     private void EndRun()
     {

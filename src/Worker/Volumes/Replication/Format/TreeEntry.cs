@@ -109,7 +109,10 @@ internal sealed record TreeEntry(int Depth, string Name, FileKind Kind)
 
 /// <summary>The source file from which an entry was read. Only the sender keeps stamps.</summary>
 /// <param name="Inode">0 if it is unknown.</param>
-/// <param name="Changed">The file's ctime if every later write is certain to change that; otherwise 0.</param>
+/// <param name="Changed">
+/// The file's ctime if every later write is certain to change that; otherwise 0. It is negated if only the file's tracked writes were read:
+/// the ctime then proves the attributes, and only a log of writes can prove the blocks.
+/// </param>
 internal readonly record struct FileStamp(ulong Inode, long Changed)
 {
     internal static FileStamp Read(ChunkReader input) => new((ulong)input.ReadNumber(), input.ReadNumber());

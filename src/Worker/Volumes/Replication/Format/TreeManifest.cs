@@ -5,16 +5,19 @@ namespace Orchestrator.Worker.Volumes.Replication.Format;
 
 /// <summary>
 /// A file that lists a tree: every <see cref="TreeEntry"/>, and after a regular file its <see cref="BlockList"/>. Equal trees have equal
-/// bytes, so the file's hash is the digest of the tree. The sender has a second file, with a <see cref="FileStamp"/> for each entry.
+/// bytes, so the file's hash is the digest of the tree. The sender has a second file, with a <see cref="FileStamp"/> for each entry,
+/// and a third, the outline, with each entry and its position.
 /// </summary>
-internal sealed class TreeManifest(SafeFileHandle entries, SafeFileHandle? stamps, UInt128 digest) : IDisposable
+internal sealed class TreeManifest(SafeFileHandle entries, SafeFileHandle? stamps, SafeFileHandle? outline, UInt128 digest) : IDisposable
 {
     private const string Subject = "the list of the copy's files";
 
     internal UInt128 Digest => digest;
 
-    internal ManifestCursor Read() =>
-        new(ChunkReader.FromFile(entries, Subject), stamps is null ? null : ChunkReader.FromFile(stamps, Subject));
+    internal ManifestCursor Read() => new(Reader(entries), Reader(stamps));
+
+    /// <summary>For a reader that needs no blocks. Its cost does not grow with the files' sizes.</summary>
+    internal ManifestCursor ReadOutline() => outline is null ? Read() : new(Reader(outline), Reader(stamps), isOutline: true);
 
     /// <param name="position">A <see cref="ManifestCursor.Position"/>.</param>
     internal BlockList BlocksAt(long position) => new(ChunkReader.FromFile(entries, Subject).Seek(position));
@@ -33,18 +36,22 @@ internal sealed class TreeManifest(SafeFileHandle entries, SafeFileHandle? stamp
     {
         entries.Dispose();
         stamps?.Dispose();
+        outline?.Dispose();
     }
+
+    private static ChunkReader? Reader(SafeFileHandle? file) => file is null ? null : ChunkReader.FromFile(file, Subject);
 }
 
 /// <summary>Reads a manifest from its first entry on, in step with another listing of the same order.</summary>
 internal sealed class ManifestCursor
 {
     private readonly ChunkReader? entries, stamps;
+    private readonly bool isOutline;
 
     /// <param name="entries">Null for a manifest without entries.</param>
-    internal ManifestCursor(ChunkReader? entries, ChunkReader? stamps)
+    internal ManifestCursor(ChunkReader? entries, ChunkReader? stamps, bool isOutline = false)
     {
-        (this.entries, this.stamps) = (entries, stamps);
+        (this.entries, this.stamps, this.isOutline) = (entries, stamps, isOutline);
         MoveNext();
     }
 
@@ -73,8 +80,8 @@ internal sealed class ManifestCursor
         Blocks.SkipRest();
         Entry = entries is null ? null : TreeEntry.Read(entries);
         Stamp = Entry is null || stamps is null ? default : FileStamp.Read(stamps);
-        Position = Entry is null ? long.MaxValue : entries!.Position;
-        Blocks = new(Entry?.Kind == FileKind.Regular ? entries : null);
+        Position = Entry is null ? long.MaxValue : isOutline ? entries!.ReadNumber() : entries!.Position;
+        Blocks = new(Entry?.Kind == FileKind.Regular && !isOutline ? entries : null);
     }
 
     /// <summary>Passes the entry and everything below it.</summary>

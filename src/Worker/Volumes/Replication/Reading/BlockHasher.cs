@@ -15,6 +15,9 @@ internal sealed class BlockHasher(long key) : IDisposable
 {
     private const int RunBytes = ChangeCodec.MaxWriteBytes;
 
+    /// <summary>Handing a shorter run to a thread costs more than reading it.</summary>
+    private const int MinSharedBytes = 128 << 10;
+
     private static readonly int Threads = Math.Min(Environment.ProcessorCount, 4);
 
     private readonly BlockingCollection<Job> jobs = [];
@@ -23,17 +26,17 @@ internal sealed class BlockHasher(long key) : IDisposable
     private Task[] threads = [];
 
     /// <summary>
-    /// Reads exactly <paramref name="size"/> bytes, so a file that grows for ever has an end. One that shrinks is filled with zeros; its
+    /// Reads at most <paramref name="size"/> bytes, so a file that grows for ever has an end. One that shrinks is filled with zeros; its
     /// ctime has changed, so the next scan reads it again.
     /// </summary>
     internal IEnumerable<BlockRun> Read(FileContent content, long size)
     {
-        foreach (var (offset, length, isHole) in Ranges(content, size))
+        foreach (var extent in content.ExtentsToRead(size))
         {
             var job = idle.TryPop(out var used) ? used : new(key);
-            job.Prepare(content, offset, length, isHole);
+            job.Prepare(content, extent);
             started.Enqueue(job);
-            if (isHole || size <= RunBytes)
+            if (extent.Source is null || size <= RunBytes || extent.Length < MinSharedBytes)
                 job.Run();
             else
                 Start(job);
@@ -53,38 +56,6 @@ internal sealed class BlockHasher(long key) : IDisposable
         foreach (var job in idle.Concat(started))
             job.Dispose();
         jobs.Dispose();
-    }
-
-    /// <summary>Divides a file into holes and runs of data. A block is a hole only if all of it is one.</summary>
-    private static IEnumerable<(long Offset, long Length, bool IsHole)> Ranges(FileContent content, long size)
-    {
-        const int block = BlockList.BlockBytes;
-        for (var offset = 0L; offset < size;)
-        {
-            // The seek also waits for a write that has already set the ctime and is still copying its bytes.
-            var end = (FileBlocks.FindHole(content.File, content.Start + offset) - content.Start) ?? offset;
-            if (end == offset)
-            {
-                var data = (FileBlocks.FindData(content.File, content.Start + offset) - content.Start) ?? size;
-                end = data >= size ? size : data - (data % block);
-                if (end > offset)
-                {
-                    yield return (offset, end - offset, true);
-                    offset = end;
-                    continue;
-                }
-
-                end = offset + 1;
-            }
-
-            end = BlockList.Count(end) >= BlockList.Count(size) ? size : BlockList.Count(end) * block;
-            while (offset < end)
-            {
-                var length = Math.Min(RunBytes, end - offset);
-                yield return (offset, length, false);
-                offset += length;
-            }
-        }
     }
 
     private void Start(Job job)
@@ -112,17 +83,17 @@ internal sealed class BlockHasher(long key) : IDisposable
         private readonly byte[] buffer = ArrayPool<byte>.Shared.Rent(RunBytes);
         private readonly UInt128[] hashes = new UInt128[RunBytes / BlockList.BlockBytes];
         private TaskCompletionSource<BlockRun> result = new();
-        private (FileContent Content, long Offset, long Length, bool IsHole) range;
+        private FileContent? content;
+        private FileExtent range;
 
-        internal void Prepare(FileContent content, long offset, long length, bool isHole) =>
-            (range, result) = ((content, offset, length, isHole), new());
+        internal void Prepare(FileContent file, FileExtent extent) => (content, range, result) = (file, extent, new());
 
         internal void Run()
         {
             try
             {
                 var run = new BlockRun(range.Offset / BlockList.BlockBytes, BlockList.Count(range.Length), default, null);
-                result.SetResult(range.IsHole ? run : run with { Data = ReadAndHash(), Hashes = hashes });
+                result.SetResult(range.Source is { } source ? run with { Data = ReadAndHash(source), Hashes = hashes } : run);
             }
             catch (Exception e)
             {
@@ -134,10 +105,10 @@ internal sealed class BlockHasher(long key) : IDisposable
 
         public void Dispose() => ArrayPool<byte>.Shared.Return(buffer);
 
-        private Memory<byte> ReadAndHash()
+        private Memory<byte> ReadAndHash(long source)
         {
             var data = buffer.AsSpan(0, (int)range.Length);
-            data[FileBlocks.Read(range.Content.File, data, range.Content.Start + range.Offset)..].Clear();
+            data[FileBlocks.Read(content!.File, data, source)..].Clear();
             for (var i = 0; i * BlockList.BlockBytes < data.Length; i++)
                 hashes[i] = BlockList.Hash(data, i, key);
             return buffer.AsMemory(0, data.Length);

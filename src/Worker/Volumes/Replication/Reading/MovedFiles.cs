@@ -52,7 +52,7 @@ internal sealed class MovedFiles(TreeManifest? basis, IChangeSink changes)
     private static Dictionary<ulong, FormerFile> Index(TreeManifest manifest)
     {
         var (found, names) = (new Dictionary<ulong, FormerFile>(), new string[MaxDepth]);
-        for (var old = manifest.Read(); old.Entry is { } entry && found.Count < MaxFiles; old.MoveNext())
+        for (var old = manifest.ReadOutline(); old.Entry is { } entry && found.Count < MaxFiles; old.MoveNext())
         {
             if (entry.Depth >= MaxDepth)
                 continue;

@@ -8,6 +8,8 @@ namespace Orchestrator.Worker.Volumes.Replication.Reading;
 /// <param name="basis">The manifest with which the scan was made.</param>
 internal sealed class TreeDiff(TreeManifest? basis, ManifestFolder manifests, IChangeSink changes, string scratch) : IDisposable
 {
+    private static readonly byte[] Zeros = new byte[BlockList.BlockBytes];
+
     private readonly ManifestCursor old = basis?.Read() ?? new(null, null);
     private readonly ManifestWriter next = new(manifests);
     private readonly BlockHasher hasher = new(manifests.Key);
@@ -109,7 +111,7 @@ internal sealed class TreeDiff(TreeManifest? basis, ManifestFolder manifests, IC
             pending = new(ChangeOrigin.Existing, found.Entry, found.Accessed);
             if (found.Entry != known)
                 BeginPending();
-            CompareBlocks(found, old.Blocks, cancel);
+            CompareBlocks(found, old.Blocks, old.Stamp, cancel);
             if (pending is null)
                 changes.End();
             pending = null;
@@ -121,11 +123,11 @@ internal sealed class TreeDiff(TreeManifest? basis, ManifestFolder manifests, IC
         if (isCloned)
             Clone!(found.Content!);
         else
-            CompareBlocks(found, kept is { } position ? basis!.BlocksAt(position) : new(null), cancel);
+            CompareBlocks(found, kept is { } position ? basis!.BlocksAt(position) : new(null), default, cancel);
         changes.End();
     }
 
-    private void CompareBlocks(in ScannedEntry found, BlockList former, CancellationToken cancel)
+    private void CompareBlocks(in ScannedEntry found, BlockList former, FileStamp stamp, CancellationToken cancel)
     {
         if (found.Content is null)
         {
@@ -133,25 +135,48 @@ internal sealed class TreeDiff(TreeManifest? basis, ManifestFolder manifests, IC
             return;
         }
 
-        var read = 0L;
+        var (read, block, mayKeep) = (0L, 0L, stamp.Inode != 0 && stamp.Inode == found.Stamp.Inode);
         foreach (var run in hasher.Read(found.Content, found.Entry.Size))
         {
             cancel.ThrowIfCancellationRequested();
+            KeepUntil(run.First);
+            block = run.First + run.Count;
             if (run.Hashes is not null)
             {
-                CompareData(run, former);
+                CompareData(found, run, former);
                 read += run.Data.Length;
                 Progress?.Invoke(Bytes + Math.Min(read, found.Bytes));
                 continue;
             }
 
             next.AddHoles(run.Count);
-            if (former.Skip(run.Count))
+            if (former.Skip(run.Count, found.Content.Differs is null ? null : CheckHole(found, run.First)))
                 BeginPending().Punch(run.First, run.Count);
+        }
+
+        KeepUntil(BlockList.Count(found.Entry.Size));
+
+        void KeepUntil(long end)
+        {
+            Invariant.Assert(end == block || (end > block && mayKeep), "a block that is not read is in the replica's file");
+            former.CopyTo(next, end - block);
         }
     }
 
-    private void CompareData(in BlockRun run, BlockList former)
+    private Action<long, UInt128> CheckHole(ScannedEntry found, long first) => (index, hash) => Check(found, first + index, hash, null);
+
+    /// <summary>Preallocated space is a hole, or zeros while it is in the page cache. No write is needed for that change.</summary>
+    private void Check(in ScannedEntry found, long block, UInt128? former, UInt128? current)
+    {
+        if (found.Content!.Differs is not { } differs)
+            return;
+        var offset = block * BlockList.BlockBytes;
+        var zeros = Zeros.AsSpan(0, (int)Math.Min(Zeros.Length, found.Entry.Size - offset));
+        if ((former ?? BlockList.Hash(zeros, 0, next.Key)) != (current ?? BlockList.Hash(zeros, 0, next.Key)))
+            differs(offset);
+    }
+
+    private void CompareData(in ScannedEntry found, in BlockRun run, BlockList former)
     {
         var firstChanged = 0;
         for (var i = 0; i <= run.Count; i++)
@@ -159,8 +184,11 @@ internal sealed class TreeDiff(TreeManifest? basis, ManifestFolder manifests, IC
             if (i < run.Count)
             {
                 next.AddBlock(run.Hashes![i]);
-                if (former.Next() != run.Hashes[i])
+                if (former.Next() is var hash && hash != run.Hashes[i])
+                {
+                    Check(found, run.First + i, hash, run.Hashes[i]);
                     continue;
+                }
             }
 
             if (firstChanged < i)

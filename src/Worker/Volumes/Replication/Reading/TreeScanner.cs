@@ -1,42 +1,9 @@
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Worker.Volumes.Replication.Format;
+using Orchestrator.Worker.Volumes.Replication.Tracking;
 
 namespace Orchestrator.Worker.Volumes.Replication.Reading;
-
-/// <summary>The conditions under which a tree is read.</summary>
-internal enum ScanMode
-{
-    /// <summary>The writers run.</summary>
-    Live,
-
-    /// <summary>
-    /// The writers run, and a freeze follows. A file that is being written is left for the freeze, which must read it anyway.
-    /// </summary>
-    BeforeFreeze,
-
-    /// <summary>The same, but such a file's dirty pages are written, which a clone would have to do in the freeze.</summary>
-    BeforeClone,
-
-    /// <summary>The writers are frozen or have ended. A change during the scan is an error.</summary>
-    Still,
-
-    /// <summary>The tree is a btrfs snapshot of the data.</summary>
-    Snapshot,
-
-    /// <summary>A replica is compared with its own manifest. A file with the right length and time is not read.</summary>
-    Verify,
-}
-
-/// <summary>A regular file's bytes, which begin at an offset of an open file.</summary>
-internal sealed record FileContent(SafeFileHandle File, long Start);
-
-/// <summary>An entry that a scan has found.</summary>
-/// <param name="Bytes">Its part of the volume's size.</param>
-/// <param name="IsShared">Later entries may be hard links to it.</param>
-/// <param name="Content">Valid until the next entry. Null for a regular file whose blocks are those of the former manifest.</param>
-internal readonly record struct ScannedEntry(
-    TreeEntry Entry, FileStamp Stamp, Timespec Accessed, long Bytes, bool IsShared, FileContent? Content = null);
 
 /// <summary>Lists a tree, and opens the files that may differ from a former manifest.</summary>
 /// <param name="settling">See <see cref="CopyLimits.Settling"/>.</param>
@@ -54,6 +21,9 @@ internal sealed class TreeScanner(string root, string scratch, ScanMode mode, Ti
     private ulong device;
     private bool hasReliableTimes;
     private long writebacks;
+
+    /// <summary>If set, large files are read only where they have been written.</summary>
+    internal ScanWrites? Writes { get; init; }
 
     /// <summary>The tree has a mount or a btrfs subvolume in it.</summary>
     internal bool SpansDevices { get; private set; }
@@ -76,7 +46,7 @@ internal sealed class TreeScanner(string root, string scratch, ScanMode mode, Ti
     {
         // Other file systems, such as tmpfs, do not stamp every first write to a clean page of a shared mapping.
         (device, hasReliableTimes) = (Inodes.Status(walker.Root).Device, Enum.IsDefined(FileSystems.Magic(walker.Root)));
-        var old = basis?.Read() ?? new(null, null);
+        var old = basis?.ReadOutline() ?? new(null, null);
         while (walker.MoveNext())
         {
             cancel.ThrowIfCancellationRequested();
@@ -89,7 +59,7 @@ internal sealed class TreeScanner(string root, string scratch, ScanMode mode, Ti
             var (known, stamp) = (old.Match(walker.Depth, walker.Name), old.Stamp);
             if (known is not null)
                 old.MoveNext();
-            if ((FindLink(known) ?? Recognize(known, stamp) ?? Open(known)) is not { } found)
+            if ((FindLink(known) ?? Recognize(known, stamp) ?? Open(known, stamp)) is not { } found)
                 continue;
             using var file = found.Content?.File;
             Count(found);
@@ -132,6 +102,8 @@ internal sealed class TreeScanner(string root, string scratch, ScanMode mode, Ti
             return null;
         var status = walker.Status;
         var isSameInode = stamp.Inode != 0 && stamp.Inode == InodeOf(status);
+        if (TryWatch(status, Math.Max(known.Size, status.Size)))
+            return isSameInode && known.Matches(status) && IsUnwritten(stamp, status) ? Found(known, stamp, status, null) : null;
         if (known.Matches(status) && (mode == ScanMode.Verify
             ? known is { Attributes.IsEmpty: true, Kind: not FileKind.Symlink }
             : isSameInode && stamp.Changed != 0 && stamp.Changed == status.Changed))
@@ -149,8 +121,24 @@ internal sealed class TreeScanner(string root, string scratch, ScanMode mode, Ti
         return Found(known, stamp, status, null);
     }
 
+    private bool TryWatch(in InodeStatus status, long size) =>
+        Writes is not null && status.Kind == FileKind.Regular && size >= ScanWrites.MinBytes && status.Device == device
+        && Writes.TryWatch(status, scratch);
+
+    private bool IsUnwritten(FileStamp stamp, in InodeStatus status)
+    {
+        if (stamp.Changed == 0 || Math.Abs(stamp.Changed) != status.Changed)
+            return false;
+        if (Writes!.IsWritten(status) is { } isWritten)
+            return !isWritten && (stamp.Changed > 0 || !Writes.IsCheckDue(status));
+
+        // The walker's status is older than the watch, and no log has a write between the two.
+        return stamp.Changed > 0 && Inodes.Status(walker.Directory, walker.Name) is { } now
+            && (now.Inode, now.Changed) == (status.Inode, status.Changed);
+    }
+
     /// <summary>Null if the file has vanished, or has become a directory.</summary>
-    private ScannedEntry? Open(TreeEntry? known)
+    private ScannedEntry? Open(TreeEntry? known, FileStamp stamp)
     {
         if (walker.Status.Kind == FileKind.Directory)
             return Describe(walker.Directory, walker.Status);
@@ -163,24 +151,34 @@ internal sealed class TreeScanner(string root, string scratch, ScanMode mode, Ti
         var file = Inodes.OpenPinned(pinned, FileAccess.Read);
         try
         {
-            // A write to a dirty page of a shared mapping changes no time. After a writeback no page is dirty, so the next write changes
-            // the ctime, and the read sees every earlier one. A freeze cannot wait for that: the next scan reads its files again.
-            var isReliable = mode is not (ScanMode.Still or ScanMode.Verify) && IsReliable(status);
-            if (isReliable && ++writebacks == MaxSingleWritebacks)
-                FileSystems.Sync(walker.Root);
-            if (isReliable)
-                FileBlocks.WriteBack(file);
-            // A page that could not be written stays in the cache as a clean one.
-            if (mode == ScanMode.Verify)
-                FileBlocks.DropCache(file);
+            var content = new FileContent(file, 0) { IsTracked = TryWatch(status, status.Size) && Writes!.TryPrepare(file, status.Inode) };
             var entry = TreeEntry.From(walker.Depth, walker.Name, status) with { Attributes = AttributeSet.From(file) };
-            return Found(entry, new(InodeOf(status), isReliable ? status.Changed : 0), status, new(file, 0));
+            if (!content.IsTracked || known is null || stamp.Inode != status.Inode || walker.Status.Inode != status.Inode
+                || Writes!.Find(file, status, known.Size, Path) is not { } part)
+                return Found(entry, PrepareFullRead(file, status), status, content);
+            content = content with { Extents = content.FindExtents(part.Ranges, status.Size), Differs = part.Differs };
+            return Found(entry, new(status.Inode, IsReliable(status) ? -status.Changed : 0), status, content);
         }
         catch
         {
             file.Dispose();
             throw;
         }
+    }
+
+    private FileStamp PrepareFullRead(SafeFileHandle file, in InodeStatus status)
+    {
+        // A write to a dirty page of a shared mapping changes no time. After a writeback no page is dirty, so the next write changes
+        // the ctime, and the read sees every earlier one. A freeze cannot wait for that: the next scan reads its files again.
+        var isReliable = mode is not (ScanMode.Still or ScanMode.Unstamped or ScanMode.Verify) && IsReliable(status);
+        if (isReliable && ++writebacks == MaxSingleWritebacks)
+            FileSystems.Sync(walker.Root);
+        if (isReliable)
+            FileBlocks.WriteBack(file);
+        // A page that could not be written stays in the cache as a clean one.
+        if (mode == ScanMode.Verify)
+            FileBlocks.DropCache(file);
+        return new(InodeOf(status), isReliable ? status.Changed : 0);
     }
 
     private ScannedEntry Describe(SafeFileHandle file, in InodeStatus status)

@@ -21,12 +21,7 @@ internal sealed class ClonedScan(SourceVolume volume) : IDisposable
         var (output, end) = (ChunkWriter.ToFile(entries), 0L);
         foreach (var found in scan)
         {
-            found.Entry.Write(output);
-            found.Stamp.Write(output);
-            output.WriteTimespec(found.Accessed);
-            output.WriteNumber(found.Bytes);
-            output.WriteFlag(found.IsShared);
-            output.WriteFlag(found.Content is not null);
+            found.Write(output);
             if (found.Content is null)
                 continue;
             if (found.Entry.Size > long.MaxValue - Alignment - end
@@ -40,16 +35,8 @@ internal sealed class ClonedScan(SourceVolume volume) : IDisposable
         output.Flush();
     }
 
-    internal IEnumerable<ScannedEntry> Read()
-    {
-        var input = ChunkReader.FromFile(entries, "the list of the cloned files");
-        while (TreeEntry.Read(input) is { } entry)
-        {
-            yield return new(
-                entry, FileStamp.Read(input), input.ReadTimespec(), input.ReadNumber(), input.ReadFlag(),
-                input.ReadFlag() ? new FileContent(clones, input.ReadNumber()) : null);
-        }
-    }
+    internal IEnumerable<ScannedEntry> Read() =>
+        ScannedEntry.ReadAll(ChunkReader.FromFile(entries, "the list of the cloned files"), input => new(clones, input.ReadNumber()));
 
     public void Dispose()
     {

@@ -23,6 +23,8 @@ internal static class ClonedSnapshot
         try
         {
             using var first = Pass(volume, tree, null, ScanMode.Live, cancel);
+            if (volume.Freeze.HasOverrun)
+                FreezeTrial.Clone(volume, first, cancel);
             return volume.Freeze.Run(
                 stop => Pass(volume, tree, first, ScanMode.Still, stop).Dispose(), volume.Limits.MaxFreeze, null, shared, cancel);
         }

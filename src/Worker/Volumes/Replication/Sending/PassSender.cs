@@ -1,6 +1,7 @@
 using Orchestrator.Linux;
 using Orchestrator.Worker.Volumes.Replication.Format;
 using Orchestrator.Worker.Volumes.Replication.Reading;
+using Orchestrator.Worker.Volumes.Replication.Tracking;
 
 namespace Orchestrator.Worker.Volumes.Replication.Sending;
 
@@ -14,8 +15,9 @@ internal sealed class PassSender(
     /// <summary>Passes before a freeze go on while they send more than this, and each sends clearly less than the one before.</summary>
     private const long SmallPassBytes = 64 << 20;
 
+    private readonly CopyWrites? writes = volume.Writes is null ? null : new(volume.Writes, manifests.Key);
     private TreeManifest manifest = basis;
-    private bool spansDevices;
+    private bool spansDevices, isLargeTree;
 
     /// <summary>Gets the bytes that a pass has compared so far, outside of freezes.</summary>
     internal Action<long>? Progress { get; init; }
@@ -42,21 +44,35 @@ internal sealed class PassSender(
         var instant = Request.StoppedAt ?? volume.Time.GetUtcNow();
         if (kind == CopyKind.Instant)
             instant = SendInstant(isRecent);
+        else if (kind == CopyKind.Final)
+            SendFinal();
         else
-            SendScan(kind == CopyKind.Final ? ScanMode.Still : ScanMode.Live);
+            SendLive(ScanMode.Live);
         EndPass(instant);
         return instant;
     }
 
-    public void Dispose() => manifest.Dispose();
+    /// <summary>Call it when the replica has the copy. The next one starts from its last pass.</summary>
+    internal void Commit()
+    {
+        manifests.Retain(Digest);
+        writes?.Commit();
+    }
+
+    public void Dispose()
+    {
+        writes?.Dispose();
+        manifest.Dispose();
+    }
 
     private DateTimeOffset SendInstant(bool isRecent)
     {
         for (var attempt = 1; ; attempt++)
         {
             volume.Freeze.EnsureAllowed();
-            var isShort = isRecent && attempt == 1 && volume.Freeze.WasShort;
-            var isUnprepared = isRecent && attempt == 1 && !volume.CanClone && !volume.History.NeedsPass;
+            var isUsual = isRecent && attempt == 1 && volume.HasHashedInTime && !volume.Freeze.HasOverrun && writes?.HasLog != true;
+            var isShort = isUsual && volume.Freeze.WasShort;
+            var isUnprepared = isUsual && !volume.CanClone && !volume.History.NeedsPass;
             if (!isUnprepared)
                 CatchUp(isRecent && volume.CanClone ? ScanMode.BeforeClone : isShort ? ScanMode.BeforeFreeze : ScanMode.Live);
             var position = output.Position;
@@ -64,6 +80,8 @@ internal sealed class PassSender(
             {
                 if (isUnprepared)
                     return SendSpooled(volume.History.UnpreparedLimit, volume.Limits.MaxUnpreparedBytes);
+                if (writes?.HasLog == true && attempt < MaxFreezes)
+                    return SendTracked(writes);
                 return !volume.CanClone ? SendSpooled(isShort ? volume.Limits.ShortFreeze : volume.Limits.MaxFreeze, long.MaxValue)
                     : !spansDevices && SubvolumeSnapshot.IsPossible(volume) ? SendSnapshot()
                     : SendCloned();
@@ -80,7 +98,7 @@ internal sealed class PassSender(
         for (var before = long.MaxValue; ;)
         {
             var start = output.Position;
-            SendScan(mode);
+            SendLive(mode);
             EndPass(null);
             AwaitReceiver();
             var sent = output.Position - start;
@@ -90,11 +108,40 @@ internal sealed class PassSender(
         }
     }
 
-    private void SendScan(ScanMode mode)
+    private void SendLive(ScanMode mode)
     {
-        using var scanner = volume.Scanner(mode);
+        if (writes is null)
+            SendScan(mode, null);
+        else
+            writes.RunPass(Request, volume.Limits.CheckInterval, logs => SendScan(mode, logs));
+    }
+
+    private void SendFinal()
+    {
+        using var logs = writes?.Consult();
+        SendScan(ScanMode.Still, logs);
+    }
+
+    private void SendScan(ScanMode mode, ScanWrites? logs)
+    {
+        using var scanner = volume.Scanner(mode, logs);
         SendDiff(diff => diff.Run(scanner, cancel));
-        spansDevices = scanner.SpansDevices;
+        (spansDevices, isLargeTree) = (scanner.SpansDevices, scanner.Entries >= volume.Limits.LargeTreeEntries);
+    }
+
+    private DateTimeOffset SendTracked(CopyWrites logs)
+    {
+        volume.HasHashedInTime = false;
+        if (logs.FindLog() is null)
+            throw new ReplicationException($"some writes to {volume.Data} were not tracked; copy again") { IsWorthRetrying = true };
+        if (volume.Freeze.HasOverrun)
+            FreezeTrial.Read(volume, manifest, logs, cancel);
+        using var scan = new TrackedScan(volume, manifest, logs);
+        if (!isLargeTree) // there a round takes as long as the pass before it
+            scan.Prepare(cancel);
+        var instant = Freeze(scan.Record, volume.Limits.MaxFreeze);
+        SendDiff(diff => diff.Run(scan.Read(), cancel));
+        return instant;
     }
 
     private DateTimeOffset SendSnapshot()
@@ -107,6 +154,8 @@ internal sealed class PassSender(
 
     private DateTimeOffset SendCloned()
     {
+        if (volume.Freeze.HasOverrun)
+            FreezeTrial.Clone(volume, manifest, cancel);
         using var clones = new ClonedScan(volume);
         var instant = Freeze(
             stop =>
@@ -124,10 +173,13 @@ internal sealed class PassSender(
     /// </summary>
     private DateTimeOffset SendSpooled(TimeSpan limit, long maxReadBytes)
     {
+        if (volume.Freeze.HasOverrun || (!volume.HasHashedInTime && Bytes > volume.Limits.MaxUntriedBytes))
+            FreezeTrial.Read(volume, manifest, writes, cancel);
+        volume.HasHashedInTime = false;
         using var file = UnnamedFile.Create(volume.Work);
-        var maxBytes = Math.Min(volume.Limits.MaxSpoolBytes, new SpaceGuard(volume.Work).AvailableBytes);
-        var spool = new ChunkWriter(
-            (bytes, offset) => FileBlocks.Write(file, offset + bytes.Length <= maxBytes ? bytes.Span : throw SpoolFull(maxBytes), offset));
+        var maxBytes = volume.MaxSpoolBytes;
+        var spool = new ChunkWriter((bytes, offset) =>
+            FileBlocks.Write(file, offset + bytes.Length <= maxBytes ? bytes.Span : throw volume.SpoolFull(maxBytes), offset));
         using var diff = new TreeDiff(manifest, manifests, new ChangeCodec(spool), volume.Work);
         TreeManifest? next = null;
         try
@@ -135,13 +187,15 @@ internal sealed class PassSender(
             var instant = Freeze(
                 stop =>
                 {
-                    using var scanner = volume.Scanner(ScanMode.Still);
+                    using var logs = writes?.Consult();
+                    using var scanner = volume.Scanner(ScanMode.Still, logs);
                     scanner.MaxReadBytes = maxReadBytes;
                     var began = volume.Time.GetTimestamp();
                     next = diff.Run(scanner, stop);
                     volume.History.Record(scanner, volume.Time.GetElapsedTime(began));
                 },
                 limit);
+            volume.HasHashedInTime = true;
             spool.Flush();
             for (var input = ChunkReader.FromFile(file, "the spool of changed blocks"); input.Position < spool.Position;)
                 output.Write(input.Take(spool.Position - input.Position));
@@ -153,15 +207,6 @@ internal sealed class PassSender(
             next?.Dispose();
         }
     }
-
-    private ReplicationException SpoolFull(long maxBytes) => new(
-        $"the changes of one instant need more than {SpaceGuard.Describe(maxBytes)} in {volume.Work}: "
-        + (maxBytes < volume.Limits.MaxSpoolBytes
-            ? "free some space on that disk"
-            : "the volume changes faster than it is copied. Raise the rate limit, or put the data root on xfs or btrfs"))
-    {
-        IsWorthRetrying = true,
-    };
 
     private DateTimeOffset Freeze(Action<CancellationToken> work, TimeSpan limit) =>
         volume.Freeze.Run(work, limit, duration => Frozen += duration, Request.Freeze, cancel);

@@ -58,7 +58,7 @@ internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Acti
         Report(0);
         var instant = passes.Send(offer.Kind, isRecent: cached is not null && offer.IsComplete);
         commit.GetAwaiter().GetResult();
-        manifests.Retain(passes.Digest);
+        passes.Commit();
         progress?.Invoke(new(passes.Bytes, passes.Bytes));
         return new(asked with { Kind = offer.Kind, Instant = instant }, channel.Writer.WrittenBytes, passes.Bytes, passes.Frozen)
         {

@@ -1,6 +1,7 @@
 using Orchestrator.Linux;
 using Orchestrator.Worker.Volumes.Replication.Format;
 using Orchestrator.Worker.Volumes.Replication.Reading;
+using Orchestrator.Worker.Volumes.Replication.Tracking;
 
 namespace Orchestrator.Worker.Volumes.Replication.Sending;
 
@@ -30,7 +31,25 @@ internal sealed class SourceVolume(string data, string work, WriterFreeze freeze
     /// <summary>The file system has reflinks, and has refused none for this volume.</summary>
     internal bool CanClone => canClone ??= ProbeClone();
 
-    internal TreeScanner Scanner(ScanMode mode, string? root = null) => new(root ?? data, work, mode, Limits.Settling);
+    /// <summary>Null: the sender does not track writes.</summary>
+    internal VolumeWrites? Writes { get; init; }
+
+    /// <summary>The last freeze read and hashed the changed files, and ended in time.</summary>
+    internal bool HasHashedInTime { get; set; }
+
+    internal long MaxSpoolBytes => Math.Min(Limits.MaxSpoolBytes, new SpaceGuard(work).AvailableBytes);
+
+    internal TreeScanner Scanner(ScanMode mode, ScanWrites? writes = null, string? root = null) =>
+        new(root ?? data, work, mode, Limits.Settling) { Writes = writes };
+
+    internal ReplicationException SpoolFull(long maxBytes) => new(
+        $"the changes of one instant need more than {SpaceGuard.Describe(maxBytes)} in {work}: "
+        + (maxBytes < Limits.MaxSpoolBytes
+            ? "free some space on that disk"
+            : "the volume changes faster than it is copied. Raise the rate limit, or put the data root on xfs or btrfs"))
+    {
+        IsWorthRetrying = true,
+    };
 
     /// <summary>Does without reflinks from now on, as for a file for which btrfs has copy-on-write turned off.</summary>
     internal ReplicationException RefuseClones()

@@ -38,7 +38,7 @@ internal sealed class SubvolumeSnapshot : IDisposable
 
     internal IEnumerable<ScannedEntry> Scan(TreeManifest basis, CancellationToken cancel)
     {
-        using var scanner = volume.Scanner(ScanMode.Snapshot, Path.Combine(volume.Work, name));
+        using var scanner = volume.Scanner(ScanMode.Snapshot, root: Path.Combine(volume.Work, name));
         foreach (var found in scanner.Scan(basis, cancel))
             yield return found;
     }

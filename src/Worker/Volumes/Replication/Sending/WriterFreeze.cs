@@ -1,10 +1,23 @@
+using Orchestrator.Shared.Metrics;
+using Orchestrator.Worker.Volumes.Replication.Tracking;
+
 namespace Orchestrator.Worker.Volumes.Replication.Sending;
 
 /// <summary>Runs work while a volume's writers are frozen, one freeze at a time and for a bounded time.</summary>
 internal sealed class WriterFreeze(Func<CancellationToken, Task<IAsyncDisposable>> freeze, TimeProvider time, CopyLimits limits)
 {
+    private const double TrialShare = 0.8;
+
     private readonly Lock gate = new();
     private long? overrun;
+
+    internal Histogram? Durations { get; init; }
+
+    /// <summary>It knows why a freeze has to read files in full.</summary>
+    internal VolumeWrites? Writes { get; init; }
+
+    /// <summary>The last freeze or trial was too long, so the next freeze needs a trial.</summary>
+    internal bool HasOverrun => overrun is not null;
 
     /// <summary>The last freeze took less than half of <see cref="CopyLimits.ShortFreeze"/>.</summary>
     internal bool WasShort { get; private set; } = true;
@@ -24,6 +37,24 @@ internal sealed class WriterFreeze(Func<CancellationToken, Task<IAsyncDisposable
     {
         if (!IsAllowed)
             throw TooLong(limits.MaxFreeze);
+    }
+
+    /// <summary>Runs work without a freeze. If it comes near the limit, freezes are suspended as if one had reached that.</summary>
+    internal void Try(Action<CancellationToken> work, CancellationToken cancel)
+    {
+        using var timeout = new CancellationTokenSource(limits.MaxFreeze * TrialShare, time);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
+        try
+        {
+            work(stop.Token);
+            stop.Token.ThrowIfCancellationRequested();
+            overrun = null;
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            overrun = time.GetTimestamp();
+            throw TooLong(limits.MaxFreeze);
+        }
     }
 
     /// <summary>
@@ -71,6 +102,7 @@ internal sealed class WriterFreeze(Func<CancellationToken, Task<IAsyncDisposable
             {
                 (var duration, failure) = frozen.EndAsync(failure).GetAwaiter().GetResult();
                 WasShort = duration < limits.ShortFreeze / 2;
+                Durations?.Add(duration);
                 thawed?.Invoke(duration);
             }
             finally
@@ -95,6 +127,7 @@ internal sealed class WriterFreeze(Func<CancellationToken, Task<IAsyncDisposable
 
     private ReplicationException TooLong(TimeSpan limit) => new(
         $"reading the volume's changed files would freeze its containers for more than {limit.TotalSeconds:0.#} s. "
+        + (Writes?.Failure is { } reason ? $"Its writes are not tracked: {reason}. " : "")
         + "Put the data root on xfs or btrfs, where files are cloned instead of read, or divide the data into smaller volumes. "
         + "A move needs no freeze if its target is not a standby")
     {

@@ -3,6 +3,7 @@ using System.IO.Hashing;
 using System.Net.Sockets;
 using Orchestrator.Linux;
 using Orchestrator.Worker.Volumes.Replication;
+using Orchestrator.Worker.Volumes.Replication.Tracking;
 
 namespace Orchestrator.Tests.Unit.Worker.Volumes.Replication;
 
@@ -13,11 +14,13 @@ internal sealed class CopyFixture : IDisposable
     private ulong sequence;
 
     /// <param name="parent">By default memory, in which the hundreds of syncs of a test cost nothing.</param>
-    internal CopyFixture(string parent = "/dev/shm", CopyLimits? limits = null, TimeProvider? time = null, string? commits = null)
+    internal CopyFixture(
+        string parent = "/dev/shm", CopyLimits? limits = null, TimeProvider? time = null, string? commits = null,
+        VolumeWrites? writes = null)
     {
         Root = Directory.CreateDirectory(Path.Combine(parent, $"orch-test-{Guid.NewGuid():N}")).FullName;
         Data = Directory.CreateDirectory(Path.Combine(Root, "data")).FullName;
-        Sender = new(Data, Path.Combine(Root, "work"), FreezeAsync, time ?? TimeProvider.System, limits ?? Patient);
+        Sender = new(Data, Path.Combine(Root, "work"), FreezeAsync, time ?? TimeProvider.System, limits ?? Patient, writes, null);
         Replica = Replica.Open(Path.Combine(Root, "replica"), commits);
         this.commits = commits;
     }

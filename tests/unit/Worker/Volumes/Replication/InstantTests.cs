@@ -126,6 +126,19 @@ public sealed class InstantTests
     }
 
     [Fact]
+    public async Task A_volume_that_cannot_be_read_in_time_is_never_frozen_and_keeps_one_reason()
+    {
+        using var copy = new CopyFixture(limits: new() { MaxFreeze = TimeSpan.Zero, FreezeBackoff = TimeSpan.Zero, MaxUntriedBytes = 0 });
+        var (freezes, reasons) = (0, new HashSet<string>(StringComparer.Ordinal));
+        copy.Write("a", "1");
+        copy.OnFreeze = () => freezes++;
+        for (var attempt = 0; attempt < 3; attempt++)
+            reasons.Add((await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Instant))).Message);
+        Assert.Contains("would freeze", Assert.Single(reasons));
+        Assert.Equal(0, freezes);
+    }
+
+    [Fact]
     public async Task A_volume_that_takes_too_long_to_freeze_can_move_to_a_node_that_has_an_instant()
     {
         var time = new FakeTimeProvider();
