@@ -29,6 +29,7 @@ public sealed partial class WorkerHost
                 .Select(type => (type, (double)raised.Count(c => c.Type == type))));
         EngineMetricsWriter.Containers(to, [.. Containers.Snapshots()]);
         EngineMetricsWriter.Actions(to, Containers.Metrics, Images.Metrics);
+        OwnedVolumes.WriteMetrics(to);
         to.Gauge("orch_images", "Images of this host", Images.Count);
         to.Counter("engine_daemon_events_total", "The number of events logged", Events.Published);
         to.Gauge("engine_daemon_events_subscribers_total", "The number of current subscribers to events", Events.Watchers);

@@ -70,6 +70,9 @@ public sealed class MetricList
     public MetricList Histograms(string name, string help, string label, ActionHistograms actions) =>
         Add(name, MetricKind.Histogram, help, [.. actions.All.Select(a => Point([(label, a.Name)], a.Durations))]);
 
+    public MetricList Histograms(string name, string help, string label, IEnumerable<KeyValuePair<string, Histogram>> durations) =>
+        Add(name, MetricKind.Histogram, help, [.. durations.Select(pair => Point([(label, pair.Key)], pair.Value))]);
+
     private static ImmutableArray<MetricPoint> Points(string label, IEnumerable<(string Label, double Value)> values) =>
         [.. values.Select(v => new MetricPoint([(label, v.Label)], v.Value))];
 

@@ -103,6 +103,9 @@ public static class ConditionTypes
     /// <summary>The node cannot retire its former copy of an owned volume.</summary>
     public const string VolumeStuck = "VolumeStuck";
 
+    /// <summary>A check has found a change of a volume that the kernel had not reported, and that earlier copies therefore lack.</summary>
+    public const string VolumeWriteMissed = "VolumeWriteMissed";
+
     /// <summary>The node's proxy does not run, cannot open a port, or does not serve a part of its table.</summary>
     public const string ProxyFailing = "ProxyFailing";
 
@@ -123,6 +126,6 @@ public static class ConditionTypes
         SocketLost, PortConflict, DiskPressure, ClockSkew, AppArmorFailed, FirewallBlocks, AddressNotLocal,
         CleanupBlocked, CdiSpecInvalid, AddressConflict, ManagerUnreachable, ManagerDegraded, CertificateStale, BackupFailing, RegistryDown,
         SettingsNotApplied, RecordsUnreadable, RecoveryIncomplete, PluginDown, CsiPluginDown, VolumeStillMounted, ExportFailing,
-        NotificationFailing, VolumeStuck, ProxyFailing, UserPortClosed, RepeatedFailure,
+        NotificationFailing, VolumeStuck, VolumeWriteMissed, ProxyFailing, UserPortClosed, RepeatedFailure,
     ];
 }

@@ -157,7 +157,7 @@ public sealed class WriteTrackingTests : IDisposable
         Assert.SkipUnless(Environment.IsPrivilegedProcess && File.Exists($"/sbin/mkfs.{type.Split(' ')[0]}"), "needs root and mkfs");
         CopyFixture.Bash(folder, $"mkdir disk; truncate -s 400M image; /sbin/mkfs.{type} -q image; mount -o loop,{options} image disk");
         limits ??= CopyFixture.Patient with { Settling = TimeSpan.FromMilliseconds(50) };
-        return new(Path.Combine(folder, "disk"), limits, null, writes);
+        return new(Path.Combine(folder, "disk"), limits, writes: writes);
     }
 
     private sealed class ManualClock : TimeProvider

@@ -14,6 +14,7 @@ internal sealed class ActiveVolume(
 {
     private readonly Lock guard = new();
     private readonly VolumeRole first = volume.Stored!;
+    private readonly CopyTracking tracking = new(volume);
     private volatile VolumeStatus observed = new();
     private volatile bool isSealed;
 
@@ -55,7 +56,8 @@ internal sealed class ActiveVolume(
             lock (guard)
             {
                 return field ??= new(
-                    volume.Services.Store.MountpointOf(volume.Name), volume.Folder.CreateWork(), freezer.FreezeAsync, volume.Services.Time);
+                    volume.Services.Store.MountpointOf(volume.Name), volume.Folder.CreateWork(), freezer.FreezeAsync, volume.Services.Time,
+                    new(), tracking.Writes, tracking.Freezes);
             }
         }
     }
@@ -63,6 +65,7 @@ internal sealed class ActiveVolume(
     /// <summary>Runs the jobs until cancelled.</summary>
     internal Task RunAsync(CancellationToken stop) => Task.WhenAll(
         FollowAsync("renewing a lease", role => role.NeedsLease ? "" : null, token => lease.RunAsync(first, connect, token), stop),
+        FollowAsync("tracking a volume's writes", CopyTracking.KeyOf, tracking.RunAsync, stop),
         FollowAsync("moving a volume", MoveSender.KeyOf, new MoveSender(this).RunAsync, stop),
         FollowAsync("copying a volume to its standbys", StandbySender.KeyOf, new StandbySender(this).RunAsync, stop),
         FollowAsync("backing up a volume", BackupSender.KeyOf, new BackupSender(this, local.Owner!.BeganEmpty).RunAsync, stop),

@@ -21,6 +21,9 @@ internal static partial class OwnedVolumeLog
     [LoggerMessage(44, LogLevel.Information, "Node {Target} has the final copy of volume {Name}: {Bytes} more bytes in {Duration}")]
     public static partial void FinalCopySent(this ILogger log, string name, NodeId target, long bytes, TimeSpan duration);
 
+    [LoggerMessage(58, LogLevel.Information, "Writes to volume {Name} are not tracked, so copies read its changed files in full: {Reason}")]
+    public static partial void WritesNotTracked(this ILogger log, string name, string reason);
+
     [LoggerMessage(45, LogLevel.Warning, "Volume {Name}: {Work} failed, and will be tried again: {Reason}")]
     public static partial void VolumeJobFailed(this ILogger log, string name, string work, string reason);
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
@@ -29,6 +30,8 @@ public sealed class VolumeAgent
     /// <summary>For the request of a session.</summary>
     internal IReadOnlyList<VolumeEpoch> Epochs =>
         [.. runners.Values.Select(runner => runner.Context.Newest).OfType<VolumeRole>().Select(role => VolumeEpoch.From(role.Record))];
+
+    internal void WriteMetrics(MetricList to) => CopyTracking.WriteMetrics(to, services);
 
     /// <summary>Reads the records of the last daemon. Call it before any container starts.</summary>
     internal void Recover(CorruptRecordStore unreadable)

@@ -1,9 +1,12 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Metrics;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Shim;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Backups;
+using Orchestrator.Worker.Volumes.Replication.Tracking;
 
 namespace Orchestrator.Worker.Agent.Volumes;
 
@@ -21,6 +24,11 @@ internal sealed record VolumeServices(
     internal VolumeGroups Groups { get; } = new(Time);
 
     internal GroupCommits Commits { get; } = new();
+
+    internal WriteTracker Tracker { get; } = new(Time);
+
+    /// <summary>By the names of the volumes that this node copies.</summary>
+    internal ConcurrentDictionary<string, Histogram> Freezes { get; } = new(StringComparer.Ordinal);
 
     internal LeaderLease Leader { get; } = new();
 
