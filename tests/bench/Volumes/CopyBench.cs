@@ -33,10 +33,10 @@ internal static class CopyBench
         var theirs = await rsync.CopyAsync(volume.Data(from));
 
         await volume.AddStandbyAsync(EverySeconds);
-        await TimeCopyAsync(volume, to); // the change begins just after a copy, so that the next one has all of it
+        await volume.TimeCopyAsync(to); // the change begins just after a copy, so that the next one has all of it
         files.Change(volume.Data(from));
         await volume.SyncAsync();
-        var ours = await TimeCopyAsync(volume, to);
+        var ours = await volume.TimeCopyAsync(to);
         await lab.RunAsync("exec", "host1", "--", "diff", "-rq", volume.Data(from), Path.Combine(volume.Replica(to), "data"));
         Print($"next copy of {files.Title}, 1 % changed", ours, theirs);
     }
@@ -57,7 +57,7 @@ internal static class CopyBench
         }
     }
 
-    private static async Task<(LabVolume Volume, string From, string To)> FillAsync(BenchLab lab, FileSet files, params string[] flags)
+    internal static async Task<(LabVolume Volume, string From, string To)> FillAsync(BenchLab lab, FileSet files, params string[] flags)
     {
         var volume = new LabVolume(lab, "/data");
         var (from, to) = await volume.CreateAsync([.. flags, "--stop-signal", "KILL", "busybox:latest", "sleep", "1d"]);
@@ -71,17 +71,6 @@ internal static class CopyBench
         var began = Stopwatch.GetTimestamp();
         await volume.OrchAsync("volume", "move", "--detach", LabVolume.Name, to);
         await volume.UntilAsync(moved => moved is { Epoch: > 1, IsActive: true });
-        return Stopwatch.GetElapsedTime(began);
-    }
-
-    /// <summary>A replica has the folder <c>update</c> from a copy's first message until the copy is durable.</summary>
-    private static async Task<TimeSpan> TimeCopyAsync(LabVolume volume, string standby)
-    {
-        var update = Path.Combine(volume.Replica(standby), "update");
-        await LabVolume.UntilAsync(() => !Directory.Exists(update));
-        await LabVolume.UntilAsync(() => Directory.Exists(update));
-        var began = Stopwatch.GetTimestamp();
-        await LabVolume.UntilAsync(() => !Directory.Exists(update));
         return Stopwatch.GetElapsedTime(began);
     }
 

@@ -6,7 +6,7 @@ namespace Orchestrator.Tests.Bench.Volumes;
 /// <summary>The costs of moves and of standby copies for PostgreSQL under pgbench. The two sides of a comparison take turns.</summary>
 internal static class DatabaseBench
 {
-    private const int DrainRounds = 3, StandbyRounds = 2, EverySeconds = 10, RateSeconds = 3 * EverySeconds;
+    private const int DrainRounds = 3, EverySeconds = 10, RateSeconds = 3 * EverySeconds;
 
     /// <summary>A restart replaces the task on its node. Both stops are as the clients see them, and so include the health check.</summary>
     internal static async Task MeasureDrainAsync(int megabytes)
@@ -25,26 +25,38 @@ internal static class DatabaseBench
             + $"the medians differ by {Median(drains) - Median(restarts):F2} s");
     }
 
-    /// <summary>Each measurement follows a restart, and so a checkpoint. The standby shares the primary's cores and its disk.</summary>
+    /// <summary>
+    /// The measurements with a standby lie between those without, so one first copy serves them all. Each follows a restart, and so a
+    /// checkpoint. The standby shares the primary's cores and its disk.
+    /// </summary>
     internal static async Task MeasureStandbyAsync(int megabytes)
     {
         await using var lab = await BenchLab.UpAsync(2, managers: 1);
         var database = await LabDatabase.StartAsync(lab, megabytes);
         var (volume, with, without) = (database.Volume, new List<double>(), new List<double>());
-        var (_, standby) = await volume.UntilAsync(_ => true);
-        for (var round = 0; round < StandbyRounds; round++)
-        {
-            await volume.AddStandbyAsync(EverySeconds);
-            with.Add(await database.MeasureRateAsync(RateSeconds));
-            await volume.UntilAsync(now => now.Status.Standbys is [{ Error: { } error }] ? throw new IOException(error) : true);
-            await volume.RemoveStandbyAsync(standby);
-            await volume.SyncAsync();
-            without.Add(await database.MeasureRateAsync(RateSeconds));
-        }
+        var (primary, standby) = await volume.UntilAsync(_ => true);
+        await volume.UpdateAsync("--force");
+        await MeasureAsync(without);
+        await volume.AddStandbyAsync(EverySeconds);
+        var before = await FreezeBench.ReadFreezesAsync(lab, primary);
+        await MeasureAsync(with);
+        await volume.UpdateAsync("--force");
+        await MeasureAsync(with);
+        var after = await FreezeBench.ReadFreezesAsync(lab, primary);
+        await volume.RemoveStandbyAsync(standby);
+        await MeasureAsync(without);
 
         Console.WriteLine($"transactions a second of pgbench with {megabytes} MB");
         Console.WriteLine($"  with a standby copy every {EverySeconds} s {List(with, "F0")}; without {List(without, "F0")}; "
             + $"ratio {with.Sum() / without.Sum():F2}");
+        Console.WriteLine($"  {after.Count - before.Count} freezes, with a mean of {FreezeBench.MeanMilliseconds(before, after):F0} ms");
+
+        async Task MeasureAsync(List<double> rates)
+        {
+            await volume.SyncAsync();
+            rates.Add(await database.MeasureRateAsync(RateSeconds));
+            await volume.UntilAsync(now => now.Status.Standbys is [{ Error: { } error }] ? throw new IOException(error) : true);
+        }
     }
 
     private static async Task DrainAsync(BenchLab lab, LabVolume volume)

@@ -68,7 +68,7 @@ internal sealed class LabDatabase(BenchLab lab, LabVolume volume, string address
     }
 
     /// <summary>The script's command <c>await</c> waits for the server, and does not wait for a lost packet to be sent again.</summary>
-    private Task<string> RunAsync(string script) => lab.RunAsync("exec", "switch", "--", "timeout", "180", "sh", "-ec", $$"""
+    private Task<string> RunAsync(string script) => lab.RunAsync("exec", "switch", "--", "timeout", "1200", "sh", "-ec", $$"""
         export PATH={{Programs}}:$PATH PGHOST={{address}} PGUSER=app PGDATABASE=postgres PGSSLMODE=disable
         await() { until timeout 0.1 pg_isready -q; do sleep 0.03; done; }
         {{script}}

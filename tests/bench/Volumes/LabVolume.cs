@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Tests.Bench.Cluster;
@@ -10,6 +11,8 @@ namespace Orchestrator.Tests.Bench.Volumes;
 internal sealed class LabVolume(BenchLab lab, string target)
 {
     internal const string Name = "bench";
+
+    private static readonly TimeSpan FirstCopyTimeout = TimeSpan.FromMinutes(20);
 
     private string Mount => $"type=volume,source={Name},target={target}";
 
@@ -41,7 +44,7 @@ internal sealed class LabVolume(BenchLab lab, string target)
     /// <summary>Waits for a state of the volume, and returns its hosts.</summary>
     internal async Task<(string Primary, string Other)> UntilAsync(Func<OwnedVolume, bool> isReady)
     {
-        using var timeout = new CancellationTokenSource(BenchLab.Timeout);
+        using var timeout = new CancellationTokenSource(FirstCopyTimeout);
         while (true)
         {
             var volume = (await lab.Driver("host1").GetAsync<VolumeOverview>($"orch/volumes/{Name}", timeout.Token)).Volume;
@@ -65,13 +68,29 @@ internal sealed class LabVolume(BenchLab lab, string target)
         await UntilAsync(() => !Directory.Exists(Replica(standby)));
     }
 
+    /// <summary>A replica has the folder <c>update</c> from a copy's first message until the copy is durable.</summary>
+    internal async Task<TimeSpan> TimeCopyAsync(string standby)
+    {
+        var update = Path.Combine(Replica(standby), "update");
+        await UntilAsync(() => !Directory.Exists(update));
+        await UntilAsync(() => Directory.Exists(update));
+        var began = Stopwatch.GetTimestamp();
+        await UntilAsync(() => !Directory.Exists(update));
+        return Stopwatch.GetElapsedTime(began);
+    }
+
     internal Task UpdateAsync(params string[] flags) => OrchAsync(["service", "update", "--quiet", .. flags, Name]);
 
     /// <summary>The largest resident size that a host's daemon has had, in MiB (proc(5), VmHWM).</summary>
-    internal double PeakMemory(string host)
+    internal double PeakMemory(string host) => DaemonValue(host, "status", "VmHWM:") / 1024;
+
+    /// <summary>The bytes that a host's daemon has read from files, also from the page cache.</summary>
+    internal double ReadBytes(string host) => DaemonValue(host, "io", "rchar:");
+
+    private double DaemonValue(string host, string file, string key)
     {
         var daemon = CpuTime.Pids([lab.Data(host)]).Single(pid => PeerDaemon.CommandLine(pid).Split('\0') is [_, "daemon", ..]);
-        var line = File.ReadLines($"/proc/{daemon}/status").First(line => line.StartsWith("VmHWM:", StringComparison.Ordinal));
-        return double.Parse(line["VmHWM:".Length..^"kB".Length], CultureInfo.InvariantCulture) / 1024;
+        var line = File.ReadLines($"/proc/{daemon}/{file}").First(line => line.StartsWith(key, StringComparison.Ordinal));
+        return double.Parse(line[key.Length..].TrimEnd('k', 'B'), CultureInfo.InvariantCulture);
     }
 }

@@ -11,6 +11,7 @@ internal static class VolumeBench
         ("first-small", 200_000, files => CopyBench.MeasureFirstAsync(FileSet.Small(files))),
         ("next-large", 2000, megabytes => CopyBench.MeasureNextAsync(FileSet.Large(megabytes))),
         ("next-small", 200_000, files => CopyBench.MeasureNextAsync(FileSet.Small(files))),
+        ("freeze", 20_000, FreezeBench.MeasureAsync),
         ("drain", 1000, DatabaseBench.MeasureDrainAsync),
         ("standby", 1000, DatabaseBench.MeasureStandbyAsync),
         ("memory-large", 4000, megabytes => CopyBench.MeasureMemoryAsync(FileSet.Large(megabytes / 10), FileSet.Large(megabytes))),
