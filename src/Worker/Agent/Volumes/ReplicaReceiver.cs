@@ -141,6 +141,7 @@ internal sealed class ReplicaReceiver(VolumeContext volume) : IDisposable
             return writer;
         try
         {
+            await ReplicaSeed.RunAsync(volume, request, stop);
             if (volume.Folder.Replica.Mark is { } mark && !AncestryPlan.Supersedes(request, volume.Stored!.Node, mark))
                 await KeepReplicaAsync();
             if (!volume.State.Current.Ancestors.SequenceEqual(request.Ancestors))

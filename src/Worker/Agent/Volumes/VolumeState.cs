@@ -20,6 +20,9 @@ internal sealed record VolumeState
     /// <summary>The last epoch whose data an operator has removed here.</summary>
     public ulong RemovedEpoch { get; init; }
 
+    /// <summary>The epoch after which this node went from primary to standby, until its next copy (<see cref="ReplicaSeed"/>).</summary>
+    public ulong SwappedEpoch { get; init; }
+
     /// <summary>The last move whose final copy has arrived. That copy never changes again: the leader may already rely on it.</summary>
     public CompletedMove? Completed { get; init; }
 

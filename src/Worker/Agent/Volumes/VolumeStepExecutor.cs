@@ -121,6 +121,7 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
         {
             Role = role with { Assignment = role.Assignment with { BackupPassword = null, BackupEnv = null } },
             ActiveEpoch = role.IsPrimary && record.IsActive ? record.Epoch : state.ActiveEpoch,
+            SwappedEpoch = role.IsStandby && state.Role is { IsPrimary: true } former ? former.Record.Epoch : state.SwappedEpoch,
 
             // After a move has been taken back, containers may write again.
             Completed = state.Completed is { } done && done.Epoch == record.Epoch

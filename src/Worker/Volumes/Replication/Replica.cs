@@ -130,6 +130,22 @@ public sealed class Replica
         Folder.Load();
     });
 
+    /// <summary>Renames a directory that holds this instant into a replica without data. The next copy reads it for its manifest.</summary>
+    internal void Adopt(string source, CopyMark mark) => Run(() =>
+    {
+        if (Directory.Exists(Folder.Data))
+            throw new ReplicationException($"{source} cannot become the copy in {Folder.Root}, which has data");
+        try
+        {
+            Folder.Save(ReplicaRecord.Create() with { Mark = mark }); // void until the data is there
+            Inodes.RenameToNew(source, Folder.Data);
+        }
+        finally
+        {
+            Folder.Load();
+        }
+    });
+
     /// <summary>Deletes the folder with everything in it.</summary>
     public void Delete() => Run(Folder.Delete);
 
