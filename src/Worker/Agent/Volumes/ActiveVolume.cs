@@ -67,7 +67,8 @@ internal sealed class ActiveVolume(
         FollowAsync("renewing a lease", role => role.NeedsLease ? "" : null, token => lease.RunAsync(first, connect, token), stop),
         FollowAsync("tracking a volume's writes", CopyTracking.KeyOf, tracking.RunAsync, stop),
         FollowAsync("moving a volume", MoveSender.KeyOf, new MoveSender(this).RunAsync, stop),
-        FollowAsync("copying a volume to its standbys", StandbySender.KeyOf, new StandbySender(this).RunAsync, stop),
+        FollowAsync("copying a volume to its standbys", role => $"{StandbySender.KeyOf(role)} {volume.LastCopyAfter:O}",
+            new StandbySender(this).RunAsync, stop),
         FollowAsync("backing up a volume", BackupSender.KeyOf, new BackupSender(this, local.Owner!.BeganEmpty).RunAsync, stop),
         FollowAsync("measuring a volume", _ => local.IsDirectory ? "" : null, new SizeMonitor(this).RunAsync, stop));
 

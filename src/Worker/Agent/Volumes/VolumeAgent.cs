@@ -33,6 +33,8 @@ public sealed class VolumeAgent
 
     internal void WriteMetrics(MetricList to) => CopyTracking.WriteMetrics(to, services);
 
+    internal IEnumerable<VolumeRunner> Runners => runners.Values;
+
     /// <summary>Reads the records of the last daemon. Call it before any container starts.</summary>
     internal void Recover(CorruptRecordStore unreadable)
     {

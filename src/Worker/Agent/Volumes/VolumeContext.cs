@@ -47,6 +47,9 @@ internal sealed class VolumeContext(string name, VolumeServices services)
         }
     }
 
+    /// <summary>Set when the node's tasks have stopped for its shutdown: the standbys get a copy at once.</summary>
+    internal DateTimeOffset? LastCopyAfter { get; set; }
+
     /// <summary>Makes the volume's loop plan and report again.</summary>
     internal void Wake()
     {

@@ -32,6 +32,9 @@ internal sealed class VolumeRunner : IVolumeGuard, IDisposable
 
     internal VolumeContext Context => volume;
 
+    /// <summary>The results of the primary's jobs; null while none run.</summary>
+    internal VolumeStatus? Observed => jobs?.Volume.Observed;
+
     internal ReplicaReceiver Receiver { get; }
 
     public string? Refusal =>
