@@ -115,14 +115,18 @@ public sealed class DaemonHost
             log.SettingWithoutEffect(warning);
         try
         {
-            var (failed, worker) = await StartAsync(stop);
+            var membership = new NodeMembership();
+            var (failed, worker) = await StartAsync(membership, stop);
             var reload = new SettingsReload(startup, settings, changed => Use(changed, worker), log) { Conditions = worker.Conditions };
             signals.OnReload(() => Reload(reload));
             log.Ready(Release.Version, time.GetElapsedTime(began).TotalMilliseconds,
                 string.Join(", ", [.. options.SocketPaths.Select(p => $"unix://{p}"), .. options.TcpEndpoints.Select(e => $"tcp://{e}")]));
             Notify("READY=1");
             StartWatchdog();
-            await Task.WhenAny(failed, Task.Delay(Timeout.InfiniteTimeSpan, time, stop));
+            await Task.WhenAny(failed, signals.ShutdownRequested, Task.Delay(Timeout.InfiniteTimeSpan, time, stop));
+            var shutsDown = signals.ShutdownRequested.IsCompleted;
+            if (membership.Member is not null && !failed.IsCompleted)
+                await (shutsDown ? NodeShutdown.RunAsync(worker.Stop, Notify, new(time, log), stop) : worker.Stop.PrepareDaemonStopAsync());
             Notify("STOPPING=1");
             if (failed is { IsFaulted: true, Exception: { } failure })
             {
@@ -130,8 +134,8 @@ public sealed class DaemonHost
                 return 1;
             }
 
-            log.Stopping(signals.Reason);
-            return 0;
+            log.Stopping(shutsDown ? "shutdown" : signals.Reason);
+            return shutsDown ? NodeShutdown.ExitCode : 0;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -177,9 +181,9 @@ public sealed class DaemonHost
     }
 
     /// <summary>Returns the worker, and a task that faults when a part of the daemon cannot go on.</summary>
-    private async Task<(Task Failed, WorkerHost Worker)> StartAsync(CancellationToken stop)
+    private async Task<(Task Failed, WorkerHost Worker)> StartAsync(NodeMembership membership, CancellationToken stop)
     {
-        parts.Add("lock", new InstanceRoots(options.DataRoot, options.ExecRoot).Claim());
+        await ClaimRootsAsync(stop);
         var listeners = new DaemonListeners(options, settings.Tls, parts, time, logs);
         var sockets = listeners.OpenApiSockets(log);
 
@@ -195,7 +199,6 @@ public sealed class DaemonHost
 
         var channel = new RpcChannel(new RpcChannelOptions { Connect = RpcConnects.Unix(ClusterSocket), Time = time });
         parts.Add("cluster channel", channel);
-        var membership = new NodeMembership();
         var monitor = new ConditionMonitor(worker.Conditions, membership, logs, options.DataRoot);
         var changes = new CancellationTokenSource(); // not disposed, because calls may outlive the listeners
         shutdown = changes.Token;
@@ -213,6 +216,16 @@ public sealed class DaemonHost
         StartLoop("conditions", token => monitor.RunAsync(time, log, token));
         parts.Add("leadership", node.TransferLeadershipAsync);
         return (Task.WhenAny(worker.Failed, node.Failed).Unwrap(), worker);
+    }
+
+    private async Task ClaimRootsAsync(CancellationToken stop)
+    {
+        var roots = new InstanceRoots(options.DataRoot, options.ExecRoot);
+        if (await DataRootMounts.WaitAsync(roots.Data, log.WaitsForMount, time, stop) && roots.Check() is [var problem, ..])
+            throw new DaemonException(problem.ToString());
+        var held = roots.Claim();
+        parts.Add("lock", held);
+        parts.Add("watch of the data root", DataRootMounts.Watch(held, roots.Data, new(time, log)).DisposeAsync);
     }
 
     private void StartBackups(NodeMembership membership)

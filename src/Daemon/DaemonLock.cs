@@ -1,4 +1,5 @@
 using System.Globalization;
+using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
 
@@ -7,19 +8,46 @@ namespace Orchestrator.Daemon;
 /// <summary>Reserves a data root for one daemon, and writes the file with its process id.</summary>
 internal sealed class DaemonLock : IDisposable
 {
+    private const string PidFileName = "orch.pid";
+
     private readonly FileStream file;
+    private readonly FileStatus identity;
     private readonly string pidFile;
 
     private DaemonLock(FileStream file, string pidFile)
     {
         this.file = file;
         this.pidFile = pidFile;
+        identity = FileOps.Status(file.SafeFileHandle);
     }
+
+    /// <summary>The data root's path no longer leads to the locked file: a disk was mounted or unmounted, or the root was moved.</summary>
+    internal bool IsReplaced
+    {
+        get
+        {
+            try
+            {
+                return FileOps.Status(file.Name) is not { } now || (now.Device, now.Inode) != (identity.Device, identity.Inode);
+            }
+            catch (LinuxException)
+            {
+                return false; // a failing disk is still the same one, and its users report it
+            }
+        }
+    }
+
+    /// <summary>Opens the process of the daemon that serves an exec root; null if none does. The file alone may be stale.</summary>
+    internal static SafeFileHandle? FindDaemon(string execRoot) =>
+        UnixListener.IsListening(Path.Combine(execRoot, DaemonOptions.ClusterSocketName))
+        && int.TryParse(File.ReadAllText(Path.Combine(execRoot, PidFileName)), CultureInfo.InvariantCulture, out var pid)
+            ? PidFd.Find(pid)
+            : null;
 
     /// <exception cref="DaemonException">Another daemon uses one of the roots.</exception>
     internal static DaemonLock Take(string dataRoot, string execRoot)
     {
-        var pidPath = Path.Combine(execRoot, "orch.pid");
+        var pidPath = Path.Combine(execRoot, PidFileName);
         FileStream lockFile;
         try
         {

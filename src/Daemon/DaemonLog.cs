@@ -116,4 +116,13 @@ internal static partial class DaemonLog
 
     [LoggerMessage(27, LogLevel.Error, "The swarm could not be backed up to {Folder}, and it is tried again every minute: {Reason}")]
     public static partial void BackupFailed(this ILogger log, string folder, string reason);
+
+    [LoggerMessage(70, LogLevel.Information, "Shutting the node down: {Step}")]
+    public static partial void ShuttingDown(this ILogger log, string step);
+
+    [LoggerMessage(71, LogLevel.Warning, "Waiting for {Point}, which the data root needs: mount it, or remove it from /etc/fstab")]
+    public static partial void WaitsForMount(this ILogger log, string point);
+
+    [LoggerMessage(72, LogLevel.Critical, "The data root {Root} was replaced, as by a mount. Exiting without writing to it")]
+    public static partial void DataRootReplaced(this ILogger log, string root);
 }

@@ -5,9 +5,14 @@ namespace Orchestrator.Daemon;
 
 /// <summary>
 /// The first SIGTERM or SIGINT asks the daemon to stop. The second one ends the process at once. SIGHUP asks it to read its settings again.
+/// SIGPWR asks it to shut the node down, and then to stop.
 /// </summary>
 internal sealed class StopSignals : IDisposable
 {
+    /// <summary>SIGPWR.</summary>
+    internal const int ShutdownSignal = 30;
+
+    private readonly TaskCompletionSource shutdown = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<PosixSignalRegistration> registrations = [];
     private readonly Lock guard = new();
     private Action? reload;
@@ -24,6 +29,11 @@ internal sealed class StopSignals : IDisposable
                 early = reload is null;
                 reload?.Invoke();
             }
+        }));
+        registrations.Add(PosixSignalRegistration.Create((PosixSignal)ShutdownSignal, context =>
+        {
+            context.Cancel = true;
+            shutdown.TrySetResult();
         }));
         foreach (var signal in new[] { PosixSignal.SIGTERM, PosixSignal.SIGINT })
         {
@@ -48,6 +58,8 @@ internal sealed class StopSignals : IDisposable
                 action();
         }
     }
+
+    internal Task ShutdownRequested => shutdown.Task;
 
     internal string Reason { get; private set; } = "cancelled";
 

@@ -67,7 +67,8 @@ public static partial class Mounts
             throw LinuxException.Last($"mount a file system in memory on {point}");
     }
 
-    private static string Unescape(string field) =>
+    /// <summary>Decodes a path of mountinfo or of fstab(5).</summary>
+    public static string Unescape(string field) =>
         field.Replace("\\040", " ", StringComparison.Ordinal).Replace("\\011", "\t", StringComparison.Ordinal)
             .Replace("\\012", "\n", StringComparison.Ordinal).Replace("\\134", "\\", StringComparison.Ordinal);
 

@@ -1,12 +1,18 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Worker.Agent.Stopping;
 using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Worker;
 
 public sealed partial class WorkerHost
 {
+    private readonly LeaseSuspension suspension;
+
+    /// <summary>The steps by which this node shuts down, leaves its cluster, or prepares the end of its daemon.</summary>
+    public StopSequence Stop { get; }
+
     /// <summary>Connects to the shim, or starts one, takes over the running containers and removes what a crash left behind.</summary>
     public static async Task<WorkerHost> StartAsync(WorkerHostOptions options, ILoggerFactory logs, CancellationToken stop)
     {
@@ -71,4 +77,19 @@ public sealed partial class WorkerHost
             await runtime.DisposeAsync(); // with its connection
         }
     }
+
+    /// <summary>
+    /// For tests that continue in this process: leaves what a killed daemon would leave. Unlike <see cref="DisposeAsync"/> it does not wait
+    /// for what containers are doing.
+    /// </summary>
+    internal async ValueTask AbandonAsync()
+    {
+        await loops.DisposeAsync();
+        await networks.DisposeAsync();
+        if (shimLink is not null)
+            await shimLink.DisposeAsync();
+    }
+
+    private static LeaseSuspension OpenSuspension(WorkerHostOptions options, FreezerShimClient freezer) =>
+        new(Path.Combine(options.ExecRoot, "unfenced"), lease => freezer.TrySetLeaseAsync(lease, CancellationToken.None));
 }

@@ -98,13 +98,16 @@ public sealed partial class WorkerHost : IAsyncDisposable
             Log = logs.CreateLogger<ContainerHost>(),
         });
         Containers = new ContainerHost(services);
+        suspension = OpenSuspension(options, new(shim));
+        var freezer = new FreezerShimClient(shim) { Suspension = suspension };
         OwnedVolumes = new VolumeAgent(new(
-            Volumes, Containers, new(shim), conditions, Path.Combine(agentRoot, "volumes"), new(options.DataRoot, options.Time),
+            Volumes, Containers, freezer, conditions, Path.Combine(agentRoot, "volumes"), new(options.DataRoot, options.Time),
             BootTimer.Now, options.Time, logs.CreateLogger<VolumeAgent>()));
         Plugins = new InstalledPlugins(services, Path.Combine(options.DataRoot, "plugins"), options.ExecRoot, PluginUserAsync);
         plugins.Managed = Plugins.FindLocation;
         plugins.ManagedNames = Plugins.ListHttpPlugins;
         clusterVolumes = new(options, Containers, services, Plugins);
+        Stop = new(new(OwnedVolumes, suspension, BootTimer.Now), new(options.Time, logs.CreateLogger<NodeAgent>()));
         Id = EngineId.LoadOrCreate(options.DataRoot);
         BuildRunner = new BuildStepRunner(services, Path.Combine(options.ExecRoot, "build"));
         TaskLogs = new HostTaskLogs(Containers, events);
@@ -262,6 +265,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 CsiPlugins = clusterVolumes.Plugins.DescribeAsync,
                 ClusterVolumes = clusterVolumes.CreateAgent(new(options.Time, log) { Jitter = Jitter }),
                 Proxy = proxy,
+                Stop = Stop,
                 TaskCounters = Containers.Usage.ReadTaskCounters,
                 RecordsRoot = Path.Combine(agentRoot, "tasks"),
                 Unreadable = Unreadable,
@@ -318,18 +322,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         plugins.Dispose();
         Plugins.Dispose();
         clusterVolumes.Dispose();
-        if (shimLink is not null)
-            await shimLink.DisposeAsync();
-    }
-
-    /// <summary>
-    /// For tests that continue in this process: leaves what a killed daemon would leave. Unlike <see cref="DisposeAsync"/> it does not wait
-    /// for what containers are doing.
-    /// </summary>
-    internal async ValueTask AbandonAsync()
-    {
-        await loops.DisposeAsync();
-        await networks.DisposeAsync();
+        suspension.Dispose();
         if (shimLink is not null)
             await shimLink.DisposeAsync();
     }

@@ -235,7 +235,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
     }
 
     /// <remarks>
-    /// In this order: the agent stops, because its next message would say that the node is still there; the managers are informed; the
+    /// After the handover: the agent stops, because its next message would say that the node is there; the managers are informed; the
     /// manager stops; the proxy and the tasks' containers are removed; identity; the other files. Once the identity is deleted, a start
     /// finishes the rest.
     /// </remarks>
@@ -261,8 +261,9 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         if (!force && !identity.Worker)
             throw new ApiException(503, LeavePlan.Refusal(identity.NodeId, member.Manager.Locked, member.Manager.Host?.Managers.View));
 
+        await LeaveHandover.RunAsync(member, parts.Worker.Stop, force, stop);
+
         // The caller can no longer cancel: a node that has left only half would be worse than one that has left or stayed.
-        await member.StopLoopsAsync();
         await member.LeaveAsync();
         await EndAsync(member);
         await parts.RouteProxy.RemoveAsync();

@@ -1,6 +1,11 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Win32.SafeHandles;
 using Orchestrator.Daemon.Roots;
+using Orchestrator.Daemon.Routes;
+using Orchestrator.Linux;
+using Orchestrator.Proxy;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Recovery;
 
@@ -23,8 +28,18 @@ public sealed record TeardownResult(IReadOnlyList<string> Failed, IReadOnlyList<
 /// <summary>Removes everything that one instance has created on this host, after its daemon has stopped.</summary>
 public sealed class InstanceTeardown(InstanceRoots roots, TeardownExtent extent)
 {
+    /// <summary>The maximum time for the proxy's open requests.</summary>
+    private static readonly TimeSpan ProxyTimeout = TimeSpan.FromSeconds(10);
+
     /// <summary>Finds the roots that are not this instance's, so that a mistyped path does no harm.</summary>
     public IReadOnlyList<Problem> Check() => extent == TeardownExtent.Everything ? roots.Check() : roots.CheckForSuspend();
+
+    /// <summary>Asks the daemon, if one runs, to hand its tasks and volumes over and to exit. Returns when it has exited.</summary>
+    public async Task ShutDownDaemonAsync(CancellationToken stop)
+    {
+        using var daemon = DaemonLock.FindDaemon(roots.Exec);
+        await EndAsync(daemon, StopSignals.ShutdownSignal, stop);
+    }
 
     /// <summary>Holds the instance's lock while it works, so that no daemon can start on the two roots.</summary>
     /// <exception cref="DaemonException">A daemon uses the roots, or <see cref="Check"/> finds a problem.</exception>
@@ -35,6 +50,8 @@ public sealed class InstanceTeardown(InstanceRoots roots, TeardownExtent extent)
         var everything = extent == TeardownExtent.Everything;
         using (roots.Claim())
         {
+            if (!everything)
+                await DrainProxyAsync(stop);
             var failed = everything
                 ? await HostTeardown.RunAsync(roots.Data, roots.Exec, NullLoggerFactory.Instance, stop)
                 : await HostTeardown.SuspendAsync(roots.Data, roots.Exec, NullLoggerFactory.Instance, stop);
@@ -59,5 +76,30 @@ public sealed class InstanceTeardown(InstanceRoots roots, TeardownExtent extent)
         if (RootLayout.Entries(roots.Exec).All(name => name == RootLayout.Exec.Marker))
             InstanceRoots.Release(roots.Exec, RootLayout.Exec);
         return new([], []);
+    }
+
+    private static async Task EndAsync(SafeFileHandle? process, int signal, CancellationToken stop)
+    {
+        if (process is null || !PidFd.Signal(process, signal))
+            return;
+        while (!PidFd.HasEnded(process))
+            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, stop);
+    }
+
+    /// <summary>The proxy closes its ports and finishes its requests while the tunnels still exist. It keeps its table.</summary>
+    private async Task DrainProxyAsync(CancellationToken stop)
+    {
+        using var late = new CancellationTokenSource(ProxyTimeout, TimeProvider.System);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        try
+        {
+            var status = await new ProxyClient(ProxyLauncher.FolderIn(roots.Data), TimeProvider.System).StatusAsync(either.Token);
+            using var proxy = status is not null && HostTeardown.IsProxy(roots.Data, status.Pid) ? PidFd.Find(status.Pid) : null;
+            await EndAsync(proxy, Signals.Terminate, either.Token);
+        }
+        catch (Exception failure) when (failure is IOException or OperationCanceledException && !stop.IsCancellationRequested)
+        {
+            // It is killed with the instance's cgroups.
+        }
     }
 }

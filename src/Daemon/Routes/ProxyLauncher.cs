@@ -19,7 +19,9 @@ internal sealed class ProxyLauncher(DaemonOptions options, IReadOnlyList<string>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     /// <summary>The folder of the proxy's table and control socket. It exists while the node is meant to run a proxy.</summary>
-    internal string Folder { get; } = Path.Combine(options.DataRoot, "proxy");
+    internal string Folder { get; } = FolderIn(options.DataRoot);
+
+    internal static string FolderIn(string dataRoot) => Path.Combine(dataRoot, "proxy");
 
     /// <summary>Whether the program's file has been replaced since the running proxy was started from it.</summary>
     internal bool IsOutdated => !File.Exists(BuildPath) || File.ReadAllText(BuildPath) != Build();

@@ -150,7 +150,11 @@ internal sealed class Dispatcher : IDispatcher
             autoscale!.Add(request.NodeId, load);
         var (lease, maxPeriod) = leases.Grant(request.NodeId);
         var delay = Heartbeats.NextDelay(sessions.Now, maxPeriod < period ? maxPeriod : period, options.Jitter());
-        return Task.FromResult(new HeartbeatReply { Period = delay, Time = time.GetUtcNow(), Spread = Spread, VolumeLease = lease });
+        return Task.FromResult(new HeartbeatReply
+        {
+            Period = delay, Time = time.GetUtcNow(), Spread = Spread, VolumeLease = lease,
+            Stop = StopReplyPlan.Plan(cluster.Current, request.NodeId, request.Stop, time.GetUtcNow()),
+        });
     }
 
     public async Task<TaskStatusReply> ReportAsync(TaskStatusReport report, CancellationToken stop)

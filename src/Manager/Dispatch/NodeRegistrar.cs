@@ -56,12 +56,12 @@ internal sealed class NodeRegistrar(Cluster cluster, SessionTable sessions, Time
         var (request, state) = (session.Request, cluster.Current);
         if (request.Conditions.Count > 0 && !StoresConditions(state))
             request = request with { Conditions = [] };
-        if (IsStored(request, state.Nodes.GetValueOrDefault(request.NodeId)) && !LacksPath(state, request))
+        if (IsStored(request, state.Nodes.GetValueOrDefault(request.NodeId)) && !LacksPath(state, request) && !HasOtherStop(state, request))
             return;
         var offered = request.Description with { TlsInfo = null };
         var register = new RegisterNode(request.NodeId, offered, request.Address, request.DataAddress)
         {
-            At = time.GetUtcNow(), Conditions = request.Conditions, BoundAddress = request.BoundAddress,
+            At = time.GetUtcNow(), Conditions = request.Conditions, BoundAddress = request.BoundAddress, Stop = request.Stop,
         };
         await session.BeginAsync(StoreAsync, caller);
 
@@ -87,6 +87,10 @@ internal sealed class NodeRegistrar(Cluster cluster, SessionTable sessions, Time
         && (request.BoundAddress != node.BoundAddr || NodeNumberPlan.IsMissing(node)
             || (request.Description.TunnelMtu is not null && node.Description?.TunnelMtu is null))
         && ClusterCapabilities.NodeNumbers.IsAvailable(state.NodeIndex.Managers.Values);
+
+    /// <summary>The same for the announcement of a planned stop, or its end.</summary>
+    internal static bool HasOtherStop(ClusterState state, SessionRequest request) =>
+        state.Nodes.GetValueOrDefault(request.NodeId) is { } node && node.Status.Stop != request.Stop && StopReplyPlan.IsAvailable(state);
 
     private static bool IsStored(SessionRequest request, Node? node) =>
         node is { Status.State: NodeState.Ready, Description: { } known }

@@ -40,6 +40,12 @@ internal sealed class Session(string id, SessionRequest request, CancellationTok
         HasNewDescription = true;
     }
 
+    internal void SetStop(PlannedStop? now)
+    {
+        if (now != request.Stop)
+            request = request with { Stop = now };
+    }
+
     /// <summary>Does work without which the session cannot begin. Its failures say what the agent has to do.</summary>
     /// <param name="work">Ends when the session does.</param>
     internal async Task BeginAsync(Func<Task> work, CancellationToken caller)

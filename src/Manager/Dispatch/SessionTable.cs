@@ -135,6 +135,7 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
             var wasListed = session.HasNewDescription;
             if (heartbeat.Description is { } offered)
                 session.SetDescription(offered);
+            session.SetStop(heartbeat.Stop);
             if (conditions is not null)
                 session.Conditions.Report(conditions, Now);
 
@@ -143,7 +144,8 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
             if (state.Nodes.TryGetValue(heartbeat.NodeId, out var node)
                 && session.Conditions.Take(node.Status.Conditions, Now) is { } due && NodeRegistrar.StoresConditions(state))
                 session.SetDescription(due);
-            if (NodeRegistrar.LacksCsiPlugins(state, session.Request) || NodeRegistrar.LacksPath(state, session.Request))
+            if (NodeRegistrar.LacksCsiPlugins(state, session.Request) || NodeRegistrar.LacksPath(state, session.Request)
+                || NodeRegistrar.HasOtherStop(state, session.Request))
                 session.HasNewDescription = true;
             if (session.HasNewDescription && !wasListed)
                 described.Add(session);

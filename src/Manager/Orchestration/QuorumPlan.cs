@@ -37,6 +37,8 @@ internal static class QuorumPlan
         var context = slot.Context;
         if (step.Disruption is not var (task, cause) || slot.Others(task).Any(other => MemberSet.Serves(context, other)))
             return false;
+        if (context.NodeOf(task) is { StopsAllTasks: true })
+            return false;
         var mayRecover = task.Status is { State: TaskState.Running, NotReady: true } && RecoversBy(task) > context.Now;
         if (!MemberSet.Serves(context, task) && !(mayRecover && context.LostAt(task) is null))
             return false;

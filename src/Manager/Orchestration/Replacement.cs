@@ -69,10 +69,12 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
     private ServiceContext Context => slot.Context;
     private DateTimeOffset Now => Context.Now;
 
-    private bool RunsDuringCopy => VolumeTies.RunsDuringCopy(Context.State, task);
+    private bool RunsDuringCopy => !IsNodeStopping && VolumeTies.RunsDuringCopy(Context.State, task);
+
+    private bool IsNodeStopping => Context.NodeOf(task) is { StopsAllTasks: true };
 
     /// <summary>The task does not wait for its replacement. A job's work must not be done twice at a time.</summary>
-    private bool LeavesAtOnce => !MayMove || slot.Service.Spec.Mode.IsJob || !task.IsServing
+    private bool LeavesAtOnce => !MayMove || slot.Service.Spec.Mode.IsJob || !task.IsServing || IsNodeStopping
         || (successor is null && FailedReplacement is null && IsWaitingUseless);
 
     /// <summary>No replacement could be prepared beside the task. One that may run beside it can wait for a node that restarts.</summary>

@@ -26,7 +26,7 @@ internal enum ReplacementCause
     /// <summary>It has ended, or its node has left the cluster.</summary>
     Ended,
 
-    /// <summary>Its node is drained.</summary>
+    /// <summary>Its node is drained, or shuts down.</summary>
     NodeDrained,
 
     /// <summary>Its node is back or active again, but its replacement already serves.</summary>

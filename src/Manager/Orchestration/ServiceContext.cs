@@ -125,9 +125,9 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
     /// <summary>The task's node is down, but may come back with its tasks.</summary>
     internal bool IsOnSilentNode(ServiceTask task) => NodeOf(task)?.Status is { State: NodeState.Down, SilentSince: not null };
 
-    /// <summary>The task's node is drained, and still receives commands to stop tasks.</summary>
-    internal bool IsOnDrainedNode(ServiceTask task) =>
-        NodeOf(task) is { Status.State: not NodeState.Down, Spec.Availability: NodeAvailability.Drain };
+    /// <summary>The task's node is drained or evicts it for a shutdown, and still receives commands to stop tasks.</summary>
+    internal bool IsOnDrainedNode(ServiceTask task) => NodeOf(task) is { Status.State: not NodeState.Down } node
+        && (node.Spec.Availability == NodeAvailability.Drain || node.Evicts(task));
 
     /// <summary>The time from which the task counts as lost with its node; null: the node is not down.</summary>
     internal DateTimeOffset? LostAt(ServiceTask task) =>
@@ -175,7 +175,7 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
         DateTimeOffset? first = null;
         foreach (var node in state.Nodes.Values)
         {
-            if (node is not { Status.State: NodeState.Ready, Spec.Availability: not NodeAvailability.Drain }
+            if (node is not { Status: { State: NodeState.Ready, ShutdownAt: null }, Spec.Availability: not NodeAvailability.Drain }
                 || !PlacementConstraint.AllHold(placement, node))
                 continue;
 

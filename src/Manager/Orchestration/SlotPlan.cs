@@ -79,8 +79,7 @@ internal static class SlotPlan
         if (slot.IsFilled || service.PendingDelete || service.Spec.Mode.ReplicatedJob is not null || context.IsBetweenRuns)
             return SlotDecision.Nothing;
         var isWanted = service.Spec.Mode.IsGlobal
-            ? context.State.Nodes.GetValueOrDefault(slot.Id.Node) is
-                { Status.State: NodeState.Ready, Spec.Availability: NodeAvailability.Active } node && MayRunOn(service, node)
+            ? context.State.Nodes.GetValueOrDefault(slot.Id.Node) is { TakesTasks: true } node && MayRunOn(service, node)
             : ServiceTasks.IsHeld(slot.Tasks) || (slot.Id.Number <= Count(service) && !ScalePlan.MayHaveGaps(context));
         return isWanted ? Create(slot) : SlotDecision.Nothing;
     }

@@ -65,7 +65,7 @@ internal static class MoveEndPlan
             return new(RebalanceMoveState.Skipped, "the service was changed");
         if (move.Volumes.Any(name => state.Volumes.GetValueOrDefault(name)?.Primary != move.To))
             return new(RebalanceMoveState.Skipped, "the move of its volume was cancelled");
-        if (state.Nodes.GetValueOrDefault(move.To) is not { Status.State: NodeState.Ready, Spec.Availability: NodeAvailability.Active })
+        if (state.Nodes.GetValueOrDefault(move.To) is not { TakesTasks: true })
             return new(RebalanceMoveState.Skipped, $"node {move.ToName} is no longer ready and active");
 
         // A task that has found no node or no address is deleted at once.

@@ -79,7 +79,8 @@ internal static class MoveStartPlan
         if (context is null || context.Service.PendingDelete || context.Service.SpecVersion.Index != move.SpecVersion)
             return new("the service was changed");
         var state = context.State;
-        if (run.IsAutomatic && state.Swarm!.Spec.Orchestration.Rebalance != RebalanceMode.Auto)
+        if (run.IsAutomatic && state.Swarm!.Spec.Orchestration.Rebalance != RebalanceMode.Auto
+            && !ReturnTimer.HasReturned(state.Nodes.GetValueOrDefault(move.To), context.Now))
             return new("automatic rebalancing was turned off");
         if (ClusterCapabilities.Rebalancing.Check(state.NodeIndex.Outdated.Values) is [var outdated, ..])
             return new(outdated.Message);

@@ -5,8 +5,9 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.Rebalancing;
 
 /// <summary>
-/// Begins a rebalancing after nodes have joined or returned, while the swarm's setting is <c>auto</c>. Its plan reads all services, so it
-/// has a loop of its own, which only changes of nodes and of the settings wake. The control loop carries out the moves.
+/// Begins a rebalancing after nodes have joined or returned, while the swarm's setting is <c>auto</c>. After a shutdown it always does.
+/// Its plan reads all services, so it has a loop of its own, which only changes of nodes and of the settings wake. The control loop carries
+/// out the moves.
 /// </summary>
 internal sealed class RebalanceLoop(Cluster cluster, TimeProvider time, IdSource ids)
 {
@@ -14,6 +15,7 @@ internal sealed class RebalanceLoop(Cluster cluster, TimeProvider time, IdSource
     {
         var waiter = new StateWaiter(cluster, StateParts.Members, time);
         RebalanceTimer? timer = null;
+        var returns = new ReturnTimer();
         while (true)
         {
             stop.ThrowIfCancellationRequested();
@@ -22,10 +24,10 @@ internal sealed class RebalanceLoop(Cluster cluster, TimeProvider time, IdSource
             var now = cluster.Clock.Now(time);
 
             // If an operator's rebalancing comes first, this one is refused, and the timer plans again.
-            if (timer?.Step(state, now, ids) is [_, ..] moves)
+            if ((returns.Step(state, now, ids) is [_, ..] back ? back : timer?.Step(state, now, ids)) is [_, ..] moves)
                 await cluster.ProposeAsync(new BeginRebalance(ids.Next(), moves, IsAutomatic: true) { At = now }, stop);
             else
-                await waiter.WaitAsync(state, timer?.Next - now, stop);
+                await waiter.WaitAsync(state, Decision.Earlier(timer?.Next, returns.Next) - now, stop);
         }
     }
 }

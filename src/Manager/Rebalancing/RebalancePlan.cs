@@ -15,6 +15,9 @@ internal sealed record RebalanceScope
 
     internal bool WithData { get; init; }
 
+    /// <summary>If set, only these nodes get tasks, and only of services that have placed a task since the node shut down.</summary>
+    internal IReadOnlyDictionary<NodeId, ShutdownPeriod>? Returned { get; init; }
+
     /// <summary>The nodes that get no task, because they have not been ready for long enough.</summary>
     internal IReadOnlyList<NodeId> Unsteady { get; init; } = [];
 
@@ -158,6 +161,7 @@ internal sealed class RebalancePlan
 
     /// <summary>The new task needs its resources beside the old one's, which <see cref="Candidate.Passes"/> counts.</summary>
     private bool MayTake(ServiceSpread service, ServiceTask task, Candidate node) => node.Passes(task) && !HasFailedOn(service, node)
+        && (scope.Returned is null || service.NewestTaskAt >= scope.Returned.GetValueOrDefault(node.Node.Id)?.From)
         && (VolumeTies.Used(state, task).FirstOrDefault() is not { } volume
             || (NodeFit.TakesVolumes(node.Node) && new VolumeGroup(state, volume).FindOtherWriter(node.Node.Id) is null));
 

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
@@ -54,7 +55,7 @@ internal sealed class RebalanceTimer
         return preview.Moves;
     }
 
-    private static bool TakesTasks(Node? node) => node is { Status.State: NodeState.Ready, Spec.Availability: NodeAvailability.Active }
+    private static bool TakesTasks(Node? node) => node is { TakesTasks: true }
         && !node.Status.Conditions.Any(condition => ConditionTypes.ImpairsTasks(condition.Type));
 
     private void Observe(NodeId id, Node? before, Node? after, DateTimeOffset now)

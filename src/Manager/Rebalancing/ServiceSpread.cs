@@ -50,6 +50,8 @@ internal sealed class ServiceSpread
     internal Dictionary<NodeId, List<ServiceTask>> Unmoved => field ??= Context.State.Tasks.OfService(Context.Service.Id)
         .Where(task => task.IsServing).Reverse().GroupBy(task => task.NodeId).ToDictionary(tasks => tasks.Key, tasks => tasks.ToList());
 
+    internal DateTimeOffset? NewestTaskAt => field ??= Context.State.Tasks.OfService(Context.Service.Id).Max(task => task.CreatedAt);
+
     internal int CountOn(Candidate node) => Count(node, attributes.Count);
 
     /// <summary>Equal for nodes that no preference tells from each other.</summary>

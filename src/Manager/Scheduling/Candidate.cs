@@ -17,7 +17,7 @@ internal sealed class Candidate(CandidateSet set, int number, Node node, NodeUsa
 
     internal int Number { get; } = number;
     internal Node Node { get; } = node;
-    internal bool IsAvailable { get; } = node is { Status.State: NodeState.Ready, Spec.Availability: NodeAvailability.Active };
+    internal bool IsAvailable { get; } = node.TakesTasks;
 
     /// <summary>The node has a condition for which it comes last.</summary>
     internal bool IsImpaired { get; } =

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
@@ -67,9 +68,17 @@ internal static class MovePlan
     private static VolumeDecision Finish(VolumeGroup group, List<OwnedVolume> moving, VolumeMove move) =>
         moving.TrueForAll(volume => volume is { Move.IsFinal: true, Progress.IsComplete: true })
         && group.State.Nodes.GetValueOrDefault(move.Target) is { Status.State: NodeState.Ready }
-            ? VolumeDecision.Edit(moving.Select(v =>
-                VolumeEdits.BeginEpoch(group.State, v, move.Target, new() { Kind = VolumeOriginKind.Move })))
+            ? VolumeDecision.Edit(moving.Select(volume => Arrive(group.State, volume, move.Target)))
             : VolumeDecision.Nothing;
+
+    /// <summary>A source that shuts down swaps roles with its standby: it is back soon, and another node would need a full copy.</summary>
+    private static OwnedVolume Arrive(ClusterState state, OwnedVolume volume, NodeId target)
+    {
+        var next = VolumeEdits.BeginEpoch(state, volume, target, new() { Kind = VolumeOriginKind.Move });
+        return volume.Standbys.Contains(target) && state.Nodes.GetValueOrDefault(volume.Primary) is { Status.ShutdownAt: not null }
+            ? next with { Standbys = [.. next.Standbys, volume.Primary] }
+            : next;
+    }
 
     private static VolumeDecision Advance(VolumeGroup group, List<OwnedVolume> moving)
     {

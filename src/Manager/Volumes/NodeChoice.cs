@@ -41,7 +41,7 @@ internal sealed class NodeChoice(VolumeGroup group)
     /// </summary>
     internal NodeId? FindTarget(IReadOnlyCollection<NodeId> excluded)
     {
-        var nodes = State.Nodes.Values.Where(node => !excluded.Contains(node.Id) && MayReceive(node));
+        var nodes = State.Nodes.Values.Where(node => !excluded.Contains(node.Id) && MayReceive(node) && SuitsShutdown(node.Id));
         var byZone = Services.SelectMany(service => State.Tasks.IndexFor(service).LiveByNode)
             .ToLookup(count => Zone(State.Nodes.GetValueOrDefault(count.Key)), count => count.Value, StringComparer.Ordinal);
         return nodes.OrderBy(node => Candidates.Find(node.Id)!.IsImpaired)
@@ -83,7 +83,14 @@ internal sealed class NodeChoice(VolumeGroup group)
     internal bool CanRun(Node node) => group.IsAllowedOn(node) && HasCapacity(node.Id);
 
     private bool AllowsStay(NodeId id) => State.Nodes.GetValueOrDefault(id) is
-        { Status.State: not NodeState.Down, Spec.Availability: not NodeAvailability.Drain } node && group.IsAllowedOn(node);
+        { Status: { State: not NodeState.Down, ShutdownAt: null }, Spec.Availability: not NodeAvailability.Drain } node
+        && group.IsAllowedOn(node);
+
+    /// <summary>A shutdown has no time for a full copy, and must not part a task from a volume that stays.</summary>
+    private bool SuitsShutdown(NodeId target) =>
+        !group.Volumes.Any(volume => volume.PrimaryIfUp(State) is { Status.ShutdownAt: not null })
+        || (group.Volumes.All(volume => volume.Primary == target || volume.CopyOn(target) is not null)
+            && group.Live.All(task => LocalVolumes.Names(task.Spec).Count() == VolumeTies.Used(State, task).Count()));
 
     private bool MayReceive(Node node) => NodeFit.TakesVolumes(node) && group.IsAllowedOn(node) && group.FindOtherWriter(node.Id) is null;
 

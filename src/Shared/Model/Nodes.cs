@@ -197,8 +197,14 @@ public sealed record NodeStatus
     /// </summary>
     public DateTimeOffset? SilentSince { get; init; }
 
-    /// <summary>The time at which the node announced a planned stop; null once it has started again. Not in Docker's API.</summary>
+    /// <summary>The time at which the node announced its shutdown; null once it has started again. Not in Docker's API.</summary>
     public DateTimeOffset? ShutdownAt { get; init; }
+
+    /// <summary>Null unless the node takes part in a planned stop. Not in Docker's API.</summary>
+    public PlannedStop? Stop { get; init; }
+
+    /// <summary>Null if the node has never returned from a shutdown. Not in Docker's API.</summary>
+    public ShutdownPeriod? LastShutdown { get; init; }
 
     /// <summary>The faults that the node reported last. Not in Docker's API, and not reported by nodes before release 0.11.0.</summary>
     public IReadOnlyList<NodeCondition> Conditions { get; init => field = value ?? []; } = [];

@@ -22,6 +22,9 @@ public sealed record SessionRequest
     public IReadOnlyList<NodeCondition> Conditions { get; init => field = value ?? []; } = [];
     /// <summary>The node reads the session through an <see cref="AssignmentAssembler"/>. Releases before 0.11.0 do not.</summary>
     public bool AcceptsDifferences { get; init; }
+
+    /// <summary>Null unless the node takes part in a planned stop. Releases before 0.12.0 do not read it.</summary>
+    public PlannedStop? Stop { get; init; }
 }
 
 /// <summary>A manager and the address of its cluster port.</summary>
@@ -229,6 +232,9 @@ public sealed record HeartbeatRequest
     public IReadOnlyList<CanarySample>? Canaries { get; init; }
     /// <summary>Null unless the node has tasks or routes of autoscaled services. Releases before 0.11.0 do not read it.</summary>
     public LoadReport? Load { get; init; }
+
+    /// <summary>Null unless the node takes part in a planned stop. Releases before 0.12.0 do not read it.</summary>
+    public PlannedStop? Stop { get; init; }
 }
 
 /// <summary>The dispatcher's reply to a node's heartbeat, which schedules the next one.</summary>
@@ -245,6 +251,9 @@ public sealed record HeartbeatReply
 
     /// <summary>The leader's clock. Releases before 0.11.0 do not send it.</summary>
     public DateTimeOffset? Time { get; init; }
+
+    /// <summary>Null if no planned stop concerns the node, and while a manager is older than release 0.12.0.</summary>
+    public StopReply? Stop { get; init; }
 
     /// <summary>
     /// The time over which the nodes of a large cluster spread what all of them would do at once: the search for a new leader, and their

@@ -2,6 +2,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Worker.Agent.ClusterVolumes;
+using Orchestrator.Worker.Agent.Stopping;
 using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Containers.Usage;
 using Orchestrator.Worker.Network.Overlay;
@@ -54,6 +55,9 @@ internal sealed record AgentOptions
 
     /// <summary>Reads the counters of the running tasks that the predicate chooses. Null: the node sends no samples of tasks.</summary>
     public Func<Func<TaskId, bool>, IReadOnlyDictionary<TaskId, TaskCounters>>? TaskCounters { get; init; }
+
+    /// <summary>Null: the node makes no planned stop (most simulations).</summary>
+    public StopSequence? Stop { get; init; }
 
     public string Address { get; init; } = "";
 

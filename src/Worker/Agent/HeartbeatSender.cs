@@ -45,6 +45,8 @@ internal sealed class HeartbeatSender(
             options.WireGuard?.WatchAsync(known, SendNow, session.Token) ?? Task.CompletedTask,
             options.TunnelKey?.WatchAsync(known.TunnelKey, SendNow, session.Token) ?? Task.CompletedTask);
         Load.UseSession(SendNow, first.Spread);
+        var announcer = options.Stop?.Announcer;
+        announcer?.UseSession(SendNow);
 
         // After a change of leader all nodes begin at the same time.
         var period = (first.Spread > FirstPeriod ? first.Spread : FirstPeriod) * (1 - (options.Jitter() / 2));
@@ -62,6 +64,7 @@ internal sealed class HeartbeatSender(
                     NodeId = options.Node, SessionId = id, Endpoints = endpoints, Description = ReferenceEquals(now, known) ? null : now,
                     Conditions = ReferenceEquals(current, reported) ? null : current, Canaries = options.Proxy?.TakeCanarySamples(),
                     Load = Load.Take(),
+                    Stop = announcer?.Current,
                 };
                 var leaseBegan = options.Volumes?.Agent.BeginHeartbeat();
                 var reply = await dispatcher.HeartbeatAsync(heartbeat, session.Token);
@@ -70,6 +73,8 @@ internal sealed class HeartbeatSender(
                 Load.UseSession(SendNow, reply.Spread);
                 conditions.CompareClocks(sent, reply.Time);
                 period = reply.Period > TimeSpan.Zero ? reply.Period : FirstPeriod;
+                if (announcer is not null && await announcer.FollowAsync(heartbeat.Stop, reply.Stop, session.Token) is { } early)
+                    period = early + (reply.Spread / 10);
             }
         }
         catch (Exception) when (!session.IsCancellationRequested)

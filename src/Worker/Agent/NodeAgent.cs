@@ -118,6 +118,7 @@ internal sealed class NodeAgent(
             {
                 NodeId = options.Node, Description = describer.Current, Address = options.Address, Conditions = conditions.Current,
                 VolumeEpochs = options.Volumes?.Agent.Epochs ?? [],
+                Stop = options.Stop?.Announcer.Current,
             };
             await foreach (var batch in AssignmentBacklog.ReadBatchesAsync(ends => dispatcher.SessionAsync(request, ends), session.Token))
             {
@@ -284,6 +285,8 @@ internal sealed class NodeAgent(
                 return;
             }
 
+            if (options.Stop is { RefusesTasks: true } && how != TaskArrival.FromRecord && task.Task.DesiredState < TaskState.Shutdown)
+                return;
             var runner = new TaskRunner(services, task);
             runners[runner.Id] = (runner, RunToEndAsync(runner, how == TaskArrival.FromRecord, stop));
         }, stop, failure => refused = new($"this node cannot accept the task: {failure.Message}", failure));
@@ -293,8 +296,17 @@ internal sealed class NodeAgent(
 
     private async Task RunToEndAsync(TaskRunner runner, bool adopted, CancellationToken stop)
     {
+        options.Stop?.Add(runner);
         await Task.Yield(); // all runners begin before the first one's first step
-        await work.UntilDoneAsync($"running task {runner.Id}", () => runner.RunAsync(adopted, stop), stop);
+        try
+        {
+            await work.UntilDoneAsync($"running task {runner.Id}", () => runner.RunAsync(adopted, stop), stop);
+        }
+        finally
+        {
+            options.Stop?.Remove(runner);
+        }
+
         ended.Enqueue(runner);
         await work.TryAsync("removing networks", () => executor.PruneNetworksAsync(stop), stop);
     }

@@ -47,6 +47,10 @@ public static partial class HostTeardown
             stateFiles.Started is { } started && ProcessStat.Read(started.Pid)?.StartTime == started.StartTime;
     }
 
+    /// <summary>Whether the process is in the cgroup of the instance's proxy, whose word on its own id is not trusted.</summary>
+    public static bool IsProxy(string dataRoot, int pid) => File.ReadAllText(FormattableString.Invariant($"/proc/{pid}/cgroup"))
+        .Contains($"/orch-{InstanceId.FromDataRoot(dataRoot)}/{ShimPaths.ProxyGroupName}/", StringComparison.Ordinal);
+
     private static async Task DeleteAllAsync(IRuntime runtime, CancellationToken stop)
     {
         var known = await runtime.ListAsync(stop);

@@ -9,9 +9,14 @@ internal sealed class FreezerShimClient(IShimCaller shim)
     internal const string Outdated = "the shim of the volume's node is of a release before 0.11.0, which cannot freeze a volume's "
         + "containers. Restart the daemon there, which upgrades the shim; if that fails, its log says why";
 
+    /// <summary>Null: every lease goes straight to the shim.</summary>
+    internal LeaseSuspension? Suspension { get; init; }
+
     /// <summary>Returns the lease that is in force afterwards. Null: the shim is <see cref="Outdated"/>.</summary>
     internal async Task<ContainerLease?> TrySetLeaseAsync(ContainerLease lease, CancellationToken stop)
     {
+        if (Suspension is not null)
+            return await Suspension.SetAsync(lease);
         try
         {
             var reply = await shim.CallAsync(

@@ -9,6 +9,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Simulation.Control;
 using Orchestrator.Worker.Agent;
+using Orchestrator.Worker.Agent.Stopping;
 
 namespace Orchestrator.Tests.Simulation.Liveness;
 
@@ -51,6 +52,9 @@ internal sealed class LivenessLab
     internal List<(SharedLog.Replica Seat, Dispatcher Dispatcher)> Managers { get; } = [];
 
     internal List<FakeHost> Hosts { get; } = [];
+
+    /// <summary>By the number of the node.</summary>
+    internal Dictionary<int, StopSequence> Stops { get; } = [];
 
     /// <summary>As the managers that are not cut off have it.</summary>
     internal ClusterState State => Managers.First(m => !m.Seat.IsCut).Seat.Cluster.Current;
@@ -198,6 +202,7 @@ internal sealed class LivenessLab
             {
                 Node = Id(number), Description = Description(number), Address = $"10.0.0.{number}", Jitter = Jitter,
                 UsedRanges = () => Task.FromResult(host.UsedRanges), Proxy = host.Proxy, TaskCounters = host.ReadTaskCounters,
+                Stop = Stops[number] = new(volumes: null, new(world.Time, NullLogger.Instance)),
             },
             attached: null, new(world.Time, NullLogger<NodeAgent>.Instance));
     }

@@ -99,6 +99,7 @@ internal sealed class RandomEvents(SeededRandom random, IdSource ids)
             return new RegisterNode(node.Id, fresh.Description! with { UsedRanges = used }, "")
             {
                 At = at, Conditions = random.Chance(25) ? [new() { Type = ConditionTypes.DiskPressure }] : [],
+                Stop = random.Chance(40) ? new() { Stage = specs.Pick(StopStage.Daemon, StopStage.Handover, StopStage.Tasks) } : null,
             };
         }
 

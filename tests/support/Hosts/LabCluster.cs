@@ -100,6 +100,9 @@ internal sealed class LabCluster : IAsyncDisposable
     internal Task PowerOffAsync(params string[] hosts) => ChangeAsync((controller, _) =>
         Task.WhenAll(hosts.Select(h => controller.PowerOffAsync(h, TestContext.Current.CancellationToken)).ToList()));
 
+    /// <summary>The hosts hand their tasks and volumes over, all at once, and are then powered off.</summary>
+    internal async Task ShutDownAsync(params string[] hosts) => (await LabAsync("shutdown", hosts)).Succeeded();
+
     internal async Task PowerOnAsync(params string[] hosts) => (await LabAsync("start", hosts)).Succeeded();
 
     /// <summary>Daemons end by SIGKILL, all before the first is started again; containers go on.</summary>

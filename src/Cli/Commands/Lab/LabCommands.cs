@@ -9,7 +9,8 @@ internal static class LabCommands
         "lab", "Run a cluster of several hosts on this machine, and test how it handles failures",
         LabUpCommand.Up(shell), LabUpCommand.Down(shell), LabInfoCommands.List(shell), LabExecCommand.Create(shell),
         LabInfoCommands.Env(shell),
-        LabPowerCommands.Cut(shell), LabPowerCommands.Heal(shell), LabPowerCommands.Stop(shell), LabPowerCommands.Start(shell),
+        LabPowerCommands.Cut(shell), LabPowerCommands.Heal(shell), LabPowerCommands.Stop(shell),
+        LabPowerCommands.Shutdown(shell), LabPowerCommands.Start(shell),
         LabPowerCommands.Restart(shell),
         LabInfoCommands.Logs(shell), LabInfoCommands.Load(shell));
 }

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Cli.Client;
 using Orchestrator.Lab;
+using Orchestrator.Linux;
 
 namespace Orchestrator.Cli.Commands.Lab;
 
@@ -68,6 +69,29 @@ internal sealed partial class LabController(LabFile file, LabPaths paths, Shell 
         if (ns is not null)
             await LabHost.DestroyConnectionsAsync(ns);
         file.Change(s => s.With(s.Host(name) with { Holder = null, Daemon = null }));
+    }
+
+    /// <summary>Runs the command that the unit runs when a host goes down, and then powers the host off.</summary>
+    internal async Task ShutDownAsync(string name, CancellationToken stop)
+    {
+        if (State.Host(name).Holder is { Process.IsAlive: true } holder)
+        {
+            // Not the daemon's log: each descriptor has its own offset.
+            var path = Path.ChangeExtension(paths.Log(name), "shutdown.log");
+            using var log = new FileStream(path, FileMode.Create, FileAccess.Write, FileShare.ReadWrite);
+            using var command = LabHost.Enter(holder.Process, groups.ForHost(name), new LabProcessSpec
+            {
+                Arguments = [.. LabProgram.Self(), "system", "shutdown", "--exec-root", "/run/orch"],
+                Environment = LabProgram.Environment(shell.Environment),
+                Log = log.SafeFileHandle,
+            }).PidFd;
+            while (!PidFd.HasEnded(command))
+                await Task.Delay(TimeSpan.FromMilliseconds(20), shell.Time, stop);
+            if (PidFd.Wait(command).ExitCode != 0)
+                throw new CommandException($"{name}: the shutdown has failed, and the host is still on:\n{DaemonStartWaiter.Tail(path)}");
+        }
+
+        await PowerOffAsync(name, stop);
     }
 
     /// <summary>Ends only the daemon, with the given signal. Containers keep running.</summary>

@@ -3,7 +3,7 @@ using Orchestrator.Lab;
 
 namespace Orchestrator.Cli.Commands.Lab;
 
-/// <summary><c>orch lab start|stop|restart|cut|heal</c>: failures of power, daemons and network, and their repair.</summary>
+/// <summary><c>orch lab start|stop|shutdown|restart|cut|heal</c>: failures of power, daemons and network, and their repair.</summary>
 internal static class LabPowerCommands
 {
     internal static Command Start(Shell shell)
@@ -23,15 +23,21 @@ internal static class LabPowerCommands
         }, stop));
     }
 
-    internal static Command Stop(Shell shell)
+    internal static Command Stop(Shell shell) => PowerOff(
+        shell, new("stop", "Power hosts off: all their processes end at once, their disks are kept"), lab => lab.PowerOffAsync);
+
+    internal static Command Shutdown(Shell shell) => PowerOff(
+        shell, new("shutdown", "Shut hosts down in order, as 'systemctl poweroff' does"), lab => lab.ShutDownAsync);
+
+    private static Command PowerOff(Shell shell, Command command, Func<LabController, Func<string, CancellationToken, Task>> method)
     {
         var flags = new LabFlags();
         var hosts = Hosts("HOST", ArgumentArity.OneOrMore);
-        return new Command("stop", "Power hosts off: all their processes end at once, their disks are kept")
+        return command
             .WithAction(shell, flags.With(hosts), (call, stop) => flags.ChangeAsync(call, async (file, controller, _) =>
         {
             var names = call.Get(hosts).Select(h => file.Current!.Host(h).Name).ToArray();
-            await Task.WhenAll(names.Select(n => controller.PowerOffAsync(n, stop)).ToList());
+            await Task.WhenAll(names.Distinct(StringComparer.Ordinal).Select(n => method(controller)(n, stop)).ToList());
             await PrintAsync(shell, names);
         }, stop));
     }

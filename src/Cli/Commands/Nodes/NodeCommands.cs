@@ -45,8 +45,7 @@ internal static class NodeCommands
                 n => n.ManagerStatus?.GossipStatus is { Release.Length: > 0 } seen
                     ? seen.Release
                     : n.Description?.Engine.EngineVersion ?? "") { BriefHeader = "VERSION" },
-            new("Conditions", "CONDITIONS",
-                n => string.Join(',', n.Status.Conditions.Select(c => c.Type).Distinct(StringComparer.Ordinal)))
+            new("Conditions", "CONDITIONS", n => string.Join(',', Conditions(n.Status)))
             {
                 Severity = _ => Severity.Bad,
             },
@@ -55,6 +54,14 @@ internal static class NodeCommands
     {
         Terminal = new() { Optional = ["EngineVersion", "IDShown"], Sentences = ["Conditions"] },
     };
+
+    /// <summary>A planned stop is listed here, because scripts compare the words of the status and the availability.</summary>
+    private static IEnumerable<string> Conditions(NodeStatus status) => status.Conditions.Select(c => c.Type).Prepend(status switch
+    {
+        { ShutdownAt: not null } => status.State == NodeState.Down ? "ShutDown" : "ShuttingDown",
+        { Stop.FailoverSuspendedAt: not null } => "FailoverSuspended",
+        _ => null,
+    }).OfType<string>().Distinct(StringComparer.Ordinal);
 
     private static string ManagerStatusText(ManagerStatus manager) =>
         manager is { GossipStatus.State: MemberState.Leaving, Reachability: Reachability.Reachable }
@@ -70,7 +77,7 @@ internal static class NodeCommands
                 EngineClient.Query("/nodes", ("filters", EngineClient.Filters(Flags.Filters(call.Get(filter))))), stop);
             var self = call.Get(quiet) ? "" : (await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm.NodeId;
             var (listing, chosen) = (Listing(self), call.FormatOf("nodesFormat", format, quiet));
-            if (nodes.Any(n => n.Status.Conditions.Count > 0))
+            if (nodes.Any(n => Conditions(n.Status).Any()))
                 listing = listing.Showing("Conditions", listing.Shown.Count); // last: scripts count the columns before it
             await call.WriteAsync(listing, [.. nodes.OrderBy(n => n.Description?.Hostname, StringComparer.Ordinal)], chosen);
             if (chosen is null or "" or "table")

@@ -14,14 +14,17 @@ internal static class TeardownCommand
     internal static Command Group(Shell shell) =>
         Flags.Group("system", "Manage orch", DiskUsage.Create(shell), SystemPrune.Create(shell), Create(shell), SystemCommands.Info(shell),
             SystemCommands.Events(shell), CheckCommand.Create(shell), CertificatesCommand.Create(shell), ManualCommand.Create(shell),
-            DialCommand.Create(shell));
+            DialCommand.Create(shell),
+            ShutdownCommand.Create(shell));
+
+    internal static Option<string?> ExecRootFlag() =>
+        Flags.Text("--exec-root", $"Exec root of the instance (default: as in daemon.json, or {DaemonOptions.DefaultExecRoot})", "path");
 
     private static Command Create(Shell shell)
     {
         var dataRoot = Flags.Text(
             "--data-root", $"Data root of the instance (default: as in daemon.json, or {DaemonOptions.DefaultDataRoot})", "path");
-        var execRoot = Flags.Text(
-            "--exec-root", $"Exec root of the instance (default: as in daemon.json, or {DaemonOptions.DefaultExecRoot})", "path");
+        var execRoot = ExecRootFlag();
         var keep = Flags.Switch("--keep-data",
             "Stop the containers and remove what would not survive a reboot, but keep the data root: the next daemon continues with it");
         var yes = Flags.Switch("--yes", "Confirm the removal, which cannot be undone", "-y");
@@ -32,7 +35,7 @@ internal static class TeardownCommand
                 throw new CommandException("the teardown needs root: sudo orch system teardown");
             var configured = new DaemonStartup().ReadRoots();
             var exec = Path.GetFullPath(call.Get(execRoot) ?? configured.ExecRoot, shell.Folder);
-            // The unit stops the containers this way at a shutdown, also for a daemon that got its data root by a flag.
+            // The removal of a package stops the containers this way, also for a daemon that got its data root by a flag.
             var data = call.Get(dataRoot) ?? (call.Get(keep) ? InstanceRoots.FindDataRoot(exec) : null) ?? configured.DataRoot;
             return RunAsync(shell, new InstanceRoots(Path.GetFullPath(data, shell.Folder), exec),
                 call.Get(keep) ? TeardownExtent.KeepData : TeardownExtent.Everything, call.Get(yes), stop);

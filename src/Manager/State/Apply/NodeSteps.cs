@@ -80,11 +80,12 @@ internal static class NodeSteps
             (node, description) = WireGuardSteps.Register(draft, node, description);
             var conditions = draft.Has(ClusterCapabilities.NodeConditions) ? command.Conditions : [];
             var hasNumbers = draft.Has(ClusterCapabilities.NodeNumbers);
+            var status = new NodeStatus { State = NodeState.Ready, Addr = address, Conditions = conditions };
             var next = node with
             {
                 BoundAddr = hasNumbers ? command.BoundAddress : null,
                 Description = description,
-                Status = new() { State = NodeState.Ready, Addr = address, Conditions = conditions },
+                Status = draft.Has(ClusterCapabilities.PlannedStops) ? WithStop(status, node.Status, command.Stop, draft.At) : status,
                 ClusterAddr = port < 0 ? node.ClusterAddr : command.Address,
                 DataPathAddr = string.IsNullOrEmpty(command.DataAddress) ? null : command.DataAddress,
             };
@@ -133,6 +134,7 @@ internal static class NodeSteps
                 Status = node.Status with
                 {
                     State = NodeState.Down, Message = "the node left the swarm", SilentSince = null, Conditions = [],
+                    ShutdownAt = null, Stop = null,
                 },
             });
         AttachmentSteps.DetachAll(draft, command.Id);
@@ -165,6 +167,14 @@ internal static class NodeSteps
         }
     }
 
+    private static NodeStatus WithStop(NodeStatus next, NodeStatus before, PlannedStop? stop, DateTimeOffset now) =>
+        stop?.Stage >= StopStage.Handover
+            ? next with { Stop = stop, ShutdownAt = before.ShutdownAt ?? now }
+            : next with
+            {
+                Stop = stop, LastShutdown = before.ShutdownAt is { } from ? new() { From = from, Until = now } : before.LastShutdown,
+            };
+
     private static bool IsLastManager(Draft draft, Node node) =>
         node.Spec.Role == NodeRole.Manager && draft.NodeIndex.Managers.Values.Count(n => n.Spec.Role == NodeRole.Manager) == 1;
 
@@ -173,7 +183,8 @@ internal static class NodeSteps
         if (draft.Nodes.TryGetValue(command.Id, out var node) && node.Status.State != command.State)
         {
             var since = draft.Has(ClusterCapabilities.NodeLossTimeout) ? command.SilentSince : null;
-            draft.Record(node with { Status = node.Status with { State = command.State, Message = command.Message, SilentSince = since } });
+            var message = node.Status.ShutdownAt is null ? command.Message : "the node has shut down";
+            draft.Record(node with { Status = node.Status with { State = command.State, Message = message, SilentSince = since } });
         }
     }
 }

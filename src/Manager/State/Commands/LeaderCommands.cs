@@ -175,6 +175,8 @@ internal sealed record RegisterNode(NodeId Id, NodeDescription Description, stri
     /// <summary>See <see cref="Node.BoundAddr"/>.</summary>
     public string? BoundAddress { get; init; }
 
+    public PlannedStop? Stop { get; init; }
+
     /// <summary>A member and not a command of its own, because managers of older releases ignore members that they do not know.</summary>
     public IReadOnlyList<NodeCondition> Conditions { get; init => field = value ?? []; } = [];
 }

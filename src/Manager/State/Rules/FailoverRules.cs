@@ -57,7 +57,9 @@ internal static class FailoverRules
         var status = state.Nodes.GetValueOrDefault(volume.Primary)?.Status;
         var isDown = volume.PrimaryIfUp(state) is null;
         if (isDown && status?.ShutdownAt is not null)
-            return "the node was shut down before its last writes were copied";
+            return "the node was shut down, and may have writes that no copy has";
+        if (isDown && status?.Stop?.FailoverSuspendedAt is not null)
+            return "a daemon was stopped on purpose, so the node's tasks may still run: switch that host off before a promotion";
         if (FailoverPolicy.MaxAge(volume) is not { } maxAge)
             return isDown || volume.HasLostData ? $"the failover of volume {volume.Name} is manual" : null;
         var lastWrite = isDown ? status?.SilentSince ?? volume.Loss?.NoticedAt ?? now : now;

@@ -21,7 +21,7 @@ public static partial class ClusterCapabilities
     /// <summary>A node announces its shutdown, and its tasks and volumes leave before it does.</summary>
     public static ClusterCapability PlannedStops { get; } = Add(new("a planned stop of a node", Release12, Managers)
     {
-        StoredMembers = ["Status.ShutdownAt"],
+        StoredMembers = ["Status.ShutdownAt", "Status.Stop", "Status.LastShutdown", "(kind=node-register).Stop"],
     });
 
     /// <summary>The volumes of a group are copied in one freeze and one commit, and a failover reports a damaged copy.</summary>

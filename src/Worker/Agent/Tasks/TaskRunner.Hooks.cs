@@ -17,7 +17,19 @@ internal sealed partial class TaskRunner
     private (Task Done, CancellationTokenSource Stop)? hooks;
     private bool preStopped;
 
+    internal TimeSpan Grace =>
+        assignment.StopGracePeriod ?? assignment.Task.Spec.ContainerSpec?.StopGracePeriod ?? TaskContainerPlan.DefaultGrace;
+
+    /// <summary>Other loops may poll this and <see cref="HasEnded"/>: neither ever becomes false again.</summary>
+    internal bool IsStopping => desired >= TaskState.Shutdown;
+
+    internal bool HasEnded => status.State.IsTerminal();
+
     private LifecycleHooks Hooks => assignment.Task.Spec.ContainerSpec?.Hooks ?? new();
+
+    /// <summary>Stops the task without the leader's order.</summary>
+    internal ValueTask<bool> ShutDownAsync(CancellationToken stop) =>
+        AssignAsync(assignment with { Task = assignment.Task with { DesiredState = TaskState.Shutdown } }, drainFirst: true, stop);
 
     /// <summary>The hooks run beside the loop, so that the task can be stopped during them.</summary>
     private void BeginHooks(CancellationToken stop)
@@ -87,7 +99,7 @@ internal sealed partial class TaskRunner
     private async Task<TaskContainerStatus?> StopContainerAsync(CancellationToken stop)
     {
         await EndHooksAsync();
-        var grace = assignment.StopGracePeriod ?? assignment.Task.Spec.ContainerSpec?.StopGracePeriod ?? TaskContainerPlan.DefaultGrace;
+        var grace = Grace;
         if (Hooks.PreStop.Count > 0 && !preStopped)
         {
             preStopped = true; // once, even if the stop fails and is tried again; only a restarted daemon runs the hooks again
