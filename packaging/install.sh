@@ -15,6 +15,7 @@ PATH=$PATH:/usr/sbin:/sbin
 prefix=${PREFIX:-/usr/local}
 program=$prefix/bin/orch
 unit=/etc/systemd/system/orch.service
+containers_unit=/etc/systemd/system/orch-containers.service
 pages=$prefix/share/man/man1
 manual=$prefix/share/doc/orch
 profiles=$prefix/share/orch
@@ -56,10 +57,10 @@ install_program() {
     changed=yes
 }
 
-install_unit() {
-    mkdir -p "$(dirname $unit)"
-    sed "s#/usr/bin/orch#$program#g" orch.service >$unit.new
-    if cmp -s $unit.new $unit; then rm $unit.new; else mv $unit.new $unit && changed=yes; fi
+install_unit() { # PATH
+    mkdir -p "$(dirname "$1")"
+    sed "s#/usr/bin/orch#$program#g" "$(basename "$1")" >"$1.new"
+    if cmp -s "$1.new" "$1"; then rm "$1.new"; else mv "$1.new" "$1" && changed=yes; fi
 }
 
 remove_pages() {
@@ -91,7 +92,8 @@ install_all() {
     install_program
     create_group
     [ -z "$first" ] || create_settings daemon.json
-    install_unit
+    install_unit $containers_unit
+    install_unit $unit
     install_documents
     ! command -v systemctl >/dev/null || systemctl enable --quiet orch.service
     if has_systemd; then
@@ -106,7 +108,7 @@ install_all() {
 }
 
 remove_all() { # remove|purge
-    [ ! -e $unit ] || stop_daemon systemctl
+    [ ! -e $unit ] || stop_daemon systemctl "$program"
     if [ -x "$program" ] && [ "$1" = purge ]; then
         "$program" system teardown --yes || fail "the data is not deleted; '$0 remove' removes only the program"
     elif [ -x "$program" ]; then
@@ -115,7 +117,7 @@ remove_all() { # remove|purge
         delete_data
     fi
     if [ -e $unit ] && command -v systemctl >/dev/null; then systemctl disable --quiet orch.service; fi
-    rm -rf $unit "$program" "$completion" "$manual" "$profiles/orch.ufw" "$profiles/orch.xml"
+    rm -rf $unit $containers_unit "$program" "$completion" "$manual" "$profiles/orch.ufw" "$profiles/orch.xml"
     rmdir "$profiles" 2>/dev/null || true
     remove_pages
     reload_units

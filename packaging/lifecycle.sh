@@ -38,8 +38,12 @@ start_daemon() { # COMMAND start|restart|try-restart
     "$1" "$2" orch.service || { note "the daemon did not start: 'journalctl -u orch' says why"; return 1; }
 }
 
-stop_daemon() { # COMMAND
-    ! has_systemd || "$1" stop orch.service
+# The node first hands its tasks and volumes over. If that fails, the teardown that follows stops them.
+stop_daemon() { # COMMAND PROGRAM
+    has_systemd || return 0
+    "$2" system shutdown || note "the tasks of this host were not handed over to other nodes"
+    "$1" stop orch.service
+    "$1" stop orch-containers.service 2>/dev/null || true # releases before 0.12.0 have no such unit
 }
 
 # The teardown refuses a data root of others. That does not stop the removal, unless containers may be left running.
@@ -75,7 +79,7 @@ warn_of_tarball() {
     grep -qsx 'ExecStart=/usr/local/bin/orch daemon' /etc/systemd/system/orch.service || return 0
     note "this host still runs /usr/local/bin/orch, from a tarball or 'orch node add'. To run the package's program instead:"
     cat >&2 <<'END'
-    rm /usr/local/bin/orch /etc/systemd/system/orch.service
+    rm -f /usr/local/bin/orch /etc/systemd/system/orch.service /etc/systemd/system/orch-containers.service
     systemctl reenable orch && systemctl restart orch      # containers keep running
 END
 }

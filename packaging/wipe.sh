@@ -11,7 +11,7 @@ deb)
     DEBIAN_FRONTEND=noninteractive apt-get purge -y orch
     ;;
 rpm)
-    stop_daemon systemctl
+    stop_daemon systemctl /usr/bin/orch
     /usr/bin/orch system teardown --yes
     rpm --erase orch
     delete_settings

@@ -13,7 +13,7 @@ copy_manual() { # DIRECTORY
 make_tree() { # FORMAT UNIT-DIRECTORY ZSH-DIRECTORY
     tree=$work/$1
     install -D -m 755 "$binary" "$tree/usr/bin/orch"
-    install -D -m 644 -t "$tree$2" "$root/packaging/orch.service"
+    install -D -m 644 -t "$tree$2" "$root"/packaging/*.service
     # Not where the firewalls look for profiles: their triggers would reload them at every upgrade, which interrupts traffic.
     install -D -m 644 -t "$tree/usr/share/orch" "$root"/packaging/firewall/* "$root/packaging/daemon.json"
     copy_manual "$tree/usr/share/doc/orch"
@@ -127,7 +127,7 @@ make_tar() {
     [ -z "${ORCH_PACKAGE_FAST-}" ] || level=1
     install -D -m 755 "$binary" "$work/$name/orch"
     install -m 755 "$root/packaging/install.sh" "$work/$name/"
-    install -m 644 "$root"/packaging/{lifecycle.sh,orch.service,daemon.json,firewall/*} "$root"/{LICENSE,NOTICE} "$work/$name/"
+    install -m 644 "$root"/packaging/{lifecycle.sh,*.service,daemon.json,firewall/*} "$root"/{LICENSE,NOTICE} "$work/$name/"
     copy_manual "$work/$name/doc"
     tar -C "$work" --owner=0 --group=0 --numeric-owner -I "gzip -$level" -cf "$out/$name.tar.gz" "$name"
     echo "$out/$name.tar.gz"

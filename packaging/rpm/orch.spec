@@ -33,6 +33,7 @@ cp -a "%{tree}/." "%{buildroot}"
 %dir /etc/orch
 /usr/bin/orch
 /usr/lib/systemd/system/orch.service
+/usr/lib/systemd/system/orch-containers.service
 /usr/share/orch
 /usr/share/bash-completion/completions/orch
 /usr/share/zsh/site-functions/_orch

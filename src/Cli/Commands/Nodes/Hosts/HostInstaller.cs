@@ -56,7 +56,8 @@ internal static class HostInstaller
     {
         await using var packed = new GZipStream(to, CompressionLevel.Fastest, leaveOpen: true);
         await using var archive = new TarWriter(packed);
-        foreach (var name in (string[])["install.sh", "lifecycle.sh", "wipe.sh", "orch.service", "daemon.json", "orch.ufw", "orch.xml"])
+        foreach (var name in (string[])
+            ["install.sh", "lifecycle.sh", "wipe.sh", "orch.service", "orch-containers.service", "daemon.json", "orch.ufw", "orch.xml"])
         {
             await using var content = Open(name);
             await archive.WriteEntryAsync(new PaxTarEntry(TarEntryType.RegularFile, name) { DataStream = content }, stop);
