@@ -13,9 +13,14 @@ part_volumes() {
     claim "restic restores it" on 12 orch volume restore shop_data
     claim "the task counts on after the restore" eventually 120 is_counting 13
     claim "a drain moves the volume to debian12 and back" drain_both
-    claim "debian12 gets a standby copy of the present epoch" \
-        eventually 120 volume_is '.Epoch as $epoch | any(.Status.Standbys[]?; .Epoch == $epoch)'
-    claim "the daemon of debian13 stops" on 13 systemctl stop orch
+    claim "a reboot of debian13 moves the volume to debian12" reboot_primary 13 12
+    claim "a reboot of debian12, the only manager, moves it back" reboot_primary 12 13
+    claim "debian12 gets a standby copy of the present epoch" eventually 120 has_present_copy
+    claim "the daemon of debian13 stops for longer than a lease" on 13 sh -ec 'systemctl stop orch; sleep 20'
+    claim "its task counts on" is_counting 13
+    claim "the daemon of debian13 starts again" on 13 systemctl start orch
+    claim "its failover is no longer suspended" eventually 60 not prints FailoverSuspended on 12 orch node ls
+    claim "the daemon of debian13 crashes, and stays away" on 13 sh -ec 'kill -KILL "$(cat /run/orch/orch.pid)"; systemctl stop orch'
     claim "the task goes on from the copy on debian12" eventually 180 is_counting 12
     claim "the task on debian13 is frozen" not is_counting 13
     claim "the daemon of debian13 starts" on 13 systemctl start orch
@@ -49,6 +54,13 @@ count() { on "$1" stat --format %s /var/lib/orch/volumes/shop_data/_data/count; 
 is_counting() {
     local before
     before=$(count "$1") && sleep 3 && [ "$(count "$1")" -gt "$before" ]
+}
+
+has_present_copy() { volume_is '.Epoch as $epoch | any(.Status.Standbys[]?; .Epoch == $epoch)'; }
+
+reboot_primary() { # FROM TO
+    eventually 240 has_present_copy && guests_reboot "$1" && eventually 180 is_counting "$2" &&
+        eventually 120 volume_is '.Origin.Kind == "move"'
 }
 
 drain_both() { drain 13 12 && drain 12 13; }
