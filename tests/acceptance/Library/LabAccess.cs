@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using Orchestrator.Cli.Commands.Lab;
 using Orchestrator.Shared.Model;
@@ -20,7 +21,7 @@ internal static class LabAccess
 
     /// <summary>The host's address with a port, as a URL has them.</summary>
     internal static string Endpoint(this LabCluster lab, string host, int port) =>
-        new System.Net.IPEndPoint(System.Net.IPAddress.Parse(lab.Address(host)), port).ToString();
+        new IPEndPoint(IPAddress.Parse(lab.Address(host)), port).ToString();
 
     /// <summary>Waits for a running container on the host whose name matches.</summary>
     internal static async Task<LabContainer> ContainerAsync(this LabCluster lab, string host, string name)
@@ -55,6 +56,10 @@ internal static class LabAccess
         return (leader!, leader == "host1" ? "host2" : "host1");
     }
 
+    /// <param name="file">Below the repository's root.</param>
+    internal static Task DeployFileAsync(this CommandRunner orch, string file, string arguments) =>
+        orch.RunAsync($"stack deploy -c '{Checkout.At(file)}' {arguments}");
+
     /// <summary>Runs the script <c>examples/images/NAME/make</c> against a host.</summary>
     internal static Task MakeImageAsync(this LabCluster lab, string host, string name, string arguments = "") =>
         new CommandRunner([Checkout.At($"examples/images/{name}/make")])
@@ -63,9 +68,3 @@ internal static class LabAccess
     private static string ProcFolder(this LabCluster lab, string host) =>
         $"/proc/{(host == LabPaths.Switch ? lab.State.Switch : lab.State.Host(host).Holder)!.Process.Pid}";
 }
-
-/// <summary>A running container of a lab.</summary>
-/// <param name="Address">Its IPv4 address in its first network.</param>
-/// <param name="Exec">Runs the container's programs.</param>
-/// <param name="Beside">Runs this machine's programs in the container's network namespace.</param>
-internal sealed record LabContainer(string Id, string Address, CommandRunner Exec, CommandRunner Beside, LabNetwork Network);

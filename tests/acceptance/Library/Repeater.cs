@@ -17,6 +17,8 @@ internal sealed class Repeater : IAsyncDisposable
     internal Repeater(Func<int, Task<string>> request, double pause = 0.1, int connections = 1) =>
         loops = Task.WhenAll(Enumerable.Range(0, connections).Select(_ => RepeatAsync(request, pause)));
 
+    internal string Name { get; init; } = "client";
+
     internal IReadOnlyList<string> Responses => [.. responses.Select(response => response.Text)];
 
     internal IReadOnlyList<string> Failures => [.. failures];
@@ -24,20 +26,20 @@ internal sealed class Repeater : IAsyncDisposable
     private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
 
     /// <summary>Runs the change between responses to each client, and stops the clients. No request may fail.</summary>
-    internal static async Task NoneFailsAsync(IReadOnlyDictionary<string, Repeater> clients, Func<Task> change)
+    internal static async Task NoneFailsAsync(IReadOnlyList<Repeater> clients, Func<Task> change)
     {
         try
         {
-            await Task.WhenAll(clients.Values.Select(client => client.ProgressAsync()));
+            await Task.WhenAll(clients.Select(client => client.ProgressAsync()));
             await change();
             await Wait.SecondsAsync(2);
-            await Task.WhenAll(clients.Values.Select(client => client.ProgressAsync()));
+            await Task.WhenAll(clients.Select(client => client.ProgressAsync()));
         }
         finally
         {
-            await Task.WhenAll(clients.Values.Select(client => client.StopAsync()));
+            await Task.WhenAll(clients.Select(client => client.StopAsync()));
         }
-        Assert.True(clients.Values.All(client => client.failures.IsEmpty), string.Join('\n', clients));
+        Assert.True(clients.All(client => client.failures.IsEmpty), string.Join('\n', clients));
     }
 
     /// <summary>Waits for ten more responses.</summary>
@@ -59,7 +61,7 @@ internal sealed class Repeater : IAsyncDisposable
     public override string ToString()
     {
         var gap = responses.Zip(responses.Skip(1), (first, next) => (next.At - first.At).TotalSeconds).DefaultIfEmpty().Max();
-        return $"{failures.Count} of {attempts} requests failed, at most {gap:F1} s between responses"
+        return $"{Name}: {failures.Count} of {attempts} requests failed, at most {gap:F1} s between responses"
             + string.Concat(failures.TakeLast(3).Select(failure => $"\n  {failure}"));
     }
 

@@ -10,8 +10,8 @@ internal static class Wait
     internal static TimeSpan Timeout { get; } = 3 * TestTimeout.Default;
 
     /// <summary>Repeats assertions, commands and requests until all pass. At the timeout it reports the last failure.</summary>
-    internal static Task UntilAsync(Func<Task> claim) =>
-        Shell.EventuallyAsync("a claim", () => FailureAsync(claim), failure => failure is null, Timeout);
+    internal static Task UntilAsync(Func<Task> claim, TimeSpan? limit = null) =>
+        Shell.EventuallyAsync("a claim", () => FailureAsync(claim), failure => failure is null, limit ?? Timeout);
 
     /// <summary>Only for a period that the product measures, or in which something must not happen.</summary>
     internal static Task SecondsAsync(double seconds) => Task.Delay(TimeSpan.FromSeconds(seconds), TimeProvider.System);
