@@ -134,8 +134,10 @@ public sealed class DaemonHost
                 return 1;
             }
 
-            log.Stopping(shutsDown ? "shutdown" : signals.Reason);
-            return shutsDown ? NodeShutdown.ExitCode : 0;
+            if (shutsDown)
+                return NodeShutdown.ExitCode;
+            log.Stopping(signals.Reason);
+            return 0;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {

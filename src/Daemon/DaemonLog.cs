@@ -123,6 +123,6 @@ internal static partial class DaemonLog
     [LoggerMessage(71, LogLevel.Warning, "Waiting for {Point}, which the data root needs: mount it, or remove it from /etc/fstab")]
     public static partial void WaitsForMount(this ILogger log, string point);
 
-    [LoggerMessage(72, LogLevel.Critical, "The data root {Root} was replaced, as by a mount. Exiting without writing to it")]
+    [LoggerMessage(72, LogLevel.Critical, "The data root {Root} was replaced, as by a mount. Exiting at once")]
     public static partial void DataRootReplaced(this ILogger log, string root);
 }
