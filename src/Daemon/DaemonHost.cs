@@ -126,7 +126,7 @@ public sealed class DaemonHost
             await Task.WhenAny(failed, signals.ShutdownRequested, Task.Delay(Timeout.InfiniteTimeSpan, time, stop));
             var shutsDown = signals.ShutdownRequested.IsCompleted;
             if (membership.Member is not null && !failed.IsCompleted)
-                await (shutsDown ? NodeShutdown.RunAsync(worker.Stop, Notify, new(time, log), stop) : worker.Stop.PrepareDaemonStopAsync());
+                await (shutsDown ? NodeShutdown.RunAsync(worker, Notify, new(time, log), stop) : worker.Stop.PrepareDaemonStopAsync());
             Notify("STOPPING=1");
             if (failed is { IsFaulted: true, Exception: { } failure })
             {

@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Worker.Agent.Stopping;
+using Orchestrator.Worker;
 
 namespace Orchestrator.Daemon;
 
@@ -12,16 +12,17 @@ internal static class NodeShutdown
     private static readonly TimeSpan NoticeInterval = TimeSpan.FromSeconds(20);
 
     /// <param name="notify">Sends a state to the service manager, whose timeout a grace period may exceed.</param>
-    internal static async Task RunAsync(StopSequence sequence, Action<string> notify, LoopServices loop, CancellationToken stop)
+    internal static async Task RunAsync(WorkerHost worker, Action<string> notify, LoopServices loop, CancellationToken stop)
     {
         var extension = FormattableString.Invariant($"EXTEND_TIMEOUT_USEC={(NoticeInterval * 6).TotalMicroseconds:F0}");
         await using var notices = loop.Time.CreateTimer(_ => notify(extension), null, TimeSpan.Zero, NoticeInterval);
+        worker.OwnedVolumes.KeepsSources = true;
         try
         {
             loop.Log.ShuttingDown("handing tasks and volumes over to other nodes");
-            await sequence.HandOverAsync(stop);
+            await worker.Stop.HandOverAsync(stop);
             loop.Log.ShuttingDown("stopping the remaining tasks");
-            await sequence.StopTasksAsync(stop);
+            await worker.Stop.StopTasksAsync(stop);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {

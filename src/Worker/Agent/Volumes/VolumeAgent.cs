@@ -35,6 +35,12 @@ public sealed class VolumeAgent
 
     internal IEnumerable<VolumeRunner> Runners => runners.Values;
 
+    /// <summary>
+    /// Set when the host goes down. The source of a move then stays sealed under its name until the next daemon reads the new epoch: it
+    /// would become a replica, and the shutdown would cut its first copy short.
+    /// </summary>
+    public bool KeepsSources { get; set; }
+
     /// <summary>Reads the records of the last daemon. Call it before any container starts.</summary>
     internal void Recover(CorruptRecordStore unreadable)
     {
@@ -184,6 +190,8 @@ public sealed class VolumeAgent
             {
                 var name = role.Record.Name;
                 var runner = runners.GetValueOrDefault(name) ?? new VolumeRunner(name, services);
+                if (KeepsSources && !role.IsPrimary && runner.Context.Newest is { IsPrimary: true, Record.Move.IsFinal: true })
+                    continue;
                 var isSame = runner.Context.Newest is { } known && known.Node == role.Node
                     && ModelJson.Digest(known.Assignment) == ModelJson.Digest(role.Assignment);
                 if (role.FormerCopies.Any(copy => copy.KeptAs is null))
