@@ -1,8 +1,8 @@
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Simulation.Control;
 using Orchestrator.Worker.Agent.Stopping;
-using Orchestrator.Worker.Images;
 
 namespace Orchestrator.Tests.Simulation.Liveness;
 
