@@ -120,6 +120,9 @@ public sealed record ClusterState
     /// <summary>Follows <see cref="Volumes"/>.</summary>
     internal VolumeIndex VolumeIndex { get; private init; } = VolumeIndex.Empty;
 
+    /// <summary>The images whose locations the cluster keeps, by name.</summary>
+    internal BTreeMap<string, ReplicatedImage> Images { get; init; } = BTreeMap<string, ReplicatedImage>.Empty;
+
     /// <summary>Holds at most one: <see cref="Rebalance"/>.</summary>
     internal BTreeMap<int, RebalanceRun> Rebalances { get; init; } = BTreeMap<int, RebalanceRun>.Empty;
 

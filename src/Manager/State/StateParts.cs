@@ -25,4 +25,7 @@ internal enum StateParts
 
     /// <summary>The notifications that wait for their receivers.</summary>
     Notifications = 64,
+
+    /// <summary>The locations of images.</summary>
+    Images = 128,
 }

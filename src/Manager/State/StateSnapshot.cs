@@ -41,6 +41,7 @@ internal sealed record SnapshotRecord
     public PrivateCa? PrivateCa { get; init; }
     public Alert? Alert { get; init; }
     public Notification? Notification { get; init; }
+    public ReplicatedImage? ReplicatedImage { get; init; }
     public StoredUser? User { get; init; }
     public UserAuthority? UserAuthority { get; init; }
     public StoredTask? Task { get; init; }

@@ -156,11 +156,17 @@ internal static class StoredKinds
         ToRecord = a => new() { UserAuthority = a }, FromRecord = record => record.UserAuthority, Part = StateParts.Members,
     };
 
+    internal static readonly StoredKind<string, ReplicatedImage> Images = new()
+    {
+        Key = i => i.Name, Get = state => state.Images, Set = (state, table) => state with { Images = table },
+        ToRecord = i => new() { ReplicatedImage = i }, FromRecord = record => record.ReplicatedImage, Part = StateParts.Images,
+    };
+
     /// <summary>In the order of a snapshot.</summary>
     internal static readonly ImmutableArray<StoredKind> All =
     [
         Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins, CommandParts,
         RetiredPayloads, ServiceHistories, StackHistories, Volumes, ClusterVolumes, SiteCertificates, AcmeAccounts, PrivateCas, Rebalances,
-        Users, UserAuthorities, Alerts, Notifications,
+        Users, UserAuthorities, Alerts, Notifications, Images,
     ];
 }

@@ -37,7 +37,10 @@ public static partial class ClusterCapabilities
     });
 
     /// <summary>The cluster knows which nodes have the images that no registry has.</summary>
-    public static ClusterCapability ImageReplicas { get; } = Add(new("a second copy of a built image", Release12, Managers));
+    public static ClusterCapability ImageReplicas { get; } = Add(new("a second copy of a built image", Release12, Managers)
+    {
+        StoredMembers = ["ReplicatedImage"],
+    });
 
     /// <summary>An act that would drop the only copy of some data is refused.</summary>
     public static ClusterCapability OnlyCopyGuards { get; } = Add(new("the protection of data that exists once", Release12, Managers));

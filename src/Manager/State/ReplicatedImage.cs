@@ -1,0 +1,25 @@
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.State;
+
+/// <summary>A node's last attempt to get an image has failed.</summary>
+internal sealed record ImageFailure(NodeId Node, string Reason);
+
+/// <summary>The locations of an image that no registry has, or that the standby of a volume needs.</summary>
+/// <param name="Name">As tasks get it: with its digest, if the service has one.</param>
+internal sealed record ReplicatedImage(string Name)
+{
+    /// <summary>It was built or loaded in the cluster, so the nodes' copies are the only ones.</summary>
+    public bool IsLocal { get; init; }
+
+    /// <summary>The image's ID on the manager that built or loaded it. A copy from a worker can be verified by it.</summary>
+    public string? ImageId { get; init; }
+
+    /// <summary>The nodes that have confirmed a copy, also those that are down. Nodes that ran a task may have further ones.</summary>
+    public IReadOnlyList<NodeId> Holders { get; init => field = value ?? []; } = [];
+
+    /// <summary>No holder is among these nodes.</summary>
+    public IReadOnlyList<ImageFailure> Failures { get; init => field = value ?? []; } = [];
+
+    internal IEnumerable<NodeId> Nodes => Holders.Concat(Failures.Select(failure => failure.Node));
+}
