@@ -293,7 +293,7 @@ public sealed class DaemonHost
             Cdi = worker.Cdi,
             Swarm = membership.Info,
             Warnings = monitor.Warnings,
-            ServiceImages = () => membership.Manager is { } manager ? ServiceImages.Collect(manager.Cluster.Current) : [],
+            ServiceImages = stop => new ClusterImageSource(membership, log).ListKeptAsync(worker.Images, stop),
             Id = worker.Id,
             NetworkPlugins = worker.NetworkPluginsAsync,
             DataRoot = options.DataRoot,

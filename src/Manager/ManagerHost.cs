@@ -9,6 +9,7 @@ using Orchestrator.Manager.Csi;
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.Encryption;
 using Orchestrator.Manager.Gossip;
+using Orchestrator.Manager.Images;
 using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.Raft.Core;
 using Orchestrator.Manager.Raft.Node;
@@ -43,6 +44,7 @@ public sealed class ManagerHost : IAsyncDisposable
     private readonly Dispatcher dispatcher;
     private readonly ControlLoop control;
     private readonly ClusterVolumeLoop? clusterVolumes;
+    private readonly ImageReplicaLoop? images;
     private readonly DeliveryLoop deliveries;
     private readonly LeaderLossLoop leaderLoss;
     private readonly LeaderLoops leaderLoops;
@@ -116,6 +118,7 @@ public sealed class ManagerHost : IAsyncDisposable
         control = new(cluster, options.Time, ids, options.Logs.CreateLogger<ControlLoop>()) { BeforeSleep = options.BeforeSleep };
         if (options.Csi is { } csi)
             clusterVolumes = new(cluster, csi, new(options.Time, options.Logs.CreateLogger<ClusterVolumeLoop>()));
+        images = options.Images is { } connect ? new(cluster, node => connect(cluster.Current, node), options.Time) : null;
         var (webhooks, alertLog) = (new WebhookSender(options.Time), options.Logs.CreateLogger<AlertLoop>());
         deliveries = new(cluster, webhooks, options.Time, alertLog);
         leaderLoss = new(cluster, () => managers.View, webhooks, options.Time, alertLog);
@@ -125,6 +128,7 @@ public sealed class ManagerHost : IAsyncDisposable
                 ("control plane", control.RunAsync),
                 ("dispatcher", dispatcher.RunAsync),
                 ("cluster volumes", stop => clusterVolumes?.RunAsync(stop) ?? Task.Delay(Timeout.InfiniteTimeSpan, options.Time, stop)),
+                ("copies of images", stop => images?.RunAsync(stop) ?? Task.Delay(Timeout.InfiniteTimeSpan, options.Time, stop)),
                 ("parts of commands", stop => cluster.DiscardAbandonedPartsAsync(options.Time, stop)),
                 ("alerts", new AlertLoop(cluster, () => managers.View, options.Time).RunAsync),
                 ("notifications", deliveries.RunAsync),
@@ -177,6 +181,10 @@ public sealed class ManagerHost : IAsyncDisposable
     public IControl ControlFor(NodeId caller) =>
         new ControlService(cluster, managers, caller, options.Time, options.Logs.CreateLogger("Orchestrator.Manager.Roles"));
 
+    /// <inheritdoc cref="ImageReplicaWaiter.WaitAsync"/>
+    public Task<IReadOnlyList<string>> AwaitImageCopiesAsync(IEnumerable<string> services, INodeImages own, CancellationToken stop) =>
+        new ImageReplicaWaiter(cluster, options.NodeId, own, options.Time).WaitAsync(services, stop);
+
     internal RaftNode Raft => raft;
 
     /// <summary>Problems that the operator should look into.</summary>
@@ -186,7 +194,7 @@ public sealed class ManagerHost : IAsyncDisposable
             yield return ("log", string.Create(CultureInfo.InvariantCulture, $"{faults} entries of the swarm's log could not be applied since this manager started: see the manager's log for the reasons"));
         foreach (var problem in control.Problems)
             yield return ("control plane", problem);
-        foreach (var problem in clusterVolumes?.Problems() ?? [])
+        foreach (var problem in (clusterVolumes?.Problems() ?? []).Concat(images?.Problems() ?? []))
             yield return problem;
         if (gossip?.Failure is { } reason)
             yield return ("gossip", $"this manager cannot see which other managers are there. The swarm works without that, and it is tried again: {reason}");

@@ -79,6 +79,9 @@ public sealed record ManagerOptions
     /// <summary>Calls the CSI plugins of this host while this manager leads; null: it has none (the simulation).</summary>
     public ICsiController? Csi { get; init; }
 
+    /// <summary>Connects to the images of a node, also of this one. Null: this manager makes no copies of images.</summary>
+    public Func<ClusterState, NodeId, INodeImages>? Images { get; init; }
+
     public required ILoggerFactory Logs { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;

@@ -1,10 +1,10 @@
-using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent;
 using Orchestrator.Worker.Agent.Execution;
@@ -16,7 +16,6 @@ using Orchestrator.Worker.Containers.AppArmor;
 using Orchestrator.Worker.Containers.Cdi;
 using Orchestrator.Worker.Events;
 using Orchestrator.Worker.Images;
-using Orchestrator.Worker.Images.Registry;
 using Orchestrator.Worker.ManagedPlugins;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Overlay;
@@ -244,12 +243,12 @@ public sealed partial class WorkerHost : IAsyncDisposable
     /// <summary>Runs the node's agent until cancelled. The containers keep running.</summary>
     /// <param name="managers">Registries of the managers, which are asked for a missing image before the image's own registry.</param>
     public async Task RunAgentAsync(
-        IDispatcher dispatcher, NodeId node, Func<ImmutableArray<RegistryEndpoint>> managers, VolumePeerConnect peers, INodeProxy proxy,
+        IDispatcher dispatcher, NodeId node, NodeImages images, VolumePeerConnect peers, INodeProxy proxy,
         CancellationToken stop)
     {
         var log = logs.CreateLogger<NodeAgent>();
         var agent = new NodeAgent(
-            dispatcher, Executor(log, managers),
+            dispatcher, Executor(log, images.PullAsync),
             new AgentOptions
             {
                 Node = node,
@@ -283,7 +282,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     public async Task RemoveTasksAsync(CancellationToken stop)
     {
         var log = logs.CreateLogger<NodeAgent>();
-        var executor = Executor(log, () => []);
+        var executor = Executor(log, (image, _, _) => throw ImageException.NotFound(image)); // it starts no task
         var work = new LoopWork("leaving the cluster", options.Time, log);
         SetCallsOut(false);
         (string Operation, Func<Task> Do)[] steps =
@@ -334,10 +333,9 @@ public sealed partial class WorkerHost : IAsyncDisposable
     private async Task<IReadOnlyList<UsedRange>> UsedRangesAsync() =>
         [.. (await networks.ListUsedRangesAsync()).Select(r => new UsedRange { Subnet = r.Prefix.ToString(), By = r.Owner })];
 
-    private ContainerTaskExecutor Executor(ILogger log, Func<ImmutableArray<RegistryEndpoint>> managers) => new(
+    private ContainerTaskExecutor Executor(ILogger log, Func<string, RegistryAuth, CancellationToken, Task> pull) => new(
         Containers, networks,
-        new TaskImages(new(Images.Has, (pullRequest, stop) =>
-            Images.Registries.PullForTaskAsync(pullRequest.Image, managers(), pullRequest.Credentials, stop)),
+        new TaskImages(new(Images.Has, (pullRequest, stop) => pull(pullRequest.Image, pullRequest.Credentials, stop)),
             pulls, log) { Tags = new(Images.Registries.IsPulledTag, Images.Registries.RefreshAsync, log) },
         epoch, log)
     {

@@ -5,24 +5,35 @@ using Orchestrator.Manager.State;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.Cleanup;
+using Orchestrator.Worker.Images;
 
 namespace Orchestrator.Daemon.Members;
 
-/// <summary>Asks the managers which images this node's clean-up has to keep.</summary>
+/// <summary>Asks the managers which images this node's clean-up and prunes have to keep.</summary>
 internal sealed class ClusterImageSource(NodeMembership membership, ILogger log)
 {
     /// <summary>A manager's side. An old state could lack the image of a version that was deployed since.</summary>
     internal static ServiceImagesCall Serve(ManagerHost manager) => async stop =>
+        new ServiceImagesReply { Images = [.. ServiceImages.Collect(await FreshAsync(manager, stop))] };
+
+    /// <exception cref="RpcException">There is no leader.</exception>
+    internal static async Task<ClusterState> FreshAsync(ManagerHost manager, CancellationToken stop)
     {
         try
         {
-            return new ServiceImagesReply { Images = [.. ServiceImages.Collect(await manager.Cluster.FreshAsync(stop))] };
+            return await manager.Cluster.FreshAsync(stop);
         }
         catch (ClusterUnavailableException without)
         {
             throw new RpcException(RpcStatus.Unavailable, without.Message, without);
         }
-    };
+    }
+
+    /// <summary>The images that a prune keeps. If no manager responds, any copy on this node may be the last one.</summary>
+    internal async Task<IReadOnlyCollection<string>> ListKeptAsync(ImageStore images, CancellationToken stop) =>
+        membership.Manager is { } manager
+            ? ServiceImages.Collect(manager.Cluster.Current)
+            : (await AskAsync(stop)).Needed ?? NodeImages.ListCopies(images);
 
     internal async Task<ClusterImages> AskAsync(CancellationToken stop)
     {

@@ -13,6 +13,7 @@ using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
 using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Api;
+using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Daemon.Members;
 
@@ -37,6 +38,9 @@ internal sealed class MemberServices
         CertificatesRpc.Map(Rpc, () => manager.Host?.Certificates);
         RegistryRpc.Map(Rpc, () => manager.Host?.Registry);
         ServiceImagesRpc.Map(Rpc, () => manager.Host is { } host ? ClusterImageSource.Serve(host) : null);
+        NodeImagesRpc.Map(
+            Rpc, manager.Images, call => call.Peer is { } peer ? RefuseProxyCall(peer) : null,
+            () => manager.Host is { } host ? ImageLocator.Serve(host) : null);
         ControlRpc.Map(Rpc, call => call.Peer is { } peer ? manager.Host?.ControlFor(peer.NodeId) : null);
         RpcPeerNetwork.Map(Rpc, () => manager.Host?.Peers);
         manager.Health.Map(Rpc);
@@ -47,12 +51,15 @@ internal sealed class MemberServices
     internal RpcServer Rpc { get; }
 
     /// <summary>
-    /// Handles calls that are not gRPC: of managers to this host's Engine API, for images that a manager shares, for layers, and of other
+    /// Handles calls that are not gRPC: of managers to this host's Engine API, for images that this node shares, for layers, and of other
     /// nodes' registries and volume agents.
     /// </summary>
     internal Task HandleAsync(HttpContext http) =>
         http.Request.Path.StartsWithSegments("/registry", StringComparison.Ordinal) ? proxyServer.RegistryAsync(http, Rpc, registry)
         : VolumeLinks.Handles(http.Request) ? proxyServer.VolumePeerAsync(http, Rpc, volumes)
+        : PeerImagePaths.ParseImage(http.Request.Path.Value) is { } image
+            ? proxyServer.ShareAsync(
+                http, Rpc, image, caller => new ImageLocator(manager, managers).RefuseAsync(image, caller, http.RequestAborted))
         : SharedLayers.Handles(http.Request)
             ? proxyServer.SendLayerAsync(http, Rpc, manager.Host is { } host ? id => AddressOf(host.Cluster.Current, new(id)) : null)
         : manager.Host is not null && SharedImages.Handles(http.Request)

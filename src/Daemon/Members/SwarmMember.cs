@@ -120,7 +120,7 @@ internal sealed class SwarmMember : IAsyncDisposable
         parts.Worker.UseClusterPort(own.BoundAddr ?? own.Address, listen.Port);
         loops.Start("agent",
             token => parts.Worker.RunAgentAsync(
-                Managers.Dispatcher, own.NodeId, () => Managers.ImageSources, Managers.ToVolumePeerAsync, parts.RouteProxy, token),
+                Managers.Dispatcher, own.NodeId, Manager.Images, Managers.ToVolumePeerAsync, parts.RouteProxy, token),
             LoopFailurePolicy.Restart);
         loops.Start("dial-back", CreateDialBack().RunAsync, LoopFailurePolicy.Restart);
         loops.Start("certificate", renewal.RunAsync, LoopFailurePolicy.Restart);

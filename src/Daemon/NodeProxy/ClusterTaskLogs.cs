@@ -9,7 +9,7 @@ namespace Orchestrator.Daemon.NodeProxy;
 
 /// <summary>Reads the logs of all tasks of the cluster: on this node from its own containers, on other nodes over the network.</summary>
 /// <param name="own">The logs of this node's tasks.</param>
-internal sealed class ClusterTaskLogs(NodeId self, ITaskLogs own, NodeLinks links, ICluster cluster, TimeProvider time) : ITaskLogs
+internal sealed class ClusterTaskLogs(NodeId self, ITaskLogs own, NodeLinks links, ICluster cluster) : ITaskLogs
 {
     private readonly Lock guard = new();
     private readonly Dictionary<NodeId, SharedChannel> channels = [];
@@ -50,15 +50,7 @@ internal sealed class ClusterTaskLogs(NodeId self, ITaskLogs own, NodeLinks link
         lock (guard)
         {
             if (!channels.TryGetValue(node, out var shared))
-            {
-                channels[node] = shared = new(new RpcChannel(new()
-                {
-                    Connect = stop => links.To(cluster.Current, node, MutualTls.Http2)(stop),
-                    ConnectTimeout = NodeLinks.ConnectTimeout,
-                    KeepAlive = TimeSpan.FromSeconds(3),
-                    Time = time,
-                }));
-            }
+                channels[node] = shared = new(links.Open(() => cluster.Current, node));
 
             shared.Readers++;
             return new(this, node, shared.Rpc);

@@ -50,6 +50,16 @@ internal sealed class NodeLinks(CredentialHolder credentials, TimeProvider time)
         }
     }
 
+    /// <summary>Opens a gRPC channel to a node. The caller disposes it.</summary>
+    /// <param name="state">Read for each connection, because the node's address may change.</param>
+    internal RpcChannel Open(Func<ClusterState> state, NodeId node) => new(new()
+    {
+        Connect = stop => To(state(), node, MutualTls.Http2)(stop),
+        ConnectTimeout = ConnectTimeout,
+        KeepAlive = TimeSpan.FromSeconds(3),
+        Time = time,
+    });
+
     /// <summary>Returns the function that connects to the node at its present address.</summary>
     internal RpcConnect To(ClusterState state, NodeId node, SslApplicationProtocol protocol) =>
         To(WireGuardNodes.DialAddress(state.Nodes.GetValueOrDefault(node)), node, protocol);

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Registry;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Hijacking;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
@@ -51,6 +52,17 @@ internal sealed class NodeProxyServer(ApiRouter engine, SharedImages images, Tim
     {
         if (!await IsRefusedAsync(http, rpc, RpcAccess.Member, _ => null))
             await images.HandleAsync(http);
+    }
+
+    /// <summary>Sends one image to a member, if the managers confirm that it needs it.</summary>
+    /// <param name="refuse">Returns why a node may not get the image; null if it may.</param>
+    internal async Task ShareAsync(HttpContext http, RpcServer rpc, string image, Func<NodeId, Task<string?>> refuse)
+    {
+        if (await IsRefusedAsync(http, rpc, RpcAccess.Member, _ => null))
+            return;
+        var refusal = await refuse(Caller(http)!.NodeId);
+        if (!await IsRefusedAsync(http, rpc, RpcAccess.Member, _ => refusal))
+            await images.HandleAsync(http, image);
     }
 
     /// <summary>Sends a member a part of a layer that it gets from several nodes.</summary>

@@ -61,4 +61,8 @@ public sealed record RunningManager(NodeId Self, ICluster Cluster, ITaskLogs Log
 
     /// <summary>Returns why writes wait for the journal's server; null: they do not.</summary>
     public Func<string?> JournalProblem { get; init; } = () => null;
+
+    /// <summary>Waits until the built or loaded images of the named services are on a second node, and returns warnings.</summary>
+    public Func<IEnumerable<string>, CancellationToken, Task<IReadOnlyList<string>>> AwaitImageCopies { get; init; } =
+        (_, _) => Task.FromResult<IReadOnlyList<string>>([]);
 }

@@ -88,6 +88,7 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         var create = new CreateService(id, spec) { At = access.Now, Registry = Credentials(request, spec, warnings) };
         await access.ProposeAsync(await new TagResolver(access.State, pin, warnings).ResolveAsync(create, request.Stop), request);
         warnings.AddRange(RouteWarnings.Find(access.State, [spec.Name]));
+        warnings.AddRange(await access.Manager.AwaitImageCopies([spec.Name], request.Stop));
         await request.ReplyAsync(new ServiceCreateReply { Id = id, Warnings = warnings }, 201);
     }
 
@@ -123,6 +124,7 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         var update = new UpdateService(service.Id, version, spec, rollback) { At = access.Now, Registry = credentials };
         await access.ProposeAsync(await new TagResolver(access.State, pin, warnings).ResolveAsync(update, request.Stop), request);
         warnings.AddRange(RouteWarnings.Find(access.State, [spec.Name]));
+        warnings.AddRange(await access.Manager.AwaitImageCopies([service.Spec.Name], request.Stop));
         await request.ReplyAsync(new ServiceUpdateReply { Warnings = rollback ? [] : warnings });
     }
 

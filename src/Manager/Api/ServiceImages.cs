@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
 
 namespace Orchestrator.Manager.Api;
 
@@ -8,14 +9,9 @@ public static class ServiceImages
     /// <summary>
     /// The images of every service, of the versions that a rollback can bring back, and of every task that runs by an older spec.
     /// </summary>
-    public static IReadOnlyCollection<string> Collect(ClusterState state)
-    {
-        var services = state.Services.Values.Where(s => !s.PendingDelete).SelectMany(s =>
-            (state.ServiceHistories.GetValueOrDefault(s.Id)?.Revisions ?? []).Select(r => r.Spec).Append(s.Spec).Append(s.PreviousSpec));
-        var stacks = state.StackHistories.Values.SelectMany(h => h.KeptMembers()).Select(member => member.Service?.Spec);
-        var tasks = state.Tasks.ByService.Values.SelectMany(s => s.Templates).Where(t => t.Tasks.Live > 0).Select(t => t.Template);
-        return [.. services.Concat(stacks).Select(spec => spec?.TaskTemplate).Concat(tasks)
-            .Select(t => t?.WithPinnedImage().ContainerSpec?.Image).OfType<string>().Where(image => image.Length > 0)
-            .Distinct(StringComparer.Ordinal)];
-    }
+    public static IReadOnlyCollection<string> Collect(ClusterState state) =>
+    [
+        .. state.Services.Values.SelectMany(service => ImageNames.For(state, service))
+            .Union(state.StackHistories.Values.SelectMany(ImageNames.For), StringComparer.Ordinal),
+    ];
 }

@@ -105,6 +105,7 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
         var outcome = Unchanging(access.State, deploy) ?? await access.ProposeAsync(deploy, request);
         warnings.AddRange(RouteWarnings.Find(access.State, deploy.Spec.Services.Select(service => service.Name)));
         warnings.AddRange(await MtuWarning.BuildAsync(host, deploy.Spec.Networks, request.Stop));
+        warnings.AddRange(await access.Manager.AwaitImageCopies(deploy.Spec.Services.Select(service => service.Name), request.Stop));
         await request.ReplyAsync((outcome.Stack ?? new StackReply()) with { Warnings = warnings });
     }
 

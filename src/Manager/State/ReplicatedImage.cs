@@ -22,4 +22,6 @@ internal sealed record ReplicatedImage(string Name)
     public IReadOnlyList<ImageFailure> Failures { get; init => field = value ?? []; } = [];
 
     internal IEnumerable<NodeId> Nodes => Holders.Concat(Failures.Select(failure => failure.Node));
+
+    internal string? FailureOn(NodeId node) => Failures.FirstOrDefault(failure => failure.Node == node)?.Reason;
 }

@@ -26,6 +26,6 @@ internal enum StateParts
     /// <summary>The notifications that wait for their receivers.</summary>
     Notifications = 64,
 
-    /// <summary>The locations of images.</summary>
+    /// <summary>The locations of images, and the owned volumes and registry credentials by which standbys get theirs.</summary>
     Images = 128,
 }

@@ -73,11 +73,12 @@ internal static class ServiceOutcomePlan
     }
 
     /// <summary>
-    /// The state does not know which nodes have an image. But a deploy finds no digest for an image that was only built or loaded, and then
-    /// only the nodes on which it has run are sure to have it.
+    /// An image that was built or loaded on a worker gets no digest and no second copy. Only the nodes on which it has run are sure to
+    /// have it.
     /// </summary>
     private static string? FindUnprovenImage(WhatIfRun run, Service service, IReadOnlyList<SlotOutcome> slots) =>
         service.Spec.TaskTemplate is { ImageDigest: null, ContainerSpec.Image: { } image } && !image.Contains('@', StringComparison.Ordinal)
+        && run.Before.Images.GetValueOrDefault(image) is not { IsLocal: true }
         && slots.Any(slot => slot.Task.Outcome == WhatIfTaskOutcome.Moves)
         && run.Before.Tasks.OfService(service.Id).Where(task => task.RunningSince is not null)
             .All(task => task.NodeId == slots[0].Old?.NodeId)

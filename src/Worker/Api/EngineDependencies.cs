@@ -31,7 +31,8 @@ public sealed record EngineDependencies
     public required Func<SwarmInfo> Swarm { get; init; }
 
     /// <summary>The images of the cluster's services, if this node is a manager: other nodes may ask it for them.</summary>
-    public Func<IReadOnlyCollection<string>> ServiceImages { get; init; } = () => [];
+    public Func<CancellationToken, Task<IReadOnlyCollection<string>>> ServiceImages { get; init; } =
+        _ => Task.FromResult<IReadOnlyCollection<string>>([]);
 
     /// <summary>The cluster's part of the routes for volumes; null: this engine is in no cluster.</summary>
     public Func<IClusterVolumes?> ClusterVolumes { get; init; } = () => null;

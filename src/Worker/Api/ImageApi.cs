@@ -10,7 +10,7 @@ internal sealed class ImageApi(EngineDependencies parts)
     internal void Map(ApiRouter router)
     {
         router.Map("GET", "/images/json", Permission.ReadStack, ListAsync);
-        router.Map("POST", "/images/prune", Permission.Admin, r => PruneAsync(r, parts.ServiceImages()));
+        router.Map("POST", "/images/prune", Permission.Admin, async r => await PruneAsync(r, await parts.ServiceImages(r.Stop)));
         router.Map("POST", "/orch/images/prune", Permission.Admin, async r => await PruneAsync(r, await r.BodyAsync<IReadOnlyList<string>>()));
         router.Map("GET", "/images/{name*}/json", Permission.ReadStack, async r =>
         {
@@ -80,7 +80,7 @@ internal sealed class ImageApi(EngineDependencies parts)
         await request.ReplyAsync(ImageResponses.Removed(removed));
     }
 
-    /// <param name="needed">The images of services. In a prune of the cluster the manager sends them, because a worker knows none.</param>
+    /// <param name="needed">The images of services. In a prune of the cluster the manager sends them.</param>
     private async Task PruneAsync(ApiRequest request, IReadOnlyCollection<string> needed)
     {
         var now = parts.Time.GetUtcNow();

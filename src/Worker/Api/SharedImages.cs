@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Images;
+using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Api;
 
@@ -31,6 +32,39 @@ public sealed class SharedImages(ImageStore images)
             await SendAsync(http, digest);
         else if (path != Root)
             http.Response.StatusCode = StatusCodes.Status404NotFound;
+    }
+
+    /// <summary>Serves a caller that may get only this image: its manifests, configs and layers, and no other content.</summary>
+    public async Task HandleAsync(HttpContext http, string image)
+    {
+        if (!HttpMethods.IsGet(http.Request.Method))
+        {
+            http.Response.StatusCode = StatusCodes.Status405MethodNotAllowed;
+            return;
+        }
+
+        var part = http.Request.Path.Value!.Split('/')[^1];
+        if (part.Length == 0)
+            return; // the client's ping
+        if (FindPart(image, part) is not var (digest, type))
+        {
+            http.Response.StatusCode = StatusCodes.Status404NotFound;
+            return;
+        }
+
+        http.Response.ContentType = type;
+        await SendAsync(http, digest);
+    }
+
+    private (string Digest, string? MediaType)? FindPart(string image, string part)
+    {
+        if (images.Content.Find(image) is not { } stored || !ImageReference.TryParse(image, out var name, out _))
+            return null;
+        if (stored.Blobs.Contains(part, StringComparer.Ordinal))
+            return (part, stored.Members.Add(stored).FirstOrDefault(one => one.Manifest.Digest == part)?.Manifest.MediaType);
+        return part != (name!.Digest ?? name.Tag) ? null
+            : NodeImages.IsPartial(images, stored, name) ? (part, MediaTypes.Index)
+            : (stored.Manifest.Digest, stored.Manifest.MediaType);
     }
 
     private async Task ManifestAsync(HttpContext http, string repository, string reference)

@@ -159,7 +159,10 @@ internal sealed class PullBackoff(TimeProvider time, Func<double> jitter)
             }
 
             var number = (attempts.Failure?.Number ?? 0) + 1;
-            return attempts.Failure = new(failure.Message, now + PullDelayPlan.After(failure, number, jitter()), number);
+            return attempts.Failure = new(failure.Message, now + PullDelayPlan.After(failure, number, jitter()), number)
+            {
+                IsDenied = failure is ImageException { Fault: ImageFault.Denied },
+            };
         }
     }
 

@@ -22,7 +22,11 @@ internal sealed record TaskPullRequest
 
 /// <summary>The last failed pull of an image: its reason, and the time of the next attempt.</summary>
 /// <param name="Number">The number of consecutive failures.</param>
-internal sealed record PullFailure(string Reason, DateTimeOffset NextAttempt, int Number);
+internal sealed record PullFailure(string Reason, DateTimeOffset NextAttempt, int Number)
+{
+    /// <summary>The registry has refused the service's login, or demands one.</summary>
+    public bool IsDenied { get; init; }
+}
 
 /// <summary>A pull failed, just now or a short time ago.</summary>
 internal sealed class PullFailedException(PullFailure failure, Exception? inner) : Exception(failure.Reason, inner)

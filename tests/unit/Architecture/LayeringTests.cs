@@ -67,6 +67,7 @@ public sealed class LayeringTests
     [InlineData("Orchestrator.Manager.WhatIf", "Orchestrator.Manager.State", "Orchestrator.Manager.Leadership",
         "Orchestrator.Manager.Orchestration")]
     [InlineData("Orchestrator.Manager.Encryption", "Orchestrator.Manager.State")]
+    [InlineData("Orchestrator.Manager.Images", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Csi", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Acme", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Dispatch", "Orchestrator.Manager.State", "Orchestrator.Manager.Acme")]
@@ -130,6 +131,7 @@ public sealed class LayeringTests
     [InlineData("Rebalancing")]
     [InlineData("Volumes")]
     [InlineData("Csi")]
+    [InlineData("Images")]
     [InlineData("State/Apply")]
     public void No_plan_and_no_step_of_Apply_passes_over_all_tasks(string folder) => Assert.DoesNotContain(
         Directory.GetFiles(Checkout.At($"src/Manager/{folder}")),

@@ -22,6 +22,7 @@ public sealed class AccessTableTests
         GossipCalls.Map(server, () => null);
         TaskLogsRpc.Map(server, new NoLogs(), _ => null);
         ServiceImagesRpc.Map(server, () => null);
+        NodeImagesRpc.Map(server, null!, _ => null, () => null);
         new MemberHealth().Map(server);
 
         var table = server.Methods.OrderBy(m => m.Key, StringComparer.Ordinal).Select(m => $"{m.Key} {m.Value}");
@@ -43,6 +44,9 @@ public sealed class AccessTableTests
                 "/orch.Dispatcher/LockRepositories Member",
                 "/orch.Dispatcher/Report Member",
                 "/orch.Dispatcher/Session Member",
+                "/orch.NodeImages/Check Manager",
+                "/orch.NodeImages/Fetch Manager",
+                "/orch.NodeImages/Locate Member",
                 "/orch.ServiceImages/List Member",
                 "/orch.TaskLogs/Read Manager",
                 "/orch.presence.v1.Presence/Frames Manager",

@@ -10,6 +10,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Images;
 
 namespace Orchestrator.Daemon.Members.Roles;
 
@@ -24,6 +25,11 @@ internal sealed class LocalManager(
     private readonly ILogger log = parts.Log;
     private volatile ManagerHost? host;
     private volatile RunningManager? running;
+
+    /// <summary>This node's images, which its agent and every manager use.</summary>
+    internal NodeImages Images => field ??= new(
+        parts.Worker.Images, () => managers.ImageSources,
+        (image, stop) => new ImageLocator(this, managers).FindAsync(new(image, identity.Current.NodeId), stop));
     private volatile bool locked;
     private volatile string? outage;
 
@@ -107,11 +113,12 @@ internal sealed class LocalManager(
         }
 
         running =
-            new(own.NodeId, manager.Cluster, new ClusterTaskLogs(own.NodeId, parts.Worker.TaskLogs, nodes, manager.Cluster, parts.Time))
+            new(own.NodeId, manager.Cluster, new ClusterTaskLogs(own.NodeId, parts.Worker.TaskLogs, nodes, manager.Cluster))
         {
             Managers = manager.Managers,
             SpaceGuard = CreateSpaceGuard(parts.Options),
             JournalProblem = () => manager.JournalProblem,
+            AwaitImageCopies = (services, token) => manager.AwaitImageCopiesAsync(services, Images, token),
         };
         Use(manager);
         (locked, outage, keptKey) = (false, null, null);
@@ -181,6 +188,7 @@ internal sealed class LocalManager(
             StoredManagers = () => managers.Known,
             Release = Release.Version,
             Csi = parts.Worker.CsiController,
+            Images = (state, node) => node == own.NodeId ? Images : NodeImagesRpc.Client(() => nodes.Open(() => state, node)),
             Logs = parts.Logs,
             Time = parts.Time,
         };

@@ -174,6 +174,7 @@ internal static class CommandApplier
             case SetPrivateCa set: CertificateSteps.SetCa(draft, set); break;
             case EditAlerts edit: AlertSteps.Edit(draft, edit); break;
             case ConfirmNotification confirm: AlertSteps.Confirm(draft, confirm); break;
+            case RecordImages record: ImageSteps.Record(draft, record); break;
             case AddPart add: PartSteps.Add(draft, add.Part); break;
             case ApplyParts: PartSteps.RefuseIncomplete(draft); break; // Run has not found its parts
             case DiscardParts: PartSteps.Discard(draft); break;

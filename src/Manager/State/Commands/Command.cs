@@ -65,6 +65,7 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(SetPrivateCa), "private-ca-set")]
 [JsonDerivedType(typeof(EditAlerts), "alerts-edit")]
 [JsonDerivedType(typeof(ConfirmNotification), "notification-confirm")]
+[JsonDerivedType(typeof(RecordImages), "images-record")]
 [JsonDerivedType(typeof(AddPart), "part-add")]
 [JsonDerivedType(typeof(ApplyParts), "parts-apply")]
 [JsonDerivedType(typeof(DiscardParts), "parts-discard")]

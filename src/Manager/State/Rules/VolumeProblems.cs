@@ -23,6 +23,7 @@ public static class VolumeProblems
             FindGap(volume, now), FindDamage(state, volume, now), FindRepair(state, volume, now), FindBackupProblem(state, volume),
         }.OfType<string>(),
         .. ListStandbys(state, volume, now), .. ListDiverged(state, volume), .. ListSeparate(state, volume),
+        .. ImageProblems.ListStandbys(state, volume),
     ];
 
     internal static string? FindLoss(ClusterState state, OwnedVolume volume) =>

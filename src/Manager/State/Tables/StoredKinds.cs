@@ -75,7 +75,7 @@ internal static class StoredKinds
     internal static readonly StoredKind<ServiceId, RegistryLogin> RegistryLogins = new()
     {
         Key = l => l.ServiceId, Get = state => state.RegistryLogins, Set = (state, table) => state with { RegistryLogins = table },
-        ToRecord = l => new() { RegistryLogin = l }, FromRecord = record => record.RegistryLogin, Part = StateParts.Work,
+        ToRecord = l => new() { RegistryLogin = l }, FromRecord = record => record.RegistryLogin, Part = StateParts.Work | StateParts.Images,
     };
 
     internal static readonly StoredKind<string, RetiredPayload> RetiredPayloads = new()
@@ -99,7 +99,8 @@ internal static class StoredKinds
     internal static readonly StoredKind<string, OwnedVolume> Volumes = new()
     {
         Key = v => v.Name, Get = state => state.Volumes, Set = (state, table) => state with { Volumes = table },
-        ToRecord = v => new() { OwnedVolume = v }, FromRecord = record => record.OwnedVolume, Part = StateParts.Work, IsWatched = true,
+        ToRecord = v => new() { OwnedVolume = v }, FromRecord = record => record.OwnedVolume,
+        Part = StateParts.Work | StateParts.Images, IsWatched = true,
     };
 
     internal static readonly StoredKind<int, RebalanceRun> Rebalances = new()

@@ -39,7 +39,7 @@ public static partial class ClusterCapabilities
     /// <summary>The cluster knows which nodes have the images that no registry has.</summary>
     public static ClusterCapability ImageReplicas { get; } = Add(new("a second copy of a built image", Release12, Managers)
     {
-        StoredMembers = ["ReplicatedImage"],
+        StoredMembers = ["ReplicatedImage", "(kind=images-record)"],
     });
 
     /// <summary>An act that would drop the only copy of some data is refused.</summary>

@@ -70,7 +70,11 @@ internal sealed class TaskImages(ImageSource source, PullBackoff pulls, ILogger 
     {
         var image = ImageOf(task);
         var missing = $"No such image: {image} ({failure.Reason})";
+        // Docker Hub also denies the name of an image that was built here, so both remedies may apply.
+        if (failure.IsDenied)
+            missing += $"; for a new login, run orch login and: orch service update --with-registry-auth {task.ServiceName}";
         return ImageReference.TryParse(image, out var name, out _) && name is { Tag: { } tag, Digest: not null }
+            && (!failure.IsDenied || name.Domain == RegistryNames.Hub)
             ? $"{missing}; if no registry has it, build it again and run: orch service update --image {name.WithTag(tag).Familiar} {task.ServiceName}"
             : missing;
     }

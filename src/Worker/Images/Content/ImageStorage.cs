@@ -182,6 +182,7 @@ internal sealed class ImageStorage(
             .Concat(references.DiffIds)
             .ToHashSet(StringComparer.Ordinal));
         return Blobs.Collect(() => Catalog.State.Images.Values.SelectMany(i => i.Blobs)
+            .Concat(Catalog.State.Names.Keys.Select(name => name[(name.LastIndexOf('@') + 1)..])) // the indexes that were pulled
             .Concat(references.Blobs)
             .ToHashSet(StringComparer.Ordinal));
     }

@@ -38,6 +38,8 @@ internal sealed class ImagePull(
         Progress.Report(ProgressMessage.State($"Pulling from {name.Path}", name.Digest ?? name.Tag));
         if (Choice.AllPlatforms && head.IsIndex)
             return await NameAsync(await FetchAllAsync(manifests, head, name, stop), name, head.Descriptor.Digest, stop);
+        if (head.IsIndex) // with it, this host can prove to another node that its image belongs to the digest
+            await Task.Run(() => content.Blobs.Put(head.Bytes, scope), stop);
         var manifest = await manifests.ForAsync(Choice.Platform, head, stop);
         var image = Known(Read(manifest, name).Config.Digest) ?? await FetchAsync(manifest, name, stop);
         return await NameAsync(image, name, (Choice.LeavesTag ? manifest : head).Descriptor.Digest, stop);
@@ -64,7 +66,7 @@ internal sealed class ImagePull(
         var names = NamesOf(name, digest);
         var (before, _) = await Task.Run(() => content.Publish([(image, names)]), stop);
         Progress.Report(ProgressMessage.State($"Digest: {digest}"));
-        Progress.Report(ProgressMessage.State(before.Names.GetValueOrDefault(names[0].Canonical) == image.Id
+        Progress.Report(ProgressMessage.State(names is [var first, ..] && before.Names.GetValueOrDefault(first.Canonical) == image.Id
             ? $"Status: Image is up to date for {name.Familiar}"
             : $"Status: Downloaded newer image for {name.Familiar}"));
         content.PublishEvent("pull", image.Id, name.Familiar);
@@ -75,6 +77,7 @@ internal sealed class ImagePull(
     private ImmutableArray<ImageReference> NamesOf(ImageReference name, string digest) =>
         Choice.LeavesTag ? [name.WithDigest(digest)]
         : name.Digest is not null ? [name.WithDigest(name.Digest)]
+        : session.Endpoint.Peer is not null && name.FamiliarRepository == "sha256" ? [] // the name is the image's ID
         : session.Endpoint.Member is not null ? [name]
         : [name, name.WithDigest(digest)];
 
@@ -93,7 +96,7 @@ internal sealed class ImagePull(
     {
         var manifest = Read(remote, name);
         var document = await ConfigAsync(manifest, name, stop);
-        if (session.Endpoint.Member is not null && document.Architecture != HostPlatform.Architecture)
+        if (session.Endpoint.Member is not null && !Choice.AllPlatforms && document.Architecture != HostPlatform.Architecture)
             throw new ImageException(ImageFault.NotFound, $"{session.Endpoint.Name} has {name.Familiar} for {document.Architecture}, but this host needs {HostPlatform.Architecture}");
         await InParallelAsync(
             manifest.Layers.Zip(document.Rootfs.DiffIds), (layer, cancel) => LayerAsync(layer.First, layer.Second, name, cancel), stop);

@@ -114,8 +114,24 @@ internal sealed class Manifests(RegistrySession session, ImageReference name)
         if (!accepted.Contains(kind))
             kind = RegistryResponseReader.Parse(bytes, Subject, OciContentJson.Default.OciManifest).MediaType ?? kind;
         return accepted.Contains(kind)
-            ? new(new() { MediaType = kind!, Digest = actual, Size = bytes.Length }, bytes)
+            ? VerifyFromWorker(new(new() { MediaType = kind!, Digest = actual, Size = bytes.Length }, bytes), digest)
             : throw ImageException.Bad($"{Subject} has an unsupported media type: {kind ?? "none"}");
+    }
+
+    /// <summary>
+    /// A worker may have the image with another manifest, whose layers are compressed differently. The ID proves it as well: it is the
+    /// digest of the config, which has those of the unpacked layers.
+    /// </summary>
+    private RemoteManifest VerifyFromWorker(RemoteManifest manifest, string? digest)
+    {
+        if (session.Endpoint.Peer is not ({ IsManager: false }, var expected) || manifest.Descriptor.Digest == digest)
+            return manifest;
+        var id = manifest.IsIndex
+            ? manifest.Descriptor.Digest
+            : RegistryResponseReader.Parse(manifest.Bytes, Subject, OciContentJson.Default.OciManifest).Config.Digest;
+        return expected is not null && id == expected
+            ? manifest
+            : throw ImageException.Bad($"the image that {session.Endpoint.Name} has as {name.Familiar} cannot be verified by a digest");
     }
 
     private static void Accept(HttpRequestMessage request)

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Images.Sharing;
@@ -77,6 +78,17 @@ internal sealed class Registries(ImageStorage content, RegistryClientSettings at
             Host = host with { MaxRetryAfter = MaxTaskRetryAfter },
         },
         NoProgress.Progress, stop);
+
+    /// <summary>Pulls an image from the first of these nodes that has it.</summary>
+    internal Task PullFromPeersAsync(string reference, ImageLocations from, PullOptions choice, CancellationToken stop)
+    {
+        if (!TrustKey.For(ImageReference.Parse(reference), host.Options.TrustRoot).IsEmpty)
+            throw new ImageException(ImageFault.Denied, "this host demands a signature for it, which only a registry can give");
+        ImmutableArray<RegistryEndpoint> peers = host.Members is { } connect ? [.. PeerImagePaths.Endpoints(reference, from, connect)] : [];
+        return peers.IsEmpty
+            ? throw new ImageException(ImageFault.NotFound, "no ready node has it")
+            : PullAsync(reference, _ => new(host, peers, [], RegistryAuth.Anonymous), NoProgress.Progress, stop, choice);
+    }
 
     /// <summary>Pulls every tag of a repository.</summary>
     internal async Task PullAllAsync(
@@ -297,12 +309,12 @@ internal sealed class Registries(ImageStorage content, RegistryClientSettings at
         {
             using var scope = content.Pins.Open();
             var registry = call(name);
-            using var members = new LayerMembers([.. registry.Endpoints.Where(e => e.Member is not null)], registry.Host);
+            using var members = new LayerMembers([.. registry.Endpoints.Where(e => e is { Member: not null, Peer: null })], registry.Host);
             return await registry.RunAsync(
                 session => new ImagePull(content, downloads, session, registry.Host, scope)
                 {
                     Progress = progress,
-                    Members = session.Endpoint.Member is null ? null : members,
+                    Members = session.Endpoint is { Member: not null, Peer: null } ? members : null,
                     Choice = choice ?? PullOptions.Default,
                 }.RunAsync(name, stop), stop);
         }));

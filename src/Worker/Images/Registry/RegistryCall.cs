@@ -28,7 +28,7 @@ internal sealed record RegistryCall(
             }
             catch (ImageException e) when (endpoint != Endpoints[^1] && (endpoint.IsMirror || e.Fault == ImageFault.Unreachable))
             {
-                var failure = endpoint.Member is not null && e.Fault == ImageFault.NotFound ? NotAtManagers : e.Message;
+                var failure = endpoint is { Member: not null, Peer: null } && e.Fault == ImageFault.NotFound ? NotAtManagers : e.Message;
                 if (!failures.Contains(failure))
                     failures.Add(failure);
             }

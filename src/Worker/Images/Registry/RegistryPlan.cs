@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Worker.Images.Registry;
@@ -19,12 +20,15 @@ public sealed record RegistryEndpoint(string Registry, Uri Address, bool Verifie
     /// </summary>
     public RpcConnect? Member { get; init; }
 
+    /// <summary>Set if the member serves only this one image. Unless it is a manager, its manifest must match the digest or ID.</summary>
+    internal (ImagePeer Node, string? ImageId)? Peer { get; init; }
+
     /// <summary>Connects to the registry of this node's cluster, which runs on this node, too; null: another registry.</summary>
     public RpcConnect? Cluster { get; init; }
 
     /// <summary>The endpoint's name in messages.</summary>
     public string Name =>
-        Member is not null ? $"manager {Address.Authority}" : IsMirror && Cluster is not null
+        Member is not null ? $"{(Peer is null ? "manager" : "node")} {Address.Authority}" : IsMirror && Cluster is not null
             ? $"the cluster's mirror of {Registry}"
             : IsMirror ? $"mirror {Address.Authority}" : $"registry {Registry}";
 

@@ -1,0 +1,40 @@
+using Orchestrator.Manager.State.History;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.State.Rules;
+
+/// <summary>The images that stored objects name, as tasks get them.</summary>
+internal static class ImageNames
+{
+    private const int ShortDigestLength = 20;
+
+    internal static string For(TaskSpec template) => RegistryLogin.ImageOf(template.WithPinnedImage());
+
+    /// <summary>Those of the service's spec and tasks, and of the versions that a rollback can bring back.</summary>
+    internal static IEnumerable<string> For(ClusterState state, Service service) => For(
+        (state.ServiceHistories.GetValueOrDefault(service.Id)?.Revisions ?? []).Select(revision => revision.Spec)
+        .Append(service.Spec).Append(service.PreviousSpec).Where(_ => !service.PendingDelete).Select(spec => spec?.TaskTemplate)
+        .Concat(LiveTemplates(state, service.Id)));
+
+    internal static IEnumerable<string> For(StackHistory stack) =>
+        For(stack.KeptMembers().Select(member => member.Service?.Spec.TaskTemplate));
+
+    /// <summary>The versions with which the volume's users may go on after a failover.</summary>
+    internal static IEnumerable<(string Image, Service Service, TaskSpec Template)> For(ClusterState state, OwnedVolume volume) =>
+        from id in volume.Users.Select(user => user.ServiceId).Distinct()
+        let service = state.Services.GetValueOrDefault(id)
+        where service is { PendingDelete: false }
+        from template in LiveTemplates(state, id).Prepend(service.Spec.TaskTemplate).DistinctBy(For, StringComparer.Ordinal)
+        select (For(template), service, template);
+
+    /// <summary>The name with twelve digits of its digest, for messages.</summary>
+    internal static string Shorten(string image) =>
+        image.IndexOf('@', StringComparison.Ordinal) is >= 0 and var at ? image[..Math.Min(image.Length, at + ShortDigestLength)] : image;
+
+    private static IEnumerable<TaskSpec> LiveTemplates(ClusterState state, ServiceId service) =>
+        state.Tasks.IndexFor(service).Templates.Where(use => use.Tasks.Live > 0).Select(use => use.Template);
+
+    private static IEnumerable<string> For(IEnumerable<TaskSpec?> templates) =>
+        templates.OfType<TaskSpec>().Select(For).Where(image => image.Length > 0).Distinct(StringComparer.Ordinal);
+}

@@ -1,0 +1,82 @@
+using System.Collections.Immutable;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Rpc;
+using Orchestrator.Worker.Images.Content;
+using Orchestrator.Worker.Images.Registry;
+
+namespace Orchestrator.Worker.Images;
+
+/// <summary>Gets images for the cluster: those of this node's tasks, and those that the leader wants it to hold.</summary>
+/// <param name="managers">The other managers.</param>
+/// <param name="locate">Returns the other nodes that have an image; none if the managers do not say.</param>
+public sealed class NodeImages(
+    ImageStore store, Func<ImmutableArray<RegistryEndpoint>> managers, Func<string, CancellationToken, Task<ImageLocations>> locate)
+    : INodeImages
+{
+    /// <summary>The images without a tag that were pulled by a digest. The copies that this node holds are among them.</summary>
+    public static IReadOnlyCollection<string> ListCopies(ImageStore images) =>
+        [.. images.Content.List().Where(image => image.RepoTags.IsEmpty).SelectMany(image => image.RepoDigests)];
+
+    public Task<ImageCheckReply> CheckAsync(ImageCheckRequest request, CancellationToken stop) =>
+        Task.Run(() => new ImageCheckReply([.. request.Images.Select(Describe).OfType<HeldImage>()]), stop);
+
+    public Task<HeldImage> FetchAsync(ImageFetchRequest request, CancellationToken stop) => Task.Run(async () =>
+    {
+        try
+        {
+            var held = Describe(request.Image);
+            if (request.From is { } from && held is null or { IsPartial: true })
+                await store.Registries.PullFromPeersAsync(request.Image, from, new() { AllPlatforms = true }, stop);
+            else if (held is null)
+                await PullAsync(request.Image, request.Login ?? RegistryAuth.Anonymous, stop);
+            return Describe(request.Image) is { } copy && !(copy.IsPartial && request.From is not null)
+                ? copy
+                : throw ImageException.NotFound(request.Image);
+        }
+        catch (Exception failure) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(failure))
+        {
+            throw new RpcException(RpcStatus.FailedPrecondition, failure.Message, failure);
+        }
+    }, stop);
+
+    /// <summary>Whether the name's digest is that of an index, of which this host has stored only the list and one image.</summary>
+    internal static bool IsPartial(ImageStore images, StoredImage image, ImageReference name) =>
+        name.Digest is { } digest && digest != image.Manifest.Digest && images.Content.Blobs.Has(digest);
+
+    /// <summary>Asks the managers, then the image's registry, and then the nodes that have it.</summary>
+    /// <exception cref="ImageException">It has the registry's fault, which decides the delay and the advice.</exception>
+    internal async Task PullAsync(string image, RegistryAuth credentials, CancellationToken stop)
+    {
+        try
+        {
+            await store.Registries.PullForTaskAsync(image, managers(), credentials, stop);
+        }
+        catch (ImageException first)
+        {
+            if (await locate(image, stop) is not { Peers.Count: > 0 } from)
+                throw;
+            try
+            {
+                await store.Registries.PullFromPeersAsync(image, from, PullOptions.Default, stop);
+            }
+            catch (ImageException second)
+            {
+                throw new ImageException(first.Fault, $"{first.Message}; {second.Message}", first) { RetryAfter = first.RetryAfter };
+            }
+        }
+    }
+
+    private HeldImage? Describe(string image)
+    {
+        if (!ImageReference.TryParse(image, out var name, out _) || store.Content.Find(image) is not { } stored
+            || store.Registries.Unsigned(stored, image) is not null)
+            return null;
+        var isPulled = name!.Digest is { } digest
+            ? store.Content.Catalog.State.Names.ContainsKey(name.WithDigest(digest).Canonical)
+            : store.Registries.IsPulledTag(image);
+        return new(image, stored.Id) { IsLocal = !isPulled, IsPartial = IsPartial(store, stored, name) };
+    }
+}
