@@ -53,7 +53,7 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
 
         // A job may complete during the copy, so it gets no replacement before it stops.
         ReplacementCause.VolumeMoved when task.JobIteration is null && !VolumeTies.Successors(Context.State, task).Any() =>
-            FailedReplacement is { } failed ? StartDeadline(failed) + PlacementTimeout : Now,
+            FailedReplacement is { } failed ? StartDeadline(failed) + PlacementTimeout : RetryAt ?? Now,
         ReplacementCause.NodeSilent when NeedsOtherNode =>
             Context.IsLost(task) ? Context.OtherNodeAvailableAt(task) : Context.LostAt(task),
         ReplacementCause.Ended when IsRestarted => StopAt,
@@ -105,6 +105,10 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
     private ServiceTask? FailedReplacement =>
         GivenUpReplacements(slot, task).LastOrDefault() is { } failed && StartDeadline(failed) + PlacementTimeout > Now ? failed : null;
 
+    /// <summary>The end of the restart delay, if the slot's last attempt to replace the task has failed.</summary>
+    private DateTimeOffset? RetryAt =>
+        slot.Tasks[^1] is var last && RestartRule.EndedByItself(last) ? last.UpdatedAt + RestartRule.Delay(last) : null;
+
     /// <summary>A lost task did not fail: the next task does not wait, and no attempt is counted.</summary>
     private bool HasFailed => task.Status.State is not TaskState.Orphaned && task.Status.State.IsTerminal();
 
@@ -147,7 +151,7 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
             case ReplacementCause.VolumeMoved:
                 link = link with { Reason = FindRebalanceReason(Context.State.Rebalance, task.Id) };
                 return RunsDuringCopy
-                    ? slot.CreateTask(TaskState.Ready, task) with { Replaces = link, Handover = new() }
+                    ? slot.CreateTask(TaskState.Ready, task) with { Replaces = link, Handover = new(), NotBefore = RetryAt }
                     : slot.CreateTask(TaskState.Ready, task) with { NotBefore = task.NotBefore > Now ? task.NotBefore : null };
 
             case ReplacementCause.Evicted:
