@@ -27,7 +27,8 @@ internal static class VolumeChecks
                 var volume = volumes[mount.Source!];
                 unused.Remove(volume.Key);
                 var converted = VolumeConversion.Convert(mount, volume, "stack", secret => secret);
-                if (VolumeMounts.NeedsOwner(converted) && VolumeMounts.FindBlocker(converted, service.Mode) is { } blocker)
+                // The owner of an external volume may be in another stack, which only the manager knows.
+                if (VolumeMounts.RefuseSettings(converted, service.Mode, () => volume.External || HasOwner(file, volume)) is { } blocker)
                 {
                     problems.Add(volume.At,
                         $"volumes.{volume.Key} cannot follow the task of services.{service.Name}, or have copies or backups: {blocker}");
@@ -38,6 +39,10 @@ internal static class VolumeChecks
         foreach (var volume in volumes.Values.Where(v => unused.Contains(v.Key)))
             problems.Warn($"{volume.At}: no service mounts the volume {volume.Key}, so its {ExtensionParser.Key} has no effect");
     }
+
+    private static bool HasOwner(ComposeFile file, ComposeVolume volume) => file.Services.Any(service => service.Container.Mounts.Any(
+        mount => mount.Type == "volume" && mount.Source == volume.Key
+            && VolumeMounts.CanOwn(VolumeConversion.Convert(mount, volume, "stack", secret => secret), service.Mode)));
 
     private static void CheckClusterVolumes(ComposeFile file, IReadOnlyList<ComposeVolume> mounted, ProblemList problems)
     {

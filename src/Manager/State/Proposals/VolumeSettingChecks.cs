@@ -13,12 +13,12 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
 {
     private const string Where = "TaskTemplate.ContainerSpec.Mounts";
 
-    /// <summary>The mounts with settings after the change, by volume. Only a service with new settings causes this pass.</summary>
-    private ILookup<string, (string Service, Mount Mount)> Mounts => field ??= state.ServiceIndex.ByName.Values.Select(s => s.Spec)
+    /// <summary>The mounts after the change, by volume. Only a service with new settings causes this pass.</summary>
+    private ILookup<string, (ServiceSpec Service, Mount Mount)> Mounts => field ??= state.ServiceIndex.ByName.Values.Select(s => s.Spec)
         .Where(spec => !change.Prune || spec.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) != stack)
         .ExceptBy(change.Services.Select(spec => spec.Name), spec => spec.Name, StringComparer.Ordinal).Concat(change.Services)
-        .SelectMany(spec => WithSettings(spec).Select(mount => (Service: spec.Name, Mount: mount)))
-        .ToLookup(use => VolumeMounts.Key(use.Service, use.Mount), StringComparer.Ordinal);
+        .SelectMany(spec => VolumeMounts.All(spec.TaskTemplate).Select(mount => (Service: spec, Mount: mount)))
+        .ToLookup(use => VolumeMounts.Key(use.Service.Name, use.Mount), StringComparer.Ordinal);
 
     /// <summary>The problems that the spec adds. Earlier releases accepted any label, and such a service can still be updated.</summary>
     internal IEnumerable<Problem> Check(ServiceSpec spec, ServiceSpec? stored)
@@ -48,16 +48,21 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
         ];
     }
 
-    private static IEnumerable<Problem> CheckAlone(ServiceSpec spec)
+    private IEnumerable<Problem> CheckAlone(ServiceSpec spec)
     {
         foreach (var mount in VolumeMounts.All(spec.TaskTemplate))
         {
             foreach (var problem in VolumeLabelValidation.Check(VolumeMounts.Labels(mount)))
                 yield return new(Where, $"label '{problem.Where}' of the volume at '{mount.Target}': {problem.Message}");
-            if (VolumeMounts.NeedsOwner(mount) && VolumeMounts.FindBlocker(mount, spec.Mode) is { } blocker)
+            if (VolumeMounts.RefuseSettings(mount, spec.Mode, () => HasOwner(spec, mount)) is { } blocker)
                 yield return new(Where, $"the volume at '{mount.Target}' cannot follow its task, or have copies or backups: {blocker}");
         }
     }
+
+    /// <summary>The stock client creates a stack's services one by one and in any order, so a new reader's owner may follow.</summary>
+    private bool HasOwner(ServiceSpec reader, Mount mount) =>
+        (stack is null && reader.Labels.ContainsKey(StackSpec.NamespaceLabel) && state.ServiceIndex.Named(reader.Name) is null)
+        || Mounts[VolumeMounts.Key(reader.Name, mount)].Any(use => VolumeMounts.CanOwn(use.Mount, use.Service.Mode));
 
     /// <summary>The name is not repeated: it may be the password itself.</summary>
     private IEnumerable<Problem> CheckSecrets(Mount mount) => VolumeMounts.Settings(mount)
@@ -67,9 +72,9 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
 
     /// <summary>A mount without settings agrees with any others.</summary>
     private IEnumerable<Problem> CheckOthers(string service, Mount mount) => Mounts[VolumeMounts.Key(service, mount)]
-        .Where(other => !IsSame(other.Mount, mount)).Take(1)
+        .Where(other => VolumeMounts.Settings(other.Mount).Any() && !IsSame(other.Mount, mount)).Take(1)
         .Select(other => new Problem(Where,
-            $"volume {mount.Source} has other settings in service {other.Service} (at '{other.Mount.Target}'): "
+            $"volume {mount.Source} has other settings in service {other.Service.Name} (at '{other.Mount.Target}'): "
             + "give both the same, or leave them out in one"));
 
     private static IEnumerable<Mount> WithSettings(ServiceSpec spec) =>

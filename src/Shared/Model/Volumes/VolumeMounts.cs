@@ -41,6 +41,16 @@ public static class VolumeMounts
     public static string Key(string service, Mount mount) =>
         IsTemplateWith(mount.Source, ".Service") ? $"{service}/{mount.Source}" : mount.Source ?? "";
 
+    /// <summary>Whether a slot of a service in this mode can own the volume. Readers of other services then need not.</summary>
+    public static bool CanOwn(Mount mount, ServiceMode mode) => FindBlocker(mount, mode) is null && (!mount.ReadOnly || NeedsOwner(mount));
+
+    /// <summary>The reason why the mount cannot have its settings; null if it can.</summary>
+    /// <param name="hasOwner">Whether some mount of the volume <see cref="CanOwn"/> it.</param>
+    public static string? RefuseSettings(Mount mount, ServiceMode mode, Func<bool> hasOwner) =>
+        NeedsOwner(mount) && FindBlocker(mount, mode) is { } blocker && !(mount.ReadOnly && IsOwnable(mount) && hasOwner())
+            ? blocker
+            : null;
+
     /// <summary>The reason why the mount's volume cannot belong to a slot, with what to do; null if it can.</summary>
     public static string? FindBlocker(Mount mount, ServiceMode mode)
     {
