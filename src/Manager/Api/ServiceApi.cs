@@ -85,6 +85,8 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
             spec = spec with { Name = FreeName(access.State) };
         var id = new ServiceId(ClusterAccess.NewId());
         var warnings = Warnings(spec);
+        warnings.AddRange(OmittedSettings.WarnOfEnded(access.StateFor(request), spec));
+        spec = OmittedSettings.Merge(access.State, spec, null, warnings);
         var create = new CreateService(id, spec) { At = access.Now, Registry = Credentials(request, spec, warnings) };
         await access.ProposeAsync(await new TagResolver(access.State, pin, warnings).ResolveAsync(create, request.Stop), request);
         warnings.AddRange(RouteWarnings.Find(access.State, [spec.Name]));
@@ -116,6 +118,7 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         var spec = ReadinessLabels.CopyToTemplate(await request.BodyAsync<ServiceSpec>(), service.Spec);
         var login = access.State.RegistryLogins.GetValueOrDefault(service.Id);
         var warnings = Warnings(spec);
+        spec = OmittedSettings.Merge(access.State, spec, OmittedSettings.AreKnownTo(request) ? null : service.Spec, warnings);
         if (service.AutoscaleStatus is not null && spec.Mode.Replicated != service.Spec.Mode.Replicated
             && AutoscaleLabels.Effective(spec with { Orch = spec.Orch ?? service.Spec.Orch }) is not null)
             warnings.Add($"service {service.Spec.Name} is autoscaled, so the number of replicas in its spec has no effect");

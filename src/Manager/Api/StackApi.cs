@@ -139,7 +139,7 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
         await access.FreshAsync(request.Stop);
         warnings.AddRange(spec.Networks.SelectMany(n => HostRanges.Warn(access.State, n)));
         List<Node> nodes = [.. access.State.NodeIndex.Outdated.Values];
-        var services = spec.Services.Select(s => ReadinessLabels.CopyToTemplate(s));
+        var services = spec.Services.Select(s => OmittedSettings.Merge(access.State, ReadinessLabels.CopyToTemplate(s), null, warnings));
         spec = spec with { Services = [.. services.Select(s => ServiceCapabilities.RemoveIgnored(s, nodes, warnings))] };
         var deploy = new DeployStack(
             name,

@@ -58,10 +58,8 @@ internal sealed class ComposeFileParser(ParserContext context)
     {
         var services = new List<ComposeService>();
         var parser = new ServiceParser(context, volumes);
-        foreach (var entry in section.Entries)
+        foreach (var entry in section.WithoutExtensions())
         {
-            if (entry.Key.StartsWith("x-", StringComparison.Ordinal))
-                continue;
             if (!IsName(entry.Key))
                 problems.Add(entry.At,
                     $"'{entry.Key}' is not a valid service name: use letters, digits, '.', '_' and '-', beginning with a letter or digit");
@@ -101,7 +99,7 @@ internal sealed class ComposeFileParser(ParserContext context)
     private List<ComposeNetwork> ReadNetworks(MapReader section)
     {
         var networks = new List<ComposeNetwork>();
-        foreach (var entry in section.Entries.Where(e => !e.Key.StartsWith("x-", StringComparison.Ordinal)))
+        foreach (var entry in section.WithoutExtensions())
         {
             if (!IsName(entry.Key))
                 problems.Add(entry.At,
@@ -125,7 +123,7 @@ internal sealed class ComposeFileParser(ParserContext context)
     private List<ComposeVolume> ReadVolumes(MapReader section)
     {
         var volumes = new List<ComposeVolume>();
-        foreach (var entry in section.Entries.Where(e => !e.Key.StartsWith("x-", StringComparison.Ordinal)))
+        foreach (var entry in section.WithoutExtensions())
         {
             if (!IsName(entry.Key))
                 problems.Add(entry.At,

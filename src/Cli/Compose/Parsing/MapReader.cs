@@ -244,15 +244,32 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
         }
     }
 
+    /// <summary>The entries whose keys do not begin with <c>x-</c>. It warns of the others if they were probably meant for orch.</summary>
+    internal List<MappingEntry> WithoutExtensions()
+    {
+        var byKind = map.Entries.ToLookup(entry => entry.Key.StartsWith("x-", StringComparison.Ordinal));
+        foreach (var entry in byKind[true].Where(entry => !known.Contains(entry.Key)))
+        {
+            var key = entry.Key.ToLowerInvariant();
+            if (entry.Key == ExtensionParser.Key)
+                problems.Warn($"{entry.At}: '{PathOf(entry.Key)}' is ignored: indent it below one of the {subject}");
+            else if (key.StartsWith(ExtensionParser.Key + ".", StringComparison.Ordinal) || IsNearExtension(key))
+                problems.Warn($"{entry.At}: '{PathOf(entry.Key)}' is ignored, did you mean '{ExtensionParser.Key}'?");
+        }
+
+        return [.. byKind[false]];
+
+        // The first word's length decides the distance that is allowed: two edits.
+        static bool IsNearExtension(string key) => Spelling.Nearest(ExtensionParser.Key, [key]) is not null;
+    }
+
     /// <summary>Reports the keys that were not read. Keys that begin with <c>x-</c> are the user's own, except orch's.</summary>
     internal void Close()
     {
         if (!known.Contains(ExtensionParser.Key))
             Map(ExtensionParser.Key)?.Close(); // it has no setting here, and a misplaced one must not be ignored
-        foreach (var entry in map.Entries)
+        foreach (var entry in WithoutExtensions().Where(entry => !known.Contains(entry.Key)))
         {
-            if (known.Contains(entry.Key) || entry.Key.StartsWith("x-", StringComparison.Ordinal))
-                continue;
             var hint = problems.Suggest(entry.Key, known);
             var where = subject.Length == 0 ? "" : $" in {subject}";
             problems.Add(entry.At, $"unknown key '{entry.Key}'{where}{hint}");

@@ -13,7 +13,7 @@ internal sealed class PayloadParser(ParserContext context)
         if (top.Map(section) is not { } map)
             return [];
         var found = new List<ComposePayload>();
-        foreach (var entry in map.Entries.Where(e => !e.Key.StartsWith("x-", StringComparison.Ordinal)))
+        foreach (var entry in map.WithoutExtensions())
         {
             var noun = section[..^1];
             context.Budget.At = entry.At;
