@@ -70,6 +70,8 @@ internal sealed class SharingWorld : IAsyncDisposable
                     return;
                 if (SharedLayers.Handles(http.Request))
                     await images.Layers.HandleAsync(http, callers[http.Connection.RemotePort], member == Members[0] ? AddressOf : null);
+                else if (PeerImagePaths.ParseImage(http.Request.Path.Value) is { } image)
+                    await images.HandleAsync(http, image);
                 else
                     await images.HandleAsync(http);
             },

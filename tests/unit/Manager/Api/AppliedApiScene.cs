@@ -33,12 +33,15 @@ public abstract class AppliedApiScene
     /// <summary>The header <c>X-Registry-Auth</c> of the next requests.</summary>
     private protected RegistryAuth? Login { get; set; }
 
+    private protected string HostHeader { get; set; } = "docker";
+
     private protected Service Stored(string name) => State.ServiceIndex.Named(name)!;
 
     private protected Task<ApiCall> SendAsync(string method, string path, string? body = null)
     {
         Node.Current = State;
         var http = new DefaultHttpContext();
+        http.Request.Host = new(HostHeader);
         if (Login is not null)
             http.Request.Headers[RegistryAuth.Header] = Login.ToHeader();
         return ApiCall.SendAsync(Node.Router(), http, method, path, body);

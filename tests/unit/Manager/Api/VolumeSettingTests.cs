@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Tests.Unit.Manager.Api;
 
@@ -102,6 +103,46 @@ public sealed class VolumeSettingTests : AppliedApiScene
         Assert.Equal(isNewest, ReferenceEquals(State.Tasks.OfService(service.Id).Single().Spec, Stored("db").Spec.TaskTemplate));
         Converge();
         Assert.Equal(isNewest, State.Tasks.OfService(service.Id).Any(t => t.Id == task.Id && t.DesiredState == task.DesiredState));
+    }
+
+    [Fact]
+    public async Task Readers_do_not_forbid_the_copies_of_a_volume_that_has_an_owner()
+    {
+        var reader = With(Db("orch.copies=1", "web"), c => c with { Mounts = [c.Mounts[0] with { ReadOnly = true }] })
+            with { Mode = new() { Replicated = new() { Replicas = 2 } } };
+        Assert.Contains("several replicas mount it", await RefusedAsync(reader), StringComparison.Ordinal);
+
+        await CreateAsync(Db("orch.copies=1"));
+        await CreateAsync(reader);
+        Converge();
+        Assert.Equal((3, 1), (State.Volumes["data"].Users.Count, State.Volumes["data"].Standbys.Count));
+    }
+
+    [Theory]
+    [InlineData("docker", "team=shop", Backup + ",orch.copies=1,orch.every=5s")]
+    [InlineData("docker", "orch.copies=2", Backup + ",orch.copies=2,orch.every=5s")]
+    [InlineData("docker", "orch.copies=", Backup)]
+    [InlineData("docker", "orch.backup=", "orch.copies=1,orch.every=5s")]
+    [InlineData("orch", "orch.copies=2", "orch.copies=2")]
+    public async Task Only_an_empty_value_or_orchs_own_client_removes_a_setting(string client, string sent, string expected)
+    {
+        await DeployAsync(Shop("password"));
+        await CreateAsync(Db(Backup + ",orch.copies=1,orch.every=5s"));
+        HostHeader = client;
+        var reply = await UpdateAsync("db", _ => Db(sent));
+
+        var settings = VolumeMounts.All(Stored("db").Spec.TaskTemplate).SelectMany(VolumeMounts.Settings);
+        Assert.Equal(expected.Split(',').Order(StringComparer.Ordinal), settings.Select(label => $"{label.Key}={label.Value}"));
+        Assert.Equal(client != "orch", reply.Text.Contains("volume data keeps the settings", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_new_service_without_the_settings_of_its_volume_gets_a_warning()
+    {
+        await CreateAsync(Db("orch.copies=1"));
+        Converge();
+        await SucceedAsync("DELETE", "/services/db");
+        Assert.Contains("had standby copies or backups", (await CreateAsync(Db("team=shop", "renamed"))).Text, StringComparison.Ordinal);
     }
 
     private Task<string> RefusedAsync(ServiceSpec spec) => RefusalAsync("POST", "/services/create", Json(spec));

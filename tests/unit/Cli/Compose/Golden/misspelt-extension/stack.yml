@@ -1,0 +1,16 @@
+x-orc: {}
+x-common: {}
+services:
+  x-orch: {routes: [shop.example]}
+  web:
+    image: web
+    x-Orch: {routes: [shop.example]}
+    x-orch.routes: [shop.example]
+    deploy: {x-orhc: {}}
+networks:
+  back: {x-orchh: {}}
+volumes:
+  data: {x-ocrh: {copies: 1}}
+  x-oc: {copies: 1}
+secrets:
+  key: {external: true, x-rch: {}, x-owner: ann}

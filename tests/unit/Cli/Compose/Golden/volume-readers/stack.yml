@@ -1,0 +1,6 @@
+services:
+  app: {image: app, volumes: ["data:/data"]}
+  web: {image: web, volumes: ["data:/data:ro", "ownerless:/other:ro"], deploy: {replicas: 2}}
+volumes:
+  data: {x-orch: {copies: 1}}
+  ownerless: {x-orch: {copies: 1}}
