@@ -241,10 +241,8 @@ public sealed partial class WorkerHost : IAsyncDisposable
     };
 
     /// <summary>Runs the node's agent until cancelled. The containers keep running.</summary>
-    /// <param name="managers">Registries of the managers, which are asked for a missing image before the image's own registry.</param>
     public async Task RunAgentAsync(
-        IDispatcher dispatcher, NodeId node, NodeImages images, VolumePeerConnect peers, INodeProxy proxy,
-        CancellationToken stop)
+        IDispatcher dispatcher, NodeId node, NodeImages images, VolumePeerConnect peers, INodeProxy proxy, CancellationToken stop)
     {
         var log = logs.CreateLogger<NodeAgent>();
         var agent = new NodeAgent(

@@ -54,15 +54,11 @@ internal sealed class NodeLinks(CredentialHolder credentials, TimeProvider time)
     /// <param name="state">Read for each connection, because the node's address may change.</param>
     internal RpcChannel Open(Func<ClusterState> state, NodeId node) => new(new()
     {
-        Connect = stop => To(state(), node, MutualTls.Http2)(stop),
+        Connect = stop => To(WireGuardNodes.DialAddress(state().Nodes.GetValueOrDefault(node)), node, MutualTls.Http2)(stop),
         ConnectTimeout = ConnectTimeout,
         KeepAlive = TimeSpan.FromSeconds(3),
         Time = time,
     });
-
-    /// <summary>Returns the function that connects to the node at its present address.</summary>
-    internal RpcConnect To(ClusterState state, NodeId node, SslApplicationProtocol protocol) =>
-        To(WireGuardNodes.DialAddress(state.Nodes.GetValueOrDefault(node)), node, protocol);
 
     private RpcConnect To(string? address, NodeId node, SslApplicationProtocol protocol)
     {

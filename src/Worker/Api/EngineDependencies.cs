@@ -30,7 +30,7 @@ public sealed record EngineDependencies
     /// <summary>The node's current state in its cluster, for <c>info</c> and <c>_ping</c>.</summary>
     public required Func<SwarmInfo> Swarm { get; init; }
 
-    /// <summary>The images of the cluster's services, if this node is a manager: other nodes may ask it for them.</summary>
+    /// <summary>The images of the cluster's services, which a prune keeps: other nodes may ask for them.</summary>
     public Func<CancellationToken, Task<IReadOnlyCollection<string>>> ServiceImages { get; init; } =
         _ => Task.FromResult<IReadOnlyCollection<string>>([]);
 

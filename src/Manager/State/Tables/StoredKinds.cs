@@ -75,7 +75,8 @@ internal static class StoredKinds
     internal static readonly StoredKind<ServiceId, RegistryLogin> RegistryLogins = new()
     {
         Key = l => l.ServiceId, Get = state => state.RegistryLogins, Set = (state, table) => state with { RegistryLogins = table },
-        ToRecord = l => new() { RegistryLogin = l }, FromRecord = record => record.RegistryLogin, Part = StateParts.Work | StateParts.Images,
+        ToRecord = l => new() { RegistryLogin = l }, FromRecord = record => record.RegistryLogin,
+        Part = StateParts.Work | StateParts.Images,
     };
 
     internal static readonly StoredKind<string, RetiredPayload> RetiredPayloads = new()
