@@ -134,7 +134,8 @@ public sealed class ImageReplicaTests : ImageScene
     {
         Fault = (_, request) => request.Login is null ? "unauthorized" : null;
         DeployDatabase();
-        Cluster.Scene.Report(Volume, Volume.Status with { Standbys = [new() { Node = Volume.Standbys[0], Instant = Cluster.Scene.Now }] });
+        var copy = new StandbyStatus { Node = Volume.Standbys[0], Epoch = Volume.Epoch, Instant = Cluster.Scene.Now };
+        Cluster.Scene.Report(Volume, Volume.Status with { Standbys = [copy] });
         Assert.Contains(
             "orch service update --with-registry-auth app", Assert.Single(VolumeProblems.List(State, Volume, Cluster.Scene.Now)),
             StringComparison.Ordinal);
