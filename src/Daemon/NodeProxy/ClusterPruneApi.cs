@@ -1,7 +1,6 @@
-using System.Text.Json;
+using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Manager.Api;
-using Orchestrator.Manager.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -13,8 +12,6 @@ namespace Orchestrator.Daemon.NodeProxy;
 /// <summary><c>POST /orch/prune</c>: prunes every node of the cluster, with the query parameters all, volumes and filters.</summary>
 internal sealed class ClusterPruneApi(ISwarmNode node, Func<NodeProxyClient?> proxyClient, TimeProvider time)
 {
-    private const int MaxParallel = 64;
-
     /// <summary>For one node. Deleting many layers takes minutes.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(15);
 
@@ -24,19 +21,28 @@ internal sealed class ClusterPruneApi(ISwarmNode node, Func<NodeProxyClient?> pr
             throw new ApiException(StatusCodes.Status503ServiceUnavailable, node.NoManagerReason);
         var state = await manager.Cluster.FreshAsync(request.Stop);
         var steps = Steps(request, ModelJson.Write<IReadOnlyList<string>>([.. ServiceImages.Collect(state)]));
-        using var slots = new SemaphoreSlim(MaxParallel);
-        await request.ReplyAsync<IReadOnlyList<NodePruneReport>>(await Task.WhenAll(state.Nodes.Values.Select(async asked =>
+
+        // A node that fails between two steps has removed something already.
+        var reports = new ConcurrentDictionary<NodeId, NodePruneReport>(state.Nodes.Values.ToDictionary(
+            n => n.Id, n => new NodePruneReport { NodeId = n.Id, Hostname = n.Description?.Hostname ?? n.Id.Value }));
+        await request.ReplyAsync(await new NodeFanOut(Timeout, time).AskAsync(state.Nodes.Values, PruneAsync, Failed, request.Stop));
+
+        NodePruneReport Failed(Node asked, string problem) => reports[asked.Id] with { Problem = problem };
+
+        async Task<NodePruneReport> PruneAsync(Node asked, CancellationToken stop)
         {
-            await slots.WaitAsync(request.Stop);
-            try
+            if (!ClusterCapabilities.ClusterPrune.IsSupportedBy(asked))
+                return Failed(asked, $"it runs orch {ClusterCapability.GetRelease(asked)}: upgrade it, or run \"orch system prune\" there");
+            foreach (var step in steps)
             {
-                return await PruneAsync(proxy.Engine, state, asked, steps, request.Stop);
+                var response = await proxy.Engine.AskAsync(state, asked.Id, HttpMethod.Post, step.Path, step.Body, stop);
+                if (response.Status != StatusCodes.Status200OK)
+                    return Failed(asked, ModelJson.Read<ErrorReply>(response.Body).Message);
+                reports[asked.Id] = Add(reports[asked.Id], ModelJson.Read<NodePruneReport>(response.Body));
             }
-            finally
-            {
-                slots.Release();
-            }
-        })));
+
+            return reports[asked.Id];
+        }
     });
 
     /// <summary>Containers come first, because they hold the rest.</summary>
@@ -61,36 +67,6 @@ internal sealed class ClusterPruneApi(ISwarmNode node, Func<NodeProxyClient?> pr
 
         static string Query(Dictionary<string, IReadOnlyList<string>> filters) =>
             $"?filters={Uri.EscapeDataString(System.Text.Encoding.UTF8.GetString(ModelJson.Write(filters)))}";
-    }
-
-    private async Task<NodePruneReport> PruneAsync(
-        RemoteEngineClient engine, ClusterState state, Node asked, List<PruneStep> steps, CancellationToken stop)
-    {
-        var report = new NodePruneReport { NodeId = asked.Id, Hostname = asked.Description?.Hostname ?? asked.Id.Value };
-        if (!ClusterCapabilities.ClusterPrune.IsSupportedBy(asked))
-            return report with { Problem = $"it runs orch {ClusterCapability.GetRelease(asked)}: upgrade it, or run \"orch system prune\" there" };
-        using var late = new CancellationTokenSource(Timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
-        try
-        {
-            foreach (var step in steps)
-            {
-                var response = await engine.AskAsync(state, asked.Id, HttpMethod.Post, step.Path, step.Body, either.Token);
-                if (response.Status != StatusCodes.Status200OK)
-                    return report with { Problem = ModelJson.Read<ErrorReply>(response.Body).Message };
-                report = Add(report, ModelJson.Read<NodePruneReport>(response.Body));
-            }
-
-            return report;
-        }
-        catch (Exception failure) when (failure is NodeUnreachableException or JsonException)
-        {
-            return report with { Problem = failure.Message };
-        }
-        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
-        {
-            return report with { Problem = $"it did not finish within {Timeout.TotalMinutes:0} minutes" };
-        }
     }
 
     /// <summary>The response of each prune has some of the report's members.</summary>

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Manager.Api;
-using Orchestrator.Manager.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -9,41 +8,43 @@ using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Daemon.NodeProxy;
 
-/// <summary><c>GET /orch/storage</c>: the images and volumes of every node of the cluster. Each one is asked.</summary>
+/// <summary>
+/// <c>GET /orch/storage</c>: the images and volumes of every node of the cluster. Each one is asked. With <c>volume=NAME</c> it has only
+/// that volume and its copies, with an empty name all volumes; <c>size=0</c> then leaves their sizes out.
+/// </summary>
 internal sealed class StorageApi(ISwarmNode node, Func<NodeProxyClient?> proxyClient, TimeProvider time)
 {
     /// <summary>A node measures its volumes on the disk, so many small files take long.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
-    internal void Map(ApiRouter router) => router.Map("GET", "/orch/storage", Permission.ReadCluster, async request =>
-    {
-        if (node.Manager is not { } manager || proxyClient() is not { } proxy)
-            throw new ApiException(StatusCodes.Status503ServiceUnavailable, node.NoManagerReason);
-        var state = manager.Cluster.Current;
-        // This one too, over its own cluster port.
-        var asked = state.Nodes.Values.Select(n => AskAsync(proxy, state, n, request.Stop)).ToList();
-        await request.ReplyAsync<IReadOnlyList<NodeStorage>>(await Task.WhenAll(asked));
-    });
+    private static readonly TimeSpan ListTimeout = TimeSpan.FromSeconds(5);
 
-    private async Task<NodeStorage> AskAsync(NodeProxyClient proxy, ClusterState state, Node asked, CancellationToken stop)
+    internal void Map(ApiRouter router) => router.Map("GET", "/orch/storage", Permission.ReadCluster, async request =>
+        await request.ReplyAsync(await (request.Query("volume") switch
+        {
+            null => AskAsync("type=image&type=volume&type=build-cache", Timeout, request.Stop),
+            var name when request.Flag("size", otherwise: true) => AskAsync(VolumeQuery(name), Timeout, request.Stop),
+            var name => ListVolumesAsync(name, request.Stop),
+        })));
+
+    /// <summary>The volume and its copies, without sizes. A node of a release before 0.12.0 responds with all its volumes.</summary>
+    internal Task<IReadOnlyList<NodeStorage>> ListVolumesAsync(string name, CancellationToken stop) =>
+        AskAsync($"{VolumeQuery(name)}&size=0", ListTimeout, stop);
+
+    private static string VolumeQuery(string name) => $"type=volume&volume={Uri.EscapeDataString(name)}";
+
+    /// <summary>Asks this node too, over its own cluster port.</summary>
+    private Task<IReadOnlyList<NodeStorage>> AskAsync(string query, TimeSpan timeout, CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(Timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
-        var storage = new NodeStorage { NodeId = asked.Id, Hostname = asked.Description?.Hostname ?? asked.Id.Value };
-        try
-        {
-            var response = await proxy.Engine.AskAsync(
-                state, asked.Id, HttpMethod.Get, "/system/df?type=image&type=volume&type=build-cache", body: null, either.Token);
-            return Read(storage, response);
-        }
-        catch (NodeUnreachableException silent)
-        {
-            return storage with { Problem = silent.Message };
-        }
-        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
-        {
-            return storage with { Problem = $"it did not measure its disk within {Timeout.TotalSeconds:0} seconds" };
-        }
+        if (node.Manager is not { Cluster.Current: var state } || proxyClient() is not { } proxy)
+            throw new ApiException(StatusCodes.Status503ServiceUnavailable, node.NoManagerReason);
+        return new NodeFanOut(timeout, time).AskAsync(
+            state.Nodes.Values,
+            async (asked, ends) =>
+                Read(Name(asked), await proxy.Engine.AskAsync(state, asked.Id, HttpMethod.Get, $"/system/df?{query}", body: null, ends)),
+            (asked, problem) => Name(asked) with { Problem = problem }, stop);
+
+        static NodeStorage Name(Node asked) => new() { NodeId = asked.Id, Hostname = asked.Description?.Hostname ?? asked.Id.Value };
     }
 
     /// <summary>One node's bad response does not hide the storage of the others.</summary>

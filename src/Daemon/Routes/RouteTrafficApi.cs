@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Daemon.NodeProxy;
 using Orchestrator.Manager.Api;
@@ -21,9 +20,11 @@ internal sealed class RouteTrafficApi(ISwarmNode node, Func<NodeProxyClient?> no
         {
             var (cluster, client) = Manager();
             var state = cluster.Current;
-            var asked = state.NodesWithProxy.Where(n => n.Status.State != NodeState.Down)
-                .Select(n => AskAsync(client, state, n, request.Stop));
-            var counted = (await Task.WhenAll(asked)).SelectMany(some => some);
+
+            // A node that does not respond is left out of the sums. Its state and its conditions show why.
+            var byNode = await new NodeFanOut(Timeout, time).AskAsync(
+                state.NodesWithProxy, (asked, stop) => AskAsync(client, state, asked, stop), (_, _) => [], request.Stop);
+            var counted = byNode.SelectMany(some => some);
             await request.ReplyAsync(RouteMetrics.Sum(counted.Where(route => UserAccess.MaySee(request, state, route.ServiceName))));
         });
         router.Map("GET", "/orch/routes/logs", Permission.ReadStack, async request =>
@@ -45,20 +46,10 @@ internal sealed class RouteTrafficApi(ISwarmNode node, Func<NodeProxyClient?> no
         ? (manager.Cluster, client)
         : throw new ApiException(StatusCodes.Status503ServiceUnavailable, node.NoManagerReason);
 
-    /// <summary>A node that does not respond is left out of the sums. Its state and its conditions show why.</summary>
-    private async Task<IReadOnlyList<RouteTraffic>> AskAsync(NodeProxyClient client, ClusterState state, Node asked, CancellationToken stop)
+    private static async Task<IReadOnlyList<RouteTraffic>> AskAsync(
+        NodeProxyClient client, ClusterState state, Node asked, CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(Timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
-        try
-        {
-            var response = await client.Engine.AskAsync(state, asked.Id, HttpMethod.Get, ProxyApi.TrafficPath, body: null, either.Token);
-            return response.Status == StatusCodes.Status200OK ? ModelJson.Read<IReadOnlyList<RouteTraffic>>(response.Body) : [];
-        }
-        catch (Exception failure) when (failure is NodeUnreachableException or JsonException or OperationCanceledException
-            && !stop.IsCancellationRequested)
-        {
-            return [];
-        }
+        var response = await client.Engine.AskAsync(state, asked.Id, HttpMethod.Get, ProxyApi.TrafficPath, body: null, stop);
+        return response.Status == StatusCodes.Status200OK ? ModelJson.Read<IReadOnlyList<RouteTraffic>>(response.Body) : [];
     }
 }

@@ -3,7 +3,6 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Daemon.Members;
 using Orchestrator.Daemon.NodeProxy;
-using Orchestrator.Manager.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
@@ -64,10 +63,13 @@ internal sealed class UsageApi(NodeMembership membership, UsageSampler sampler, 
         var task = query.Task is { } id ? state.Tasks.Find(id) : null;
         if (query.Task is not null && (task is null || !IsVisible(task.ServiceId)))
             throw new ApiException(StatusCodes.Status404NotFound, $"task {query.Task} not found");
-        var reports = await Task.WhenAll(state.Nodes.Values.Where(node => task is null || node.Id == task.NodeId).Select(node =>
-            node.Id == manager.Self ? Task.FromResult(ReportHere(query))
-            : node.Status.State == NodeState.Down ? Task.FromResult(Missing(node.Id, "the node is down"))
-            : AskAsync(client, state, node.Id, query, request.Stop)));
+        var path = string.Create(CultureInfo.InvariantCulture, $"{NodeRoute}?step={query.Step.TotalSeconds:0}&task={query.Task}");
+        var reports = await new NodeFanOut(Timeout, time).AskAsync(
+            state.Nodes.Values.Where(node => task is null || node.Id == task.NodeId),
+            async (node, stop) => node.Id == manager.Self
+                ? ReportHere(query)
+                : Read(node.Id, await client.Engine.AskAsync(state, node.Id, HttpMethod.Get, path, body: null, stop)),
+            (node, problem) => Missing(node.Id, problem), request.Stop);
         var report = UsageReportPlan.ForCluster(reports, query.Step, IsVisible);
         await request.ReplyAsync(request.Deployer is null ? report : UsageReportPlan.WithoutHosts(report));
 
@@ -84,25 +86,6 @@ internal sealed class UsageApi(NodeMembership membership, UsageSampler sampler, 
     private UsageReport ReportHere(Query query) => membership.Member is { } member
         ? UsageReportPlan.ForNode(member.Identity.Current.NodeId, sampler.Samples, sampler.Now, query.Step, query.Task)
         : throw Unavailable();
-
-    private async Task<UsageReport> AskAsync(NodeProxyClient client, ClusterState state, NodeId node, Query query, CancellationToken stop)
-    {
-        using var late = new CancellationTokenSource(Timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
-        try
-        {
-            var path = string.Create(CultureInfo.InvariantCulture, $"{NodeRoute}?step={query.Step.TotalSeconds:0}&task={query.Task}");
-            return Read(node, await client.Engine.AskAsync(state, node, HttpMethod.Get, path, body: null, either.Token));
-        }
-        catch (NodeUnreachableException unreachable)
-        {
-            return Missing(node, unreachable.Message);
-        }
-        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
-        {
-            return Missing(node, "the node did not respond in time");
-        }
-    }
 
     private sealed record Query(TimeSpan Step, TaskId? Task);
 }
