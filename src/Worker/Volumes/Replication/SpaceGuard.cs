@@ -7,7 +7,9 @@ internal sealed class SpaceGuard(string folder)
 {
     private const long MaxReserve = 256 << 20, CheckInterval = 16 << 20;
 
-    private long sinceCheck;
+    private long sinceCheck = CheckInterval;
+
+    internal SpareSpace Spare { get; init; } = SpareSpace.None;
 
     /// <summary>The free bytes above the reserve, which is 2 % of the disk and at most 256 MiB.</summary>
     internal long AvailableBytes
@@ -30,12 +32,14 @@ internal sealed class SpaceGuard(string folder)
         if (sinceCheck < CheckInterval)
             return;
         sinceCheck = 0;
+        Spare.FreeUntil(() => AvailableBytes >= bytes + CheckInterval);
         if (AvailableBytes < bytes)
             throw new ReplicationException($"the disk of {folder} is nearly full: free some space there");
     }
 
     internal void Require(long bytes, long inodes)
     {
+        Spare.FreeUntil(() => AvailableBytes >= bytes && AvailableInodes >= inodes);
         if (AvailableBytes is var available && available < bytes)
         {
             throw new ReplicationException(

@@ -11,7 +11,7 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
     /// <summary>A copy before a move, after so long without one, first has every block of the replica read.</summary>
     private static readonly TimeSpan ScrubInterval = TimeSpan.FromHours(1);
 
-    private readonly SpaceGuard space = new(folder.Root);
+    private readonly SpaceGuard space = new(folder.Root) { Spare = folder.Spare };
     private TreeManifest? manifest;
     private bool isLogged, isBeforeMove;
     private int passes;
@@ -90,7 +90,8 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
     private void Offer(CopyKind kind, bool isDamaged)
     {
         var record = folder.Record;
-        new ReplicaOffer(kind, record.Key, manifest!.Digest, record.Bytes, record.Mark is not null, isDamaged, space.AvailableBytes,
+        var available = space.AvailableBytes + (record.Mark is null ? folder.Spare.Measure() : 0); // only a first copy is checked by it
+        new ReplicaOffer(kind, record.Key, manifest!.Digest, record.Bytes, record.Mark is not null, isDamaged, available,
             space.AvailableInodes).Write(channel.Writer);
         channel.Writer.Flush();
         if (!channel.Reader.ReadFlag())

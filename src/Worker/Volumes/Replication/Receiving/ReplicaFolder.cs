@@ -22,6 +22,8 @@ internal sealed class ReplicaFolder(string path)
 
     internal ManifestFolder Manifests => new(ManifestsPath, Record.Key);
 
+    internal SpareSpace Spare { get; set; } = SpareSpace.None;
+
     /// <summary>Called between all steps that change the disk. Tests stop the replica there.</summary>
     internal Action? Step { get; set; }
 
