@@ -201,6 +201,7 @@ public sealed class DaemonHost
 
         var channel = new RpcChannel(new RpcChannelOptions { Connect = RpcConnects.Unix(ClusterSocket), Time = time });
         parts.Add("cluster channel", channel);
+        worker.Volumes.OnlyCopies = new OnlyCopyClient(membership).CheckVolumesAsync;
         var monitor = new ConditionMonitor(worker.Conditions, membership, logs, options.DataRoot);
         var changes = new CancellationTokenSource(); // not disposed, because calls may outlive the listeners
         shutdown = changes.Token;
@@ -330,6 +331,7 @@ public sealed class DaemonHost
         new NodeProxyApi(node, () => membership.ProxyClient, worker.Containers, time, log).Wrap(router);
         new ContainerGuard(node).Wrap(router);
         new StorageApi(node, () => membership.ProxyClient, time).Map(router);
+        new VolumeRemovalApi(node, () => membership.ProxyClient, worker.Volumes, clusterVolumes, time).Map(router);
         new ClusterPruneApi(node, () => membership.ProxyClient, time).Map(router);
         new RouteTrafficApi(node, () => membership.ProxyClient, time).Map(router);
         new RegistryNodesApi(membership, time).Map(router);

@@ -259,6 +259,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 GenericResources = () => settings.Offered(Cdi),
                 VolumeDrivers = VolumeDriversAsync,
                 Volumes = (OwnedVolumes, peers),
+                VolumeInventory = new(Volumes, Containers, options.Time),
                 CsiPlugins = clusterVolumes.Plugins.DescribeAsync,
                 ClusterVolumes = clusterVolumes.CreateAgent(new(options.Time, log) { Jitter = Jitter }),
                 Proxy = proxy,

@@ -36,6 +36,7 @@ internal sealed class MemberServices
         };
         DispatcherRpc.Map(Rpc, () => manager.Host?.Dispatcher);
         CertificatesRpc.Map(Rpc, () => manager.Host?.Certificates);
+        OnlyCopiesRpc.Map(Rpc, caller => manager.Host is { } host ? OnlyCopyClient.Serve(host, caller) : null);
         RegistryRpc.Map(Rpc, () => manager.Host?.Registry);
         ServiceImagesRpc.Map(Rpc, () => manager.Host is { } host ? ClusterImageSource.Serve(host) : null);
         NodeImagesRpc.Map(

@@ -260,6 +260,8 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
             throw new ApiException(503, $"{NoManagerReason} Use the \"--force\" option to leave the swarm anyway.");
         if (!force && !identity.Worker)
             throw new ApiException(503, LeavePlan.Refusal(identity.NodeId, member.Manager.Locked, member.Manager.Host?.Managers.View));
+        if (!force)
+            await new OnlyCopyClient(membership).CheckLeaveAsync(parts.Worker.Volumes.UsedByServices, stop);
 
         await LeaveHandover.RunAsync(member, parts.Worker.Stop, force, stop);
 

@@ -3,6 +3,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Api;
 
@@ -35,8 +36,12 @@ internal sealed class NodeApi(ClusterAccess access)
         && filters.Any("role", role => role == (node.Spec.Role == NodeRole.Manager ? "manager" : "worker"))
         && filters.Any("membership", membership => membership == "accepted"); // nodes join with a token, so none is ever pending
 
+    /// <summary>The node as clients see it. The names of its volumes may be of any stack.</summary>
+    internal static Node Shown(Node node, ManagersView view) => WithManagerStatus(
+        node.Description is { Volumes: not null } known ? node with { Description = known with { Volumes = null } } : node, view);
+
     /// <summary>Adds a manager's present condition, which Raft and the managers know and the replicated state does not hold.</summary>
-    internal static Node Shown(Node node, ManagersView view) => node.ManagerStatus is not { } status
+    private static Node WithManagerStatus(Node node, ManagersView view) => node.ManagerStatus is not { } status
         ? node
         : node with
         {
@@ -92,6 +97,8 @@ internal sealed class NodeApi(ClusterAccess access)
             Role = wanted.Role ?? node.Spec.Role,
             Availability = wanted.Availability ?? node.Spec.Availability,
         };
+        if (node is { Spec.Role: NodeRole.Manager, Status.State: NodeState.Ready } && spec.Role == NodeRole.Worker)
+            RequireOtherCopies(node, DataAct.Demote, "Role", "Older nodes get images only from managers: upgrade them first");
         await access.ProposeAsync(new UpdateNode(node.Id, version, spec) { At = access.Now }, request);
         await request.ReplyAsync(200);
     }
@@ -99,7 +106,15 @@ internal sealed class NodeApi(ClusterAccess access)
     private async Task RemoveAsync(ApiRequest request)
     {
         var node = ClusterLookup.Node(access.State, request.Argument("id"));
+        if (node.Status.State == NodeState.Down && !request.Flag("force"))
+            RequireOtherCopies(node, DataAct.Remove, "force", "Bring the node back, or use \"--force\" to go on without that data");
         await access.ProposeAsync(new RemoveNode(node.Id, request.Flag("force")) { At = access.Now }, request);
         await request.ReplyAsync(200);
+    }
+
+    private void RequireOtherCopies(Node node, DataAct act, string where, string remedy)
+    {
+        if (OnlyCopyText.Describe(OnlyCopies.DroppedBy(access.State, node.Id, new(act)), remedy) is { } reason)
+            throw new ApiException(409, reason, [new(where, reason)]);
     }
 }

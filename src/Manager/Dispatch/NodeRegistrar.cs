@@ -82,6 +82,11 @@ internal sealed class NodeRegistrar(Cluster cluster, SessionTable sessions, Time
         && state.Nodes.GetValueOrDefault(request.NodeId) is { Description.CsiInfo.Count: 0 }
         && ClusterCapabilities.ClusterVolumes.IsAvailable(state.NodeIndex.Managers.Values);
 
+    /// <summary>The same for the node's volumes.</summary>
+    internal static bool LacksVolumes(ClusterState state, SessionRequest request) => request.Description.Volumes is not null
+        && state.Nodes.GetValueOrDefault(request.NodeId) is { Description.Volumes: null }
+        && ClusterCapabilities.VolumeInventory.IsAvailable(state.NodeIndex.Managers.Values);
+
     /// <summary>The same for the node's number and the other facts about its paths.</summary>
     internal static bool LacksPath(ClusterState state, SessionRequest request) => state.Nodes.GetValueOrDefault(request.NodeId) is { } node
         && (request.BoundAddress != node.BoundAddr || NodeNumberPlan.IsMissing(node)

@@ -59,12 +59,11 @@ internal static class MoveRules
 
     private static MoveBlocker? CheckVolumes(ServiceContext context, ServiceTask task, bool withData)
     {
-        var local = LocalVolumes.Names(task.Spec).ToList();
-        if (local.Count == 0)
-            return null;
+        if (OnlyCopies.LeftBehindBy(context.State, task) is [_, ..] left)
+            return new($"it has a local volume that the cluster cannot copy ({string.Join(", ", left)})");
         var owned = VolumeTies.Used(context.State, task).ToList();
-        if (owned.Count < local.Count || owned.Exists(volume => volume.Primary != task.NodeId || volume.IsOnOlderNode(context.State)))
-            return new($"it has a local volume that the cluster cannot copy ({string.Join(", ", local)})");
+        if (owned.Count == 0)
+            return null;
         if (owned.Find(volume => volume.Users.Count > 1) is { } shared)
             return new($"it shares volume {shared.Name} with other tasks; \"orch volume move\" moves them together");
         if (!withData)

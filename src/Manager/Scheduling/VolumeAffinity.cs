@@ -25,6 +25,9 @@ internal static class VolumeAffinity
         if (task.Slot == 0 || task.Spec.ContainerSpec is not { Mounts.Count: > 0 } || !LocalVolumes.Names(task.Spec).Any()
             || !state.Services.TryGetValue(task.ServiceId, out var service))
             return null;
+        var seeds = VolumeTies.Unrecorded(state, task).Select(m => SeededVolumes.Find(state, task, m)).OfType<VolumeSeed>().ToList();
+        if (seeds.Find(seed => seed.Refusal is not null) is { } refused)
+            return new(refused.Node, refused.Refusal!, IsBlocked: true);
         var owned = SlotVolumes.For(task)
             .Where(mounted => VolumeClaims.Decide(state, task, mounted) is VolumeClaim.Used or VolumeClaim.Join)
             .Select(mounted => state.Volumes[mounted.Name]).ToList();
@@ -45,7 +48,14 @@ internal static class VolumeAffinity
                 return Prefer(state, task, slot, (location.NodeId, volume), now);
         }
 
-        return null;
+        if (seeds is [var found, ..])
+            return new(found.Node, $"volume {found.Volume} is on node {VolumeReasons.Hostname(state, found.Node)}");
+
+        // A slot that only reads makes no record.
+        return SlotVolumes.For(task)
+            .Where(m => (SlotVolumes.IsSingle(service) || VolumeMounts.IsPerSlot(m.Mount)) && !state.Volumes.ContainsKey(m.Name))
+            .Select(m => SeededVolumes.Find(state, task, m) is { } seed ? Prefer(state, task, slot, (seed.Node, seed.Volume), now) : null)
+            .FirstOrDefault(pin => pin is not null);
     }
 
     private static VolumePin Require(ClusterState state, ServiceTask task, List<OwnedVolume> volumes)

@@ -31,22 +31,29 @@ internal static class ClaimPlan
                 if (edited is not null)
                     return new([edited]);
                 if (claim == VolumeClaim.Separate || (claim == VolumeClaim.Used && task.OccupiesNode && task.NodeId != volume!.Home))
-                    waits = VolumeWaits.OtherSlots;
+                    waits |= VolumeWaits.OtherSlots;
+                if (claim == VolumeClaim.Create)
+                    waits |= VolumeWaits.Capacity; // a node may yet report the volume
             }
         }
 
         return VolumeDecision.WaitFor(waits);
     }
 
-    /// <summary>The record names the node that has the slot's data. Only a slot that has never run gets the node of its new task.</summary>
+    /// <summary>The record names the node that has the slot's data. Without any data, it gets the node of the new task.</summary>
     private static OwnedVolume? Create(ClusterState state, ServiceTask task, SlotVolume mounted, IdSource ids) =>
-        (VolumeClaims.FindFormerNode(state, task, mounted) ?? (task.OccupiesNode ? task.NodeId : null)) is { } node
+        FindNode(state, task, mounted) is { } node
             ? VolumeRecordPlan.WithSettings(state, new()
             {
                 Name = mounted.Name, Id = ids.Next(), Epoch = 1, Primary = node, Origin = new() { Kind = VolumeOriginKind.Existing },
                 Users = [new(task.ServiceId, task.Slot)],
             })
             : null;
+
+    private static NodeId? FindNode(ClusterState state, ServiceTask task, SlotVolume mounted) =>
+        SeededVolumes.Find(state, task, mounted) is { Refusal: null } seed
+            ? seed.Node
+            : VolumeClaims.FindFormerNode(state, task, mounted) ?? (task.OccupiesNode ? task.NodeId : null);
 
     private static OwnedVolume Join(OwnedVolume volume, VolumeUser user) => volume with { Users = [.. volume.Users.Union([user])] };
 }

@@ -143,6 +143,9 @@ public sealed record NodeDescription
     /// <summary>True if other nodes cannot connect to the node's address, as behind NAT; else null. Not in Docker's API.</summary>
     public bool? CallsOut { get; init; }
 
+    /// <summary>Null: it has none, or its release is older than 0.12.0. The API leaves it out, because deployers can read nodes.</summary>
+    public Volumes.NodeVolumes? Volumes { get; init; }
+
     /// <summary>
     /// The largest packet that the host's tunnels carry on the narrowest of its paths; null without peers. Not in Docker's API, and not
     /// reported by nodes before release 0.11.0.

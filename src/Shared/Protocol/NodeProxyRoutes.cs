@@ -2,7 +2,7 @@ namespace Orchestrator.Shared.Protocol;
 
 /// <summary>
 /// The routes of the Engine API that a node offers to managers over the cluster port, for its own objects only. Client and server both
-/// use this list. No route here creates anything or changes the cluster, and only the prunes remove anything.
+/// use this list. No route here creates anything or changes the cluster, and none removes anything that a container uses.
 /// </summary>
 public static class NodeProxyRoutes
 {
@@ -45,6 +45,7 @@ public static class NodeProxyRoutes
         new("POST", NetworkProbe.Route), // only nodes of release 0.11.0 and later are asked
         new("POST", "/containers/prune"), // nodes before release 0.11.0 respond to all prunes with 404
         new("POST", "/volumes/prune"),
+        new("DELETE", "/volumes/{name}"), // only nodes of release 0.12.0 and later are asked
         new("POST", "/build/prune"),
         new("POST", "/orch/images/prune"),
         new("POST", "/orch/networks/prune"),

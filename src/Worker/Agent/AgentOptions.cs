@@ -41,6 +41,9 @@ internal sealed record AgentOptions
     /// <summary>The node's owned volumes, and the way to other nodes for their copies. Null: it has none (the simulation).</summary>
     public (VolumeAgent Agent, VolumePeerConnect Connect)? Volumes { get; init; }
 
+    /// <summary>The node's other volumes. Null: it has none (the simulation).</summary>
+    public VolumeInventory? VolumeInventory { get; init; }
+
     /// <summary>Lists the CSI plugins that this host has now. Null: those of the description (the simulation).</summary>
     public Func<Task<IReadOnlyList<NodeCsiInfo>>>? CsiPlugins { get; init; }
 

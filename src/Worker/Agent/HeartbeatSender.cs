@@ -40,6 +40,7 @@ internal sealed class HeartbeatSender(
         var id = first.SessionId;
         var (known, reported) = (request.Description, request.Conditions);
         var watching = Task.WhenAll(
+            options.VolumeInventory?.WatchAsync(SendNow, session.Token) ?? Task.CompletedTask,
             options.PathMtu?.WatchAsync(known.TunnelMtu, SendNow, session.Token) ?? Task.CompletedTask,
             conditions.WatchAsync(reported, SendNow, session.Token),
             options.WireGuard?.WatchAsync(known, SendNow, session.Token) ?? Task.CompletedTask,

@@ -24,6 +24,8 @@ internal sealed class NodeDescriber(AgentOptions options, TimeProvider time, ILo
         {
             if (options.PathMtu is { Value: var mtu } && mtu != known.TunnelMtu)
                 known = known with { TunnelMtu = mtu };
+            if (options.VolumeInventory is { Current: var volumes } && !ReferenceEquals(volumes, known.Volumes))
+                known = known with { Volumes = volumes };
             if (options.Labels?.Invoke() is { } labels && !Same(labels, known.Engine.Labels))
                 known = known with { Engine = known.Engine with { Labels = labels } };
             if (options.TunnelKey?.Value is { } key && key != known.TunnelKey)

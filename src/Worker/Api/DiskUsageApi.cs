@@ -1,5 +1,7 @@
+using Orchestrator.Linux;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Build.Caches;
 using Orchestrator.Worker.Containers;
 
@@ -30,7 +32,7 @@ internal sealed class DiskUsageApi(EngineDependencies parts)
                     Containers = containers.Count(c => c.ImageId == i.Id),
                 })],
                 Containers = Wants("container") ? await parts.Containers.Content.WithSizesAsync(containers, request.Stop) : [],
-                Volumes = Wants("volume") ? await VolumesAsync(request.Stop) : [],
+                Volumes = Wants("volume") ? await Task.Run(() => Volumes(request), request.Stop) : [],
                 BuildCache = Wants("build-cache") ? [.. parts.Builds.BuildCache().Select(Row)] : [],
             });
     }
@@ -48,17 +50,21 @@ internal sealed class DiskUsageApi(EngineDependencies parts)
         UsageCount = 1,
     };
 
-    private async Task<IReadOnlyList<Volume>> VolumesAsync(CancellationToken stop)
+    /// <summary>
+    /// Internal copies are listed as volumes, so that the sums of every client count them. Beyond Docker's API, <c>volume=NAME</c> selects
+    /// a volume with its copies, and <c>size=0</c> measures nothing.
+    /// </summary>
+    private List<Volume> Volumes(ApiRequest request)
     {
-        var all = new List<Volume>();
-        foreach (var view in parts.Volumes.List().Where(v => v.Volume.IsLocal))
-        {
-            all.Add(VolumeApi.Show(view) with
-            {
-                UsageData = new VolumeUsage(await parts.Volumes.SizeAsync(view.Volume.Name, stop), view.Users.Count),
-            });
-        }
-
-        return all;
+        var (name, measures) = (request.Query("volume"), request.Flag("size", otherwise: true));
+        var own = parts.Volumes.List().Where(view => view.Volume.IsLocal).Select(view => (Volume: VolumeApi.Show(view), view.Users.Count));
+        var copies = parts.Volumes.InternalCopies.List().Select(copy => (Volume: VolumeApi.Show(copy), Count: copy.IsInUse ? 1 : 0));
+        return
+        [
+            .. from used in own.Concat(copies)
+               let volume = used.Volume
+               where string.IsNullOrEmpty(name) || volume.Name == name || VolumeCopyNames.FindOriginal(volume) == name
+               select volume with { UsageData = new(measures ? TreeSize.Measure(volume.Mountpoint, request.Stop) : -1, used.Count) },
+        ];
     }
 }

@@ -1,6 +1,7 @@
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Volumes;
+using Orchestrator.Worker.Volumes.Owned;
 using Orchestrator.Worker.Volumes.Plan;
 
 namespace Orchestrator.Worker.Api;
@@ -31,6 +32,8 @@ internal sealed class VolumeApi(EngineDependencies parts)
         Labels = view.Volume.Labels,
         Options = view.Volume.Options,
     };
+
+    internal static Volume Show(InternalCopy copy) => new() { Name = copy.Name, Mountpoint = copy.Folder, CreatedAt = copy.Modified };
 
     private static ApiException? Translate(Exception failure) => failure is not VolumeException volume ? null : new(
         volume.Fault switch
@@ -81,12 +84,22 @@ internal sealed class VolumeApi(EngineDependencies parts)
     {
         var name = request.Argument("name");
         var volume = await parts.Volumes.FindAsync(name, request.Stop) is { } own ? Show(own)
+            : parts.Volumes.InternalCopies.Find(name) is { } copy ? Show(copy)
             : parts.ClusterVolumes() is { } cluster ? await cluster.FindAsync(name, request.Stop)
             : null;
         await request.ReplyAsync(volume is not null && IsVisible(request, volume) ? volume : throw VolumeException.NotFound(name));
     }
 
     private async Task RemoveAsync(ApiRequest request)
+    {
+        if (parts.Volumes.InternalCopies.Find(request.Argument("name")) is { } copy)
+            await parts.Volumes.InternalCopies.RemoveAsync(copy);
+        else
+            await RemoveVolumeAsync(request);
+        await request.ReplyAsync(204);
+    }
+
+    private async Task RemoveVolumeAsync(ApiRequest request)
     {
         try
         {
@@ -102,8 +115,6 @@ internal sealed class VolumeApi(EngineDependencies parts)
                 throw;
             await parts.Volumes.ForgetAsync(request.Argument("name"), request.Stop);
         }
-
-        await request.ReplyAsync(204);
     }
 
     private async Task PruneAsync(ApiRequest request)

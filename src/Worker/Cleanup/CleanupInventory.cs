@@ -1,3 +1,4 @@
+using Orchestrator.Linux;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Content;
@@ -10,7 +11,7 @@ internal sealed class CleanupInventory(WorkerHost host, string dataRoot, TimePro
     /// <summary>Measuring the volumes reads all their directories.</summary>
     private static readonly TimeSpan VolumesInterval = TimeSpan.FromMinutes(30);
 
-    private (long At, long Bytes)? volumes;
+    private (long At, IReadOnlyList<(string Subject, long Bytes)> Shares)? volumes;
 
     private ImageStorage Content => host.Images.Content;
 
@@ -47,22 +48,33 @@ internal sealed class CleanupInventory(WorkerHost host, string dataRoot, TimePro
     internal async Task<IReadOnlyList<(string Subject, long Bytes)>> OthersAsync(CancellationToken stop)
     {
         if (volumes is not { } known || time.GetElapsedTime(known.At) >= VolumesInterval)
-        {
-            var bytes = 0L;
-            foreach (var view in host.Volumes.List().Where(view => view.Volume.IsLocal))
-                bytes += await host.Volumes.SizeAsync(view.Volume.Name, stop);
-            volumes = (time.GetTimestamp(), bytes);
-        }
-
+            volumes = (time.GetTimestamp(), await Task.Run(() => MeasureVolumes(stop), stop));
         var logs = host.Containers.Snapshots().Select(one => (one.Container.Name, Bytes: LogBytes(one.Id))).ToList();
         var ofImages = Content.Catalog.State.Images.Values.SelectMany(image => image.Blobs).ToHashSet(StringComparer.Ordinal);
         var registry = Directory.Exists(Path.Combine(Content.RegistryBlobs.Root, "blobs")) ? Content.RegistryBlobs.All() : [];
         return
         [
-            ("volumes", volumes.Value.Bytes),
+            .. volumes.Value.Shares,
             ($"logs of containers (most by {logs.OrderByDescending(log => log.Bytes).FirstOrDefault().Name})", logs.Sum(log => log.Bytes)),
             ("copies for the cluster's registry", registry.Where(blob => !ofImages.Contains(blob.Digest)).Sum(blob => blob.Size)),
         ];
+    }
+
+    private List<(string Subject, long Bytes)> MeasureVolumes(CancellationToken stop)
+    {
+        var local = host.Volumes.List().Where(view => view.Volume.IsLocal).ToLookup(view => view.Volume.Kept is not null);
+        return
+        [
+            ("volumes", local[false].Sum(view => TreeSize.Measure(view.Mountpoint, stop))),
+            Sum("former copies of volumes", local[true].Select(view => (view.Volume.Name, view.Mountpoint))),
+            Sum("standby copies and bases of backups", host.Volumes.InternalCopies.List().Select(copy => (copy.Name, copy.Folder))),
+        ];
+
+        (string, long) Sum(string subject, IEnumerable<(string Name, string Folder)> copies)
+        {
+            var sizes = copies.Select(copy => (copy.Name, Bytes: TreeSize.Measure(copy.Folder, stop))).OrderBy(copy => copy.Bytes).ToList();
+            return ($"{subject} (most by {sizes.LastOrDefault().Name})", sizes.Sum(copy => copy.Bytes));
+        }
     }
 
     private HashSet<string> IdsOf(IEnumerable<string> names) =>

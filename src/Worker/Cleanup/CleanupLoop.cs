@@ -34,9 +34,14 @@ public sealed class CleanupLoop(
         while (true)
         {
             await Task.Delay(PollInterval, time, stop);
+            if (host.Settings.Cleanup is { } marks)
+                await work.TryAsync("deleting the sources of moves", () => FreeSourcesAsync(marks, stop), stop);
             await work.TryAsync("freeing disk space", () => StepAsync(stop), stop);
         }
     }
+
+    private Task FreeSourcesAsync(CleanupMarks marks, CancellationToken stop) =>
+        host.Volumes.Sources.FreeUntilAsync(disk => disk.AvailableBytes >= marks.StartBelow(disk.Bytes), stop);
 
     private async Task StepAsync(CancellationToken stop)
     {

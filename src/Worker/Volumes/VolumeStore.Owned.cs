@@ -11,7 +11,22 @@ public sealed partial class VolumeStore
     /// <summary>By the volume's name. It need not exist on this host.</summary>
     internal ConcurrentDictionary<string, IVolumeGuard> Guards { get; } = new(StringComparer.Ordinal);
 
-    internal OwnedVolumeFolder OwnedFolderOf(string name) => new(options.Root, name);
+    /// <summary>The daemon sets it before it serves a request, because the store is made before the node's membership is.</summary>
+    public OnlyCopyCheck OnlyCopies { get; set; } = (_, _) => Task.FromResult<IReadOnlyList<string>?>(null);
+
+    /// <summary>The owned volumes of which this node is the primary, and that services use.</summary>
+    public IReadOnlyList<string> UsedByServices =>
+        [.. Guards.Where(owned => owned.Value.IsInUse).Select(owned => owned.Key).Order(StringComparer.Ordinal)];
+
+    internal MoveSources Sources => new(this, options.Root, options.Log);
+
+    internal InternalCopies InternalCopies => new(this, options.Root);
+
+    /// <summary>Whether this host has a volume or an internal copy with the name.</summary>
+    public async Task<bool> HasAsync(string name, CancellationToken stop) =>
+        InternalCopies.Find(name) is not null || await FindAsync(name, stop) is not null;
+
+    internal OwnedVolumeFolder OwnedFolderOf(string name) => new(options.Root, name) { Spare = Sources.Spare };
 
     internal IReadOnlyList<VolumeView> KeptCopiesOf(string name)
     {
@@ -138,8 +153,6 @@ public sealed partial class VolumeStore
     }
 
     private bool IsWithheld(string name) => Guards.GetValueOrDefault(name)?.Refusal is not null;
-
-    private bool IsKeptFromPrune(string name) => Guards.GetValueOrDefault(name) is { IsInUse: true } || Find(name)?.Volume.Kept is not null;
 
     /// <summary>Returns the volume that a container is about to mount. Runs within one of the volume's operations.</summary>
     private async Task<StoredVolume> AdmitAsync(VolumeEntry entry, string name, string user, VolumeUse? use, Func<string, bool>? fill)

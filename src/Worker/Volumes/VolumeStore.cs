@@ -36,6 +36,12 @@ public sealed partial class VolumeStore(VolumeStoreOptions options)
     private readonly LocalDriver local = new();
     private readonly PluginDriver plugins = new(options.Plugins, options.Log);
     private readonly PluginVolumeLister others = new(options.Plugins);
+    private long eventCount;
+
+    /// <summary>Signalled whenever <see cref="EventCount"/> has grown.</summary>
+    internal AsyncSignal Changed { get; } = new();
+
+    internal long EventCount => Interlocked.Read(ref eventCount);
 
     /// <summary>A name for a volume that the user did not name.</summary>
     internal static string GenerateName() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32));
@@ -192,25 +198,6 @@ public sealed partial class VolumeStore(VolumeStoreOptions options)
     /// <summary>Removes the volume if it exists and no container uses it. Returns whether it was removed.</summary>
     internal Task<bool> RemoveUnusedAsync(string name, CancellationToken stop) =>
         DoAsync(name, async entry => entry.Volume is not null && (await RemoveAsync(entry)).Count == 0, stop);
-
-    /// <summary>Removes volumes that no container uses, and returns how many bytes were freed.</summary>
-    /// <param name="named">Whether volumes with a name given by the user are removed as well; otherwise only anonymous ones.</param>
-    /// <param name="isClaimed">Whether a task that is about to start needs the volume.</param>
-    internal async Task<(IReadOnlyList<string> Removed, long Bytes)> PruneAsync(
-        bool named, VolumeFilter filter, Func<string, bool> isClaimed, CancellationToken stop)
-    {
-        var (removed, bytes) = (new List<string>(), 0L);
-        foreach (var name in VolumePrunePlan.Build(List(), named, filter))
-        {
-            var size = await SizeAsync(name, stop);
-            if (isClaimed(name) || IsKeptFromPrune(name) || !await RemoveUnusedAsync(name, stop))
-                continue;
-            removed.Add(name);
-            bytes += size;
-        }
-
-        return (removed, bytes);
-    }
 
     /// <summary>Every volume that this host knows, by name: without those that only a plugin knows.</summary>
     internal IReadOnlyList<VolumeView> List()
@@ -395,5 +382,7 @@ public sealed partial class VolumeStore(VolumeStoreOptions options)
         foreach (var (key, value) in more)
             attributes[key] = value;
         options.OnEvent(new VolumeEvent(action, volume.Name, attributes));
+        Interlocked.Increment(ref eventCount);
+        Changed.NotifyAll();
     }
 }

@@ -45,6 +45,7 @@ public sealed partial class LimitTableTests
         ["VolumeConditions.Lease"],
         ["KeptVolumePlan.SourceRetention"],
         ["VolumeReports.MaxCopiesOfNode"],
+        ["NodeVolumes.MaxPlain"],
         ["OwnedVolumeApi.MaxNameLength"],
         ["MemberSets.MaxMembers"],
         ["GenericResourceValidation.MaxEntries"],

@@ -48,6 +48,7 @@ internal static class RouteList
         ClusterApi.Map(router, null!, new(null!, null!), time, NullLoggerFactory.Instance);
         new ClusterVolumeApi(null!, time).Map(router);
         new StorageApi(null!, null!, time).Map(router);
+        new VolumeRemovalApi(null!, null!, null!, null!, time).Map(router);
         new SnapshotApi(null!, null!, time).Map(router);
         new NetworkTraceApi(null!, null!, time).Map(router);
         new ProxyApi(null!, time).Map(router);

@@ -47,17 +47,19 @@ internal static class InspectCommand
             "--verbose", "Verbose output for diagnostics: the services on a cluster's network, with their tasks", "-v");
         var names = Flags.Several(kind.ToUpperInvariant());
         var platform = PlatformFlag.One("Inspect a specific platform of the multi-platform image.");
+        var node = Flags.Text("--node", "Inspect the volumes or copies of this node (on a manager)");
         Symbol[] parts = what.Pretty is not null ? [format, pretty, names] : kind switch
         {
             "container" => [format, size, names],
             "network" => [format, verbose, names],
             "image" => [format, platform, names],
+            "volume" => [format, node, names],
             _ => [format, names],
         };
         return new Command("inspect", $"Display detailed information on one or more {plural}").WithAction(shell, parts, async (call, stop) =>
         {
             async Task<(Kind, JsonElement)> FindOneAsync(string name) => kind == "volume"
-                ? (what, await OwnedVolumeInspection.ReadAsync(call.Client, name, stop))
+                ? (what, await OwnedVolumeInspection.ReadAsync(call, name, call.Get(node), stop))
                 : await FindAsync(
                     call, [Asked()], kind == "node" && name == "self"
                         ? (await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm.NodeId

@@ -5,26 +5,50 @@ using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Volumes;
 
-/// <summary>Adds the cluster's record to <c>orch volume inspect</c>, as the member <c>Owned</c>.</summary>
+/// <summary>Adds to <c>orch volume inspect</c> the cluster's record as <c>Owned</c>, and what the nodes have as <c>Copies</c>.</summary>
 internal static class OwnedVolumeInspection
 {
-    /// <summary>This host's volume of the name, or else the owned volume on another node.</summary>
-    internal static async Task<JsonElement> ReadAsync(EngineClient client, string name, CancellationToken stop)
+    /// <summary>This host's volume of the name, or else the primary's, or else that of the first node that has one.</summary>
+    /// <param name="node">The id or hostname of the node whose volume is wanted instead.</param>
+    internal static async Task<JsonElement> ReadAsync(Invocation call, string name, string? node, CancellationToken stop)
     {
-        var owned = await FindRecordAsync(client, name, stop);
-        JsonElement volume;
+        var owned = await FindRecordAsync(call.Client, name, stop);
+        var (local, missing) = (default(JsonElement?), default(EngineException));
         try
         {
-            volume = await client.GetJsonAsync($"/volumes/{EngineClient.Name(name)}", stop);
+            local = await call.Client.GetJsonAsync($"/volumes/{EngineClient.Name(name)}", stop);
         }
-        catch (EngineException e) when (e.Status == 404 && owned is not null)
+        catch (EngineException e) when (e.Status == 404)
         {
-            var record = owned.Value.Deserialize(ModelJson.TypeInfo<VolumeOverview>())!;
-            volume = JsonElement.Parse(ModelJson.Write(VolumeRow.ToVolume(record.Volume)));
+            missing = e;
         }
 
-        return owned is { } found ? WithRecord(volume, found) : volume;
+        if (local is { } plain && owned is null && node is null)
+            return plain;
+        var disks = new NodeVolumeList(
+            await NodeVolumeList.AskAsync(call.Client, name, stop),
+            owned?.Deserialize(ModelJson.TypeInfo<VolumeOverview>()) is { } record ? [record] : await call.Client.OwnedVolumesAsync(stop));
+        await call.WarnAsync(disks.Warnings);
+        var copies = disks.Rows.Where(row => row.Volume.Name == name || VolumeCopyNames.FindOriginal(row.Volume) == name)
+            .OrderBy(row => row.Owned is null).ThenBy(row => row.Node, StringComparer.Ordinal).ToList();
+        var named = copies.FindAll(row => row.Volume.Name == name);
+        if (node is not null)
+        {
+            var wanted = named.Find(row => row.Node == node || row.NodeId.Value == node)
+                ?? throw new EngineException(404, $"get {name}: no such volume is known on node {node}", []);
+            return Extend(ToJson(wanted), owned, copies);
+        }
+
+        // Scripts ask whether this host has a volume before they create it, so another node's plain volume is only named.
+        if ((local ?? named.Where(IsOfCluster).Select(row => (JsonElement?)ToJson(row)).FirstOrDefault()) is { } volume)
+            return Extend(volume, owned, copies);
+        var holders = string.Join(", ", named.Select(row => row.Node));
+        throw named.Count == 0 ? missing! : new(404, $"{missing!.Message} here; it is on {holders}: name the node with --node", []);
     }
+
+    private static bool IsOfCluster(VolumeRow row) => row.Owned is not null || VolumeCopyNames.IsOfCluster(row.Volume);
+
+    private static JsonElement ToJson(VolumeRow row) => JsonElement.Parse(ModelJson.Write(row.Volume with { UsageData = null }));
 
     private static async Task<JsonElement?> FindRecordAsync(EngineClient client, string name, CancellationToken stop)
     {
@@ -38,7 +62,18 @@ internal static class OwnedVolumeInspection
         }
     }
 
-    private static JsonElement WithRecord(JsonElement volume, JsonElement owned)
+    private static void Write(Utf8JsonWriter json, VolumeRow copy)
+    {
+        json.WriteStartObject();
+        json.WriteString("Name", copy.Volume.Name);
+        json.WriteString("Node", copy.Node);
+        json.WriteString("NodeID", copy.NodeId.Value);
+        json.WriteString("Role", copy.Role);
+        json.WriteString("Mountpoint", copy.Volume.Mountpoint);
+        json.WriteEndObject();
+    }
+
+    private static JsonElement Extend(JsonElement volume, JsonElement? owned, List<VolumeRow> copies)
     {
         using var text = new MemoryStream();
         using (var json = new Utf8JsonWriter(text))
@@ -46,8 +81,15 @@ internal static class OwnedVolumeInspection
             json.WriteStartObject();
             foreach (var member in volume.EnumerateObject())
                 member.WriteTo(json);
-            json.WritePropertyName("Owned");
-            owned.WriteTo(json);
+            if (owned is { } record)
+            {
+                json.WritePropertyName("Owned");
+                record.WriteTo(json);
+            }
+
+            json.WriteStartArray("Copies");
+            copies.ForEach(copy => Write(json, copy));
+            json.WriteEndArray();
             json.WriteEndObject();
         }
 

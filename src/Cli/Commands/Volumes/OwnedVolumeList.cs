@@ -4,20 +4,26 @@ using Orchestrator.Shared.Model.Volumes;
 namespace Orchestrator.Cli.Commands.Volumes;
 
 /// <summary>
-/// The owned volumes in <c>orch volume ls</c>. Scripts pass its names to <c>volume rm</c>, which acts on one host. So <c>--quiet</c>,
-/// templates and filters list the volumes of other nodes only with <c>--owned</c>.
+/// The volumes of other nodes in <c>orch volume ls</c>. Scripts pass its names to <c>volume rm</c> to clear one host. So <c>--quiet</c>,
+/// templates and filters list those volumes only with <c>--owned</c> or <c>--all</c>.
 /// </summary>
 internal static class OwnedVolumeList
 {
-    /// <summary>Prints the default table of a manager. Returns false, and prints nothing, if the cluster has no owned volumes.</summary>
+    /// <summary>Prints the default table of a manager. Returns false if it would only have the host's plain volumes.</summary>
     internal static async Task<bool> TryWriteTableAsync(
         Invocation call, IReadOnlyList<Volume> local, IReadOnlyDictionary<string, IReadOnlyList<string>> filters, CancellationToken stop)
     {
-        if (await call.Client.OwnedVolumesAsync(stop) is not { Count: > 0 } owned)
+        var owned = await call.Client.OwnedVolumesAsync(stop);
+        var disks = new NodeVolumeList(filters.Count == 0 ? await NodeVolumeList.AskAsync(call.Client, "", stop) : [], owned);
+        await call.WarnAsync(disks.Warnings);
+        if (!disks.Rows.Any())
             return false;
-        var rows = VolumeRow.Merge(local, owned, await call.Client.GetAsync<InfoReply>("/info", stop)).ToList();
-        if (filters.Count == 0)
-            rows.AddRange(owned.ExceptBy(rows.Select(r => r.Owned?.Volume.Name).ToList(), v => v.Volume.Name).Select(VolumeRow.From));
+        var host = await call.Client.GetAsync<InfoReply>("/info", stop);
+        var others = disks.Rows.Where(row => filters.Count == 0 && !row.Volume.Labels.ContainsKey("com.docker.volume.anonymous"));
+        var rows = local.Select(volume => disks.ToRow(new(host.Swarm.NodeId), host.Name, volume))
+            .UnionBy(others, row => (row.NodeId, row.Volume.Name, row.Volume.Driver)).ToList();
+        if (owned.Count == 0 && rows.Count == local.Count)
+            return false;
         await WriteAsync(call, rows, format: null);
         return true;
     }
@@ -26,31 +32,51 @@ internal static class OwnedVolumeList
     internal static async Task<int> RunAsync(
         Invocation call, IReadOnlyDictionary<string, IReadOnlyList<string>> filters, string? format, CancellationToken stop)
     {
-        if (filters.Keys.FirstOrDefault(key => key is not ("name" or "label" or "node")) is { } unknown)
-            throw new CommandException($"invalid filter '{unknown}' with --owned: use name, label or node");
+        CheckFilters(filters, "--owned");
         var owned = await call.Client.GetAsync<IReadOnlyList<VolumeOverview>>(VolumeQueries.All, stop);
-        await WriteAsync(call, [.. owned.Where(v => Matches(v, filters)).Select(VolumeRow.From)], format);
+        await WriteAsync(call, [.. owned.Select(VolumeRow.From).Where(row => Matches(row, filters))], format);
         return 0;
+    }
+
+    /// <summary><c>--all</c></summary>
+    internal static async Task<int> RunAllAsync(
+        Invocation call, IReadOnlyDictionary<string, IReadOnlyList<string>> filters, string? format, CancellationToken stop)
+    {
+        CheckFilters(filters, "--all");
+        var disks = new NodeVolumeList(
+            await call.Client.GetAsync<IReadOnlyList<NodeStorage>>(NodeVolumeList.PathOf(""), stop),
+            await call.Client.OwnedVolumesOrFailAsync(stop));
+        await WriteAsync(call, [.. disks.Rows.Where(row => Matches(row, filters))], format);
+        await call.WarnAsync(disks.Warnings);
+        return 0;
+    }
+
+    private static void CheckFilters(IReadOnlyDictionary<string, IReadOnlyList<string>> filters, string flag)
+    {
+        if (filters.Keys.FirstOrDefault(key => key is not ("name" or "label" or "node")) is { } unknown)
+            throw new CommandException($"invalid filter '{unknown}' with {flag}: use name, label or node");
     }
 
     private static async Task WriteAsync(Invocation call, List<VolumeRow> rows, string? format)
     {
         var listing = VolumeRow.Listing(call.Now);
         var owned = rows.Select(r => r.Owned).OfType<VolumeOverview>().ToList();
+        if (rows.Exists(row => row is { Owned: null, Role.Length: > 0 }))
+            listing = listing.Showing("Role", listing.Shown.Count);
         if (owned.Exists(v => VolumeText.Progress(v) is not null))
             listing = listing.Showing("Progress", listing.Shown.Count);
-        await call.WriteAsync(listing, rows.OrderBy(r => r.Volume.Name, StringComparer.Ordinal), format);
+        await call.WriteAsync(
+            listing, rows.OrderBy(r => r.Volume.Name, StringComparer.Ordinal).ThenBy(r => r.Node, StringComparer.Ordinal), format);
         if (format is null or "" or "table")
             await call.WarnAsync(VolumeText.Warnings(owned));
     }
 
     /// <summary>As in the Engine API: a part of the name, and all labels.</summary>
-    private static bool Matches(VolumeOverview overview, IReadOnlyDictionary<string, IReadOnlyList<string>> filters)
+    private static bool Matches(VolumeRow row, IReadOnlyDictionary<string, IReadOnlyList<string>> filters)
     {
-        var (volume, labels) = (overview.Volume, (overview.Volume.Options ?? new()).Labels);
+        var (volume, labels) = (row.Volume, row.Volume.Labels);
         return (filters.GetValueOrDefault("name")?.Any(part => volume.Name.Contains(part, StringComparison.Ordinal)) ?? true)
-            && (filters.GetValueOrDefault("node")?.Any(node => node == volume.Primary.Value || node == overview.NameOf(volume.Primary))
-                ?? true)
+            && (filters.GetValueOrDefault("node")?.Any(node => node == row.NodeId.Value || node == row.Node) ?? true)
             && (filters.GetValueOrDefault("label") ?? []).All(label =>
                 label.Split('=', 2) is [var key, var value] ? labels.GetValueOrDefault(key) == value : labels.ContainsKey(label));
     }

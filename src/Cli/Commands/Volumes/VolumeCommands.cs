@@ -36,10 +36,15 @@ internal static class VolumeCommands
         var (filter, format, quiet) = (Flags.Filter(), Flags.Format(), Flags.Quiet("Only display volume names"));
         var cluster = Flags.Switch("--cluster", "Display only cluster volumes, and use cluster volume list formatting");
         var owned = Flags.Switch("--owned", "List the volumes that belong to slots, on all nodes (on a manager)");
+        var all = Flags.Switch("--all", "List the volumes and copies of all nodes, and measure them (on a manager)", "-a");
         return new Command("ls", "List volumes").Also("list")
-            .WithAction(shell, [filter, format, quiet, owned, cluster], async (call, stop) =>
+            .WithAction(shell, [filter, format, quiet, all, owned, cluster], async (call, stop) =>
         {
             var filters = Flags.Filters(call.Get(filter));
+            if (call.Get(all) && (call.Get(owned) || call.Get(cluster)))
+                throw new CommandException("conflicting options: --all cannot be used with --owned or --cluster");
+            if (call.Get(all))
+                return await OwnedVolumeList.RunAllAsync(call, filters, call.FormatOf(null, format, quiet, brief: "{{.Name}}"), stop);
             if (call.Get(owned))
                 return await OwnedVolumeList.RunAsync(call, filters, call.FormatOf(null, format, quiet, brief: "{{.Name}}"), stop);
             var reply = await call.Client.GetAsync<VolumeListReply>(
@@ -88,12 +93,19 @@ internal static class VolumeCommands
     private static Command Remove(Shell shell)
     {
         var force = Flags.Switch("--force", "Force the removal of one or more volumes", "-f");
+        var node = Flags.Text("--node", "Remove the volumes or copies of this node (on a manager)");
         var names = Flags.Several("VOLUME");
-        return new Command("rm", "Remove one or more volumes").Also("remove").WithAction(shell, [force, names], (call, stop) =>
+        return new Command("rm", "Remove one or more volumes").Also("remove").WithAction(shell, [force, node, names], (call, stop) =>
             call.EachAsync(call.Get(names), async name =>
             {
+                var host = call.Get(node) switch
+                {
+                    null => "",
+                    "" => throw new CommandException("--node needs the id or the hostname of a node"),
+                    var reference => $"/orch/nodes/{EngineClient.Name(reference)}",
+                };
                 await call.Client.SendAsync(HttpMethod.Delete,
-                    EngineClient.Query($"/volumes/{EngineClient.Name(name)}", ("force", call.Get(force) ? "1" : null)), stop);
+                    EngineClient.Query($"{host}/volumes/{EngineClient.Name(name)}", ("force", call.Get(force) ? "1" : null)), stop);
                 await call.Shell.Out.WriteLineAsync(name);
             }));
     }

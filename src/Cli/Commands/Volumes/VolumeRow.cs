@@ -1,29 +1,23 @@
 using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Volumes;
 
-/// <summary>A volume as a manager's <c>volume ls</c> shows it: one of the manager's own host, or an owned volume on any node.</summary>
-internal sealed record VolumeRow(Volume Volume, string Node, VolumeOverview? Owned)
+/// <summary>A volume or a copy on one node, as a manager's <c>volume ls</c> shows it.</summary>
+/// <param name="Role">Empty for a volume that has nothing to do with an owned one.</param>
+/// <param name="Owned">Only for the primary.</param>
+internal sealed record VolumeRow(Volume Volume, NodeId NodeId, string Node, string Role, VolumeOverview? Owned = null)
 {
-    internal static VolumeRow From(VolumeOverview owned) => new(ToVolume(owned.Volume), VolumeText.Node(owned), owned);
+    internal static VolumeRow From(VolumeOverview owned) =>
+        new(ToVolume(owned.Volume), owned.Volume.Primary, owned.NameOf(owned.Volume.Primary), "primary", owned);
 
     /// <summary>The volume as its node would describe it, as far as the record knows.</summary>
-    internal static Volume ToVolume(OwnedVolume owned) => new()
+    private static Volume ToVolume(OwnedVolume owned) => new()
     {
         Name = owned.Name, Labels = (owned.Options ?? new()).Labels, Options = (owned.Options?.DriverConfig ?? new()).Options,
     };
-
-    /// <summary>A volume of this host that only has the name of an owned volume elsewhere keeps a row of its own.</summary>
-    internal static IEnumerable<VolumeRow> Merge(IEnumerable<Volume> local, IReadOnlyList<VolumeOverview> owned, InfoReply host)
-    {
-        var here = owned.Where(v => v.Volume.Primary.Value == host.Swarm.NodeId)
-            .ToDictionary(v => v.Volume.Name, StringComparer.Ordinal);
-        return local.Select(volume => volume.Driver == "local" && here.TryGetValue(volume.Name, out var overview)
-            ? From(overview)
-            : new(volume, host.Name, null));
-    }
 
     /// <summary>The first two columns are Docker's.</summary>
     internal static Listing<VolumeRow> Listing(DateTimeOffset now) => new(
@@ -31,8 +25,10 @@ internal sealed record VolumeRow(Volume Volume, string Node, VolumeOverview? Own
             new("Driver", "DRIVER", r => r.Volume.Driver),
             new("Name", "VOLUME NAME", r => r.Volume.Name),
             new("Labels", "LABELS", r => CellFormat.Labels(r.Volume.Labels)),
-            new("Node", "NODE", r => r.Owned is { } owned ? owned.NameOf(owned.Volume.Primary) : r.Node) { InTable = r => r.Node },
-            Column("Size", "SIZE", owned => VolumeText.Size(owned.Volume)),
+            new("Node", "NODE", r => r.Node) { InTable = r => r.Owned is { } owned ? VolumeText.Node(owned) : r.Node },
+            new("Role", "ROLE", r => r.Role),
+            new("Size", "SIZE", r => r.Volume.UsageData is { Size: >= 0 } measured ? Humanized.Size(measured.Size)
+                : r.Owned is { } owned ? VolumeText.Size(owned.Volume) : ""),
             Column("UsedBy", "USED BY", VolumeText.Users),
             Column("Copies", "COPIES", owned => VolumeText.Copies(owned, now)) with { Brief = Humanized.Abbreviate },
             Column("LastBackup", "LAST BACKUP", owned => VolumeText.LastBackup(owned.Volume, now)) with { Brief = Humanized.Abbreviate },

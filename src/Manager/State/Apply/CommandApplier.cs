@@ -154,6 +154,7 @@ internal static class CommandApplier
             case AdvanceWireGuard step: WireGuardSteps.Advance(draft, step); break;
             case AdvanceRebalance advance: RebalanceSteps.Advance(draft, advance); break;
             case MoveVolume move: VolumeRequestSteps.Move(draft, move); break;
+            case ForgetVolume forget: VolumeRequestSteps.Forget(draft, forget); break;
             case AbandonVolume abandon: VolumeRequestSteps.Abandon(draft, abandon); break;
             case BackUpVolume backup: VolumeRequestSteps.BackUp(draft, backup); break;
             case PromoteVolume promote: VolumePromotionSteps.Promote(draft, promote); break;

@@ -73,6 +73,7 @@ internal static class NodeSteps
             var description = command.Description with
             {
                 TlsInfo = command.Description.TlsInfo ?? node.Description?.TlsInfo,
+                Volumes = draft.Has(ClusterCapabilities.VolumeInventory) ? command.Description.Volumes : null,
                 TunnelMtu = draft.Has(ClusterCapabilities.PathMtus) ? command.Description.TunnelMtu : null,
                 HeapLimitBytes = draft.Has(ClusterCapabilities.HeapLimits) ? command.Description.HeapLimitBytes : null,
                 CsiInfo = draft.Has(ClusterCapabilities.ClusterVolumes) ? command.Description.CsiInfo : [],
@@ -130,6 +131,7 @@ internal static class NodeSteps
         draft.Put(
             node with
             {
+                Description = node.Description is { Volumes: not null } known ? known with { Volumes = null } : node.Description,
                 Spec = node.Spec with { Role = NodeRole.Worker },
                 Status = node.Status with
                 {

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Volumes;
@@ -63,6 +64,18 @@ internal static class VolumeRequestSteps
             draft.Refuse(RefusalKind.Conflict, $"volume {volume.Name} has nothing to give up: its tasks can use its data on node "
                 + $"{VolumeReasons.Hostname(draft.State, volume.Primary)}. To delete the data, remove its services and then the volume");
         draft.RecordChange(new VolumeAction("abandon", volume.Name));
+    }
+
+    /// <summary>The other nodes keep their copies as volumes, as after a removal on the primary.</summary>
+    internal static void Forget(Draft draft, ForgetVolume command)
+    {
+        if (Find(draft, command) is not { } volume)
+            return;
+        if (volume.Users.Count > 0 || draft.Nodes.ContainsKey(volume.Primary))
+            draft.Refuse(RefusalKind.Conflict, $"remove {volume.Name}: volume is in use");
+        else
+            draft.Remove(StoredKinds.Volumes, volume.Name);
+        draft.RecordChange(new VolumeAction("remove", volume.Name));
     }
 
     internal static void BackUp(Draft draft, BackUpVolume command)

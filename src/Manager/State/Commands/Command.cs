@@ -45,6 +45,7 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(AdvanceWireGuard), "wireguard-advance")]
 [JsonDerivedType(typeof(AdvanceRebalance), "rebalance-advance")]
 [JsonDerivedType(typeof(MoveVolume), "volume-move")]
+[JsonDerivedType(typeof(ForgetVolume), "volume-forget")]
 [JsonDerivedType(typeof(AbandonVolume), "volume-abandon")]
 [JsonDerivedType(typeof(BackUpVolume), "volume-backup")]
 [JsonDerivedType(typeof(PromoteVolume), "volume-promote")]

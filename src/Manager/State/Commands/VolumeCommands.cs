@@ -13,6 +13,9 @@ internal sealed record MoveVolume(string Name, NodeId Node, long BytesPerSecond)
 /// <summary>Gives up the data that tasks wait for, or forgets the copies that tasks have left behind.</summary>
 internal sealed record AbandonVolume(string Name) : VolumeCommand(Name);
 
+/// <summary>Ends the record of a volume that no service uses and whose primary was removed from the cluster.</summary>
+internal sealed record ForgetVolume(string Name) : VolumeCommand(Name);
+
 /// <summary>Asks the primary for a backup.</summary>
 internal sealed record BackUpVolume(string Name) : VolumeCommand(Name);
 

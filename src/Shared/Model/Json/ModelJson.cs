@@ -219,6 +219,8 @@ internal sealed partial class ShortJsonContext : JsonSerializerContext;
 [JsonSerializable(typeof(ImagePruneReply))]
 [JsonSerializable(typeof(BuildPruneReply))]
 [JsonSerializable(typeof(IReadOnlyList<NodePruneReport>))]
+[JsonSerializable(typeof(Protocol.OnlyCopyQuery))]
+[JsonSerializable(typeof(Protocol.OnlyCopyList))]
 [JsonSerializable(typeof(Protocol.ServiceImagesQuery))]
 [JsonSerializable(typeof(Protocol.ServiceImagesReply))]
 [JsonSerializable(typeof(Protocol.ImageCheckRequest))]

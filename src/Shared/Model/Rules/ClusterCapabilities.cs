@@ -42,8 +42,11 @@ public static partial class ClusterCapabilities
         StoredMembers = ["ReplicatedImage", "(kind=images-record)"],
     });
 
-    /// <summary>An act that would drop the only copy of some data is refused.</summary>
-    public static ClusterCapability OnlyCopyGuards { get; } = Add(new("the protection of data that exists once", Release12, Managers));
+    /// <summary>Nodes report their volumes without an owner, and a manager removes volumes on any node.</summary>
+    public static ClusterCapability VolumeInventory { get; } = Add(new("the removal of another node's volume", Release12, Managers)
+    {
+        StoredMembers = ["Description.Volumes", "(kind=volume-forget)"],
+    });
 
     private static ClusterCapability Add(ClusterCapability capability)
     {

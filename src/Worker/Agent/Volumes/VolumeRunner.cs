@@ -44,6 +44,8 @@ internal sealed class VolumeRunner : IVolumeGuard, IDisposable
 
     public bool IsInUse => volume.Newest is { IsPrimary: true, Record: { Users.Count: > 0 } or { Move: not null } };
 
+    public bool HasBackups => volume.Stored is { IsPrimary: true, Record.Policy.Backup: not null };
+
     public TimeSpan FrozenTime => freezer.FrozenTime + lease.FrozenTime;
 
     private StoredVolume? Local => services.Store.Find(volume.Name)?.Volume;

@@ -9,6 +9,9 @@ internal interface IVolumeGuard
     /// <summary>Whether a service uses the volume, even if none of its containers exists at present.</summary>
     bool IsInUse { get; }
 
+    /// <summary>Whether this node makes backups of the volume.</summary>
+    bool HasBackups { get; }
+
     /// <summary>Grows while the volume's containers are frozen for it. Only differences have a meaning.</summary>
     TimeSpan FrozenTime { get; }
 

@@ -6,7 +6,6 @@ namespace Orchestrator.Worker.Volumes.Owned;
 /// <summary>Names and labels the local volume that keeps a former copy.</summary>
 internal static class KeptVolumePlan
 {
-    internal const string VolumeLabel = "orch.kept.volume";
     internal const string ReasonLabel = "orch.kept.reason";
 
     /// <summary>The time for which the source of a move is kept after the next epoch has become active.</summary>
@@ -33,9 +32,9 @@ internal static class KeptVolumePlan
         Kept = copy,
         Labels = new Dictionary<string, string>(StringComparer.Ordinal)
         {
-            [VolumeLabel] = copy.Volume,
+            [VolumeCopyNames.KeptLabel] = copy.Volume,
             [ReasonLabel] = copy.Kind == FormerCopyKind.Source
-                ? $"the data has moved to another node; orch deletes this copy {SourceRetention.TotalHours:0} hours after the move"
+                ? $"the data has moved to another node; orch deletes this copy within {SourceRetention.TotalHours:0} hours"
                 : "it may have writes that no other copy has; orch never deletes it",
         },
     };

@@ -1,5 +1,6 @@
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes.Replication;
 
 namespace Orchestrator.Worker.Volumes.Owned;
@@ -10,9 +11,11 @@ namespace Orchestrator.Worker.Volumes.Owned;
 /// </summary>
 internal sealed class OwnedVolumeFolder(string volumes, string name)
 {
+    internal const string Parent = ".owned";
+
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    private readonly string root = Path.Combine(volumes, ".owned", name);
+    private readonly string root = Path.Combine(volumes, Parent, name);
     private Replica? replica;
 
     internal VolumeFolder Staging => new(root, "staged");
@@ -23,7 +26,16 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
 
     internal bool HasReplica => Directory.Exists(ReplicaPath);
 
-    internal Replica Replica => replica ??= Replica.Open(Create(ReplicaPath), Path.Combine(volumes, ".owned", ".commits"));
+    internal Replica Replica => replica ??= OpenReplica();
+
+    internal SpareSpace Spare { get; init; } = SpareSpace.None;
+
+    /// <summary>The folders that can hold as much data as the volume, each with its kind in <see cref="VolumeCopyNames"/>.</summary>
+    internal IEnumerable<(string Kind, string Path)> Copies =>
+    [
+        (VolumeCopyNames.Replica, ReplicaPath), (VolumeCopyNames.BackupBase, Path.Combine(WorkPath, "snapshot")),
+        (VolumeCopyNames.Restoring, FillingPath), (VolumeCopyNames.Staged, Staging.Data),
+    ];
 
     private string ReplicaPath => Path.Combine(root, "replica");
 
@@ -85,6 +97,13 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
     {
         Invariant.Assert(!HasReplica && Staged is null, "a folder with data is never deleted");
         Delete(root);
+    }
+
+    private Replica OpenReplica()
+    {
+        var opened = Replica.Open(Create(ReplicaPath), Path.Combine(volumes, ".owned", ".commits"));
+        opened.Folder.Spare = Spare;
+        return opened;
     }
 
     /// <summary>Durably creates the parents of a path in the folder, and returns the path.</summary>

@@ -69,6 +69,7 @@ public sealed class RebalancePlanTests
     [InlineData("stop-first", "its update order is stop-first", true)]
     [InlineData("member", "member of a set", true)]
     [InlineData("shared name", "cannot copy", false)]
+    [InlineData("anonymous", "cannot copy (anonymous)", false)]
     [InlineData("bind", "writes to /srv", false)]
     [InlineData("no restart", "restart condition is none", false)]
     public void Tasks_with_data_or_without_a_second_run_stay(string kind, string reason, bool movesWithData)
@@ -80,6 +81,7 @@ public sealed class RebalancePlanTests
             "stop-first" => spec with { UpdateConfig = new() { Order = "stop-first" } },
             "member" => With(spec, task => task with { ContainerSpec = task.ContainerSpec! with { Hostname = "db-{{.Task.Slot}}" } }),
             "shared name" => Mounting(spec, "data"),
+            "anonymous" => Mounting(spec, ""),
             "bind" => Mounting(spec, "/srv", "bind"),
             _ => With(spec, task => task with { RestartPolicy = new() { Condition = RestartCondition.None } }),
         });

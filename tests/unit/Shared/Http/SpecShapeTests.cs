@@ -18,7 +18,8 @@ public sealed class SpecShapeTests
         "NextAttempt GivenUp RunsHooks AwaitsListener RangeTaken Listens PortMismatch RanFor NotReady OomKills")]
     [InlineData("Node", typeof(Node), "WireGuardAddr ClusterAddr BoundAddr Number DataPathAddr")]
     [InlineData("NodeSpec", typeof(NodeSpec), "")]
-    [InlineData("NodeDescription", typeof(NodeDescription), "UsedRanges TunnelKey WireGuard CallsOut TunnelMTU HeapLimitBytes CSIInfo")]
+    [InlineData("NodeDescription", typeof(NodeDescription),
+        "UsedRanges TunnelKey WireGuard CallsOut Volumes TunnelMTU HeapLimitBytes CSIInfo")]
     [InlineData("Network", typeof(Network), "Version Services")]
     [InlineData("NetworkContainer", typeof(NetworkContainer), "")]
     [InlineData("ImageSummary", typeof(ImageSummary), "VirtualSize")]

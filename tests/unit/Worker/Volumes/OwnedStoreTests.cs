@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Rpc;
+using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
 
@@ -112,6 +114,70 @@ public sealed class OwnedStoreTests : IDisposable
         Assert.Equal("part", Read(await store.KeepCopyAsync(folder.Staging, kept, Diverged)));
     }
 
+    [Fact]
+    public async Task A_prune_in_a_cluster_leaves_what_the_managers_need_and_what_has_lost_its_owner()
+    {
+        await FillAsync("row");
+        await store.AmendAsync("data", volume => volume with { Owner = null, FormerOwner = volume.Owner });
+        await store.CreateAsync(new() { Name = "idle" }, None);
+        await store.CreateAsync(new() { Name = "unused" }, None);
+        store.OnlyCopies = (_, _) => throw new RpcException(RpcStatus.Unavailable, "no leader");
+        await Assert.ThrowsAsync<VolumeException>(() => store.PruneAsync(named: true, new(), _ => false, None));
+        Assert.Empty((await store.PruneAsync(named: false, new(), _ => false, None)).Removed);
+        ManagersNeed("idle");
+        Assert.Equal(["unused"], (await store.PruneAsync(named: true, new(), _ => false, None)).Removed);
+    }
+
+    [Fact]
+    public async Task Only_sources_that_the_managers_release_give_way_and_no_more_than_needed()
+    {
+        foreach (var copy in new[] { Diverged, Source, Source with { Epoch = 2 }, Source with { Epoch = 3 } })
+        {
+            await FillAsync("row");
+            await store.RetireAsync(copy);
+        }
+
+        store.OnlyCopies = (_, _) => throw new RpcException(RpcStatus.Unavailable, "no leader");
+        await store.Sources.FreeUntilAsync(_ => false, None);
+        ManagersNeed("data.moved-1");
+        Assert.Equal(2 * "row".Length, store.Sources.Spare.Measure());
+        await store.Sources.FreeUntilAsync(_ => store.List().Count < 4, None);
+        Assert.Equal(["data.diverged-1", "data.moved-1", "data.moved-3"], store.List().Select(view => view.Volume.Name));
+    }
+
+    [Fact]
+    public async Task An_internal_copy_is_listed_and_is_removed_only_when_no_role_needs_it()
+    {
+        var (folder, copies) = (store.OwnedFolderOf("data"), store.InternalCopies);
+        Directory.CreateDirectory(folder.Replica.Folder.Data);
+        Directory.CreateDirectory(Path.Combine(folder.CreateWork(), "snapshot"));
+        store.Guards["data"] = new Guard { HasBackups = true };
+        Assert.Equal([("data@replica", true), ("data@backup-base", true)], copies.List().Select(copy => (copy.Name, copy.IsInUse)));
+        Assert.Null(copies.Find("../.owned/data@replica"));
+        store.Guards["data"] = new Guard();
+        await copies.RemoveAsync(copies.Find("data@backup-base")!);
+        await Assert.ThrowsAsync<VolumeException>(() => copies.RemoveAsync(copies.Find("data@replica")!));
+        store.Guards.Clear();
+        await copies.RemoveAsync(Assert.Single(copies.List()));
+        Assert.Empty(copies.List());
+    }
+
+    [Fact]
+    public async Task The_inventory_has_the_volumes_without_an_owner_and_changes_only_with_them()
+    {
+        await FillAsync("row");
+        var inventory = new VolumeInventory(store, container => $"service of {container}", TimeProvider.System);
+        Assert.Null(inventory.Current);
+        await store.HoldAsync(new() { Name = (await store.CreateAsync(new(), None)).Volume.Name }, "c1", None);
+        var seed = await store.CreateAsync(new() { Name = "seed" }, None);
+        Assert.Equal((true, false), (inventory.Refresh(), inventory.Refresh()));
+        await File.WriteAllTextAsync(Path.Combine(seed.Mountpoint, "file"), "row", None);
+        Assert.True(inventory.Refresh());
+        Assert.True(inventory.Current is { Plain: [{ Name: "seed", HasFiles: true }], AnonymousUsers: ["service of c1"] });
+    }
+
+    private void ManagersNeed(string volume) => store.OnlyCopies = (_, _) => Task.FromResult<IReadOnlyList<string>?>([volume]);
+
     private async Task FillAsync(string text)
     {
         await store.ClaimAsync(new() { Name = "data" }, new("id", 1));
@@ -131,6 +197,8 @@ public sealed class OwnedStoreTests : IDisposable
     {
         public string? Refusal { get; init; }
         public bool IsInUse { get; init; }
+        public bool HasBackups { get; init; }
+
         public TimeSpan FrozenTime => TimeSpan.Zero;
 
         public Task MountingAsync(string container) => Task.CompletedTask;

@@ -8,6 +8,13 @@ public sealed class VolumeListTests
 {
     private const string Local = """{"Volumes":[{"Name":"mine"},{"Name":"scratch"}]}""";
 
+    private const string Disks = """
+        [{"NodeID":"n1","Hostname":"one","Usage":{"Volumes":[{"Name":"mine"},{"Name":"data@replica"}]}},
+         {"NodeID":"n2","Hostname":"two","Usage":{"Volumes":[
+            {"Name":"data"},{"Name":"cache"},{"Name":"old.diverged-1","Labels":{"orch.kept.volume":"old"}}]}},
+         {"NodeID":"n3","Hostname":"three","Problem":"the node is down"}]
+        """;
+
     private static readonly OwnedVolume Mine = Data with { Name = "mine", Primary = new("n1") };
 
     [Fact]
@@ -87,6 +94,30 @@ public sealed class VolumeListTests
         var ran = await engine.RunAsync(
             "volume", "inspect", "--format", "{{.Name}} {{.Driver}} {{.Owned.Volume.Primary}}", "data", "other");
         Assert.Equal((1, "data local n2\n"), (ran.Code, ran.Out));
+    }
+
+    [Fact]
+    public async Task A_manager_lists_and_inspects_the_copies_of_all_nodes_and_names_the_node_that_does_not_respond()
+    {
+        await using var engine = await FakeEngine.StartAsync();
+        var data = (Data with { Standbys = [new("n1")] }).Shown();
+        engine.On("GET /volumes", Local).On("GET /orch/storage", Disks).OnVolumes(data).OnData(data);
+        var ran = await engine.RunAsync("volume", "ls");
+        Assert.Equal(
+            [
+                "local|cache|two", "local|data|two|2MB|db.1|primary", "local|data@replica|one|standby", "local|mine|one",
+                "local|old.diverged-1|two|orphaned", "local|scratch|one",
+            ],
+            Cells(ran.Out).Skip(1));
+        Assert.Equal("WARNING: three may have further volumes: the node is down\n", ran.Error);
+        Assert.Equal("mine\nscratch\n", (await engine.RunAsync("volume", "ls", "-q")).Out);
+        Assert.Equal("cache\ndata\nold.diverged-1\n", (await engine.RunAsync("volume", "ls", "-q", "--all", "-f", "node=two")).Out);
+
+        string[] inspect = ["volume", "inspect", "--format", "{{range .Copies}}{{.Node}}:{{.Role}};{{end}}"];
+        ran = await engine.RunAsync([.. inspect, "data", "old.diverged-1", "cache"]);
+        Assert.Equal("two:primary;one:standby;\ntwo:orphaned;\n", ran.Out);
+        Assert.Contains("it is on two", ran.Error, StringComparison.Ordinal);
+        Assert.Equal("two:;\n", (await engine.RunAsync([.. inspect, "--node", "two", "cache"])).Out);
     }
 
     private static IEnumerable<string> Cells(string table) => table.Split('\n', StringSplitOptions.RemoveEmptyEntries)

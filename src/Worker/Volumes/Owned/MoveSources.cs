@@ -1,0 +1,56 @@
+using Microsoft.Extensions.Logging;
+using Orchestrator.Linux;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Rpc;
+using Orchestrator.Worker.Volumes.Replication;
+
+namespace Orchestrator.Worker.Volumes.Owned;
+
+/// <summary>
+/// Deletes the sources of moves before their time when the volumes' disk is short of space. It asks the managers each time: the node's own
+/// record does not say whether the primary is still up.
+/// </summary>
+internal sealed class MoveSources(VolumeStore store, string root, ILogger log)
+{
+    /// <summary>For copies, which run on threads of their own.</summary>
+    internal SpareSpace Spare => new(
+        () => ListSupersededAsync(CancellationToken.None).GetAwaiter().GetResult()
+            .Sum(source => TreeSize.Measure(source.Mountpoint, CancellationToken.None)),
+        isEnough => FreeUntilAsync(_ => isEnough(), CancellationToken.None).GetAwaiter().GetResult());
+
+    /// <summary>Deletes the oldest source first.</summary>
+    /// <param name="isEnough">Gets the usage of the volumes' disk, which need not be the data root's.</param>
+    internal async Task FreeUntilAsync(Func<FileSystemUsage, bool> isEnough, CancellationToken stop)
+    {
+        if (isEnough(FileSystemUsage.Read(root)))
+            return;
+        foreach (var source in await ListSupersededAsync(stop))
+        {
+            if (!await store.DiscardAsync(source.Volume.Name))
+                continue;
+            log.SourceFreed(source.Volume.Name);
+            store.Guards.GetValueOrDefault(source.Volume.Kept!.Volume)?.Changed();
+            if (isEnough(FileSystemUsage.Read(root)))
+                return;
+        }
+    }
+
+    private async Task<IEnumerable<VolumeView>> ListSupersededAsync(CancellationToken stop)
+    {
+        var sources = store.List().Where(view => view is { Volume.Kept.Kind: FormerCopyKind.Source, Users.Count: 0 })
+            .OrderBy(view => view.Volume.Kept!.ReplacedAt ?? DateTimeOffset.MaxValue).ToList();
+        var query = new OnlyCopyQuery(DataAct.Cleanup) { Volumes = sources.ConvertAll(view => view.Volume.Name) };
+        try
+        {
+            return sources.Count > 0 && await store.OnlyCopies(query, stop) is { } needed
+                ? sources.ExceptBy(needed, view => view.Volume.Name, StringComparer.Ordinal)
+                : [];
+        }
+        catch (RpcException failure)
+        {
+            log.SourcesKept(failure.Detail);
+            return [];
+        }
+    }
+}

@@ -1,0 +1,98 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Tests.Unit.Manager.Scheduling;
+
+namespace Orchestrator.Tests.Unit.Manager.Volumes;
+
+public sealed class OnlyCopyTests : VolumeScene
+{
+    [Fact]
+    public void A_primary_may_leave_only_if_a_standby_can_take_over_and_is_never_removed_unasked()
+    {
+        Begin(VolumeDataMode.Follow, copies: 1);
+        Assert.Equal(["data"], Dropped(DataAct.Leave));
+        var standby = Volume.Standbys[0];
+        Scene.Report(Volume, Volume.Status with { Standbys = [new() { Node = standby, Epoch = 1, Instant = Scene.Now }] });
+        Assert.Empty(Dropped(DataAct.Leave));
+        Assert.Equal(["data"], Dropped(DataAct.Remove));
+        Do(new SetNodeState(standby, NodeState.Down, "silent", Scene.Now) { At = Scene.Now });
+        Assert.Equal(["data"], Dropped(DataAct.Leave));
+    }
+
+    [Fact]
+    public void The_volume_of_a_removed_service_holds_up_neither_a_leave_nor_a_prune()
+    {
+        Begin(VolumeDataMode.Follow);
+        Do(new RemoveService(Running.ServiceId) { At = Scene.Now });
+        Assert.Empty(Dropped(DataAct.Leave).Concat(Dropped(DataAct.Prune, "data")));
+    }
+
+    [Theory]
+    [InlineData("files", "files", "files2")]
+    [InlineData("d-{{.Task.Slot}}", "d-12", "d-x")]
+    [InlineData("{{.Service.Name}}{{.Task.Slot}}-{{.Task.Slot}}", "web3-3", "web3-4")]
+    [InlineData("{{.Node.Hostname}}-logs", "host-1-logs", "host-2-logs")]
+    public void A_prune_keeps_what_a_service_at_zero_would_mount(string source, string kept, string pruned)
+    {
+        Scene.Create(VolumeAffinityTests.WithMount(Scene.Spec("web", 0), new() { Type = "volume", Source = source, Target = "/d" }));
+        Assert.Equal([kept], Dropped(DataAct.Prune, kept, pruned, "d-", "x"));
+    }
+
+    [Fact]
+    public void The_source_of_a_move_gives_way_only_while_the_new_primary_is_up()
+    {
+        Begin(VolumeDataMode.Follow);
+        Move(Second);
+        FinishMove();
+        FormerCopy[] kept = [new() { Node = First, Epoch = 1, Kind = FormerCopyKind.Source, KeptAs = "data.moved-1" }];
+        Do(new ReportVolumes([new(First, new() { Name = "data", Id = Volume.Id, Epoch = 2, FormerCopies = kept })]) { At = Scene.Now });
+        Assert.Equal(["unknown.moved-1"], Dropped(DataAct.Cleanup, "data.moved-1", "unknown.moved-1"));
+        Do(new SetNodeState(Second, NodeState.Down, "silent", Scene.Now) { At = Scene.Now });
+        Assert.Equal(["data.moved-1"], Dropped(DataAct.Cleanup, "data.moved-1"));
+    }
+
+    [Fact]
+    public void A_task_leaves_the_volumes_of_its_image_behind_and_not_an_owned_one()
+    {
+        Begin(VolumeDataMode.Follow);
+        Assert.Empty(OnlyCopies.LeftBehindBy(Scene.State, Running));
+        var description = Scene.State.Nodes[First].Description! with { Volumes = new() { AnonymousUsers = [Running.ServiceId.Value] } };
+        Scene.Do(new RegisterNode(First, description, "", "") { At = Scene.Now, Rules = 9 });
+        Assert.Equal(["anonymous"], OnlyCopies.LeftBehindBy(Scene.State, Running));
+    }
+
+    [Theory]
+    [InlineData(DataAct.Leave, "0.12.0", 1)]
+    [InlineData(DataAct.Remove, "0.12.0", 1)]
+    [InlineData(DataAct.Demote, "0.12.0", 0)]
+    [InlineData(DataAct.Demote, "0.11.0", 1)]
+    public void An_image_that_exists_once_counts_if_a_node_could_no_longer_get_it(DataAct act, string workerRelease, int expected)
+    {
+        var worker = Scene.State.Nodes[Third].Description! with { Engine = new() { EngineVersion = workerRelease } };
+        Do(new RegisterNode(Third, worker, "", "") { At = Scene.Now });
+        var image = new ReplicatedImage("app:1") { IsLocal = true, Holders = [First] };
+        var state = Scene.State with { Images = Scene.State.Images.SetItem(image.Name, image) };
+        Assert.Equal(expected, OnlyCopies.DroppedBy(state, First, new(act)).Images.Count);
+    }
+
+    [Fact]
+    public void A_record_is_forgotten_only_without_its_node_and_its_services()
+    {
+        Begin(VolumeDataMode.Follow);
+        var (service, forget) = (Running.ServiceId, new ForgetVolume("data") { At = Scene.Now });
+        Move(Second);
+        FinishMove();
+        Do(new RemoveNode(Second, Force: true) { At = Scene.Now });
+        Assert.NotNull(Scene.Do(forget).Outcome.Refusal);
+        Do(new RemoveService(service) { At = Scene.Now });
+        Do(forget);
+        Assert.Empty(Scene.State.Volumes.Values);
+    }
+
+    private IReadOnlyList<string> Dropped(DataAct act, params string[] volumes) =>
+        OnlyCopies.DroppedBy(Scene.State, First, new(act) { Volumes = volumes }).Volumes;
+}
