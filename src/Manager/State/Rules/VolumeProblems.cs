@@ -24,6 +24,7 @@ public static class VolumeProblems
         }.OfType<string>(),
         .. ListStandbys(state, volume, now), .. ListDiverged(state, volume), .. ListSeparate(state, volume),
         .. ImageProblems.ListStandbys(state, volume),
+        .. SeededVolumes.ListPassedOver(state, volume),
     ];
 
     internal static string? FindLoss(ClusterState state, OwnedVolume volume) =>
@@ -116,7 +117,7 @@ public static class VolumeProblems
             {
                 yield return $"node {node} has other data of volume {volume.Name}, which may hold writes that no other copy has: "
                     + (copy.KeptAs is { } kept
-                        ? $"take what you need from its volume {kept}, then remove that there; "
+                        ? $"take what you need from its volume {kept}, then remove that with \"orch volume rm --node {node} {kept}\"; "
                             + $"or go on from it with \"orch volume promote {volume.Name} --from {node}:{kept}\""
                         : "it becomes a volume with another name when that node reports");
             }

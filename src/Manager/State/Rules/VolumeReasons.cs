@@ -63,7 +63,7 @@ internal static class VolumeReasons
                 ?? (move is { FailingSince: null, StalledUntil: null } ? null : "the move has failed there, and is tried again");
         return reason is null
             ? null : $"volume {volume.Name} cannot be moved to node {Hostname(state, move.Target)}: {reason.TrimEnd('.')}. "
-            + $"\"orch volume move {volume.Name} NODE\" chooses another node";
+            + ListKept(state, volume, move.Target) + $"\"orch volume move {volume.Name} NODE\" chooses another node";
     }
 
     /// <summary>The reason why the volume stays on a primary that its tasks have to leave.</summary>
@@ -87,6 +87,13 @@ internal static class VolumeReasons
     private static string GiveUp(OwnedVolume volume) =>
         (volume.Policy.Backup is null ? "" : $"go on from a backup with \"orch volume restore {volume.Name}\", or ")
         + $"give the data up with \"orch volume abandon {volume.Name}\"";
+
+    /// <summary>The copies that take space on the target of a copy that fails.</summary>
+    private static string ListKept(ClusterState state, OwnedVolume volume, NodeId target) => volume.Progress?.Error is not null
+        && state.VolumeIndex.OnNode(target).SelectMany(name => state.Volumes[name].FormerCopies).Where(copy => copy.Node == target)
+            .Select(copy => copy.KeptAs).OfType<string>().ToList() is [_, ..] kept
+        ? $"That node keeps former copies: {OnlyCopyText.Join(kept)}. "
+        : "";
 
     private static string ExplainProgress(ClusterState state, OwnedVolume volume)
     {

@@ -101,7 +101,7 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
 
     private Replica OpenReplica()
     {
-        var opened = Replica.Open(Create(ReplicaPath), Path.Combine(volumes, ".owned", ".commits"));
+        var opened = Replica.Open(Create(ReplicaPath), Path.Combine(volumes, Parent, ".commits"));
         opened.Folder.Spare = Spare;
         return opened;
     }
