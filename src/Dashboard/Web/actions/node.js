@@ -4,6 +4,7 @@ import { go } from '../lib/navigation.js';
 import { nodePath } from '../lib/paths.js';
 import { quote } from '../lib/shell.js';
 import { nodeName } from '../lib/tasks.js';
+import { h } from '../lib/view.js';
 import { act, ask, field } from '../parts/dialog.js';
 
 /** A manager leaves the Raft membership a moment after its demotion, and cannot be removed before. */
@@ -35,15 +36,21 @@ export const addLabel = node => ask({
 
 export function removeNode(node) {
     const name = nodeName(node.ID);
-    const removal = `orch node rm ${quote(name)}`;
+    const removal = force => force ? `orch node rm --force ${quote(name)}` : `orch node rm ${quote(name)}`;
     ask({
         title: `Remove ${name} from the cluster?`, name, action: 'Remove', done: `${name} is removed`,
         text: 'Do this only if the host is gone for good: it can return only as a new node. Volumes without a copy stay on it.',
-        same: node.ManagerStatus ? `orch node demote ${quote(name)}`.concat(' && ', removal) : removal,
-        run: async () => {
-            if (node.ManagerStatus)
+        fields: () => h('label.option', h('input', { type: 'checkbox', name: 'force' }), 'Give up data that only this node has'),
+        same: ({ force }) => node.ManagerStatus ? `orch node demote ${quote(name)}`.concat(' && ', removal(force)) : removal(force),
+        run: async ({ force }) => {
+            const send = () => remove(`/nodes/${node.ID}`, { query: { force } });
+            // A refusal because of data comes first, so a manager that has to stay is not demoted.
+            await send().catch(async refusal => {
+                if (!node.ManagerStatus || refusal.status !== 409 || refusal.problems.some(problem => problem.Where === 'force'))
+                    throw refusal;
                 await demote(node);
-            await remove(`/nodes/${node.ID}`);
+                await send();
+            });
             if (location.pathname === nodePath(node.ID))
                 go('/nodes');
         },

@@ -8,7 +8,8 @@ export async function readStorage(signal) {
     const sizes = new Map((usage.Volumes ?? []).map(volume => [volume.Name, volume.UsageData?.Size]));
     return {
         id: info.Swarm?.NodeID, node: info.Name, images: usage.Images ?? [], containers: usage.Containers ?? [],
-        volumes: (volumes.Volumes ?? []).map(volume => ({ ...volume, size: sizes.get(volume.Name) ?? -1 })),
+        volumes: [...volumes.Volumes ?? [], ...(usage.Volumes ?? []).filter(volume => volume.Name.includes('@'))]
+            .map(volume => ({ ...volume, size: sizes.get(volume.Name) ?? -1 })),
     };
 }
 

@@ -6,7 +6,7 @@ import { mayAdminister, mayReadCluster } from '../lib/session.js';
 import { problems, status } from '../lib/status.js';
 import { h } from '../lib/view.js';
 import { duration, size } from '../lib/words.js';
-import { diskRows, diskTable, duplicateNote, duplicates } from '../parts/disks.js';
+import { diskRows, diskTable, duplicateNote, duplicates, originalOf } from '../parts/disks.js';
 import { facts } from '../parts/facts.js';
 import { button, card, head } from '../parts/layout.js';
 import { lastBackup, ownedNode, ownedSize, ownedUsers, standbys } from '../parts/owned.js';
@@ -30,7 +30,7 @@ export function open(view) {
     }, { every: 1_000, signal, isWanted: () => mayAdminister() && Boolean(record()?.Volume.Policy?.Backup) && listed !== newest() });
     view.show(() => {
         const row = record();
-        const rows = found.here ? diskRows(found).filter(({ volume }) => volume.Name === name) : [];
+        const rows = found.here ? diskRows(found).filter(({ volume }) => volume.Name === name || originalOf(volume) === name) : [];
         const hasBackups = Boolean(row?.Volume.Policy?.Backup);
         return [
             head({
