@@ -6,5 +6,5 @@ export default [
     { files: ['src/Dashboard/Web/**'], languageOptions: { globals: globals.browser } },
     { ignores: ['src/Dashboard/Web/**'], languageOptions: { globals: globals.node } },
     // Browser tests send functions to the page.
-    { files: ['tests/integration/Dashboard/**'], languageOptions: { globals: globals.browser } },
+    { files: ['tests/acceptance/Dashboard/**'], languageOptions: { globals: globals.browser } },
 ];

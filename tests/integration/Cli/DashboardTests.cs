@@ -6,7 +6,7 @@ using System.Text.RegularExpressions;
 namespace Orchestrator.Tests.Integration.Cli;
 
 /// <summary>
-/// The calls that the pages of <c>orch dashboard</c> make, against a real daemon. <c>./test dashboard</c> tests the pages themselves.
+/// The calls that the pages of <c>orch dashboard</c> make, against a real daemon. The acceptance tests open the pages themselves.
 /// </summary>
 public sealed partial class DashboardTests : IAsyncLifetime
 {

@@ -10,7 +10,7 @@ internal static class ClientPrograms
     private static readonly SemaphoreSlim turn = new(1);
 
     /// <summary>Installs the packages of a directory's <c>package-lock.json</c>, and returns their directory.</summary>
-    internal static async Task<string> NpmAsync(string folder = "tests/integration/Clients/Npm")
+    internal static async Task<string> NpmAsync(string folder = "tests/acceptance/Clients/Npm")
     {
         var wanted = Checkout.At(folder);
         var version = Convert.ToHexStringLower(

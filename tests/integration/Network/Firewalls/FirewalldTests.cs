@@ -48,7 +48,6 @@ public sealed class FirewalldTests
     }
 
     [Fact]
-    [Trait("Suite", "routes")]
     public async Task The_proxys_ports_are_open_while_it_listens_on_them()
     {
         FakeFirewalld.SkipWithoutBus();

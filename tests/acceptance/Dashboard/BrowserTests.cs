@@ -1,0 +1,78 @@
+using System.Globalization;
+using Orchestrator.Tests.Acceptance.Clients;
+
+namespace Orchestrator.Tests.Acceptance.Dashboard;
+
+/// <summary>
+/// The pages of <c>orch dashboard</c> in the distribution's chromium, by <c>./test acceptance dashboard</c>.
+/// The pictures are in build/dashboard.
+/// </summary>
+public sealed class BrowserTests
+{
+    private static readonly string Pictures = Checkout.At("build/dashboard");
+
+    [Fact]
+    public async Task People_scale_roll_back_type_and_upload()
+    {
+        await using var journey = await Journey.BeginAsync();
+        (await journey.Host.OrchAsync("swarm", "init")).Succeeded();
+        (await journey.Host.OrchAsync(
+            "service", "create", "--name", "web", "--stop-grace-period", "0s", "--update-delay", "0s", "busybox", "sleep", "100000"))
+            .Succeeded();
+        await TakeAsync(journey, "act_journey.js");
+    }
+
+    [Fact]
+    public async Task People_deploy_a_stack_and_find_what_the_cluster_holds()
+    {
+        await using var journey = await Journey.BeginAsync();
+        (await journey.Host.OrchAsync("swarm", "init")).Succeeded();
+        (await journey.Host.OrchAsync("volume", "create", "left")).Succeeded();
+        await TakeAsync(journey, "places_journey.js");
+    }
+
+    [Fact]
+    public async Task People_log_in_and_repair_nodes_volumes_routes_and_updates()
+    {
+        Assert.SkipUnless(ClientPrograms.Has("restic"), "restic is not on this machine");
+        await using var lab = await LabCluster.UpAsync(3, "--managers", "1");
+        await using var journey = await Journey.BeginAsync();
+        journey.IsOnMachine = true;
+        await TakeAsync(
+            journey, "repair_journey.js", ("LAB_ROOT", lab.Root), ("LAB_NAME", lab.Name), ("ORCH_HOST", $"unix://{lab.Socket("host1")}"));
+    }
+
+    [Fact]
+    public async Task Every_page_is_legible_and_without_a_fault_of_accessibility()
+    {
+        await using var journey = await Journey.BeginAsync();
+        await TakeAsync(journey, "look_journey.js");
+    }
+
+    [Fact]
+    public async Task Slots_problems_logs_and_passwords_follow_their_rules()
+    {
+        await using var journey = await Journey.BeginAsync();
+        await TakeAsync(journey, "logic_journey.js");
+    }
+
+    /// <summary>For <c>ORCH_PAGE_MINUTES</c>, which is a few seconds unless it is set.</summary>
+    [Fact]
+    public async Task Pages_that_stay_open_keep_their_size()
+    {
+        await using var journey = await Journey.BeginAsync();
+        if (Environment.GetEnvironmentVariable("ORCH_PAGE_MINUTES") is { } minutes)
+            journey.Limit += TimeSpan.FromMinutes(double.Parse(minutes, CultureInfo.InvariantCulture));
+        await TakeAsync(journey, "stay_journey.js");
+    }
+
+    private static async Task TakeAsync(Journey journey, string script, params IEnumerable<(string Name, string Value)> more)
+    {
+        Assert.SkipUnless(ClientPrograms.Has("node") && ClientPrograms.Has("chromium"), "node or chromium is not on this machine");
+        var packages = await ClientPrograms.NpmAsync("tests/acceptance/Dashboard/Npm");
+        Directory.CreateDirectory(Pictures);
+        await journey.RunAsync("node", [Checkout.At($"tests/acceptance/Dashboard/Scripts/{script}")],
+            [("NODE_PATH", packages), ("ORCH", OrchBinary.Path), ("SHOTS", Pictures), .. more]);
+        journey.Finish();
+    }
+}

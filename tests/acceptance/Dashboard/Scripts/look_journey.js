@@ -1,0 +1,245 @@
+// Every page of the dashboard in light and dark, wide and narrow: a picture of each, and the rules of axe on each. Then large clusters.
+const assert = require('node:assert/strict');
+const fs = require('node:fs');
+const path = require('node:path');
+const { step, run } = require('../../../integration/Clients/Scripts/steps.js');
+const { dashboard, launch, open, picture } = require('./browser.js');
+const { play } = require('./manager.js');
+
+const pages = {
+    overview: '/',
+    changes: '/changes',
+    stacks: '/stacks',
+    stack: '/stacks/shop',
+    versions: '/stacks/shop?show=versions',
+    services: '/services',
+    service: '/services/shop_api',
+    logs: '/services/shop_api?show=logs',
+    settings: '/services/shop_api?show=settings',
+    tasks: '/services/mail_smtp?show=tasks',
+    updating: '/services/shop_db',
+    task: `/tasks/t${'20'.padStart(24, '0')}`,
+    failed: `/tasks/t${'3'.padStart(24, '0')}`,
+    files: `/tasks/t${'20'.padStart(24, '0')}?show=files`,
+    nodes: '/nodes',
+    node: `/nodes/n${'1'.padStart(24, '0')}`,
+    containers: '/containers',
+    container: '/containers/db',
+    routes: '/routes',
+    route: '/routes/shop.example',
+    stored: '/images',
+    kept: '/volumes',
+    volume: '/volumes/data',
+    missing: '/nowhere',
+};
+const looks = {
+    light: {}, dark: { colorScheme: 'dark' }, narrow: { viewport: { width: 390, height: 800 } },
+    'narrow-dark': { colorScheme: 'dark', viewport: { width: 390, height: 800 } },
+};
+const axe = fs.readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8');
+const folder = process.env.SHOTS;
+const socket = path.join(process.env.DOCKER_HOST.replace('unix://', ''), '..', 'played.sock');
+let browser;
+step('a browser starts', async () => browser = await launch());
+
+/** Plays a cluster, shows it, and ends both. */
+async function show(cluster, options, act) {
+    const manager = await play(socket, cluster);
+    let server, page;
+    try {
+        server = await dashboard(socket);
+        page = await open(browser, server.address, options);
+        await act(page, server.address, manager);
+        assert.deepEqual(page.faults, []);
+    } finally {
+        await page?.context().close();
+        server?.end();
+        manager.end();
+    }
+}
+
+/** Opens a page as a link does, without loading the document again. */
+const visit = (page, path) => page.evaluate(async (to) => (await import('/web/lib/navigation.js')).go(to), path);
+
+for (const [look, options] of Object.entries(looks)) {
+    step(`every page in ${look}`, () => show({}, options, async (page) => {
+        await page.getByText('node-5 is down').waitFor();
+        await page.evaluate(`${axe}; 0`);
+        const wrong = [];
+        for (const [name, path] of Object.entries(pages)) {
+            await visit(page, path);
+            await page.getByRole('heading', { level: 1 }).waitFor().catch(async () => {
+                throw new Error(`${name} shows only: ${await page.locator('body').innerText()}`);
+            });
+            await page.waitForTimeout(400); // the first lines of a log, the first charts
+            await picture(page, `${folder}/${name}-${look}.png`);
+            const overflow = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
+            if (overflow > 0) wrong.push(`${name} is ${overflow} pixels too wide`);
+            if ((await page.content()).includes('hunter')) wrong.push(`${name} shows a password`);
+            const { violations } = await page.evaluate(() => axe.run());
+            wrong.push(...violations.flatMap((rule) =>
+                rule.nodes.map((node) => `${name}: ${rule.id}: ${node.target} ${node.failureSummary.replaceAll('\n', ' ')}`)));
+        }
+        assert.deepEqual(wrong, []);
+    }));
+}
+
+step('the first page of a healthy cluster says so, with addresses, usage, quorum, certificates, backups and changes', () =>
+    show({ isHealthy: true }, { viewport: { width: 1360, height: 790 } }, async (page) => {
+        await page.getByRole('heading', { name: 'All is well' }).waitFor();
+        assert.equal(await page.getByRole('link', { name: 'shop.example', exact: true }).getAttribute('href'), 'https://shop.example');
+        await page.getByRole('row', { name: /^web Healthy 4\/4 \d+% \d+ MiB/ }).waitFor();
+        await page.getByRole('row', { name: /^node-1 ?Leader Ready \d+% [\d.]+ GiB 41%/ }).waitFor();
+        for (const name of [/Quorum 3 of 3 managers/, /Certificates 2 valid/, /Backups \d+ minutes ago/])
+            await page.getByRole('link', { name }).waitFor();
+        await page.getByText('image 0.9 → 1.0').waitFor();
+        await picture(page, `${folder}/healthy.png`);
+    }));
+
+step('every problem has a button, the worst is first, and the tab counts them', () => show({}, {}, async (page) => {
+    await page.getByText('node-5 is down').waitFor();
+    await page.getByRole('button', { name: /^Show \d+ more/ }).click();
+    await page.getByText('The volume data is not backed up').waitFor();
+    const rows = await page.locator('.problems > li')
+        .evaluateAll((all) => all.map((row) => [row.className, row.querySelectorAll('.actions > *').length]));
+    assert.deepEqual(rows.filter(([, buttons]) => buttons === 0), []);
+    assert.match(rows.map(([severity]) => severity[0]).join(''), /^c+w+$/);
+    assert.equal(await page.title(), `(${rows.length}) Overview · orch`);
+}));
+
+step('a stopped update names its task, and its rollback shows the difference without passwords', () => show({}, {}, async (page) => {
+    await visit(page, pages.service);
+    const problem = page.getByRole('listitem').filter({ hasText: 'The update of shop_api has stopped' });
+    await problem.getByText('termination of task shop_api.1').waitFor();
+    await problem.getByRole('button', { name: 'Roll back' }).click();
+    const text = await page.getByRole('dialog').innerText();
+    assert.match(text, /api:1\.1 → \S+api:1\.0-old[^]*DB_PASSWORD/);
+    assert.doesNotMatch(text, /hunter/);
+}));
+
+step('a log is in the order of time, also in a range and in its download', () => show({}, {}, async (page) => {
+    await visit(page, pages.logs);
+    const times = () => page.locator('.lines time').evaluateAll((all) => all.map((one) => one.dateTime));
+    await page.locator('.lines time').nth(39).waitFor();
+    const shown = await times();
+    assert.deepEqual(shown, [...shown].sort());
+    await page.getByLabel('Range').selectOption('Last 15 minutes');
+    await page.locator('.lines time').first().waitFor();
+    assert.ok(Date.now() - Date.parse((await times())[0]) < 1_000_000);
+    const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Download' }).click()]);
+    const lines = fs.readFileSync(await download.path(), 'utf8').trim().split('\n');
+    assert.deepEqual([download.suggestedFilename(), lines.length], ['shop_api.log', 12]);
+    assert.deepEqual(lines, [...lines].sort());
+    assert.ok(lines.some((line) => line.includes('redis://:••••••@cache')));
+}));
+
+step('a volume on two nodes gets a warning, and a secret of a backup counts as used', () => show({}, {}, async (page) => {
+    await visit(page, pages.kept);
+    await page.getByText('old-data is on node-1 and node-2').waitFor();
+    assert.doesNotMatch(await page.locator('main').innerText(), /prune --all/);
+    await visit(page, '/secrets');
+    await page.getByRole('link', { name: 'backups of data' }).waitFor();
+    assert.equal(await page.getByRole('button', { name: 'Remove key' }).count(), 0);
+}));
+
+step('a role gets only the buttons that it may use', () => show({}, {}, async (page, address) => {
+    const buttons = async (path) => {
+        await page.goto(new URL(path, address).href);
+        await page.locator('nav .badge').first().waitFor();
+        await page.getByRole('heading', { level: 1 }).waitFor();
+        return page.locator('main .actions button').allTextContents();
+    };
+    for (const [role, own] of [['viewer', false], ['deployer', true]]) {
+        await page.route('**/own/session', (call) => call.fulfill({ json: { User: 'ci', Role: role, Stacks: own ? ['shop'] : [] } }));
+        assert.equal((await buttons(pages.service)).includes('Roll back'), own);
+        for (const path of ['/services/mail_smtp', pages.node, pages.volume])
+            assert.deepEqual(await buttons(path), []);
+    }
+}));
+
+step('a manager without a majority says so, and lists the managers', () => show({ hasLeader: false }, {}, async (page) => {
+    await page.getByRole('heading', { name: 'The cluster cannot make changes' }).waitFor();
+    await page.getByRole('row', { name: /10\.0\.0\.2:2377 Unreachable/ }).waitFor();
+    await picture(page, `${folder}/no-majority.png`);
+    page.faults = page.faults.filter((fault) => !fault.includes('503')); // the browser notes each refused call
+}));
+
+step('users\' text stays text', () => show({}, {}, async (page) => {
+    for (const [path, text] of [[pages.logs, 'upstream <b>timed out</b>'], [pages.settings, '<b>text</b>'],
+        [pages.routes, '<b>refused</b>']]) {
+        await visit(page, path);
+        await page.getByText(text).first().waitFor();
+        assert.equal(await page.locator('main b', { hasText: /^(text|timed out|refused)$/ }).count(), 0);
+    }
+}));
+
+step('routes show their requests and their problems, also on the page of their service', () => show({}, {}, async (page) => {
+    for (const path of [pages.routes, pages.service]) {
+        await visit(page, path);
+        await page.getByRole('row', { name: /shop\.example\/api.*2 tasks.*12,345.*17.*< 2\.5 ms.*< 25 ms/ }).waitFor();
+        await page.getByText('www.shop.example has no certificate').waitFor();
+    }
+}));
+
+step('the preview of a deploy names a changed option of a route', () => show({}, {}, async (page) => {
+    const found = await page.evaluate(async (specs) => (await import('/web/lib/changes.js')).changes(...specs),
+        ['staff', 'admins'].map((Secret) => ({ Orch: { Routes: [{ Host: 'shop.example', BasicAuth: { Secret } }] } })));
+    assert.deepEqual(found, [{ field: 'routes.shop.example.BasicAuth.Secret', before: 'staff', after: 'admins' }]);
+}));
+
+step('a manager that goes away is told in a sentence, and the page reconnects by itself', () => show({}, {}, async (page, _, manager) => {
+    await page.getByRole('link', { name: 'node-1', exact: true }).waitFor();
+    manager.end();
+    await page.getByText('reconnects by itself').waitFor();
+    await page.getByRole('heading', { name: 'No connection to the cluster' }).waitFor();
+    await page.getByRole('link', { name: 'node-1', exact: true }).waitFor();
+    const next = await play(socket, { tasks: 16, nodes: 3 });
+    try {
+        await page.getByText('16 tasks of 8 services run on 3 nodes').waitFor();
+        assert.equal(await page.getByText('reconnects by itself').count(), 0);
+        page.faults = []; // the browser notes each refused call
+    } finally {
+        next.end();
+    }
+}));
+
+const figures = [];
+for (const [tasks, nodes, changes] of [[10, 3, 2], [300, 5, 30], [10_000, 50, 200]]) {
+    step(`${tasks} tasks`, () => show({ tasks, nodes, changes }, {}, async (page) => {
+        const devtools = await page.context().newCDPSession(page);
+        await devtools.send('Performance.enable', { timeDomain: 'threadTicks' });
+        const busy = async () =>
+            (await devtools.send('Performance.getMetrics')).metrics.find((one) => one.name === 'TaskDuration').value * 1000;
+        await page.addInitScript(() => new MutationObserver((_, watch) => {
+            if (!document.querySelector('.tile')) return;
+            watch.disconnect();
+            requestAnimationFrame(() => requestAnimationFrame(() => globalThis.first = performance.now()));
+        }).observe(document, { childList: true, subtree: true }));
+        const before = await busy();
+        await page.reload();
+        const first = await page.waitForFunction(() => globalThis.first, null, { polling: 10 });
+        const opened = await busy();
+        const frames = await page.evaluate(frameTimes);
+        const moved = await busy();
+        const heap = await page.evaluate(() => performance.memory.usedJSHeapSize / 1e6);
+        const at = (share) => frames[Math.floor(frames.length * share)].toFixed(0);
+        figures.push(`${tasks} tasks: first picture after ${Math.round(await first.jsonValue())} ms (${Math.round(opened - before)} ms of a processor); with ${changes * 10} changes a second, a frame takes ${at(0.5)} ms, ${at(0.95)} at the 95th percentile, and the page uses ${((moved - opened) / 50).toFixed(0)} % of a processor and ${heap.toFixed(0)} MB\n`);
+        fs.writeFileSync(`${folder}/figures.txt`, figures.join(''));
+    }));
+}
+
+/** Runs in the page: the times between pictures during 5 seconds, in order. */
+const frameTimes = () => new Promise((done) => {
+    const all = [];
+    let last = performance.now();
+    const end = last + 5000;
+    const next = (now) => {
+        all.push(now - last);
+        last = now;
+        now < end ? requestAnimationFrame(next) : done(all.sort((a, b) => a - b));
+    };
+    requestAnimationFrame(next);
+});
+
+step('the browser ends', () => browser.close());
+run();
