@@ -1,6 +1,6 @@
-"""echo_client.py ROOT HOST…: keeps a WebSocket and a gRPC stream to each host, and sends a message on each ten times a second.
+"""echo_client.py ROOT HOST…: sends ten messages a second to each host by each of HTTPS, a WebSocket and a gRPC stream.
 
-A message fails if it gets no response. At SIGINT it prints one line for each host and protocol.
+A message fails if it gets no response. At SIGTERM it prints one line for each host and protocol.
 """
 import asyncio
 import os
@@ -42,6 +42,16 @@ class Tally:
                 await asyncio.sleep(0.1)
 
 
+async def https(tally, host):
+    tls = ssl.create_default_context(cafile=root)
+    async with aiohttp.ClientSession(raise_for_status=True, timeout=aiohttp.ClientTimeout(30)) as session:
+        while True:
+            async with session.get(f"https://{host}/", ssl=tls) as response:
+                await response.read()
+            tally.messages += 1
+            await asyncio.sleep(0.1)
+
+
 async def websocket(tally, host):
     async with aiohttp.ClientSession() as session:
         async with session.ws_connect(f"wss://{host}/", ssl=ssl.create_default_context(cafile=root)) as socket:
@@ -60,8 +70,9 @@ async def grpc_stream(tally, host):
 
 async def main():
     interrupted = asyncio.Event()
-    asyncio.get_running_loop().add_signal_handler(signal.SIGINT, interrupted.set)
-    clients = [(Tally(f"{name} to {host}"), kind, host) for host in hosts for name, kind in (("WebSocket", websocket), ("gRPC", grpc_stream))]
+    asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, interrupted.set)
+    kinds = {"HTTPS": https, "WebSocket": websocket, "gRPC": grpc_stream}
+    clients = [(Tally(f"{name} to {host}"), kind, host) for host in hosts for name, kind in kinds.items()]
     running = [asyncio.create_task(tally.run(kind, host)) for tally, kind, host in clients]
     while not all(tally.messages for tally, _, _ in clients):
         await asyncio.sleep(0.1)

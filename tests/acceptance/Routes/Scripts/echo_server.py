@@ -1,6 +1,6 @@
 """Responds to HTTP and echoes WebSocket messages on port 8000, and echoes a gRPC stream on port 9000.
 
-After SIGTERM it responds "last" for a second, which asks the client to close its stream and open another one.
+After SIGTERM it responds "last" for three seconds, which asks the client to close its stream and open another one.
 """
 import asyncio
 import signal
@@ -38,7 +38,7 @@ async def main():
     await web.TCPSite(runner, "0.0.0.0", 8000).start()
     await terminated.wait()
     stopping = True
-    await asyncio.sleep(1)
+    await asyncio.sleep(3)
     await streams.stop(grace=5)
 
 
