@@ -19,7 +19,7 @@ class Ping(http.server.BaseHTTPRequestHandler):
 
 
 tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-tls.load_cert_chain(f"{WORK}/world.pem", f"{WORK}/world.key")
+tls.load_cert_chain(f"{WORK}/server.pem", f"{WORK}/server.key")
 server = http.server.HTTPServer(("203.0.113.1", 443), Ping)
 server.socket = tls.wrap_socket(server.socket, server_side=True)
 server.serve_forever()

@@ -1,0 +1,76 @@
+namespace Orchestrator.Tests.Acceptance.Manual;
+
+/// <summary>
+/// Gives a lab the tutorial's names and addresses. apt, ssh, ufw, cron and restic are the real programs, on hosts that have their own
+/// /etc, /usr and /var. The switch is the workstation, and also Debian's mirror, the storage and the monitoring service.
+/// </summary>
+/// <remarks>
+/// Unlike a reader's: <c>./orch</c> and <c>scripts/package</c> compile nothing, and <c>./test</c> does nothing. The lab starts the daemons,
+/// and not systemd. The hosts already have images of the pages' names. Let's Encrypt is Pebble: the word <c>letsencrypt</c> is the only
+/// text of a command that is replaced.
+/// </remarks>
+internal sealed class ReaderLab(LabCluster lab, ScratchFolder work)
+{
+    internal const string Subnet = "10.0.0.0/24";
+
+    private static readonly string Scripts = Checkout.At("tests/acceptance/Manual/Scripts");
+
+    private readonly LabAuthority authority = new(lab, work);
+
+    internal CommandRunner Workstation => Login("switch");
+
+    /// <summary>With the variables of a new login, so that no proxy or client setting of this machine applies.</summary>
+    internal CommandRunner Login(string host) => lab.Inside(host).With(
+        $"env -i -C {work.Path} HOME=/var/root PATH={work.At("program")}:/usr/sbin:/usr/bin "
+        + $"DOTNET_ROOT={Environment.GetEnvironmentVariable("DOTNET_ROOT")}");
+
+    internal async Task PrepareAsync(params string[] images)
+    {
+        await MakeFilesAsync();
+        foreach (var image in images)
+        {
+            await Login("host1").RunAsync($"{Scripts}/make-image {image}");
+            (await lab.LabAsync("load", "--from", "host1", image)).Succeeded();
+        }
+        await authority.StartAsync("DNS:acme.example,DNS:monitor.example", "203.0.113.12");
+        foreach (var host in lab.Hosts.Append("switch"))
+        {
+            await Login(host).RunAsync($"{Scripts}/make-server {work.Path} {host}");
+            await Login(host).RunAsync($"sh -c 'cat {authority.ServerCertificate} {authority.Root} >>/etc/ssl/certs/ca-certificates.crt'");
+        }
+        await Workstation.SpawnAsync($"python3 {Scripts}/monitor.py {work.Path}");
+    }
+
+    /// <summary>Runs a page's commands on the workstation, and returns what they print.</summary>
+    internal async Task<string> FollowAsync(string page, params string[] variables)
+    {
+        await File.WriteAllTextAsync(work.At("page.sh"), PageScript.From(await File.ReadAllTextAsync(Checkout.At(page))).Replace(
+            "--acme-directory letsencrypt", $"--acme-directory https://acme.example:14000/dir --acme-ca {authority.ServerCertificate}",
+            StringComparison.Ordinal));
+        string[] command = [.. Workstation.Prefix, "env", "-C", "clone", .. variables, "sh", "-c", "bash ../page.sh 2>&1"];
+        var ran = await Shell.RunAsync(command[0], command[1..], limit: TimeSpan.FromMinutes(15));
+        Assert.True(ran.ExitCode == 0, $"{page} ended with {ran.ExitCode}:\n{string.Join('\n', ran.Output.Split('\n').TakeLast(30))}");
+        return ran.Output;
+    }
+
+    /// <summary>The reader's clone and key, and a mirror with the packages of the tutorial that this machine lacks.</summary>
+    private Task<string> MakeFilesAsync() => CommandRunner.Machine.WithInput($$"""
+        cd {{work.Path}}
+        chmod 755 .
+        mkdir -p clone/{scripts,build/packages} mirror/partial
+        ln -s '{{Path.GetDirectoryName(OrchBinary.Path)}}' program
+        ln -s ../../program clone/build/release
+        ln -s ../program/orch clone/orch
+        ln -s /bin/true clone/test
+        install /dev/stdin clone/scripts/package <<'END'
+        #!/bin/sh
+        export ORCH_PACKAGE_FAST=1 ORCH_PACKAGE_FORMATS=deb
+        mv "$('{{Checkout.At("scripts/package")}}' '{{OrchBinary.Path}}')" build/packages
+        END
+        ssh-keygen -q -t ed25519 -N '' -f id_ed25519
+        cd mirror
+        apt-get install -qqy --download-only --no-install-recommends -o "Dir::Cache::archives=$PWD" -o Debug::NoLocking=1 \
+            -o APT::Sandbox::User=root ufw cron </dev/null
+        dpkg-scanpackages . >Packages
+        """).RunAsync("bash -e");
+}
