@@ -3,7 +3,7 @@
 : "${root:?}"
 declare -A selected
 
-# select_changed [COMMIT] chooses by the changed paths and by tests/quick.txt.
+# select_changed [COMMIT] chooses by the changed paths and by scripts/test/quick.txt.
 select_changed() {
     local base=$1 path prefix globs glob chosen
     if [ -z "$base" ]; then
@@ -16,7 +16,7 @@ select_changed() {
         chosen=
         while read -r prefix globs; do
             [[ -z $prefix || $path != "$prefix"* ]] || { chosen=$globs; break; }
-        done <"$root/tests/quick.txt"
+        done <"$root/scripts/test/quick.txt"
         if [[ $path =~ ^tests/integration/(.*Tests)(\.[A-Za-z]+)?\.cs$ ]]; then
             [ -f "$path" ] && chosen=${BASH_REMATCH[1]//\//.} || chosen=
             [[ $chosen != @(Clients|Dashboard).* ]] || chosen=

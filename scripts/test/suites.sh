@@ -116,7 +116,7 @@ run_suite() {
 
 run_lint() {
     local output started=$SECONDS passed=0 failed=1
-    output=$("$root/tests/lint/run")
+    output=$("$root/scripts/test/lint/run")
     [[ ! $output =~ ([0-9]+)\ passed,\ ([0-9]+)\ failed$ ]] || passed=${BASH_REMATCH[1]} failed=${BASH_REMATCH[2]}
     rm -f "$root/build/failed/lint"
     [ "$failed" -eq 0 ] || tee -a "$failures" <<<"lint: $output" >"$root/build/failed/lint"

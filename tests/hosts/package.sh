@@ -111,7 +111,7 @@ prove_removal() {
     claim "it leaves no group" not on 12 getent group orch
 }
 
-# Debian's rpm knows none of the installed libraries. tests/packaging/prove checks the dependencies.
+# Debian's rpm knows none of the installed libraries. tests/platforms/packaging/prove checks the dependencies.
 rpm_upgrade() { on "$1" rpm -U --nodeps "/mnt/share/$2.rpm" && on "$1" systemctl is-active orch; }
 
 prove_rpm() {

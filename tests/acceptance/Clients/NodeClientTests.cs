@@ -15,7 +15,9 @@ public sealed class NodeClientTests
         Assert.SkipUnless(ClientPrograms.Has("node"), "node is not on this machine");
         var packages = await ClientPrograms.NpmAsync();
         await using var journey = await Journey.BeginAsync();
-        await journey.RunAsync("node", [Checkout.At($"tests/integration/Clients/Scripts/{script}")], ("NODE_PATH", packages), ("TESTCONTAINERS_RYUK_DISABLED", "true"));
+        await journey.RunAsync(
+            "node", [Checkout.At($"tests/integration/Clients/Scripts/{script}")],
+            ("NODE_PATH", packages), ("TESTCONTAINERS_RYUK_DISABLED", "true"));
         journey.Finish();
     }
 }

@@ -7,7 +7,7 @@ public sealed class QuickTableTests
 {
     private static readonly string[][] Rows =
     [
-        .. File.ReadLines(Checkout.At("tests/quick.txt")).Where(line => !line.StartsWith('#'))
+        .. File.ReadLines(Checkout.At("scripts/test/quick.txt")).Where(line => !line.StartsWith('#'))
             .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)),
     ];
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2016
-# The parts "contents", "deb", "rpm" and "tarball". Sourced by tests/packaging/prove.
+# The parts "contents", "deb", "rpm" and "tarball". Sourced by tests/platforms/packaging/prove.
 
 settings=/etc/orch/daemon.json
 

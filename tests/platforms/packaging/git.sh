@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2016
-# The part "git". Sourced by tests/packaging/prove.
+# The part "git". Sourced by tests/platforms/packaging/prove.
 
 from_git() { step env -C /srv /tmp/install-from-git "$@"; }
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2016
-# The private host of one part. Sourced by tests/packaging/prove.
+# The private host of one part. Sourced by tests/platforms/packaging/prove.
 #
 #   on COMMAND…      runs a command in the host, whose files are below $host
 #   /srv/orch        a git repository in it with this checkout's scripts and documents, at version 9.1.0 and with that tag
@@ -19,7 +19,7 @@ host_create() {
     cp -a /dev/{null,urandom} "$host/dev/"
     ln -s /proc/self/fd "$host/dev/fd"
     mkdir -p "$host"/{run/systemd/system,var/cache/apt/archives/partial}
-    cp -r "$root/tests/packaging/stand-ins" "$host/opt/"
+    cp -r "$root/tests/platforms/packaging/stand-ins" "$host/opt/"
     ln -sf /opt/stand-ins/systemctl "$host/usr/bin/" # rpm sets its own PATH
     # The host has no orch and no Docker, installs documents, starts services, and does not spend time on the index of manual pages.
     rm -rf "$host"/{etc/orch,var/lib/orch,var/cache/orch-build,usr/local/bin/orch,etc/systemd/system/orch.service,root/.gitconfig} \
