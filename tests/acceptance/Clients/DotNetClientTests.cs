@@ -1,5 +1,6 @@
 using DotNet.Testcontainers.Builders;
 using DotNet.Testcontainers.Configurations;
+using Readiness = DotNet.Testcontainers.Builders.Wait;
 
 namespace Orchestrator.Tests.Acceptance.Clients;
 
@@ -32,7 +33,7 @@ public sealed class DotNetClientTests
             await using var web = new ContainerBuilder("busybox").WithDockerEndpoint(endpoint).WithCommand(page).WithEnvironment("A", "1")
                 .WithPortBinding(80, assignRandomHostPort: true)
                 .WithResourceMapping("copied before the start"u8.ToArray(), FilePath.Of("/note"))
-                .WithWaitStrategy(Wait.ForUnixContainer().UntilHttpRequestIsSucceeded(r => r.ForPort(80))).Build();
+                .WithWaitStrategy(Readiness.ForUnixContainer().UntilHttpRequestIsSucceeded(r => r.ForPort(80))).Build();
             await web.StartAsync();
             Assert.Equal("page\n", await http.GetStringAsync(new Uri($"http://{web.Hostname}:{web.GetMappedPublicPort(80)}/")));
             var ran = await web.ExecAsync(["sh", "-c", "echo $A; cat /note; echo bad >&2; exit 3"]);
@@ -49,7 +50,7 @@ public sealed class DotNetClientTests
             await using var net = new NetworkBuilder().WithDockerEndpoint(endpoint).Build();
             await using var db = new ContainerBuilder("busybox").WithDockerEndpoint(endpoint).WithCommand(page).WithNetwork(net)
                 .WithNetworkAliases("db")
-                .WithWaitStrategy(Wait.ForUnixContainer().UntilMessageIsLogged("ready")).Build();
+                .WithWaitStrategy(Readiness.ForUnixContainer().UntilMessageIsLogged("ready")).Build();
             await db.StartAsync();
             await using var app = new ContainerBuilder("busybox").WithDockerEndpoint(endpoint).WithCommand("wget", "-qO-", "http://db/")
                 .WithNetwork(net).Build();

@@ -15,7 +15,7 @@ public sealed class TrafficTests
         services:
           web:
             <<: *server
-            deploy: {replicas: 2, update_config: {parallelism: 2, monitor: 1ms}}
+            deploy: {replicas: 2, update_config: {order: start-first, parallelism: 2, monitor: 1ms}}
             x-orch: {routes: [{host: "*.web.test", port: 8000}, {host: "*.web.test", path: /Echo, port: 9000}]}
           steady:
             <<: *server
@@ -67,7 +67,7 @@ public sealed class TrafficTests
         var outside = lab.Inside("switch");
         await Task.WhenAll(upgraded.Select(host => outside.EventuallyAsync(Fetch(host), "^hello$")));
 
-        var clients = upgraded.ToDictionary(host => host, host => new Repeater(_ => outside.RunAsync(Fetch(host))));
+        var clients = upgraded.Select(host => new Repeater(_ => outside.RunAsync(Fetch(host))) { Name = host }).ToList();
         await Repeater.NoneFailsAsync(clients, async () =>
         {
             await UpdateAsync(lab, times: 5);
@@ -86,6 +86,7 @@ public sealed class TrafficTests
         await File.WriteAllLinesAsync(
             folder.At("hosts"), lab.Hosts.Select(host => $"{lab.Address(host)} {host}.web.test {host}.steady.test"));
         await outside.RunAsync("mount --bind hosts /etc/hosts");
+        await lab.Orch().RunAsync("swarm update --dispatcher-heartbeat 20s"); // a slow restart must not count as a lost node
         await lab.DeployAsync("host1", "echo", Stack);
         await File.WriteAllTextAsync(folder.At("root.pem"), await lab.Orch().EventuallyAsync("route ca"));
         string[] names = [.. lab.Hosts.Select(host => $"{host}.web.test"), "host2.steady.test"];
