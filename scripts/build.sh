@@ -1,8 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # Sourced by scripts that have set $root and say(). build_orch KIND builds build/KIND/orch if the sources have changed since the last build:
 #   release   machine code, for hosts: takes some minutes
-#   unfolded  the same without the folding of identical methods, which saves a tenth of the size and takes a quarter of the time. It is
-#             for ./test, and is made from the assemblies that ./test has put into build/unfolded.parts
 #   quick     code that is compiled while it runs: takes up to a minute
 #   portable  the same in one file with .NET's runtime, for hosts without .NET
 #   arm64     the release binary for arm64 hosts, built on x86-64
@@ -28,14 +26,8 @@ fingerprint() {
 
 is_built() { [ "$(cat "$root/build/$1/stamp" 2>/dev/null)" = "$(fingerprint)" ]; }
 
-# Prints the path of a native binary of the present sources; fails if none is built.
-find_native() {
-    local kind
-    for kind in release unfolded; do
-        ! is_built $kind || { echo "$root/build/$kind/orch"; return; }
-    done
-    return 1
-}
+# Prints the path of the release binary of the present sources; fails if it is not built.
+find_native() { is_built release && echo "$root/build/release/orch"; }
 
 build_orch() {
     is_built "$1" && return
@@ -52,10 +44,9 @@ publish() {
     local log="$root/build/$1.log" parts="$root/build/$1.parts" stamp out options=()
     stamp=$(fingerprint)
     out="$root/build/$1-${stamp:0:16}"
-    if [ "$1" = release ] || [ "$1" = unfolded ]; then
+    if [ "$1" = release ]; then
         need_packages gcc libc6-dev
         options=(-p:NativeDebugSymbols=false) # they would be made, linked and removed again
-        [ "$1" != unfolded ] || options+=(--no-build -p:IlcFoldIdenticalMethodBodies=false)
         say "building the release binary, which takes some minutes…"
     elif [ "$1" = portable ]; then
         say "building, which takes some minutes…"

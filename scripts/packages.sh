@@ -17,7 +17,9 @@ install_with_apt() {
     fi
     say "installing ${missing[*]}"
     log=$(mktemp)
-    if ! { apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "${missing[@]}"; } >"$log" 2>&1; then
+    # Scripts that run at the same time take turns: apt fails if its own locks are held.
+    if ! DEBIAN_FRONTEND=noninteractive flock --close /var/lib/apt \
+        sh -c 'apt-get update && apt-get install -y --no-install-recommends "$@"' - "${missing[@]}" >"$log" 2>&1; then
         tail -n 20 "$log" >&2
         rm -f "$log"
         say "installing ${missing[*]} failed; the end of apt-get's output is above"

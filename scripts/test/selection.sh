@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by ./test: chooses tests. selected[SUITE] holds xunit's options, one a line; without options the whole suite runs.
+# Chooses tests. selected[SUITE] holds xunit's options, one a line; without options the whole suite runs.
 : "${root:?}"
 declare -A selected
 
@@ -19,7 +19,6 @@ select_changed() {
         done <"$root/scripts/test/quick.txt"
         if [[ $path =~ ^tests/integration/(.*Tests)(\.[A-Za-z]+)?\.cs$ ]]; then
             [ -f "$path" ] && chosen=${BASH_REMATCH[1]//\//.} || chosen=
-            [[ $chosen != @(Clients|Dashboard).* ]] || chosen=
         fi
         read -r -a globs <<<"$chosen"
         for glob in "${globs[@]}"; do
@@ -41,10 +40,44 @@ select_failed() {
     fi
 }
 
+# select_acceptance [NAME…] chooses folders or classes, whatever the case of their letters: "what-if" is WhatIf.
+select_acceptance() {
+    local name paths
+    selected[acceptance]=
+    for name in "$@"; do
+        paths=$(find tests/acceptance -maxdepth 2 \( -type d -iname "${name//-/}" -printf '%P/*\n' -o -iname "$name.cs" -printf '%P\n' \))
+        [ -n "$paths" ] || abort "'$name' is no class of tests/acceptance, and none of its folders:" \
+            "$(find tests/acceptance -name '*Tests.cs' | cut -d / -f 3 | sort -u | xargs)"
+        selected[acceptance]+=$(sed -E 's/\.cs$//; s/^/-class=Orchestrator.Tests.Acceptance./' <<<"${paths//\//.}")$'\n'
+    done
+}
+
+# release_classes KIND… prints the classes of the integration tests that have one of these kinds in release.txt.
+release_classes() {
+    local class kind globs glob
+    for class in $(cd tests/integration && find . -name '*Tests.cs' -printf '%P\n' | sed 's|/|.|g; s/\.cs$//'); do
+        while read -r kind globs; do
+            [[ $kind = [a-z]* ]] || continue
+            read -r -a globs <<<"$globs"
+            for glob in "${globs[@]}"; do
+                # shellcheck disable=SC2053 # it is a glob
+                [[ $class = $glob ]] || continue
+                [[ $* != *$kind* ]] || echo "Orchestrator.Tests.Integration.$class"
+                continue 3
+            done
+        done <"$root/scripts/test/release.txt"
+    done
+}
+
+# results_of XML prints "Pass METHOD", "Fail METHOD" or "Skip METHOD" for each test.
+results_of() {
+    sed 's/<test /\n&/g' "$1" | sed -nE 's/^<test [^>]* result="([A-Za-z]*)".* type="([^"]*)" method="([^"]*)".*/\1 \2.\3/p'
+}
+
 # record_failed SUITE XML updates the suite's list of failed methods. A method stays on the list until it runs again.
 record_failed() {
     local list="$root/build/failed/$1" results
-    results=$(sed 's/<test /\n&/g' "$2" | sed -nE 's/^<test [^>]* result="([A-Za-z]*)".* type="([^"]*)" method="([^"]*)".*/\1 \2.\3/p')
+    results=$(results_of "$2")
     touch "$list"
     {
         grep -vxFf <(cut -d ' ' -f 2 <<<"$results") "$list"

@@ -2,14 +2,10 @@ using System.IO.Enumeration;
 
 namespace Orchestrator.Tests.Unit.Architecture;
 
-/// <summary>The table by which <c>./test quick</c> chooses tests follows the folders and classes that exist.</summary>
+/// <summary>The tables by which <c>./test</c> chooses tests follow the folders and classes that exist.</summary>
 public sealed class QuickTableTests
 {
-    private static readonly string[][] Rows =
-    [
-        .. File.ReadLines(Checkout.At("scripts/test/quick.txt")).Where(line => !line.StartsWith('#'))
-            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)),
-    ];
+    private static readonly string[][] Rows = Read("quick.txt");
 
     [Fact]
     public void Every_source_file_has_a_row() => Assert.DoesNotContain(
@@ -22,14 +18,23 @@ public sealed class QuickTableTests
         where !Directory.Exists(Checkout.At(prefix)) || Rows[..row.Index].Any(r => prefix.StartsWith(r[0], StringComparison.Ordinal))
         select prefix);
 
-    [Fact]
-    public void Every_pattern_matches_a_class()
+    [Theory]
+    [InlineData("quick.txt")]
+    [InlineData("release.txt")]
+    public void Every_pattern_matches_a_class(string table)
     {
         var root = Checkout.At("tests/integration");
         var classes = Directory.EnumerateFiles(root, "*Tests.cs", SearchOption.AllDirectories)
             .Select(file => Path.GetRelativePath(root, file)[..^".cs".Length].Replace('/', '.')).Append("simulation").ToList();
 
         Assert.DoesNotContain(
-            Rows.SelectMany(row => row[1..]), pattern => !classes.Exists(name => FileSystemName.MatchesSimpleExpression(pattern, name)));
+            Read(table).SelectMany(row => row[1..]),
+            pattern => !classes.Exists(name => FileSystemName.MatchesSimpleExpression(pattern, name)));
     }
+
+    private static string[][] Read(string table) =>
+    [
+        .. File.ReadLines(Checkout.At($"scripts/test/{table}")).Where(line => !line.StartsWith('#'))
+            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)),
+    ];
 }

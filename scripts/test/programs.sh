@@ -1,0 +1,83 @@
+# shellcheck shell=bash
+# Installs and builds what the tests run: Debian's packages, the suites, the release binary, and the last released version.
+solution_parts="${root:?}/build/solution.parts"
+released_commit=26e2295aa580d9d06034d85cb9efa8a67e6bcc24 # 0.11.0
+
+prepare() { # SUITE…
+    local packages=(libsqlite3-0 zstd xz-utils bzip2 lzip ncompress)
+    [[ $* != *unit* ]] || packages+=(binutils-{x86-64,aarch64}-linux-gnu)
+    [[ $* != *integration* ]] || packages+=(postgresql-15 skopeo umoci docker-registry dbus-daemon)
+    if [[ $* =~ integration|acceptance ]]; then
+        [ "$(id -u)" = 0 ] || abort "these tests create namespaces, mounts and links: run them as root"
+        packages+=(busybox-static curl e2fsprogs iproute2 iptables jq nftables openssl procps restic wireguard-go)
+    fi
+    [[ $* =~ ^(simulation)?$ ]] || (need_packages "${packages[@]}") || abort "packages are missing"
+}
+
+# prepare_acceptance OPTION… provides what the folders of the chosen tests need.
+prepare_acceptance() {
+    local folders packages
+    mapfile -t folders < <(list_methods acceptance "$@" | cut -d . -f 4 | sort -u | sed 's|^|tests/acceptance/|')
+    [ ${#folders[@]} -gt 0 ] || abort "no acceptance test matches $*"
+    mapfile -t packages < <(find "${folders[@]}" -name packages.txt -exec grep -h '^[a-z0-9]' {} + | sort -u)
+    (need_packages "${packages[@]}") || abort "packages are missing"
+    [[ ${folders[*]} != */Clients* ]] || build_suites acceptance/Clients/DockerDotNet
+    ! grep -rq --include='*.cs' ReleasedBinary "${folders[@]}" || use_released_version
+    use_release_binary
+    export ORCH_TEST_TIMEOUT=${ORCH_TEST_TIMEOUT:-120}
+}
+
+# With the analyzers.
+build_solution() {
+    begin_step build "$(grep -c '\.csproj"' Orchestrator.sln)" projects
+    parts=$solution_parts build_project Orchestrator.sln
+}
+
+# build_suites SUITE… builds without the analyzers, as ./orch does, so that each finds the other's work.
+build_suites() {
+    local suite
+    parts="$root/build/quick.parts"
+    for suite in "$@"; do
+        begin_step build
+        build_project "tests/$suite" -p:PublishAot=false -p:RunAnalyzers=false -p:EnforceCodeStyleInBuild=false || abort "the build failed"
+    done
+}
+
+build_project() { # PROJECT OPTION…
+    local log="$root/build/test-build.log"
+    compile build "$@" -p:ArtifactsPath="$parts" -clp:'Verbosity=minimal;NoSummary' >"$log" 2>&1 || { cat "$log"; return 1; }
+    end_step build "$1"
+}
+
+# The kernel divides the CPUs evenly between sessions. With one of its own, the compiler's many threads do not starve the tests.
+start_release_build() {
+    setsid "$root/scripts/release" </dev/null &
+    compiler=$!
+}
+
+use_release_binary() {
+    if [ -z "${ORCH_BINARY-}" ]; then
+        begin_step release-binary
+        [ -n "${compiler-}" ] || start_release_build
+        wait "$compiler" || abort "the release binary was not built"
+        ORCH_BINARY=$(find_native) || abort "the sources changed during the build"
+        end_step release-binary ready
+    fi
+    [ -x "$ORCH_BINARY" ] || abort "ORCH_BINARY: $ORCH_BINARY is not a program"
+    ORCH_BINARY=$(realpath "$ORCH_BINARY")
+    export ORCH_BINARY
+}
+
+# That version's own ./orch builds it, once and without the native compile.
+use_released_version() {
+    [ -z "${ORCH_RELEASED_BINARY-}" ] || return 0
+    local tree="$root/build/released/$released_commit"
+    export ORCH_RELEASED_BINARY=$tree/build/quick/orch
+    [ ! -x "$ORCH_RELEASED_BINARY" ] || return 0
+    begin_step released-version
+    mkdir -p "$tree"
+    git archive "$released_commit" | tar -x -C "$tree" ||
+        abort "this clone lacks the commit $released_commit: run 'git fetch --unshallow', or set ORCH_RELEASED_BINARY"
+    "$tree/orch" --version || abort "the released version was not built"
+    end_step released-version built
+}
