@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manual;
 
-/// <summary>Files that the manual shows work when they are copied. <c>tests/manual/prove</c> also runs those of the tutorial.</summary>
+/// <summary>Files that the manual shows work when they are copied. The acceptance tests also run those of the tutorial.</summary>
 public sealed class SampleTests
 {
     [Fact]
