@@ -97,7 +97,7 @@ public sealed class VolumeSettingTests : AppliedApiScene
 
         Scene.Do(new UpdateService(service.Id, service.Version.Index, Db("team=shop,orch.copies=1"), Rollback: false)
         {
-            At = Scene.Now, Rules = isNewest ? ApplyRules.Newest : ApplyRules.Newest - 1,
+            At = Scene.Now, Rules = isNewest ? ApplyRules.Newest : ApplyRules.GetNumber(new(0, 10, 0)),
         });
 
         Assert.Equal(isNewest, ReferenceEquals(State.Tasks.OfService(service.Id).Single().Spec, Stored("db").Spec.TaskTemplate));
