@@ -6,5 +6,5 @@ namespace Orchestrator.Tests.Acceptance.Library;
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 public sealed class OnDemandAttribute : Attribute, ITraitAttribute
 {
-    public IReadOnlyCollection<KeyValuePair<string, string>> GetTraits() => [new("Run", "OnDemand")];
+    IReadOnlyCollection<KeyValuePair<string, string>> ITraitAttribute.GetTraits() => [new("Run", "OnDemand")];
 }
