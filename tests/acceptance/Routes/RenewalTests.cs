@@ -20,7 +20,8 @@ public sealed class RenewalTests
         foreach (var host in lab.Hosts)
             await lab.Inside(host).RunAsync($"mount --bind {folder.At("hosts")} /etc/hosts");
         await lab.Orch().RunAsync($"swarm update --acme-directory https://{Switch}:14000/dir --acme-ca {authority.ServerCertificate}");
-        await lab.Orch().RunAsync($"service create --name web --init --replicas 3 --route shop.example busybox sh -c '{RoutedHost.Program}'");
+        await lab.Orch().RunAsync(
+            $"service create --name web --init --replicas 3 --route shop.example busybox sh -c '{RoutedHost.Program}'");
         var first = await SerialAsync(validated);
         await Assert.AllAsync(lab.Hosts, async host => Assert.Equal(first, await SerialAsync(host)));
 
@@ -36,7 +37,8 @@ public sealed class RenewalTests
         Task RenewedAsync(string host) => Wait.UntilAsync(async () => Assert.NotEqual(first, await SerialAsync(host)));
 
         async Task<string> SerialAsync(string host) => (await lab.Inside("switch").EventuallyAsync(
-            $"curl -fsS --noproxy * -m 20 --cacert {authority.Root} --connect-to ::{lab.Address(host)}: -w %{{certs}} https://shop.example/",
+            $"curl -fsS --noproxy * -m 20 --cacert {authority.Root} --connect-to ::{lab.Address(host)}: "
+            + "-w %{certs} https://shop.example/",
             "^hello")).Split('\n').First(line => line.StartsWith("Serial Number:", StringComparison.Ordinal));
     }
 }

@@ -111,5 +111,6 @@ public sealed class TrafficTests
             await lab.Orch().RunAsync("service update --quiet --force echo_web");
     }
 
-    private static Task<string> ReadyAsync(LabCluster lab) => lab.Orch().EventuallyAsync("node ls --format {{.Status}}", @"^(Ready\s*){3}$");
+    private static Task<string> ReadyAsync(LabCluster lab) =>
+        lab.Orch().EventuallyAsync("node ls --format {{.Status}}", @"^(Ready\s*){3}$");
 }
