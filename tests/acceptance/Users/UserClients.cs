@@ -1,0 +1,46 @@
+namespace Orchestrator.Tests.Acceptance.Users;
+
+/// <summary>The clients of an admin, of the deployer of the stack shop, and of a viewer. The stack bank belongs to somebody else.</summary>
+/// <param name="Outside">Runs programs outside of the cluster, in the folder of the stack file.</param>
+internal sealed record UserClients(CommandRunner Outside, CommandRunner Admin, string DeployerToken, string ViewerToken)
+{
+    internal CommandRunner Deployer => Outside.With($"ORCH_TOKEN={DeployerToken} '{OrchBinary.Path}'");
+
+    internal CommandRunner Viewer => Outside.With($"ORCH_TOKEN={ViewerToken} '{OrchBinary.Path}'");
+
+    /// <summary>The stock client with the deployer's context file.</summary>
+    internal CommandRunner Docker => Outside.With("docker --context cluster");
+
+    internal CommandRunner DeployerAtSecondManager => Deployer.With($"-H tcp://{DeployerToken.Split('+')[^1]}");
+
+    internal string Registry => $"{DeployerToken.Split('@')[^1].Split(':')[0]}:5000";
+
+    internal static async Task<UserClients> CreateAsync(LabCluster lab, ScratchFolder work)
+    {
+        File.Copy(Checkout.At("tests/acceptance/Users/stack.yml"), work.At("stack.yml"));
+        File.WriteAllText(work.At("key"), "hunter2\n");
+        Directory.CreateDirectory(work.At("app"));
+        File.WriteAllText(work.At("app/Dockerfile"), "FROM busybox\nRUN echo built >/built\n");
+        var outside = lab.Inside("switch").With($"env -C {work.Path} DOCKER_CONFIG={work.At("docker")} DOCKER_BUILDKIT=0 no_proxy=*");
+        var admin = outside.With($"'{OrchBinary.Path}' -H unix://{lab.Socket("host1")}");
+        var deployer = await admin.RunAsync("user create ci --role deployer --stack shop --output ci.dockercontext");
+        var viewer = await admin.RunAsync("user create eve --role viewer");
+        await admin.RunAsync("registry enable");
+        await admin.RunAsync("build -q -t bank_app app");
+        await admin.RunAsync("stack deploy -c stack.yml bank");
+        await admin.RunAsync("service update -d --label-add orch.routes=http://bank.example --label-add orch.routes.port=80 bank_web");
+        await outside.RunAsync("docker context import cluster ci.dockercontext");
+        return new(outside, admin, deployer, viewer);
+    }
+
+    /// <summary>The deployer may not deploy a service with these keys.</summary>
+    internal Task DeployRefusedAsync(string reason, string keys, string objects = "") =>
+        Deployer.WithInput($"services:\n  web: {{image: busybox, {keys}}}\n{objects}\n").RefusedAsync("stack deploy -c - shop", reason);
+
+    internal Task BuildRefusedAsync(string reason, string instruction, string flags = "") =>
+        Docker.WithInput($"FROM busybox\n{instruction}\n").RefusedAsync($"build -t shop_bad {flags} -", reason);
+
+    /// <summary>The registry's status for the start of an upload.</summary>
+    internal Task<string> UploadAsync(string token, string repository) => Outside.RunAsync(
+        $"curl -sSk -o /dev/null -w %{{http_code}} -u x:{token} -X POST https://{Registry}/v2/{repository}/blobs/uploads/");
+}
