@@ -1,4 +1,4 @@
-# "web" is updated and scaled on all nodes. "steady" stays off host3, which is cut off. "client" lends its network namespace to wrk.
+# "web" is updated and scaled on all nodes. "steady" stays off host3, which is cut off. "client" lends its network namespace to the test.
 x-server: &server
   image: busybox:latest
   init: true
