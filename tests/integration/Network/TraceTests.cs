@@ -5,7 +5,7 @@ using Orchestrator.Worker.Network.Tracing;
 
 namespace Orchestrator.Tests.Integration.Network;
 
-/// <summary>The observations of one host. <c>tests/trace/prove</c> traces across hosts.</summary>
+/// <summary>The observations of one host. <c>tests/acceptance/Trace</c> traces across hosts.</summary>
 public sealed class TraceTests
 {
     [Fact]
