@@ -14,6 +14,8 @@ internal sealed record CommandRunner(ImmutableArray<string> Prefix)
     /// <summary>Runs programs outside of all labs.</summary>
     internal static CommandRunner Machine { get; } = new([]);
 
+    internal TimeSpan Timeout { get; init; } = Wait.Timeout;
+
     private string? Input { get; init; }
 
     internal CommandRunner With(string words) => this with { Prefix = [.. Prefix, .. ShellWords.Split(words).Value] };
@@ -26,7 +28,7 @@ internal sealed record CommandRunner(ImmutableArray<string> Prefix)
     internal Task<ShellResult> TryAsync(string line)
     {
         var words = With(line).Prefix;
-        return Shell.RunAsync(words[0], words[1..], Input, limit: Wait.Timeout);
+        return Shell.RunAsync(words[0], words[1..], Input, limit: Timeout);
     }
 
     /// <summary>The command must succeed. Returns its trimmed output.</summary>
@@ -52,7 +54,7 @@ internal sealed record CommandRunner(ImmutableArray<string> Prefix)
 
     /// <summary>Repeats the command until it succeeds and prints the pattern. Returns its trimmed output.</summary>
     internal async Task<string> EventuallyAsync(string line, string pattern = "") => (await Shell.EventuallyAsync(
-        $"/{pattern}/", () => TryAsync(line), result => result.ExitCode == 0 && Matches(result, pattern), Wait.Timeout)).Output.Trim();
+        $"/{pattern}/", () => TryAsync(line), result => result.ExitCode == 0 && Matches(result, pattern), Timeout)).Output.Trim();
 
     internal BackgroundCommand Start(string line) => new(With(line).Prefix);
 

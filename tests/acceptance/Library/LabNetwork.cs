@@ -35,7 +35,7 @@ internal sealed record LabNetwork(string NamespacePath)
     }
 
     /// <summary>Starts two clients that repeat the request.</summary>
-    internal Repeater Repeat(string url, string? host = null) => new(_ => GetAsync(url, host), pause: 0.03, connections: 2) { Name = url };
+    internal Repeater Repeat(string url, string? host = null) => new(_ => GetAsync(url, host), pause: 0.05, connections: 2) { Name = url };
 
     /// <summary>The different responses to a number of requests, sorted.</summary>
     internal async Task<string[]> SampleAsync(int requests, string url, string? host = null)

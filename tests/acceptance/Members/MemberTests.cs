@@ -66,7 +66,8 @@ public sealed class MemberTests(ITestOutputHelper output)
         }
     }
 
-    private static Task DeployAsync(ClusteredProgram program, int version) => program.Lab.Orch()
+    /// <summary>Each member of RabbitMQ can take minutes to start.</summary>
+    private static Task DeployAsync(ClusteredProgram program, int version) => (program.Lab.Orch() with { Timeout = 3 * Wait.Timeout })
         .WithVariable("COOKIE", "cookie").WithVariable("PASSWORD", RabbitMq.Password)
         .WithInput($"""
             services:
