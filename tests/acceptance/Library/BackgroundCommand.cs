@@ -27,11 +27,12 @@ internal sealed class BackgroundCommand : IAsyncDisposable
         process.BeginErrorReadLine();
     }
 
-    /// <summary>Returns as soon as the command has printed the text. It must still run then.</summary>
+    /// <summary>Waits until the command has printed the text. It must still run then.</summary>
     internal async Task PrintsAsync(string text)
     {
-        await Shell.AtOnceAsync(() => process.HasExited || lines.Any(line => line?.Contains(text, StringComparison.Ordinal) == true));
-        Assert.False(process.HasExited, $"the command has ended: {string.Join('\n', lines)}");
+        var output = await Shell.EventuallyAsync(
+            $"'{text}'", () => Task.FromResult(string.Join('\n', lines)), all => process.HasExited || all.Contains(text), Wait.Timeout);
+        Assert.False(process.HasExited, $"the command has ended: {output}");
     }
 
     internal Task EndsAsync() => process.WaitForExitAsync().WaitAsync(TestTimeout.Default);
