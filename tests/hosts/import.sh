@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154,SC2016
 # The part "import": a Swarm with the routing mesh and virtual addresses, which need a kernel with IPVS. Sourced by scripts/prove-hosts.
-# tests/import/prove has the other cases, on several hosts.
+# tests/acceptance/Import has the other cases, on several hosts.
 
 part_import() {
     guests_start 13
