@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Linux;
 
 namespace Orchestrator.Tests.Acceptance.Library;
@@ -8,6 +9,9 @@ namespace Orchestrator.Tests.Acceptance.Library;
 internal sealed record LabNetwork(string NamespacePath)
 {
     internal TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>For HTTPS. The certificate must have the name in the header <c>Host</c>.</summary>
+    internal X509ChainPolicy? Trust { get; init; }
 
     /// <param name="host">The header <c>Host</c>, if it is not the address.</param>
     internal async Task<string> GetAsync(string url, string? host = null)
@@ -24,6 +28,7 @@ internal sealed record LabNetwork(string NamespacePath)
         using var handler = new SocketsHttpHandler
         {
             UseProxy = false,
+            SslOptions = { CertificateChainPolicy = Trust },
             // The handler would repeat a request whose connection closes without a response, and so hide the failure.
             ConnectCallback = async (_, stop) => ++connections == 1
                 ? new NetworkStream(await ConnectAsync(server, SocketType.Stream, stop), ownsSocket: true)
