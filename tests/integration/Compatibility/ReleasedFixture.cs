@@ -32,10 +32,15 @@ internal sealed class ReleasedFixture(string version)
     internal Task<OrchHost> StartHostAsync() => OrchHost.StartAsync(prepare: async host =>
     {
         await AddAddressAsync(host);
-        var data = Directory.CreateDirectory($"{host.Root}/data").FullName;
-        (await Shell.RunAsync("tar", ["-C", data, "--xattrs", "--xattrs-include=trusted.*", "--numeric-owner", "-xzf", At(DataRoot)]))
-            .Succeeded();
+        await UnpackAsync(DataRoot, $"{host.Root}/data");
     });
+
+    internal async Task UnpackAsync(string archive, string folder)
+    {
+        Directory.CreateDirectory(folder);
+        (await Shell.RunAsync("tar", ["-C", folder, "--xattrs", "--xattrs-include=trusted.*", "--numeric-owner", "-xzf", At(archive)]))
+            .Succeeded();
+    }
 
     private static async Task AddAddressAsync(OrchHost host) =>
         (await host.InsideAsync("ip", "address", "add", $"{Address}/24", "dev", "up0")).Succeeded();

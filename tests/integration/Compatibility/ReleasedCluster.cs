@@ -1,0 +1,52 @@
+using Orchestrator.Cli.Commands.Lab;
+using Orchestrator.Linux;
+
+namespace Orchestrator.Tests.Integration.Compatibility;
+
+/// <summary>A lab for the files in <c>Released/VERSION/cluster</c>. Its hosts have the names and addresses of the fixture's.</summary>
+internal sealed class ReleasedCluster(LabCluster lab, ReleasedFixture fixture) : IAsyncDisposable
+{
+    internal const string Backups = "cluster/backups.tar.gz";
+
+    internal LabCluster Lab => lab;
+
+    internal ReleasedFixture Fixture => fixture;
+
+    internal static async Task<ReleasedCluster> CreateAsync(string version, int hosts) =>
+        new(await LabCluster.UpAsync(hosts, "--apart"), new(version));
+
+    /// <summary>A path in a host's data root.</summary>
+    internal string At(string host, string path = "") => Path.Combine(new LabPaths(lab.Root, lab.Name).Data(host), path);
+
+    /// <summary>Gives the hosts the fixture's data roots, and leaves them powered off.</summary>
+    internal async Task ReplaceDisksAsync()
+    {
+        await lab.PowerOffAsync([.. lab.Hosts]);
+        foreach (var host in lab.Hosts)
+        {
+            FileTree.Delete(At(host));
+            await fixture.UnpackAsync($"cluster/{host}.tar.gz", At(host));
+        }
+    }
+
+    internal async Task PowerOnAsync(string host)
+    {
+        await lab.PowerOnAsync(host);
+        await UnpackBackupsAsync(host);
+    }
+
+    internal Task UnpackBackupsAsync(string host) => fixture.UnpackAsync(Backups, $"/proc/{lab.DaemonPid(host)}/root/run/backups");
+
+    /// <summary>Runs a command on the manager, which must succeed.</summary>
+    internal async Task<string> OrchAsync(params string[] arguments) => (await lab.OrchAsync("host1", arguments)).Succeeded().Output;
+
+    /// <summary>Waits until a host's proxy serves the file to a client that trusts only the fixture's certificates.</summary>
+    internal Task ServesAsync(string host, string site, string file, string content) => Shell.EventuallyAsync(
+        $"'{content}' from {site} at {host}",
+        () => lab.InsideAsync(
+            LabPaths.Switch, "curl", "-sS", "--noproxy", "*", "--max-time", "10", "--cacert", fixture.At("cluster/trusted.pem"),
+            "--resolve", $"{site}:443:{lab.Address(host)}", $"https://{site}/{file}"),
+        response => response.Output == content);
+
+    public ValueTask DisposeAsync() => lab.DisposeAsync();
+}
