@@ -1,0 +1,85 @@
+using System.Text.RegularExpressions;
+
+namespace Orchestrator.Tests.Acceptance.Chaos.Shop;
+
+/// <summary>A lab with three managers and the settings of a production cluster.</summary>
+/// <param name="binary">The program that the hosts run at first.</param>
+/// <param name="disks">Null: a power cut does not lose the page cache.</param>
+internal sealed class ShopCluster(LabCluster lab, string binary, LabDisks? disks)
+{
+    internal const string BackupPassword = "the password of the backups";
+
+    private string unlockKey = "";
+    private string viewerToken = "";
+
+    internal LabCluster Lab => lab;
+
+    internal IReadOnlyList<string> Hosts { get; } = lab.Hosts;
+
+    /// <summary>The program of each host's daemon, and of the commands against it.</summary>
+    internal Dictionary<string, string> Binaries { get; } = lab.Hosts.ToDictionary(host => host, _ => binary);
+
+    /// <summary>The manager that gets the operator's commands.</summary>
+    internal string Manager { get; set; } = "host1";
+
+    internal CommandRunner Orch => On(Manager);
+
+    internal CommandRunner Viewer => lab.Inside("switch").With("orch").WithVariable("ORCH_TOKEN", viewerToken);
+
+    internal CommandRunner On(string host) => new([Binaries[host], "-H", $"unix://{lab.Socket(host)}"]);
+
+    internal string[] Others(string host) => [.. Hosts.Where(other => other != host)];
+
+    internal async Task ConfigureAsync(ShopFolder folder)
+    {
+        var receiver = $"{lab.State.Gateway}:8000";
+        await lab.Inside("switch").SpawnAsync($"busybox httpd -f -p {receiver} -h {folder.At("receiver")}");
+        await Orch.WithInput(BackupPassword).RunAsync("secret create backup_password -");
+        // On a machine that needs longer timeouts, a daemon's restart also takes longer.
+        await Orch.RunAsync($"swarm update --dispatcher-heartbeat {TestTimeout.Default.TotalSeconds / 30:F0}s --node-lost-after 15s");
+        await Orch.RunAsync(
+            "swarm update --encrypt --autolock --rebalance auto --task-history-limit 2 "
+            + $"--notify http://{receiver}/cgi-bin/notify --notify-after 10s "
+            + $"--backup-to {folder.At("swarm-backups")} --backup-password backup_password --backup-schedule @hourly");
+        unlockKey = await Orch.RunAsync("swarm unlock-key --quiet");
+        viewerToken = Regex.Match(await Orch.RunAsync("user create ann --role viewer"), @"orchuser-\S+").Value;
+        await Orch.RunAsync("registry enable");
+    }
+
+    internal async Task RotateUnlockKeyAsync() => unlockKey = await Orch.RunAsync("swarm unlock-key --rotate --quiet");
+
+    internal async Task RestartDaemonAsync(string host, string flags = "")
+    {
+        await lab.Control(Binaries[host], "restart").RunAsync($"{flags} {host}");
+        await UnlockAsync(host);
+    }
+
+    internal async Task RebootAsync(string host)
+    {
+        await lab.Control(Binaries[host], "shutdown").RunAsync(host);
+        await lab.PowerOnAsync(host);
+        await UnlockAsync(host);
+    }
+
+    internal async Task CutPowerAsync(string[] hosts, Func<Task> outage)
+    {
+        await (disks?.PowerOffAsync(hosts) ?? lab.PowerOffAsync(hosts));
+        await outage();
+        await (disks?.PowerOnAsync(hosts) ?? lab.PowerOnAsync(hosts));
+        await Task.WhenAll(hosts.Select(UnlockAsync));
+    }
+
+    /// <param name="peers">None: clients lose the host too.</param>
+    internal async Task CutNetworkAsync(string host, string[] peers, Func<Task> outage)
+    {
+        await lab.CutAsync(host, peers);
+        await outage();
+        await lab.HealAsync();
+    }
+
+    private async Task UnlockAsync(string host)
+    {
+        if (await On(host).RunAsync("info --format {{.Swarm.LocalNodeState}}") == "locked")
+            await On(host).WithInput(unlockKey).RunAsync("swarm unlock");
+    }
+}

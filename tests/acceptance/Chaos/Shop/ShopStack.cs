@@ -1,0 +1,65 @@
+using System.Collections.Immutable;
+using Orchestrator.Tests.Acceptance.Chaos.Checking;
+
+namespace Orchestrator.Tests.Acceptance.Chaos.Shop;
+
+/// <summary>The versions of the site's program, of its secret, and of the store's image.</summary>
+internal sealed record ShopVersion(int Web, int Key, int Store)
+{
+    internal string Page => $"{Web} key{Key}";
+}
+
+/// <summary>Deploys and backs up <c>stack.yml</c>, and records both.</summary>
+internal sealed class ShopStack(ShopCluster cluster, ShopFolder folder, int copies)
+{
+    internal ShopVersion Version { get; private set; } = new(1, 1, 1);
+
+    internal ImmutableList<Deploy> Deploys { get; private set; } = [];
+
+    internal ImmutableList<Backup> Backups { get; private set; } = [];
+
+    private string DeployLine => $"stack deploy --quiet --compose-file {folder.At("stack.yml")} shop";
+
+    internal async Task CreateAsync()
+    {
+        await cluster.Orch.RunAsync($"build --quiet --tag host1:5000/shop/app:1 {folder.At("image")}");
+        await cluster.Orch.EventuallyAsync("push --quiet host1:5000/shop/app:1");
+        await DeployAsync(version => version);
+    }
+
+    internal Task DeployAsync(Func<ShopVersion, ShopVersion> change)
+    {
+        Expect(change(Version));
+        return WithVariables(cluster.Orch).RunAsync(DeployLine);
+    }
+
+    internal Task DeployBrokenAsync() => WithVariables(cluster.Orch, web: "broken").RefusedAsync(DeployLine, "shop_web");
+
+    internal Task DeployWithDockerAsync() => WithVariables(new(["docker", "-H", $"unix://{cluster.Lab.Socket(cluster.Manager)}"]))
+        .RunAsync($"{DeployLine} --detach --resolve-image never");
+
+    internal async Task DeployAndRollBackAsync()
+    {
+        var before = Version;
+        await DeployAsync(version => version with { Web = version.Web + 1, Key = version.Key + 1 });
+        Expect(before);
+        await cluster.Orch.RunAsync("stack rollback shop");
+    }
+
+    internal async Task BackUpAsync()
+    {
+        var requestedAt = Period.Now;
+        await cluster.Orch.RunAsync("volume backup shop_data");
+        Backups = Backups.Add(new(requestedAt, await folder.ReadBackupAsync()));
+    }
+
+    private void Expect(ShopVersion version)
+    {
+        Version = version;
+        Deploys = Deploys.Add(new(Period.Now, version.Page));
+        File.WriteAllText(folder.At("key"), $"key{version.Key}");
+    }
+
+    private CommandRunner WithVariables(CommandRunner client, string? web = null) => client.WithVariable("WEB", web ?? $"{Version.Web}")
+        .WithVariable("STORE", $"{Version.Store}").WithVariable("COPIES", $"{copies}").WithVariable("FOLDER", folder.At(""));
+}
