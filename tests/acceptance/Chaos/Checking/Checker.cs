@@ -15,6 +15,9 @@ internal static class Checker
     /// <summary>A scheduled run may wait this long for a leader, a node and an image.</summary>
     private const int MaxLateMinutes = 2;
 
+    /// <summary>A proxy holds a request for 15 s while the service has no task. Its timer is coarser than the clients' clock.</summary>
+    private const double MinHoldSeconds = 14.9;
+
     internal static IReadOnlyList<Violation> Check(History history) =>
     [
         .. DataChecker.Check(history),
@@ -28,8 +31,14 @@ internal static class Checker
     ];
 
     private static bool IsUnexplained(History history, Request request) =>
-        request.Failure is not null && !history.StepsDuring(request.Period).Any(step =>
+        request.Failure is not null && !HasWaitedForStore(history, request) && !history.StepsDuring(request.Period).Any(step =>
             step.Impact == Impact.Fault || (step.Impact == Impact.Reboot && (step.Host == request.Host || !request.IsForSite)));
+
+    /// <summary>The pause between two runs of the store depends on the machine's load, so its length is left to benchmarks.</summary>
+    private static bool HasWaitedForStore(History history, Request request) =>
+        request.Kind == RequestKind.Write && request.Period.Until - request.Period.From >= MinHoldSeconds
+        && history.StepsDuring(request.Period)
+            .Any(step => history.StoreRuns.Exists(run => step.Period.Overlaps(run.Period with { Until = run.Period.From })));
 
     /// <summary>A version may be served until the end of the step that replaces it.</summary>
     private static bool HasWrongPage(History history, Request request)

@@ -73,6 +73,16 @@ public sealed class CheckerTests
         Assert.Equal(codes, Codes(With(new(9, Enum.Parse<RequestKind>(kind), host, new(at, at + 5)) { Failure = "502" })));
 
     [Theory]
+    [InlineData(60, 15, "")]
+    [InlineData(60, 5, "request-failed")]
+    [InlineData(5, 15, "request-failed")]
+    public void A_write_may_fail_after_the_proxy_has_held_it_for_a_store_that_is_replaced(int storeStart, int held, string codes) =>
+        Assert.Equal(codes, Codes(With(new(9, RequestKind.Write, "host1", new(40, 40 + held)) { Failure = "503" }) with
+        {
+            StoreRuns = [new("a", new(storeStart, 300), 0, 0, false)],
+        }));
+
+    [Theory]
     [InlineData("new", 20, "wrong-page")]
     [InlineData("old", 90, "")]
     [InlineData("new", 90, "")]
