@@ -100,8 +100,8 @@ public sealed partial class WorkerHost : IAsyncDisposable
         suspension = OpenSuspension(options, new(shim));
         var freezer = new FreezerShimClient(shim) { Suspension = suspension };
         OwnedVolumes = new VolumeAgent(new(
-            Volumes, Containers, freezer, conditions, Path.Combine(agentRoot, "volumes"), new(options.DataRoot, options.Time),
-            BootTimer.Now, options.Time, logs.CreateLogger<VolumeAgent>()));
+            Volumes, new ContainerAccess(Containers), freezer, conditions, Path.Combine(agentRoot, "volumes"),
+            new(options.DataRoot, options.Time), BootTimer.Now, options.Time, logs.CreateLogger<VolumeAgent>()));
         Plugins = new InstalledPlugins(services, Path.Combine(options.DataRoot, "plugins"), options.ExecRoot, PluginUserAsync);
         plugins.Managed = Plugins.FindLocation;
         plugins.ManagedNames = Plugins.ListHttpPlugins;

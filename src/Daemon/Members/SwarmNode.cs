@@ -8,6 +8,7 @@ using Orchestrator.Manager.Raft.Storage;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Backups;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -287,7 +288,6 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
     {
         if (membership.Member is { } member)
             await EndAsync(member);
-        changeLock.Dispose();
     }
 
     /// <summary>Makes this node the only one that manages a cluster, which is new or comes from a backup.</summary>

@@ -28,10 +28,9 @@ internal sealed class VolumeEntry(VolumeFolder folder)
     internal int Pending { get; set; }
 
     /// <summary>Queues an operation. The caller holds the store's lock.</summary>
-    internal Task<T> Enqueue<T>(Func<Task<T>> work)
+    internal Task<T> Enqueue<T>(Func<Task<T>> work, TaskScheduler scheduler)
     {
-        var next = last.ContinueWith(
-            _ => work(), CancellationToken.None, TaskContinuationOptions.RunContinuationsAsynchronously, TaskScheduler.Default).Unwrap();
+        var next = last.ContinueWith(_ => work(), CancellationToken.None, TaskContinuationOptions.None, scheduler).Unwrap();
         last = next;
         return next;
     }

@@ -140,16 +140,17 @@ public sealed partial class VolumeStore
     /// Holds up the volume's other operations, among them the starts of containers, until <paramref name="released"/> completes. Returns
     /// the containers that have mounted it.
     /// </summary>
-    internal Task<IReadOnlyList<string>> LockAsync(string name, Task released, CancellationToken stop)
+    internal async Task<IReadOnlyList<string>> LockAsync(string name, Task released, CancellationToken stop)
     {
         var locked = new TaskCompletionSource<IReadOnlyList<string>>(TaskCreationOptions.RunContinuationsAsynchronously);
         _ = DoAsync(name, async entry => // the volume's next operation awaits it
         {
-            locked.SetResult([.. entry.Mounted]);
+            locked.TrySetResult([.. entry.Mounted]);
             await released;
             return true;
         }, CancellationToken.None);
-        return locked.Task.WaitAsync(stop);
+        using var cancelling = stop.Register(() => locked.TrySetCanceled(stop));
+        return await locked.Task;
     }
 
     private bool IsWithheld(string name) => Guards.GetValueOrDefault(name)?.Refusal is not null;

@@ -20,6 +20,9 @@ public sealed record VolumeStoreOptions
     public required ILogger<VolumeStore> Log { get; init; }
     public Action<VolumeEvent> OnEvent { get; init; } = _ => { };
 
+    /// <summary>Runs the operations on volumes.</summary>
+    internal TaskScheduler Scheduler { get; init; } = TaskScheduler.Default;
+
     /// <summary>The plugins that can make volumes.</summary>
     internal PluginHost Plugins { get; init; } = PluginHost.None;
 }
@@ -79,7 +82,7 @@ public sealed partial class VolumeStore(VolumeStoreOptions options)
             PluginDriver.Recover(entry);
             if (entry.StaleMounts.Count > 0)
                 // The volume's next operation waits for it; the plugin may be a container that is about to start.
-                _ = entry.Enqueue(() => EndMountsAsync(entry));
+                _ = entry.Enqueue(() => EndMountsAsync(entry), options.Scheduler);
         }
     }
 
@@ -351,7 +354,7 @@ public sealed partial class VolumeStore(VolumeStoreOptions options)
             if (!entries.TryGetValue(name, out entry!))
                 entries.Add(name, entry = new VolumeEntry(FolderOf(name)));
             entry.Pending++;
-            return entry.Enqueue(Turn).WaitAsync(stop);
+            return entry.Enqueue(Turn, options.Scheduler).WaitAsync(stop);
         }
 
         async Task<T> Turn()

@@ -40,7 +40,7 @@ internal sealed class LabPostgres(LabCluster lab) : IAsyncDisposable
     internal string Manager { get; set; } = "host1";
 
     /// <summary>The longest time between two acknowledged rows.</summary>
-    internal TimeSpan LongestPause => writer.Rows is var rows && rows.Count > 1
+    internal TimeSpan MaxPause => writer.Rows is var rows && rows.Count > 1
         ? rows.Zip(rows.Skip(1), (first, next) => next.AcknowledgedAt - first.AcknowledgedAt).Max()
         : TimeSpan.Zero;
 
@@ -151,7 +151,7 @@ internal sealed class LabPostgres(LabCluster lab) : IAsyncDisposable
         await Client("pg_amcheck").RunAsync("--install-missing --heapallindexed --parent-check");
         TestContext.Current.TestOutputHelper?.WriteLine(
             $"{servers.Distinct().Count()} servers acknowledged {rows.Count} rows; {lost.Count} lost in {reportedGaps.Count} reported "
-            + $"gaps, none outside; longest pause {LongestPause.TotalSeconds:F1} s; pg_amcheck clean");
+            + $"gaps, none outside; longest pause {MaxPause.TotalSeconds:F1} s; pg_amcheck clean");
     }
 
     public async ValueTask DisposeAsync() => await writer.StopAsync();

@@ -65,6 +65,12 @@ internal sealed class FakeHost : ITaskExecutor
     /// <summary>Called when a container gets its stop signal.</summary>
     internal Action<TaskId> OnStop { get; set; } = _ => { };
 
+    /// <summary>Called before a container starts.</summary>
+    internal Func<TaskAssignment, Task> Mounting { get; set; } = _ => Task.CompletedTask;
+
+    /// <summary>Called when a container has ended in any way.</summary>
+    internal Action<TaskId> OnEnd { get; set; } = _ => { };
+
     /// <summary>The CPUs that each running task uses now.</summary>
     internal Func<double> Cpus { get; set; } = () => 0;
 
@@ -86,6 +92,7 @@ internal sealed class FakeHost : ITaskExecutor
             throw new InvalidOperationException($"{task} does not run");
         ended[task] = code;
         Record("exit", task);
+        OnEnd(task);
         ends.SetResult(code);
     }
 
@@ -124,9 +131,14 @@ internal sealed class FakeHost : ITaskExecutor
     public async Task<TaskStart> StartAsync(TaskAssignment task, CancellationToken stop)
     {
         await PauseAsync(200, stop);
-        var earlier = !running.TryAdd(task.Task.Id, new());
+        var earlier = running.ContainsKey(task.Task.Id) || ended.ContainsKey(task.Task.Id);
         if (!earlier)
+        {
+            await Mounting(task);
+            running.Add(task.Task.Id, new());
             Record("start", task.Task.Id);
+        }
+
         return new(new() { ContainerId = task.Task.Id.Value }, earlier, time.GetUtcNow());
     }
 
@@ -179,6 +191,7 @@ internal sealed class FakeHost : ITaskExecutor
         if (running.Remove(task.Task.Id, out var ends))
         {
             ended[task.Task.Id] = 143;
+            OnEnd(task.Task.Id);
             ends.SetResult(143);
         }
 
@@ -189,6 +202,7 @@ internal sealed class FakeHost : ITaskExecutor
     {
         if (running.Remove(task.Task.Id, out var ends))
             ends.SetResult(137);
+        OnEnd(task.Task.Id);
         Record("remove", task.Task.Id);
         return Task.CompletedTask;
     }

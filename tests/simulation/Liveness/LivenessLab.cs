@@ -43,7 +43,7 @@ internal sealed class LivenessLab
             var number = i;
             var host = new FakeHost(world.Time, new(random.Next()));
             Hosts.Add(host);
-            world.Post(_ => _ = AgentOf(number, host).RunAsync(CancellationToken.None), null);
+            world.Post(_ => _ = AgentOf(number, host, options => options).RunAsync(CancellationToken.None), null);
         }
 
         Until(s => s.Nodes.Values.All(n => n.Status.State == NodeState.Ready), TimeSpan.FromSeconds(5), "all nodes are ready");
@@ -58,6 +58,8 @@ internal sealed class LivenessLab
 
     /// <summary>As the managers that are not cut off have it.</summary>
     internal ClusterState State => Managers.First(m => !m.Seat.IsCut).Seat.Cluster.Current;
+
+    internal TimeProvider Time => world.Time;
 
     internal DateTimeOffset Now => world.Time.GetUtcNow();
 
@@ -104,6 +106,34 @@ internal sealed class LivenessLab
 
     /// <summary>Runs the work on the simulation's thread.</summary>
     internal T Run<T>(Func<Task<T>> work) => world.Run(work, Hour);
+
+    /// <inheritdoc cref="Run"/>
+    internal void Complete(Func<Task> work) => world.Run(work, Hour);
+
+    /// <inheritdoc cref="Run"/>
+    internal void Act(Action work)
+    {
+        world.Post(_ => work(), null);
+        world.RunUntil(() => true, TimeSpan.Zero);
+    }
+
+    /// <summary>Adds a worker whose agent the caller runs.</summary>
+    internal FakeHost Join(int number)
+    {
+        Do(new JoinNode(NodeOf(number, Managers.Count)) { At = Now });
+        return new(world.Time, new(random.Next()));
+    }
+
+    /// <summary>The only manager goes on from an earlier state.</summary>
+    internal void Restore(ClusterState backup)
+    {
+        var seat = Managers.Single().Seat;
+        Act(log.Depose);
+        RunFor(TimeSpan.FromSeconds(1));
+        using var snapshot = new MemoryStream([.. StateSnapshot.Lines(backup with { Index = State.Index }).SelectMany(line => line)]);
+        Complete(() => seat.Cluster.RestoreAsync(snapshot, CancellationToken.None));
+        Act(() => log.Elect(seat));
+    }
 
     internal void RunFor(TimeSpan length) => world.RunUntil(() => false, length);
 
@@ -181,7 +211,7 @@ internal sealed class LivenessLab
     private string? AddressOf(SharedLog.Replica replica) =>
         replica.Current.Leader is { } leads ? Address(1 + Managers.FindIndex(m => m.Seat.Id == leads)) : null;
 
-    private NodeAgent AgentOf(int number, FakeHost host)
+    internal NodeAgent AgentOf(int number, FakeHost host, Func<AgentOptions, AgentOptions> configure)
     {
         var dispatcher = new ClusterDispatcher(new()
         {
@@ -198,12 +228,12 @@ internal sealed class LivenessLab
         });
         return new(
             dispatcher, host,
-            new()
+            configure(new()
             {
                 Node = Id(number), Description = Description(number), Address = $"10.0.0.{number}", Jitter = Jitter,
                 UsedRanges = () => Task.FromResult(host.UsedRanges), Proxy = host.Proxy, TaskCounters = host.ReadTaskCounters,
                 Stop = Stops[number] = new(volumes: null, new(world.Time, NullLogger.Instance)),
-            },
+            }),
             attached: null, new(world.Time, NullLogger<NodeAgent>.Instance));
     }
 

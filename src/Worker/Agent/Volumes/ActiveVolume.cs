@@ -1,6 +1,5 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Volumes;
@@ -124,7 +123,7 @@ internal sealed class ActiveVolume(
             .SelectMany(user => running.Where(
                 c => c.Container.Config.Labels.GetValueOrDefault(TaskLabels.ServiceId) == user.ServiceId.Value))
             .FirstOrDefault();
-        return task is null ? null : await containers.Execs.RunAsync(task.Id, new ExecCreateRequest { Cmd = command }, stop);
+        return task is null ? null : await containers.ExecAsync(task.Id, command, stop);
     }
 
     /// <summary>Runs a job for as long as the record has its key, and again for each other key. A job that fails starts again.</summary>

@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Agent.Volumes;
 /// The receiving side of <see cref="GroupCopy"/>: commits the updates of a group's replicas when all are prepared. The node decides alone,
 /// so the loss of the primary leaves no replica in doubt. Thread-safe.
 /// </summary>
-internal sealed class GroupCommits
+internal sealed class GroupCommits(ICopyEngine engine)
 {
     private readonly Lock guard = new();
     private readonly Dictionary<string, PendingCommit> pending = new(StringComparer.Ordinal);
@@ -28,7 +28,7 @@ internal sealed class GroupCommits
         PendingCommit commit;
         lock (guard)
         {
-            commit = pending[key] = pending.GetValueOrDefault(key) ?? new(asked.Volumes);
+            commit = pending[key] = pending.GetValueOrDefault(key) ?? new(asked.Volumes, engine);
             commit.Replicas = [.. commit.Replicas, replica];
         }
 
@@ -48,7 +48,7 @@ internal sealed class GroupCommits
         }
     }
 
-    private sealed class PendingCommit(int count)
+    private sealed class PendingCommit(int count, ICopyEngine engine)
     {
         private readonly GroupBarrier prepared = new(count);
         private readonly AsyncSignal failed = new();
@@ -67,7 +67,7 @@ internal sealed class GroupCommits
             var isCommitted = false;
             await failed.RunWhileAsync(() => failure is null, async ends =>
             {
-                await prepared.ArriveAsync(() => Replica.CommitAsync(Replicas), ends);
+                await prepared.ArriveAsync(() => engine.CommitAsync(Replicas), ends);
                 isCommitted = true;
             }, stop);
             if (!isCommitted)

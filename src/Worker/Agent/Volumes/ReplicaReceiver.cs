@@ -8,7 +8,7 @@ using Orchestrator.Worker.Volumes.Replication;
 namespace Orchestrator.Worker.Agent.Volumes;
 
 /// <summary>Serves the primary's calls on a standby or a move's target: grants leases and receives copies.</summary>
-internal sealed class ReplicaReceiver(VolumeContext volume) : IDisposable
+internal sealed class ReplicaReceiver(VolumeContext volume)
 {
     private readonly VolumeServices services = volume.Services;
     private readonly Lock guard = new();
@@ -20,7 +20,7 @@ internal sealed class ReplicaReceiver(VolumeContext volume) : IDisposable
     internal bool IsCallWaiting => Volatile.Read(ref waitingCalls) > 0;
 
     /// <summary>Held for every use of the replica and of the staged data.</summary>
-    internal SemaphoreSlim Turn { get; } = new(1, 1);
+    internal AsyncLock Turn { get; } = new();
 
     /// <summary>The rest of the last lease. It no longer grows after the node has ceased to be a standby.</summary>
     internal TimeSpan Granted
@@ -64,7 +64,7 @@ internal sealed class ReplicaReceiver(VolumeContext volume) : IDisposable
         volume.Changed.NotifyAll();
         return volume.Changed.RunWhileAsync(() => Interlocked.Read(ref calls) == call && Refusal(caller, request) is null, async ends =>
         {
-            await WaitForTurnAsync(ends);
+            var turn = await WaitForTurnAsync(ends);
             try
             {
                 if (await PrepareAsync(request, ends) is { } refusal)
@@ -78,7 +78,7 @@ internal sealed class ReplicaReceiver(VolumeContext volume) : IDisposable
             }
             finally
             {
-                Turn.Release();
+                turn.Dispose();
                 volume.Wake();
             }
         }, stop);
@@ -96,14 +96,12 @@ internal sealed class ReplicaReceiver(VolumeContext volume) : IDisposable
         services.Log.CopyKept(volume.Name, await services.Store.KeepCopyAsync(volume.Folder.Staging, kept, copy));
     }
 
-    public void Dispose() => Turn.Dispose();
-
-    private async Task WaitForTurnAsync(CancellationToken stop)
+    private async Task<IDisposable> WaitForTurnAsync(CancellationToken stop)
     {
         Interlocked.Increment(ref waitingCalls);
         try
         {
-            await Turn.WaitAsync(stop);
+            return await Turn.AcquireAsync(stop);
         }
         finally
         {
@@ -117,7 +115,7 @@ internal sealed class ReplicaReceiver(VolumeContext volume) : IDisposable
         await VolumePeers.WriteAsync(stream, new VolumePeerReply(null), stop);
         try
         {
-            await volume.Folder.Replica.ReceiveAsync(stream, Admits, commit, stop);
+            await services.Engine.ReceiveAsync(volume.Folder.Replica, stream, Admits, commit, stop);
             volume.State.Update(state => state with { HasGroupInstant = request.LastSent is not null });
         }
         catch (IOException) when (hasGoneBack)

@@ -49,15 +49,15 @@ internal sealed class ReplicaScrubber(VolumeContext volume, ReplicaReceiver rece
     {
         for (var isDone = false; !isDone;)
         {
-            await receiver.Turn.WaitAsync(stop);
+            var turn = await receiver.Turn.AcquireAsync(stop);
             try
             {
                 isDone = !volume.Folder.HasReplica
-                    || await volume.Folder.Replica.ScrubAsync(bytesPerSecond, () => receiver.IsCallWaiting, services.Time, stop);
+                    || await services.Engine.ScrubAsync(volume.Folder.Replica, bytesPerSecond, () => receiver.IsCallWaiting, stop);
             }
             finally
             {
-                receiver.Turn.Release();
+                turn.Dispose();
                 volume.Wake();
             }
         }

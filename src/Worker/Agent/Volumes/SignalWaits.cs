@@ -38,14 +38,14 @@ internal static class SignalWaits
         }
         finally
         {
-            await ends.CancelAsync();
+            ends.Cancel();
             await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
 
         async Task WatchAsync()
         {
             await changed.UntilAsync(() => !condition(), ends.Token);
-            await ends.CancelAsync();
+            ends.Cancel();
         }
     }
 }

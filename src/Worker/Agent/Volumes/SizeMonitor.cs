@@ -22,7 +22,7 @@ internal sealed class SizeMonitor(ActiveVolume volume)
             if (volume.Role is { NeedsLease: true } or { Record.Move: not null } && volume.Observed.SizeBytes is not null)
                 continue; // each copy measures it
             var began = services.Time.GetTimestamp();
-            var size = await services.Store.SizeAsync(volume.Context.Name, stop);
+            var size = await services.Engine.MeasureAsync(volume.Context, stop);
             took = services.Time.GetElapsedTime(began);
             var shown = volume.Observed.SizeBytes ?? volume.Role.Record.Status.SizeBytes;
             if (shown is not { } known || (known == 0 ? size > 0 : Math.Abs(size - known) > Math.Max(known / 20, MinChange)))

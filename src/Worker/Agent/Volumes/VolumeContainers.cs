@@ -41,11 +41,9 @@ internal sealed class VolumeContainers(VolumeContext volume)
         {
             try
             {
-                await services.Containers.SettledAsync(id, stop); // it may be starting
-                if (services.Containers.IsRunning(id))
+                if (services.Containers.TryFind(id) is not null)
                     services.Log.KillingContainer(volume.Name, id);
-                await services.Containers.StopAsync(id, TimeSpan.Zero, "SIGKILL", stop);
-                await services.Containers.SettledAsync(id, stop);
+                await services.Containers.KillAsync(id, stop);
             }
             catch (ContainerNotFoundException)
             {

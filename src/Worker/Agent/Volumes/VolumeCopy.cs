@@ -18,7 +18,7 @@ internal sealed class VolumeCopy(ActiveVolume volume, NodeId node, CopyKind kind
     /// <summary>The connection comes first, so a lost node costs no freeze.</summary>
     internal async Task SendAsync(GroupCopy group, CancellationToken stop)
     {
-        var (record, sender) = (volume.Role.Record, volume.Sender);
+        var record = volume.Role.Record;
         await using var stream = await volume.ConnectAsync(node, kind, group.Commit, stop);
         sequence = volume.History.NextSequence();
         if (kind != CopyKind.Instant)
@@ -28,7 +28,7 @@ internal sealed class VolumeCopy(ActiveVolume volume, NodeId node, CopyKind kind
             IsBeforeMove = kind != CopyKind.Final && record.Move?.Target == node, Freeze = group.Freeze.For(Name),
             StoppedAt = kind == CopyKind.Final ? group.BeganAt : null,
         };
-        Result = await sender.SendAsync(stream, request, progress, stop);
+        Result = await services.Engine.SendAsync(volume, stream, request, progress, stop);
         if (Result.IsRepaired)
         {
             services.Log.ReplicaRepaired(Name, node);

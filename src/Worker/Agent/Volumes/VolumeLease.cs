@@ -134,6 +134,7 @@ internal sealed class VolumeLease(VolumeContext volume) : IDisposable
             volume.State.Update(state => state with { IsLeased = true });
             var lease = await SetAsync(
                 new(volume.Name, term, services.Store.Find(volume.Name)?.Users ?? [], until > before.Until ? until : before.Until));
+            Invariant.Assert(role.IsPrimary && lease.Term == term && lease.Until >= before.Until, "a primary's lease is never shortened");
             var now = services.BootTime();
             current = before with { Until = lease.Until!.Value, Frozen = lease.Until > now ? before.FrozenAt(now) : before.Frozen };
             if (before.Until <= now && lease.Until > now)

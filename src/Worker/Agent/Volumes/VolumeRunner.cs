@@ -120,18 +120,14 @@ internal sealed class VolumeRunner : IVolumeGuard, IDisposable
         }
         finally
         {
-            await ends.CancelAsync();
+            ends.Cancel();
             await scrubbing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             await EndJobsAsync();
             services.Conditions.Set(ConditionTypes.VolumeStuck, volume.Name, null);
         }
     }
 
-    public void Dispose()
-    {
-        lease.Dispose();
-        Receiver.Dispose();
-    }
+    public void Dispose() => lease.Dispose();
 
     /// <summary>A final move that was taken back still counts until that is on the disk, and until its copy has ended.</summary>
     private bool IsSealed(VolumeRole role) => jobs is { Volume.IsSealed: true }
@@ -144,13 +140,13 @@ internal sealed class VolumeRunner : IVolumeGuard, IDisposable
             await EndJobsAsync();
 
         // A copy that the record no longer allows ends by itself. One that it allows is not held up.
-        var hasTurn = await Receiver.Turn.WaitAsync(role is { IsStandby: true } or { IsTarget: true } ? 0 : Timeout.Infinite, stop);
+        var turn = role is { IsStandby: true } or { IsTarget: true } ? Receiver.Turn.TryAcquire() : await Receiver.Turn.AcquireAsync(stop);
         var (facts, step) = ((VolumeFacts?)null, new VolumeStep(VolumeStepKind.Retry));
         try
         {
             facts = await steps.ObserveAsync(role, stop);
             step = VolumeStepPlan.Next(facts);
-            if (hasTurn && step.Action is not (VolumeStepKind.KillContainers or VolumeStepKind.StoreRecord))
+            if (turn is not null && step.Action is not (VolumeStepKind.KillContainers or VolumeStepKind.StoreRecord))
                 step = VolumeStepPlan.Next(facts = services.Groups.WithFailoverCopies(volume, steps.WithReplica(facts)));
             await FollowJobsAsync(facts, connect, stop);
             if (facts is { IsActive: true, IsStored: true } || step.Action is VolumeStepKind.None or VolumeStepKind.Wait)
@@ -168,8 +164,7 @@ internal sealed class VolumeRunner : IVolumeGuard, IDisposable
         }
         finally
         {
-            if (hasTurn)
-                Receiver.Turn.Release();
+            turn?.Dispose();
             services.Admissions.NotifyAll();
         }
     }
@@ -191,6 +186,7 @@ internal sealed class VolumeRunner : IVolumeGuard, IDisposable
         }
         else if (jobs is null && facts.IsStored)
         {
+            Invariant.Assert(facts.Role!.HasEpochOf(volume.Stored), "jobs run only for the epoch on the disk");
             var active = new ActiveVolume(volume, facts.Local!.Volume, lease, freezer, connect);
             var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
             var begin = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -209,7 +205,7 @@ internal sealed class VolumeRunner : IVolumeGuard, IDisposable
     {
         if (jobs is not { } running)
             return;
-        await running.Ends.CancelAsync();
+        running.Ends.Cancel();
         await running.Done.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         running.Ends.Dispose();
         jobs = null;

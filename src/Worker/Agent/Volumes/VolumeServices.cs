@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Metrics;
-using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Shim;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Backups;
@@ -14,7 +13,7 @@ namespace Orchestrator.Worker.Agent.Volumes;
 /// <param name="StateRoot">The folder of the <see cref="VolumeStateFile"/>s.</param>
 /// <param name="BootTime">The clock of leases, which the shim reads too.</param>
 internal sealed record VolumeServices(
-    VolumeStore Store, ContainerHost Containers, FreezerShimClient Freezer, NodeConditions Conditions, string StateRoot,
+    VolumeStore Store, IContainerAccess Containers, FreezerShimClient Freezer, NodeConditions Conditions, string StateRoot,
     ResticHost Restic, Func<TimeSpan> BootTime, TimeProvider Time, ILogger Log)
 {
     internal LoopWork Work { get; } = new("volumes", Time, Log);
@@ -23,7 +22,9 @@ internal sealed record VolumeServices(
 
     internal VolumeGroups Groups { get; } = new(Time);
 
-    internal GroupCommits Commits { get; } = new();
+    internal GroupCommits Commits => LazyInitializer.EnsureInitialized(ref field, () => new(Engine));
+
+    internal ICopyEngine Engine { get; init; } = new CopyEngine(Time);
 
     internal WriteTracker Tracker { get; } = new(Time);
 

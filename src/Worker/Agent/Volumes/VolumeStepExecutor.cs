@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Owned;
@@ -58,6 +59,10 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
                     stop);
                 break;
             case VolumeStepKind.Install:
+                Invariant.Assert(facts is { IsStored: true, Role.IsPrimary: true, Local: null }, "only a stored epoch gets its data");
+                Invariant.Assert(
+                    facts.Role!.Record.Origin.Kind == VolumeOriginKind.Move || receiver.Granted <= TimeSpan.Zero,
+                    "a standby takes over only after the lease that it has granted");
                 if (facts.Staged!.Owner is null)
                     folder.Staging.Save(NewVolume(facts, dataFrom: null, []));
                 await store.InstallAsync(folder.Staging, folder.Staged!);
@@ -83,6 +88,7 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
                 await receiver.KeepReplicaAsync();
                 break;
             case VolumeStepKind.DeleteReplica:
+                Invariant.Assert(facts.Replica is null || facts.Role is { IsStandby: false }, "a complete copy is deleted only by order");
                 folder.DeleteReplica();
                 break;
             case VolumeStepKind.MarkKept:
@@ -106,7 +112,7 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
     private async Task StageReplicaAsync(VolumeFacts facts, CopyMark mark, CancellationToken stop)
     {
         var isFailover = facts.Role!.Record.Origin.Kind == VolumeOriginKind.Failover;
-        var damage = isFailover ? await folder.Replica.FindDamageAsync(stop) : null;
+        var damage = isFailover ? await services.Engine.FindDamageAsync(folder.Replica, stop) : null;
         var next = NewVolume(
             facts, isFailover ? mark.Instant : null, damage is null ? AncestryPlan.AncestorsAfter(facts.State.Ancestors, mark) : []);
         folder.StageReplica(next with { Owner = next.Owner! with { Damage = damage } });

@@ -96,7 +96,7 @@ public sealed class GroupCommitTests
     private sealed class Group : IDisposable
     {
         private readonly CopyFixture disk = new();
-        private readonly GroupCommits commits = new();
+        private readonly GroupCommits commits = new(new CopyEngine(TimeProvider.System));
         private ulong sequence;
 
         internal Group() => Copies = [new(disk.Data, commits: $"{disk.Data}/commits"), new(disk.Data, commits: $"{disk.Data}/commits")];

@@ -1,0 +1,40 @@
+using Orchestrator.Worker.Volumes.Replication;
+
+namespace Orchestrator.Worker.Agent.Volumes;
+
+/// <summary>The work on a volume's files that needs threads of its own. The simulation has the other implementation.</summary>
+internal interface ICopyEngine
+{
+    Task<CopyResult> SendAsync(
+        ActiveVolume volume, Stream stream, CopyRequest request, Action<CopyProgress>? progress, CancellationToken stop);
+
+    Task ReceiveAsync(Replica replica, Stream stream, Func<CopyMark, bool> admits, Func<Task>? commit, CancellationToken stop);
+
+    Task CommitAsync(IReadOnlyList<Replica> replicas);
+
+    Task<bool> ScrubAsync(Replica replica, long bytesPerSecond, Func<bool> isAwaited, CancellationToken stop);
+
+    Task<string?> FindDamageAsync(Replica replica, CancellationToken stop);
+
+    Task<long> MeasureAsync(VolumeContext volume, CancellationToken stop);
+}
+
+/// <summary>Leaves the work to <see cref="VolumeSender"/> and <see cref="Replica"/>.</summary>
+internal sealed class CopyEngine(TimeProvider time) : ICopyEngine
+{
+    public Task<CopyResult> SendAsync(
+        ActiveVolume volume, Stream stream, CopyRequest request, Action<CopyProgress>? progress, CancellationToken stop) =>
+        volume.Sender.SendAsync(stream, request, progress, stop);
+
+    public Task ReceiveAsync(Replica replica, Stream stream, Func<CopyMark, bool> admits, Func<Task>? commit, CancellationToken stop) =>
+        replica.ReceiveAsync(stream, admits, commit, stop);
+
+    public Task CommitAsync(IReadOnlyList<Replica> replicas) => Replica.CommitAsync(replicas);
+
+    public Task<bool> ScrubAsync(Replica replica, long bytesPerSecond, Func<bool> isAwaited, CancellationToken stop) =>
+        replica.ScrubAsync(bytesPerSecond, isAwaited, time, stop);
+
+    public Task<string?> FindDamageAsync(Replica replica, CancellationToken stop) => replica.FindDamageAsync(stop);
+
+    public Task<long> MeasureAsync(VolumeContext volume, CancellationToken stop) => volume.Services.Store.SizeAsync(volume.Name, stop);
+}

@@ -1,0 +1,146 @@
+using Microsoft.Extensions.Logging;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Tests.Simulation.Liveness;
+
+namespace Orchestrator.Tests.Simulation.Volumes.Nodes;
+
+/// <summary>
+/// A manager and three <see cref="SimulatedNode"/>s with a database that appends each write to its two volumes. Every write checks that
+/// there is one writer, and that the volumes are of one instant.
+/// </summary>
+internal sealed class DatabaseLab : ILogger, IDisposable
+{
+    private static readonly TimeSpan WriteInterval = TimeSpan.FromMilliseconds(700);
+
+    /// <summary>In memory if possible, because the nodes sync every change.</summary>
+    private readonly string root = Path.Combine(Directory.Exists("/dev/shm") ? "/dev/shm" : Path.GetTempPath(), $"orch-{Guid.NewGuid():N}");
+    private readonly HashSet<string> acknowledged = [];
+    private Exception? broken;
+    private int writes;
+
+    internal DatabaseLab(ulong seed)
+    {
+        (Random, Lab) = (new(~seed), new(seed, managers: 1, nodes: 1));
+        foreach (var number in Enumerable.Range(2, 3))
+            Nodes.Add(new(Lab, number, $"{root}/disks/{number}", (to, _, stop) => ConnectAsync(LivenessLab.Id(number), to, stop), this));
+        var labels = new Dictionary<string, string> { [VolumeLabels.Copies] = $"{1 + Random.Below(2)}", [VolumeLabels.Every] = "5s" };
+        var mounts = SimulatedNode.Volumes.Select(name =>
+            new Mount { Type = "volume", Source = name, Target = $"/{name}", VolumeOptions = new() { Labels = labels } });
+        Lab.Create(new()
+        {
+            Name = "db", Mode = new() { Replicated = new() { Replicas = 1 } },
+            TaskTemplate = new()
+            {
+                ContainerSpec = new() { Image = "db:1", Mounts = [.. mounts] }, Placement = new() { Constraints = ["node.role==worker"] },
+            },
+        });
+        Lab.Time.CreateTimer(_ => Write(), null, WriteInterval, WriteInterval);
+    }
+
+    internal SeededRandom Random { get; }
+
+    internal LivenessLab Lab { get; }
+
+    internal List<SimulatedNode> Nodes { get; } = [];
+
+    /// <summary>These nodes reach no other worker.</summary>
+    internal HashSet<NodeId> Isolated { get; } = [];
+
+    /// <summary>The operations, and the nodes' log.</summary>
+    internal List<string> History { get; } = [];
+
+    /// <summary>Nothing has failed, so the running task has every write and is never frozen.</summary>
+    internal bool IsFaultless { get; set; } = true;
+
+    /// <summary>Restored managers may give a volume a second primary while its nodes are away.</summary>
+    internal bool MayFork { get; set; }
+
+    internal OwnedVolume Volume => Lab.State.Volumes["data"];
+
+    internal SimulatedNode Primary => Nodes.Single(node => node.Id == Volume.Primary);
+
+    internal bool IsAtRest => Lab.State.Volumes.Count > 0 && Primary.Writers == 1 && Lab.State.Volumes.Values.All(volume =>
+        !volume.IsChanging && volume.StandbyInstants().Count(at => Lab.Now - at < 2 * volume.Policy.Every) == volume.Policy.Copies);
+
+    private IEnumerable<string> Stored => SimulatedNode.Volumes.SelectMany(volume => Rows.FindAll($"{root}/disks", volume));
+
+    internal void Note(string text) => History.Add($"{Lab.Now:mm:ss.fff} {text}");
+
+    internal void Rest() => Lab.Until(_ => IsAtRest, TimeSpan.FromMinutes(15), "the database runs and has its copies");
+
+    internal void CheckDisks() => Assert.Empty(acknowledged.Except(Stored));
+
+    internal string Describe() => string.Join('\n', History.TakeLast(80)
+        .Concat(Lab.State.Volumes.Values.SelectMany(volume => VolumeProblems.List(Lab.State, volume, Lab.Now)))
+        .Concat(Lab.State.Tasks.Scan().Where(t => !t.IsGone).Select(t => $"{t.NodeId} {t.Status.State}/{t.DesiredState} {t.Status.Err}")));
+
+    internal void SnapshotDisk(SimulatedNode node) => Replace($"{root}/snapshots/{node.Number}", node.Disk);
+
+    /// <summary>The writes that only this disk had are not orch's loss.</summary>
+    internal void RollBackDisk(SimulatedNode node)
+    {
+        node.PowerOff();
+        CheckDisks();
+        Replace(node.Disk, $"{root}/snapshots/{node.Number}");
+        acknowledged.IntersectWith(Stored);
+        node.Start();
+    }
+
+    public void Dispose() => Directory.Delete(root, recursive: true);
+
+    IDisposable? ILogger.BeginScope<TState>(TState state) => null;
+
+    bool ILogger.IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Information;
+
+    /// <summary>The loops log a failed assertion and go on, so the next write throws it.</summary>
+    void ILogger.Log<TState>(
+        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+    {
+        Note($"  {formatter(state, exception)} {exception?.Message}");
+        if (exception is InvalidOperationException or NullReferenceException || History[^1].Contains("invariant broken"))
+            broken ??= new InvalidOperationException(History[^1], exception);
+    }
+
+    private static void Replace(string target, string source)
+    {
+        if (Directory.Exists(target))
+            Directory.Delete(target, recursive: true);
+        Directory.CreateDirectory(target);
+        foreach (var folder in Directory.GetDirectories(source))
+            Replace(Path.Combine(target, Path.GetFileName(folder)), folder);
+        foreach (var file in Directory.GetFiles(source))
+            File.Copy(file, Path.Combine(target, Path.GetFileName(file)));
+    }
+
+    private void Write()
+    {
+        if (broken is not null)
+            throw broken;
+        Assert.True(MayFork || Nodes.Sum(node => node.Writers) <= 1, "two tasks write");
+        Assert.False(IsFaultless && Nodes.Exists(node => node.IsFrozen), "a planned step has frozen the task");
+        foreach (var node in Nodes.Where(node => node.Writers > 0))
+        {
+            var rows = SimulatedNode.Volumes.Select(volume => Rows.Read(node.DataOf(volume))).Distinct().ToList();
+            Assert.True(rows.Count == 1, $"the volumes on {node.Id} are of different instants");
+            Assert.False(IsFaultless && rows[0].AsSpan().Count(' ') != writes, $"the task on {node.Id} lacks a write");
+            writes++;
+            foreach (var volume in SimulatedNode.Volumes)
+            {
+                Rows.Write(node.DataOf(volume), $"{rows[0]}{writes} ");
+                acknowledged.Add($"{volume} {writes}");
+            }
+        }
+    }
+
+    private async Task<Stream> ConnectAsync(NodeId from, NodeId to, CancellationToken stop)
+    {
+        var server = Nodes.Single(node => node.Id == to);
+        bool IsCut() => Isolated.Contains(from) || Isolated.Contains(to) || !server.HasDaemon;
+        await Task.Delay(TimeSpan.FromMilliseconds(IsCut() ? 3000 : 2), Lab.Time, stop);
+        var stream = IsCut() ? throw new IOException("no route to host") : new SimulatedStream(IsCut, Lab.Time, Random);
+        _ = server.ServeAsync(from, stream.Accept());
+        return stream;
+    }
+}

@@ -1,0 +1,115 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Tests.Simulation.Volumes.Nodes;
+
+[Trait("Seeded", "true")]
+public sealed class DatabaseTests
+{
+    private const int Steps = 10;
+
+    private ClusterState backup = ClusterState.Empty;
+
+    public static TheoryData<ulong> Runs => [.. Seeds.Take(20)];
+
+    [Theory]
+    [MemberData(nameof(Runs))]
+    public void Reboots_restarts_moves_and_restores_of_the_swarm_lose_no_write_and_freeze_nothing(ulong seed) => Simulate(seed, Maintain);
+
+    [Theory]
+    [MemberData(nameof(Runs))]
+    public void Through_any_faults_there_is_one_writer_on_one_instant_and_no_last_copy_is_deleted(ulong seed) => Simulate(seed, Disturb);
+
+    [Fact]
+    public void The_same_seed_gives_the_same_history() => Assert.Equal(Simulate(7, Disturb), Simulate(7, Disturb));
+
+    private List<string> Simulate(ulong seed, Action<DatabaseLab, SimulatedNode> step)
+    {
+        using var db = new DatabaseLab(seed);
+        try
+        {
+            db.Rest();
+            backup = db.Lab.State;
+            db.Nodes.ForEach(db.SnapshotDisk);
+            for (var i = 0; i < Steps; i++)
+            {
+                step(db, db.Random.Chance(50) ? db.Primary : db.Nodes[db.Random.Below(db.Nodes.Count)]);
+                db.CheckDisks();
+            }
+
+            Heal(db);
+            Repair(db);
+            db.Rest();
+            db.CheckDisks();
+            return db.History;
+        }
+        catch (Exception failure)
+        {
+            throw new InvalidOperationException($"SIM_SEED={seed}: {failure.Message}\n{db.Describe()}", failure);
+        }
+    }
+
+    private void Maintain(DatabaseLab db, SimulatedNode node)
+    {
+        RunOne(db, node, [.. Planned(db, node), ("restore the swarm", () => db.Lab.Restore(backup))]);
+        db.Lab.RunFor(TimeSpan.FromSeconds(1 + db.Random.Below(node.HasDaemon ? 10 : 70)));
+        Heal(db);
+        db.Rest();
+    }
+
+    private void Disturb(DatabaseLab db, SimulatedNode node)
+    {
+        db.IsFaultless = false;
+        (string, Action)[] faults =
+        [
+            ("power off", node.PowerOff), ("kill the daemon", node.KillDaemon), ("roll the disk back", () => db.RollBackDisk(node)),
+            ("snapshot the disk", () => db.SnapshotDisk(node)), ("cut from the manager", () => db.Lab.CutNode(node.Number)),
+            ("cut from the workers", () => db.Isolated.Add(node.Id)), ("heal", () => Heal(db)), ("promote", () => Promote(db, node.Id)),
+            ("restore the swarm", () =>
+            {
+                db.MayFork = true;
+                db.Lab.Restore(backup);
+            }),
+        ];
+        RunOne(db, node, node.HasDaemon ? [.. Planned(db, node), .. faults] : [("start", node.Start)]);
+        db.Lab.RunFor(TimeSpan.FromMilliseconds(db.Random.Below(db.Random.Chance(50) ? 3000 : 60_000)));
+    }
+
+    private (string, Action)[] Planned(DatabaseLab db, SimulatedNode node) =>
+    [
+        ("shut down", node.ShutDown), ("stop the daemon", node.StopDaemon), ("back up the swarm", () => backup = db.Lab.State),
+        ("move", () => db.Lab.Do(now => new MoveVolume("data", node.Id, 0) { At = now })),
+    ];
+
+    private static void RunOne(DatabaseLab db, SimulatedNode node, (string Name, Action Run)[] operations)
+    {
+        var (name, run) = operations[db.Random.Below(operations.Length)];
+        db.Note($"{name}: {node.Id}; epoch {db.Volume.Epoch} on {db.Volume.Primary}, standbys {string.Join(' ', db.Volume.Standbys)}");
+        run();
+    }
+
+    /// <summary>As the manual says, the operator first switches off a primary whose failover is suspended.</summary>
+    private static void Promote(DatabaseLab db, NodeId node)
+    {
+        if (db.Lab.State.Nodes[db.Primary.Id].Status.Stop is not null)
+            db.Primary.PowerOff();
+        var kept = db.Volume.FormerCopies.LastOrDefault(copy => copy.Node == node)?.KeptAs;
+        db.Lab.Do(now => new PromoteVolume("data", "new", kept is null ? null : node, kept) { At = now });
+    }
+
+    /// <summary>A disk that has gone back may leave the volumes without any copy that takes over by itself.</summary>
+    private static void Repair(DatabaseLab db)
+    {
+        db.Lab.RunFor(TimeSpan.FromSeconds(60));
+        foreach (var volume in db.Lab.State.Volumes.Values.Any(volume => volume.Status.Error is not null) ? SimulatedNode.Volumes : [])
+            db.Lab.Do(now => new AbandonVolume(volume) { At = now });
+    }
+
+    private static void Heal(DatabaseLab db)
+    {
+        db.Isolated.Clear();
+        db.Lab.Heal();
+        db.Nodes.FindAll(node => !node.HasDaemon).ForEach(node => node.Start());
+    }
+}

@@ -1,0 +1,58 @@
+using System.Text.Json;
+using Orchestrator.Worker.Agent.Volumes;
+using Orchestrator.Worker.Volumes.Replication;
+
+namespace Orchestrator.Tests.Simulation.Volumes.Nodes;
+
+/// <summary>Copies a volume of one file into a real replica, without threads. The real engine has its own tests of crashes.</summary>
+internal sealed class SimulatedCopyEngine(TimeProvider time) : ICopyEngine
+{
+    private readonly Dictionary<Replica, Copy> prepared = [];
+
+    public async Task<CopyResult> SendAsync(
+        ActiveVolume volume, Stream stream, CopyRequest request, Action<CopyProgress>? progress, CancellationToken stop)
+    {
+        var frozen = request.Kind == CopyKind.Instant ? await request.Freeze!(stop) : null;
+        var instant = frozen?.Instant ?? request.StoppedAt ?? time.GetUtcNow();
+        var copy = new Copy(
+            new(request.VolumeId, request.Epoch, request.Sequence, request.Kind, instant),
+            Rows.Read(volume.Context.Services.Store.MountpointOf(volume.Context.Name)));
+        if (frozen is not null && await frozen.EndAsync(null) is { Failure: { } failure })
+            throw new ReplicationException(failure);
+        await stream.WriteAsync(JsonSerializer.SerializeToUtf8Bytes(copy), stop);
+        return await stream.ReadAsync(new byte[1], stop) == 1
+            ? new(copy.Mark, SentBytes: 0, copy.Rows.Length, TimeSpan.Zero)
+            : throw new ReplicationException("the receiver has closed the connection");
+    }
+
+    public async Task ReceiveAsync(Replica replica, Stream stream, Func<CopyMark, bool> admits, Func<Task>? commit, CancellationToken stop)
+    {
+        var buffer = new byte[32 << 10];
+        var length = await stream.ReadAsync(buffer, stop);
+        if (length == 0 || JsonSerializer.Deserialize<Copy>(buffer.AsSpan(0, length)) is not { } copy || !admits(copy.Mark))
+            throw new ReplicationException("the copy has ended, or is not admitted");
+        prepared[replica] = copy;
+        await (commit?.Invoke() ?? CommitAsync([replica]));
+        await stream.WriteAsync(new byte[1], stop);
+    }
+
+    public Task CommitAsync(IReadOnlyList<Replica> replicas)
+    {
+        foreach (var replica in replicas)
+        {
+            Rows.Write(Directory.CreateDirectory(replica.Folder.Data).FullName, prepared[replica].Rows);
+            replica.Folder.Save(replica.Folder.Record with { Mark = prepared[replica].Mark });
+        }
+
+        return Task.CompletedTask;
+    }
+
+    public Task<bool> ScrubAsync(Replica replica, long bytesPerSecond, Func<bool> isAwaited, CancellationToken stop) =>
+        Task.FromResult(true);
+
+    public Task<string?> FindDamageAsync(Replica replica, CancellationToken stop) => Task.FromResult<string?>(null);
+
+    public Task<long> MeasureAsync(VolumeContext volume, CancellationToken stop) => Task.FromResult(0L);
+
+    private sealed record Copy(CopyMark Mark, string Rows);
+}

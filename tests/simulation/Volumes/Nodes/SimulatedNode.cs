@@ -1,0 +1,139 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Tests.Simulation.Liveness;
+using Orchestrator.Worker.Agent.Stopping;
+using Orchestrator.Worker.Agent.Volumes;
+using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Shim;
+using Orchestrator.Worker.Volumes;
+
+namespace Orchestrator.Tests.Simulation.Volumes.Nodes;
+
+/// <summary>A worker with the real agent, volume runners, leases and store on a folder. Its containers mount all volumes.</summary>
+internal sealed class SimulatedNode : IContainerAccess
+{
+    internal static readonly string[] Volumes = ["data", "log"];
+
+    private readonly LivenessLab lab;
+    private readonly VolumePeerConnect connect;
+    private readonly ILogger log;
+    private readonly FakeHost host;
+    private CancellationTokenSource ends = new();
+    private SimulatedShim shim;
+    private Daemon daemon = null!;
+
+    internal SimulatedNode(LivenessLab lab, int number, string root, VolumePeerConnect connect, ILogger log)
+    {
+        (this.lab, Number, Disk, this.connect, this.log) = (lab, number, root, connect, log);
+        (host, shim) = (lab.Join(number), new(lab.Time));
+        host.Mounting = MountAsync;
+        host.OnEnd = task => _ = ReleaseAsync(task.Value);
+        Start();
+    }
+
+    internal int Number { get; }
+
+    internal NodeId Id => LivenessLab.Id(Number);
+
+    internal string Disk { get; }
+
+    internal bool HasDaemon => !ends.IsCancellationRequested;
+
+    internal int Writers => host.Running.Count(task => !shim.IsFrozen(task.Value));
+
+    internal bool IsFrozen => Writers < host.Running.Count;
+
+    private string SuspensionFile => $"{Disk}.unfenced";
+
+    internal string DataOf(string volume) => daemon.Store.MountpointOf(volume);
+
+    internal async Task ServeAsync(NodeId caller, Stream stream)
+    {
+        await using (stream)
+            await daemon.Agent.ServeAsync(caller, stream, ends.Token);
+    }
+
+    internal void Start() => lab.Act(() =>
+    {
+        var store = new VolumeStore(new()
+        {
+            Root = $"{Disk}/volumes", Time = lab.Time, Log = NullLogger<VolumeStore>.Instance,
+            Scheduler = TaskScheduler.FromCurrentSynchronizationContext(),
+        });
+        store.Recover([.. host.Running.Select(task => new RecoveredVolumeUser(task.Value, Running: true, Volumes))]);
+        var suspension = new LeaseSuspension(SuspensionFile, lease => new FreezerShimClient(shim).TrySetLeaseAsync(lease, default));
+        var agent = new VolumeAgent(new(
+            store, this, new(shim) { Suspension = suspension }, new(lab.Time), $"{Disk}/state", new(Disk, lab.Time), shim.BootTime,
+            lab.Time, log) { Engine = new SimulatedCopyEngine(lab.Time) });
+        agent.Recover(new($"{Disk}/corrupt", log));
+        var stop = new StopSequence(new(agent, suspension, shim.BootTime), new(lab.Time, log));
+        ends = new();
+        var running = lab.AgentOf(Number, host, plain => plain with { Volumes = (agent, connect), Stop = stop, RecordsRoot = $"{Disk}/tasks" })
+            .RunAsync(ends.Token);
+        daemon = new(store, agent, stop, running);
+    });
+
+    /// <summary>The containers and the shim stay.</summary>
+    internal void KillDaemon()
+    {
+        lab.Act(ends.Cancel);
+        lab.Until(_ => daemon.Running.IsCompleted, TimeSpan.FromSeconds(1), "the agent has ended");
+    }
+
+    internal void StopDaemon()
+    {
+        lab.Complete(daemon.Stop.PrepareDaemonStopAsync);
+        KillDaemon();
+    }
+
+    internal void PowerOff()
+    {
+        KillDaemon();
+        lab.Act(() => host.Running.ToList().ForEach(task => host.Exit(task, 137)));
+        File.Delete(SuspensionFile);
+        shim = new(lab.Time);
+    }
+
+    internal void ShutDown()
+    {
+        lab.Complete(() => daemon.Stop.HandOverAsync(default));
+        lab.Complete(() => daemon.Stop.StopTasksAsync(default));
+        Assert.Empty(host.Running);
+        PowerOff();
+    }
+
+    public ContainerSnapshot? TryFind(string id) => null;
+
+    public Task<ExecResult> ExecAsync(string id, IReadOnlyList<string> command, CancellationToken stop) =>
+        throw new NotSupportedException();
+
+    public Task KillAsync(string id, CancellationToken stop)
+    {
+        if (host.Running.Contains(new(id)))
+            host.Exit(new(id), 137);
+        return Task.CompletedTask;
+    }
+
+    private Task ReleaseAsync(string container) => daemon.Store.ReleaseAsync(Volumes, container);
+
+    private async Task MountAsync(TaskAssignment task)
+    {
+        try
+        {
+            foreach (var name in Volumes)
+            {
+                await daemon.Store.HoldAsync(new() { Name = name }, task.Task.Id.Value, default);
+                await daemon.Store.MountAsync(name, task.Task.Id.Value, new($"/{name}", ReadOnly: false), fill: null);
+            }
+        }
+        catch (VolumeException)
+        {
+            await ReleaseAsync(task.Task.Id.Value);
+            throw;
+        }
+    }
+
+    private sealed record Daemon(VolumeStore Store, VolumeAgent Agent, StopSequence Stop, Task Running);
+}
