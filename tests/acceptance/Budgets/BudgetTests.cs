@@ -96,7 +96,7 @@ public sealed class BudgetTests
         Directory.CreateDirectory($"{host.Root}/started");
         await Orch(host).RunAsync(
             $"service create --detach --name web --replicas 0 --publish 8080:80 --mount type=bind,src={host.Root}/started,dst=/started "
-            + "--stop-signal KILL --env SLOT={{.Task.Slot}} busybox sh -c 'touch /started/$SLOT; exec sleep 1d'");
+            + "--stop-signal KILL --env SLOT={{.Task.Slot}} busybox sh -c 'httpd; touch /started/$SLOT; exec sleep 1d'");
     }
 
     /// <summary>Waits for the task's file first, because each question to the daemon is counted too.</summary>
