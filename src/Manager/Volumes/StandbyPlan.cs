@@ -34,7 +34,7 @@ internal static class StandbyPlan
         foreach (var node in volume.Standbys.Except(fitting))
         {
             if (isCovered || volume.CopyOn(node) is null || !state.Nodes.ContainsKey(node))
-                return new([VolumeEdits.DropStandby(volume, node, FormerCopyKind.Replica)]);
+                return new([Drop(group, volume, node)]);
         }
 
         var wakeAt = nodes.Select(node => ReplacedAt(group, node)).Where(time => time > now).Min();
@@ -56,6 +56,23 @@ internal static class StandbyPlan
         NodeId? Better(NodeChoice by) => by.FindStandby(volume) is { } node && choice.StandbyRank(state.Nodes[node]) < worst ? node : null;
 
         VolumeDecision Add(NodeId node) => new([volume with { Standbys = [.. volume.Standbys, node] }]);
+    }
+
+    /// <summary>A standby that gets copies has checked that the primary descends from them. Any other gets a bound to check.</summary>
+    private static OwnedVolume Drop(VolumeGroup group, OwnedVolume volume, NodeId node)
+    {
+        var dropped = VolumeEdits.DropStandby(volume, node, FormerCopyKind.Replica);
+        var isInReach = group.State.Nodes.GetValueOrDefault(node) is { Status.State: NodeState.Ready }
+            && !volume.Status.Standbys.Any(standby => standby.Node == node && standby.Error is not null);
+        return isInReach || !FailoverRules.AreStored(group.State) ? dropped : dropped with
+        {
+            FormerCopies =
+            [
+                .. dropped.FormerCopies.Select(copy => copy.Node == node && copy.Kind == FormerCopyKind.Replica
+                    ? copy with { CoveredSequence = volume.CopyOn(node)?.Sequence ?? 0 }
+                    : copy),
+            ],
+        };
     }
 
     private static bool Fits(VolumeGroup group, Node node) => node.Spec.Availability != NodeAvailability.Drain

@@ -203,9 +203,11 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
     private async Task AnyAsync(List<SessionAttempt> asked, TimeSpan maxWait, CancellationToken stop)
     {
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var clock = Task.Delay(maxWait.RoundedUp(), options.Time, ends.Token);
-        await Task.WhenAny([clock, .. asked.Select(s => s.First)]);
+        await Task.WhenAny([DelayAsync(), .. asked.Select(s => s.First)]);
         ends.Cancel();
+
+        // A bare delay that is cancelled would complete the wait on the thread pool.
+        async Task DelayAsync() => await Task.Delay(maxWait.RoundedUp(), options.Time, ends.Token);
     }
 
     private static TimeSpan Earlier(TimeSpan? a, TimeSpan b) => a is { } at && at < b ? at : b;

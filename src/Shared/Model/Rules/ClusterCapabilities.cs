@@ -33,7 +33,8 @@ public static partial class ClusterCapabilities
     /// <summary>A copy that is too old takes over only when an operator promotes it.</summary>
     public static ClusterCapability BoundedFailover { get; } = Add(new("the control of a volume's failover", Release12, Managers)
     {
-        StoredMembers = ["(kind=volume-promote)", "(kind=volumes-adopt)", "Origin.IsRequested", "Origin.Copy", "UnfitStandbys"],
+        StoredMembers =
+            ["(kind=volume-promote)", "(kind=volumes-adopt)", "Origin.IsRequested", "Origin.Copy", "UnfitStandbys", "CoveredSequence"],
     });
 
     /// <summary>The cluster knows which nodes have the images that no registry has.</summary>

@@ -185,4 +185,10 @@ public sealed record FormerCopy
     /// For a replica of data that was replaced: the former primary. The replica is deleted only when that node has kept its own copy.
     /// </summary>
     public NodeId? CoveredBy { get; init; }
+
+    /// <summary>
+    /// For the replica of a standby that was out of reach: the last copy that the primary descends from. A later one is kept, because the
+    /// primary's disk may have gone back in time.
+    /// </summary>
+    public ulong? CoveredSequence { get; init; }
 }

@@ -16,7 +16,8 @@ internal static class FormerCopyPlan
         if (facts.Replica is not { } mark)
             return mayBeLast ? VolumeStepKind.KeepReplica : VolumeStepKind.DeleteReplica;
         if (mayBeLast || facts.Role is not { Record: var record } role || mark.VolumeId != record.Id
-            || role.FormerCopies.LastOrDefault(copy => copy.Kind == FormerCopyKind.Replica) is not { } order)
+            || role.FormerCopies.LastOrDefault(copy => copy.Kind == FormerCopyKind.Replica) is not { } order
+            || mark.Sequence > order.CoveredSequence)
             return VolumeStepKind.KeepReplica;
         if (order.CoveredBy is { } former && order.Epoch == mark.Epoch)
         {

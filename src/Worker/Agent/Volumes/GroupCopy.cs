@@ -91,7 +91,9 @@ internal sealed class GroupCopy
         if (result is not null || abort!.Error is not { } error)
             return result;
         var reason = $"it is copied together with volume {abort.Volume}, which has failed: {error.Message}";
-        throw error is ReplicationException ? new ReplicationException(reason, error) : new IOException(reason, error);
+
+        // Any part may be the first to find a node unreachable, and each other text would be a log entry.
+        throw error is ReplicationException ? new ReplicationException(reason, error) : new IOException(error.Message, error);
     }
 
     private void End(Abort reason)

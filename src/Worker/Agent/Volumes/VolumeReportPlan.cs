@@ -48,7 +48,7 @@ internal static class VolumeReportPlan
             [
                 .. from node in record.Standbys
                    let last = facts.CannotFreeze ? null : known.Standbys.FirstOrDefault(s => s.Node == node) // else it could be promoted
-                   let standby = Standby(observed.Standbys.FirstOrDefault(s => s.Node == node), last)
+                   let standby = Standby(observed.Standbys.FirstOrDefault(s => s.Node == node), WithoutFork(facts, last))
                    where standby is not null
                    select standby,
             ],
@@ -56,6 +56,14 @@ internal static class VolumeReportPlan
             Repair = observed.Repair,
         };
     }
+
+    /// <summary>A copy that this data has not sent is of another history: the disk has gone back in time.</summary>
+    private static StandbyStatus? WithoutFork(VolumeFacts facts, StandbyStatus? known) =>
+        known is not null && facts.Local!.Volume.Owner is { } owner && known.Epoch == owner.Epoch
+        && known.Sequence > (facts.State.MaxUnrecordedSequence ?? facts.State.MaxSequence)
+        && !owner.Sent.Any(sent => sent.Node == known.Node && sent.Sequence >= known.Sequence)
+            ? new() { Node = known.Node }
+            : known;
 
     /// <summary>A standby keeps its last instant when the next copy fails.</summary>
     private static StandbyStatus? Standby(StandbyStatus? observed, StandbyStatus? known) =>

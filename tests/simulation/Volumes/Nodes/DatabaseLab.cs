@@ -20,12 +20,12 @@ internal sealed class DatabaseLab : ILogger, IDisposable
     private Exception? broken;
     private int writes;
 
-    internal DatabaseLab(ulong seed)
+    internal DatabaseLab(ulong seed, int copies)
     {
         (Random, Lab) = (new(~seed), new(seed, managers: 1, nodes: 1));
         foreach (var number in Enumerable.Range(2, 3))
             Nodes.Add(new(Lab, number, $"{root}/disks/{number}", (to, _, stop) => ConnectAsync(LivenessLab.Id(number), to, stop), this));
-        var labels = new Dictionary<string, string> { [VolumeLabels.Copies] = $"{1 + Random.Below(2)}", [VolumeLabels.Every] = "5s" };
+        var labels = new Dictionary<string, string> { [VolumeLabels.Copies] = $"{copies}", [VolumeLabels.Every] = "5s" };
         var mounts = SimulatedNode.Volumes.Select(name =>
             new Mount { Type = "volume", Source = name, Target = $"/{name}", VolumeOptions = new() { Labels = labels } });
         Lab.Create(new()
@@ -72,7 +72,7 @@ internal sealed class DatabaseLab : ILogger, IDisposable
 
     internal void CheckDisks() => Assert.Empty(acknowledged.Except(Stored));
 
-    internal string Describe() => string.Join('\n', History.TakeLast(80)
+    internal string Describe() => string.Join('\n', History.DistinctBy(line => line[9..]).TakeLast(80)
         .Concat(Lab.State.Volumes.Values.SelectMany(volume => VolumeProblems.List(Lab.State, volume, Lab.Now)))
         .Concat(Lab.State.Tasks.Scan().Where(t => !t.IsGone).Select(t => $"{t.NodeId} {t.Status.State}/{t.DesiredState} {t.Status.Err}")));
 

@@ -24,9 +24,29 @@ public sealed class DatabaseTests
     [Fact]
     public void The_same_seed_gives_the_same_history() => Assert.Equal(Simulate(7, Disturb), Simulate(7, Disturb));
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_standby_that_was_replaced_in_its_absence_keeps_its_copy_only_if_the_primary_has_gone_back(bool goesBack)
+    {
+        using var db = new DatabaseLab(1, copies: 1) { IsFaultless = false };
+        db.Rest();
+        db.SnapshotDisk(db.Primary);
+        db.Lab.RunFor(TimeSpan.FromSeconds(33));
+        var standby = db.Nodes.Single(node => node.Id == db.Volume.Standbys[0]);
+        standby.PowerOff();
+        if (goesBack)
+            db.RollBackDisk(db.Primary);
+        db.Lab.Until(_ => !db.Volume.Standbys.Contains(standby.Id), TimeSpan.FromMinutes(6), "the standby is replaced");
+        standby.Start();
+        db.Lab.RunFor(TimeSpan.FromSeconds(30));
+        db.CheckDisks();
+        Assert.Equal(goesBack ? "data.diverged-1" : null, db.Volume.FormerCopies.SingleOrDefault()?.KeptAs);
+    }
+
     private List<string> Simulate(ulong seed, Action<DatabaseLab, SimulatedNode> step)
     {
-        using var db = new DatabaseLab(seed);
+        using var db = new DatabaseLab(seed, copies: 1 + (int)(seed % 2));
         try
         {
             db.Rest();

@@ -70,8 +70,10 @@ internal sealed class SimulatedNode : IContainerAccess
         agent.Recover(new($"{Disk}/corrupt", log));
         var stop = new StopSequence(new(agent, suspension, shim.BootTime), new(lab.Time, log));
         ends = new();
-        var running = lab.AgentOf(Number, host, plain => plain with { Volumes = (agent, connect), Stop = stop, RecordsRoot = $"{Disk}/tasks" })
-            .RunAsync(ends.Token);
+        var running = lab.AgentOf(Number, host, plain => plain with
+        {
+            Address = $"{plain.Address}:2377", Volumes = (agent, connect), Stop = stop, RecordsRoot = $"{Disk}/tasks",
+        }).RunAsync(ends.Token);
         daemon = new(store, agent, stop, running);
     });
 

@@ -20,14 +20,11 @@ internal sealed class SimulatedStream(Func<bool> isCut, TimeProvider time, Seede
 
     internal SimulatedStream Accept() => peer = new(isCut, time, random) { peer = this };
 
-    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        while (arrived.Count == 0 && !peer!.isClosed)
-            await changed.NextAsync(cancellationToken);
-        var count = Math.Min(buffer.Length, arrived.Count);
-        for (var i = 0; i < count; i++)
-            buffer.Span[i] = arrived.Dequeue();
-        return count;
+        var read = new TaskCompletionSource<int>();
+        _ = CompleteAsync(read, TakeAsync(buffer, cancellationToken));
+        return new(read.Task);
     }
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
@@ -61,5 +58,25 @@ internal sealed class SimulatedStream(Func<bool> isCut, TimeProvider time, Seede
         isClosed = true;
         peer?.changed.NotifyAll();
         base.Dispose(disposing);
+    }
+
+    /// <summary>The framework's readers continue on this thread only while it has no context.</summary>
+    private static async Task CompleteAsync(TaskCompletionSource<int> read, Task<int> taken)
+    {
+        await ((Task)taken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        var world = SynchronizationContext.Current;
+        SynchronizationContext.SetSynchronizationContext(null);
+        read.SetFromTask(taken);
+        SynchronizationContext.SetSynchronizationContext(world);
+    }
+
+    private async Task<int> TakeAsync(Memory<byte> buffer, CancellationToken stop)
+    {
+        while (arrived.Count == 0 && !peer!.isClosed)
+            await changed.NextAsync(stop);
+        var count = Math.Min(buffer.Length, arrived.Count);
+        for (var i = 0; i < count; i++)
+            buffer.Span[i] = arrived.Dequeue();
+        return count;
     }
 }
