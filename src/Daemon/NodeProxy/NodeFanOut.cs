@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Daemon.NodeProxy;
 

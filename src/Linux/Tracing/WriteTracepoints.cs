@@ -57,22 +57,22 @@ internal sealed class WriteTracepoints
 
         // The flags are IOMAP_WRITE and IOMAP_DIRECT. Newer kernels give no length at offset 0, and have the second tracepoint.
         var iteration = Find("iomap/iomap_apply") ?? Require("iomap/iomap_iter");
-        Add(iteration, WriteKind.DirectBegin, "pos", "length", Span, " && (flags & 1) && (flags & 16) && length != 0");
-        Add(Find("iomap/iomap_dio_rw_begin"), WriteKind.DirectBegin, "pos", "count", Span, " && pos == 0");
-        Add(Find("iomap/iomap_dio_complete"), WriteKind.DirectEnd, "pos", "ret", (end, count) => (end - count, end), " && ret > 0");
+        Add(iteration, WriteKind.DirectBegin, new("pos", "length"), Span, " && (flags & 1) && (flags & 16) && length != 0");
+        Add(Find("iomap/iomap_dio_rw_begin"), WriteKind.DirectBegin, new("pos", "count"), Span, " && pos == 0");
+        Add(Find("iomap/iomap_dio_complete"), WriteKind.DirectEnd, new("pos", "ret"), (end, count) => (end - count, end), " && ret > 0");
     }
 
     private void AddExt4(long blockBytes)
     {
-        Add(Require("ext4/ext4_da_write_end"), WriteKind.Locked, "pos", "len", Span);
-        Add(Require("ext4/ext4_write_end"), WriteKind.Locked, "pos", "len", Span);
-        Add(Require("ext4/ext4_punch_hole"), WriteKind.Announced, "offset", "len", Span);
-        Add(Require("ext4/ext4_zero_range"), WriteKind.Announced, "offset", "len", Span);
+        Add(Require("ext4/ext4_da_write_end"), WriteKind.Locked, new("pos", "len"), Span);
+        Add(Require("ext4/ext4_write_end"), WriteKind.Locked, new("pos", "len"), Span);
+        Add(Require("ext4/ext4_punch_hole"), WriteKind.Announced, new("offset", "len"), Span);
+        Add(Require("ext4/ext4_zero_range"), WriteKind.Announced, new("offset", "len"), Span);
         AddRest(Require("ext4/ext4_collapse_range"), WriteKind.Announced, "offset");
         AddRest(Require("ext4/ext4_insert_range"), WriteKind.Announced, "offset");
 
         // A truncation also clears the end of the block before the first one that it removes.
-        Add(Require("ext4/ext4_ext_remove_space"), WriteKind.Locked, "start", "end",
+        Add(Require("ext4/ext4_ext_remove_space"), WriteKind.Locked, new("start", "end"),
             (first, last) => (Math.Max(0, first - 1) * blockBytes, (last + 1) * blockBytes));
         AddRest(Require("ext4/ext4_free_inode"), WriteKind.Locked, null);
         AddRest(Require("ext4/ext4_journalled_write_end"), WriteKind.Locked, null);
@@ -80,8 +80,8 @@ internal sealed class WriteTracepoints
 
     private void AddXfs()
     {
-        Add(Require("xfs/xfs_file_buffered_write"), WriteKind.Locked, "offset", "count", Span);
-        Add(Require("xfs/xfs_reflink_remap_range"), WriteKind.Locked, "dest_offset", "len", Span, inode: "dest_ino");
+        Add(Require("xfs/xfs_file_buffered_write"), WriteKind.Locked, new("offset", "count"), Span);
+        Add(Require("xfs/xfs_reflink_remap_range"), WriteKind.Locked, new("dest_offset", "len", "dest_ino"), Span);
 
         // A deleted file is truncated before its inode is used again.
         AddRest(Require("xfs/xfs_itruncate_extents_start"), WriteKind.Locked, "new_size");
@@ -92,10 +92,9 @@ internal sealed class WriteTracepoints
         AddRest(Find("xfs/xfs_exchrange_before"), WriteKind.Locked, null);
     }
 
-    private void Add(
-        Tracepoint? point, WriteKind kind, string first, string second, Func<long, long, (long, long)> range, string filter = "",
-        string inode = "ino")
+    private void Add(Tracepoint? point, WriteKind kind, FieldNames fields, Func<long, long, (long, long)> range, string filter = "")
     {
+        var (first, second, inode) = fields;
         if (point is not null)
             chosen.Add(new(point, onDevice + filter, kind, point.Field(inode), point.Field(first), point.Field(second), range));
     }
@@ -112,4 +111,6 @@ internal sealed class WriteTracepoints
     private Tracepoint? Find(string name) => KernelFile.ReadOrNull($"{events}/{name}/format") is { } format ? new(name, format) : null;
 
     private Tracepoint Require(string name) => Find(name) ?? throw new IOException($"the kernel has no tracepoint {name}");
+
+    private sealed record FieldNames(string First, string Second, string Inode = "ino");
 }

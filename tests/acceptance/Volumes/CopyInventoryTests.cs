@@ -15,19 +15,19 @@ public sealed class CopyInventoryTests
         await lab.DeployAsync("host1", "s", Stack(copies: 0));
         Assert.Equal("row", await RunAsync(lab, "exec s_db ls /data"));
 
-        (await lab.OrchAsync("host2", "swarm", "leave")).Refused("only up-to-date copy of the volume s_data");
-        (await lab.OrchAsync("host1", "volume", "rm", "junk")).Refused("no such volume here; it is on host2");
+        await lab.Orch("host2").RefusedAsync("swarm leave", "only up-to-date copy of the volume s_data");
+        await lab.Orch("host1").RefusedAsync("volume rm junk", "no such volume here; it is on host2");
         await RunAsync(lab, "volume prune --all --force", "host2");
         Assert.Equal("files,host2,\ns_data,host2,primary", await RunAsync(lab, Copies));
 
         await lab.DeployAsync("host1", "s", Stack(copies: 1));
-        await ShowsAsync(lab, "volume ls", @"1/1 \(.*\n.*s_data@replica +host1 +standby");
+        await lab.Orch().EventuallyAsync("volume ls", @"1/1 \(.*\n.*s_data@replica +host1 +standby");
         Assert.Matches("s_data@replica +1 ", await RunAsync(lab, "system df --verbose"));
-        (await lab.OrchAsync("host1", "volume", "rm", "s_data@replica")).Refused("it is a standby copy");
+        await lab.Orch("host1").RefusedAsync("volume rm s_data@replica", "it is a standby copy");
 
         await RunAsync(lab, "stack rm s");
-        await Claim.SucceedsAsync("the removal on host2", () => lab.OrchAsync("host1", "volume", "rm", "s_data"));
-        await ShowsAsync(lab, Copies, "s_data.diverged-1,host1,orphaned");
+        await lab.Orch().EventuallyAsync("volume rm s_data");
+        await lab.Orch().EventuallyAsync(Copies, "s_data.diverged-1,host1,orphaned");
         await RunAsync(lab, "volume rm --node host1 s_data.diverged-1");
         await RunAsync(lab, "volume rm --node host2 files");
         Assert.Equal("", await RunAsync(lab, Copies));
@@ -42,9 +42,9 @@ public sealed class CopyInventoryTests
         await RunAsync(lab, "run --rm -v s_data:/data busybox:latest dd if=/dev/urandom of=/data/table bs=1M count=35", "host2");
         await lab.DeployAsync("host1", "s", Stack(copies: 0));
         await RunAsync(lab, "volume move s_data host1");
-        await ShowsAsync(lab, Copies, "s_data.moved-1,host2,move-source");
+        await lab.Orch().EventuallyAsync(Copies, "s_data.moved-1,host2,move-source");
         await RunAsync(lab, "volume move s_data host2");
-        await ShowsAsync(lab, Copies, @"\As_data,host2,primary\ns_data.moved-2,host1,move-source\n\z");
+        await lab.Orch().EventuallyAsync(Copies, @"\As_data,host2,primary\ns_data.moved-2,host1,move-source\z");
     }
 
     private static string Stack(int copies) => $$"""
@@ -56,7 +56,4 @@ public sealed class CopyInventoryTests
         """;
 
     private static Task<string> RunAsync(LabCluster lab, string line, string host = "host1") => lab.RunAsync(host, line.Split(' '));
-
-    private static Task<ShellResult> ShowsAsync(LabCluster lab, string line, string pattern) =>
-        Claim.ShowsAsync(line, pattern, () => lab.OrchAsync("host1", line.Split(' ')));
 }

@@ -1,5 +1,4 @@
 using Orchestrator.Manager.State.Rules;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Simulation.Control;
 using Orchestrator.Worker.Agent.Stopping;

@@ -63,6 +63,7 @@ public sealed class AccessTableTests
 
         Assert.Equal(
             [
+                "DELETE /volumes/{name}",
                 "GET /containers/{id}/archive",
                 "GET /containers/{id}/changes",
                 "GET /containers/{id}/export",

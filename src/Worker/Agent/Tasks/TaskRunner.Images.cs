@@ -24,12 +24,15 @@ internal sealed partial class TaskRunner
         }
 
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var lasts = Task.Delay(status.Err == reason ? Timeout.InfiniteTimeSpan : VolumeWaitReportDelay, services.Time, ends.Token);
+        var lasts = DelayAsync(status.Err == reason ? Timeout.InfiniteTimeSpan : VolumeWaitReportDelay);
         var ended = await Task.WhenAny(lasts, volumes.UntilOtherReasonAsync(assignment, reason, ends.Token), NextMessageAsync(ends.Token));
         ends.Cancel();
         await ended;
         if (ended == lasts)
             await ReportAsync(Status(TaskState.Ready, "prepared") with { Err = reason }, stop);
+
+        // A bare delay that is cancelled would complete the wait on the thread pool.
+        async Task DelayAsync(TimeSpan delay) => await Task.Delay(delay, services.Time, ends.Token);
     }
 
     /// <summary>Returns whether this host has the image; if not, the task was rejected or has to stop.</summary>

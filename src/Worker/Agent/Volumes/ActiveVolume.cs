@@ -54,9 +54,10 @@ internal sealed class ActiveVolume(
 
             lock (guard)
             {
+                var (time, limits) = (volume.Services.Time, new CopyLimits());
                 return field ??= new(
-                    volume.Services.Store.MountpointOf(volume.Name), volume.Folder.CreateWork(), freezer.FreezeAsync, volume.Services.Time,
-                    new(), tracking.Writes, tracking.Freezes);
+                    volume.Services.Store.MountpointOf(volume.Name), volume.Folder.CreateWork(),
+                    new(freezer.FreezeAsync, time, limits) { Durations = tracking.Freezes, Writes = tracking.Writes }, time, limits);
             }
         }
     }

@@ -56,16 +56,20 @@ internal sealed class GroupBackup(string group, ActiveVolume first, TimeProvider
         }
         finally
         {
-            lock (guard)
-            {
-                preparing.Remove(volume);
-                isBroken |= ready.Remove(volume) && freeze is not null && !isTaken;
-            }
-
+            Remove(volume);
             changed.NotifyAll();
         }
 
         return snapshot ?? await volume.Sender.SnapshotAsync(null, stop);
+    }
+
+    private void Remove(ActiveVolume volume)
+    {
+        lock (guard)
+        {
+            preparing.Remove(volume);
+            isBroken |= ready.Remove(volume) && freeze is not null && !isTaken;
+        }
     }
 
     /// <summary>Null: the others have gone on without this volume.</summary>

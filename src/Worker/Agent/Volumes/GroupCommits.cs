@@ -43,9 +43,14 @@ internal sealed class GroupCommits(ICopyEngine engine)
         }
         finally
         {
-            lock (guard)
-                pending.Remove(key);
+            Forget(key);
         }
+    }
+
+    private void Forget(string key)
+    {
+        lock (guard)
+            pending.Remove(key);
     }
 
     private sealed class PendingCommit(int count, ICopyEngine engine)

@@ -24,12 +24,11 @@ internal sealed class VolumeFreezer(VolumeContext volume)
     {
         // Every freeze locks its volumes in the same order.
         var all = volumes.OrderBy(freezer => freezer.name, StringComparer.Ordinal).ToList();
-        var services = all[0].services;
         for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
-            if (await TryFreezeAsync(all, services, stop) is { } freeze)
+            if (await TryFreezeAsync(all, all[0].services, stop) is { } freeze)
                 return freeze;
-            await Task.Delay(RetryInterval, services.Time, stop);
+            await Task.Delay(RetryInterval, all[0].services.Time, stop);
         }
 
         throw new IOException("its containers cannot be frozen, because one is being started or stopped all the time");

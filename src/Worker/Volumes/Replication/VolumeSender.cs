@@ -1,11 +1,9 @@
 using System.IO.Pipelines;
 using System.Threading.Channels;
 using Orchestrator.Linux;
-using Orchestrator.Shared.Metrics;
 using Orchestrator.Worker.Volumes.Replication.Format;
 using Orchestrator.Worker.Volumes.Replication.Reading;
 using Orchestrator.Worker.Volumes.Replication.Sending;
-using Orchestrator.Worker.Volumes.Replication.Tracking;
 
 namespace Orchestrator.Worker.Volumes.Replication;
 
@@ -18,13 +16,8 @@ public sealed class VolumeSender
     private readonly Channel<bool> snapshotTurn = Channel.CreateBounded<bool>(1);
 
     /// <param name="work">The sender's own folder, on the file system of the data. It may be deleted while the sender is idle.</param>
-    /// <param name="freeze">Freezes every writer of the data until its result is disposed. Calls do not overlap.</param>
-    /// <param name="writes">Null: every changed file is read in full.</param>
-    /// <param name="freezes">Gets the length of each freeze.</param>
-    internal VolumeSender(
-        string data, string work, Func<CancellationToken, Task<IAsyncDisposable>> freeze, TimeProvider time, CopyLimits limits,
-        VolumeWrites? writes, Histogram? freezes) =>
-        volume = new(data, work, new(freeze, time, limits) { Durations = freezes, Writes = writes }, time, limits) { Writes = writes };
+    internal VolumeSender(string data, string work, WriterFreeze freeze, TimeProvider time, CopyLimits limits) =>
+        volume = new(data, work, freeze, time, limits) { Writes = freeze.Writes };
 
     internal WriterFreeze Freeze => volume.Freeze;
 

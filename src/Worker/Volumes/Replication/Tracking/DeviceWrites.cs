@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Volumes.Replication.Tracking;
 /// Reads the events of one file system into a <see cref="WriteTable"/>, on a thread of its own. It ends for good with its last log, or as
 /// soon as an event may be missing. Thread-safe.
 /// </summary>
-internal sealed class DeviceWrites
+internal sealed class DeviceWrites : IDisposable
 {
     /// <summary>The table never forgets a mapping, so a new one replaces it.</summary>
     private const int MaxMappedFiles = 1 << 20;
@@ -35,7 +35,7 @@ internal sealed class DeviceWrites
         }
         catch
         {
-            End();
+            Dispose();
             throw;
         }
     }
@@ -60,7 +60,7 @@ internal sealed class DeviceWrites
         lock (gate)
         {
             if (!hasEnded && !events.CoversAllCpus())
-                End();
+                Dispose();
             return TryDrain();
         }
     }
@@ -72,7 +72,7 @@ internal sealed class DeviceWrites
         lock (gate)
         {
             if (table.Logs.Remove(log) && table.Logs.Count == 0)
-                End();
+                Dispose();
         }
     }
 
@@ -93,7 +93,7 @@ internal sealed class DeviceWrites
         }
     }
 
-    internal void End()
+    public void Dispose()
     {
         lock (gate)
         {
@@ -127,7 +127,7 @@ internal sealed class DeviceWrites
         {
             var now = FileWriteEvents.Now;
             if (!hasEnded && (!events.Drain() || table.MappedFiles > MaxMappedFiles))
-                End();
+                Dispose();
             table.Expire(now);
             return !hasEnded;
         }
@@ -142,7 +142,7 @@ internal sealed class DeviceWrites
         }
         finally
         {
-            End();
+            Dispose();
             events.Dispose();
         }
     }

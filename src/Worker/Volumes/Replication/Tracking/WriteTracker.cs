@@ -36,7 +36,7 @@ internal sealed class WriteTracker(TimeProvider time)
             }
             catch (IOException e)
             {
-                writes?.End();
+                writes?.Dispose();
                 devices[device] = new(time.GetTimestamp(), null, e.Message);
                 throw;
             }

@@ -23,6 +23,7 @@ public sealed class GroupCommitTests
             group.Copies[victim].Replica.Folder.Step = () => _ = left-- > 0 ? 0 : throw new OperationCanceledException();
             isDone = await Record.ExceptionAsync(() => group.SendAsync("new", kind)) is null;
             Assert.Equal(left >= 0, isDone);
+            group.Copies[victim].Replica.Folder.Step = null;
             if (!isDone)
                 seen.Add(group.Reopen());
             await group.SendAsync("next", kind);

@@ -20,7 +20,8 @@ internal sealed class CopyFixture : IDisposable
     {
         Root = Directory.CreateDirectory(Path.Combine(parent, $"orch-test-{Guid.NewGuid():N}")).FullName;
         Data = Directory.CreateDirectory(Path.Combine(Root, "data")).FullName;
-        Sender = new(Data, Path.Combine(Root, "work"), FreezeAsync, time ?? TimeProvider.System, limits ?? Patient, writes, null);
+        (time, limits) = (time ?? TimeProvider.System, limits ?? Patient);
+        Sender = new(Data, Path.Combine(Root, "work"), new(FreezeAsync, time, limits) { Writes = writes }, time, limits);
         Replica = Replica.Open(Path.Combine(Root, "replica"), commits);
         this.commits = commits;
     }
