@@ -39,7 +39,7 @@ internal sealed class WriteTracepoints
     }
 
     /// <summary>The event has no size, but a folio is aligned to its size, and at most as large as the pages of one page table.</summary>
-    internal static (long Start, long End) LargestFolioAt(long index, long pageBytes)
+    internal static (long Start, long End) MaxFolioAt(long index, long pageBytes)
     {
         var bits = index | (pageBytes / sizeof(long));
         return Span(index * pageBytes, (bits & -bits) * pageBytes);
@@ -53,7 +53,7 @@ internal sealed class WriteTracepoints
         // It names the disk and not the file system, so files of other file systems are reported too.
         var dirty = Find("writeback/writeback_dirty_page") ?? Require("writeback/writeback_dirty_folio");
         chosen.Add(new(dirty, "ino != 0", WriteKind.Dirtied, dirty.Field("ino"), dirty.Field("index"), default,
-            (index, _) => LargestFolioAt(index, Environment.SystemPageSize)));
+            (index, _) => MaxFolioAt(index, Environment.SystemPageSize)));
 
         // The flags are IOMAP_WRITE and IOMAP_DIRECT. Newer kernels give no length at offset 0, and have the second tracepoint.
         var iteration = Find("iomap/iomap_apply") ?? Require("iomap/iomap_iter");

@@ -62,9 +62,9 @@ internal static class StandbyPlan
     private static OwnedVolume Drop(VolumeGroup group, OwnedVolume volume, NodeId node)
     {
         var dropped = VolumeEdits.DropStandby(volume, node, FormerCopyKind.Replica);
-        var isInReach = group.State.Nodes.GetValueOrDefault(node) is { Status.State: NodeState.Ready }
+        var getsCopies = group.State.Nodes.GetValueOrDefault(node) is { Status.State: NodeState.Ready }
             && !volume.Status.Standbys.Any(standby => standby.Node == node && standby.Error is not null);
-        return isInReach || !FailoverRules.AreStored(group.State) ? dropped : dropped with
+        return getsCopies || !FailoverRules.AreStored(group.State) ? dropped : dropped with
         {
             FormerCopies =
             [

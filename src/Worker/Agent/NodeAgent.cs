@@ -288,6 +288,7 @@ internal sealed class NodeAgent(
             if (options.Stop is { RefusesTasks: true } && how != TaskArrival.FromRecord && task.Task.DesiredState < TaskState.Shutdown)
                 return;
             var runner = new TaskRunner(services, task);
+            options.Volumes?.Agent.Writers.Add(task);
             runners[runner.Id] = (runner, RunToEndAsync(runner, how == TaskArrival.FromRecord, stop));
         }, stop, failure => refused = new($"this node cannot accept the task: {failure.Message}", failure));
         if (refused is not null)
@@ -305,6 +306,7 @@ internal sealed class NodeAgent(
         finally
         {
             options.Stop?.Remove(runner);
+            options.Volumes?.Agent.Writers.Remove(runner.Id);
         }
 
         ended.Enqueue(runner);

@@ -17,7 +17,7 @@ internal sealed class BackgroundCommand : IAsyncDisposable
     {
         var start = new ProcessStartInfo(words[0], words[1..])
         {
-            RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
+            RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false,
         };
         process = new Process { StartInfo = start };
         process.OutputDataReceived += (_, line) => lines.Enqueue(line.Data);

@@ -105,7 +105,7 @@ internal sealed class GroupCopy
     private Task ReportAsync()
     {
         Invariant.Assert(Parts.All(part => part.Result!.Mark.Instant == Parts.First().Result!.Mark.Instant), "a group has one instant");
-        services.Reporter.ChangeTogether(Volumes, name => parts[name].Report());
+        services.Reporter.ChangeAll(Volumes, name => parts[name].Report());
         return Task.CompletedTask;
     }
 

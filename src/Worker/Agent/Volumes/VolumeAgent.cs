@@ -4,7 +4,6 @@ using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Agent.Execution;
 
 namespace Orchestrator.Worker.Agent.Volumes;
 
@@ -25,7 +24,9 @@ public sealed class VolumeAgent
     private volatile ImmutableSortedDictionary<string, VolumeRunner> runners =
         ImmutableSortedDictionary.Create<string, VolumeRunner>(StringComparer.Ordinal);
 
-    internal VolumeAgent(VolumeServices services) => this.services = services;
+    internal VolumeAgent(VolumeServices services) => (this.services, Writers) = (services, new(services.Admissions));
+
+    internal VolumeWriters Writers { get; }
 
     /// <summary>For the request of a session.</summary>
     internal IReadOnlyList<VolumeEpoch> Epochs =>
@@ -96,6 +97,7 @@ public sealed class VolumeAgent
         Assign([.. all.Select(assignment => new VolumeRole(node, assignment))]);
         if (message.Complete)
         {
+            Writers.Compare(message.Tasks);
             services.Reporter.UseSession(message.SessionId);
             foreach (var runner in runners.Values)
                 runner.Changed();
@@ -125,9 +127,8 @@ public sealed class VolumeAgent
         var known = runners;
         if (known.IsEmpty)
             return null;
-        var template = new TaskTemplate(task, Environment.MachineName);
-        return (task.Task.Spec.ContainerSpec?.Mounts ?? []).Where(mount => mount is { Type: "volume", Source.Length: > 0 })
-            .Select(mount => known.GetValueOrDefault(template.Expand(mount.Source!))?.WaitReason(task.Task))
+        return VolumeWriters.MountedBy(task).Where(mount => known.ContainsKey(mount.Name))
+            .Select(mount => known[mount.Name].WaitReason(task.Task) ?? Writers.WaitReason(mount.Name))
             .FirstOrDefault(reason => reason is not null);
     }
 

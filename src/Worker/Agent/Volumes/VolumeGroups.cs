@@ -89,12 +89,12 @@ internal sealed class VolumeGroups(TimeProvider time)
         {
             var isNew = promotions.GetValueOrDefault(record.Name)?.Copy != own;
             promotions[record.Name] = new(volume, own);
-            var together = GroupOf(record.Name).Where(other => other.Origin == record.Origin)
+            var members = GroupOf(record.Name).Where(other => other.Origin == record.Origin)
                 .Select(other => promotions.GetValueOrDefault(other.Name) is { } known && known.Copy.Epoch == other.Epoch ? known : null)
                 .ToList();
             if (isNew)
-                together.ForEach(other => other?.Volume.Wake());
-            return facts with { FailoverCopies = together.ConvertAll(other => other?.Copy) };
+                members.ForEach(other => other?.Volume.Wake());
+            return facts with { FailoverCopies = members.ConvertAll(other => other?.Copy) };
         }
     }
 

@@ -64,7 +64,7 @@ internal sealed class VolumeReporter(TimeProvider time)
     }
 
     /// <summary>Changes the results of several volumes so that the leader gets all changes in one message.</summary>
-    internal void ChangeTogether(IEnumerable<string> names, Action<string> change)
+    internal void ChangeAll(IEnumerable<string> names, Action<string> change)
     {
         lock (guard)
         {

@@ -10,7 +10,7 @@ public sealed class WriteEventTests
     [InlineData(24, 8)]
     [InlineData(4096, 512)]
     public void A_folio_is_at_most_as_large_as_its_alignment(long index, long pages) =>
-        Assert.Equal((index * 4096, (index + pages) * 4096), WriteTracepoints.LargestFolioAt(index, 4096));
+        Assert.Equal((index * 4096, (index + pages) * 4096), WriteTracepoints.MaxFolioAt(index, 4096));
 
     [Theory]
     [InlineData("rw-s 00000000 fe:10 42      /data/a table", true)]
