@@ -12,6 +12,9 @@ internal sealed class ManifestFolder(string folder, long key)
 
     internal long Key => key;
 
+    /// <summary>Stamps and outlines are never synced, so only a folder that lasts for one boot may read them.</summary>
+    internal bool OutlastsBoot { get; init; }
+
     internal string PathOf(string name) => Path.Combine(folder, $"{key:x16}-{name}");
 
     /// <summary>Null if the manifest is missing or damaged.</summary>
@@ -55,6 +58,6 @@ internal sealed class ManifestFolder(string folder, long key)
         var path = PathOf(digest);
         return new(KernelFile.Open(path, KernelFile.ReadOnly), TryOpen(path + StampSuffix), TryOpen(path + OutlineSuffix), digest);
 
-        static SafeFileHandle? TryOpen(string path) => File.Exists(path) ? KernelFile.Open(path, KernelFile.ReadOnly) : null;
+        SafeFileHandle? TryOpen(string cache) => !OutlastsBoot && File.Exists(cache) ? KernelFile.Open(cache, KernelFile.ReadOnly) : null;
     }
 }

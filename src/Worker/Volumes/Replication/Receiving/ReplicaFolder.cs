@@ -20,7 +20,7 @@ internal sealed class ReplicaFolder(string path)
     /// <summary>The record of a durable update that waits for the commit of its group.</summary>
     internal ReplicaRecord? Prepared { get; set; }
 
-    internal ManifestFolder Manifests => new(ManifestsPath, Record.Key);
+    internal ManifestFolder Manifests => new(ManifestsPath, Record.Key) { OutlastsBoot = true };
 
     internal SpareSpace Spare { get; set; } = SpareSpace.None;
 

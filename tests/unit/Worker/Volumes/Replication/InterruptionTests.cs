@@ -7,6 +7,18 @@ namespace Orchestrator.Tests.Unit.Worker.Volumes.Replication;
 
 public sealed class InterruptionTests
 {
+    [Fact]
+    public async Task A_replica_whose_unsynced_stamps_are_empty_after_a_power_cut_takes_the_next_copy()
+    {
+        using var copy = new CopyFixture();
+        copy.Write("file", "first");
+        await copy.SendAsync(CopyKind.Ahead);
+        CopyFixture.Bash(copy.Replica.Folder.Root, "for manifest in manifests/*; do : >$manifest.stamps; done");
+        copy.Write("file", "second");
+        await copy.SendAsync(CopyKind.Final);
+        copy.AssertEqual();
+    }
+
     [Theory]
     [InlineData(CopyKind.Ahead)]
     [InlineData(CopyKind.Instant)]
