@@ -8,7 +8,7 @@ namespace Orchestrator.Tests.Acceptance.Upgrade;
 /// <summary>The last release sets up the chaos test's shop on three managers and the worker host4. That test's checker judges.</summary>
 public sealed class UpgradeTests
 {
-    private static readonly Operation Upgrade = new("upgrade", Impact.None, UpgradeAsync);
+    private static readonly Operation Upgrade = new("upgrade", Impact.Upgrade, UpgradeAsync);
     private static readonly Operation Move = Operations.Named("move");
 
     /// <summary>
@@ -16,7 +16,7 @@ public sealed class UpgradeTests
     /// which release sends copies to the other.
     /// </summary>
     [Fact]
-    public async Task The_last_release_is_upgraded_node_by_node_without_a_failed_request_or_a_lost_write()
+    public async Task The_last_release_is_upgraded_node_by_node_under_requests_and_loses_no_write()
     {
         using var folder = new ShopFolder();
         await using var lab = await LabCluster.PlanAsync();

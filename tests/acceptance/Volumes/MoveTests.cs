@@ -80,7 +80,7 @@ public sealed class MoveTests
         await using var lab = await VolumeLab.UpAsync();
         var first = await lab.RunningAsync();
         await lab.ExecAsync(first, "echo precious >/data/row");
-        (await lab.Hosts.OrchAsync(first.Host, "swarm", "leave")).Succeeded();
+        (await lab.Hosts.OrchAsync(first.Host, "swarm", "leave", "--force")).Succeeded();
         await lab.OrchAsync("node", "rm", "--force", first.Host);
         var join = (await lab.OrchAsync("swarm", "join-token", "worker")).Split((char[])[' ', '\n'], StringSplitOptions.RemoveEmptyEntries);
         (await lab.Hosts.OrchAsync(first.Host, ["swarm", "join", .. join.SkipWhile(word => word != "--token").Take(3)])).Succeeded();

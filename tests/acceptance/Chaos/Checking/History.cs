@@ -42,6 +42,9 @@ internal enum Impact
     /// <summary>No request fails, and no write is lost.</summary>
     None,
 
+    /// <summary>As <see cref="None"/>, but look-ups of names fail while the shim is replaced (docs/upgrade.md).</summary>
+    Upgrade,
+
     /// <summary>No write is lost, and the replicated site serves at the other hosts.</summary>
     Reboot,
 
@@ -85,6 +88,9 @@ internal sealed record Request(int Id, RequestKind Kind, string Host, Period Per
 {
     internal string? Response { get; init; }
     internal string? Failure { get; init; }
+
+    /// <summary>The task could not look up the name of its peer.</summary>
+    internal bool IsUnresolved { get; init; }
 
     internal bool IsForSite => Kind is RequestKind.Page or RequestKind.Peer;
 

@@ -188,11 +188,11 @@ step('the preview of a deploy names a changed option of a route', () => show({},
 }));
 
 step('a manager that goes away is told in a sentence, and the page reconnects by itself', () => show({}, {}, async (page, _, manager) => {
-    await page.getByRole('link', { name: 'node-1', exact: true }).waitFor();
+    await page.getByRole('table', { name: 'Nodes' }).getByRole('link', { name: 'node-1', exact: true }).waitFor();
     manager.end();
     await page.getByText('reconnects by itself').waitFor();
     await page.getByRole('heading', { name: 'No connection to the cluster' }).waitFor();
-    await page.getByRole('link', { name: 'node-1', exact: true }).waitFor();
+    await page.getByRole('table', { name: 'Nodes' }).getByRole('link', { name: 'node-1', exact: true }).waitFor();
     const next = await play(socket, { tasks: 16, nodes: 3 });
     try {
         await page.getByText('16 tasks of 8 services run on 3 nodes').waitFor();
