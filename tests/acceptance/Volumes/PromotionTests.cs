@@ -20,6 +20,7 @@ public sealed class PromotionTests
         await lab.Hosts.PowerOnAsync(first.Host);
         await orch.EventuallyAsync("volume ls", $"--from {first.Host}:data.diverged-1");
 
+        await orch.RefusedAsync($"volume promote data --from {first.Host}:data.diverged-7", "no such copy");
         await orch.RunAsync("volume promote data --from data.diverged-1");
         Assert.Equal("last", await lab.ExecAsync(await lab.RunningAsync(epoch: 3), "cat /data/row"));
         await Wait.UntilAsync(async () => Assert.Equal("other", await lab.ReadAsync(second.Host, "data.diverged-2", "row")));

@@ -14,8 +14,9 @@ internal static class VolumePromoteCommand
         return new Command("promote", "Continue a volume from a standby, kept or orphaned copy. Its present data is kept under another name")
             .WithAction(shell, [from, detach, name], async (call, stop) =>
         {
+            var request = await LocateAsync(call, call.Get(name), Parse(call.Get(from)), stop);
             var begun = await call.Client.SendAsync<VolumePromoteRequest, VolumeOverview>(
-                HttpMethod.Post, $"{VolumeQueries.PathOf(call.Get(name))}/promote", Parse(call.Get(from)), stop);
+                HttpMethod.Post, $"{VolumeQueries.PathOf(call.Get(name))}/promote", request, stop);
             var group = (await call.Client.GetAsync<IReadOnlyList<VolumeOverview>>("/orch/volumes", stop))
                 .Where(other => other.Volume.Name != begun.Volume.Name && other.Volume.Users.Intersect(begun.Volume.Users).Any());
             foreach (var member in group.Prepend(begun))
@@ -24,7 +25,28 @@ internal static class VolumePromoteCommand
         });
     }
 
-    internal static VolumePromoteRequest Parse(string? from) => from?.Split(':') switch
+    /// <summary>Looks at the nodes' disks, so that a misspelt name stops no task, and an orphaned copy needs no node.</summary>
+    private static async Task<VolumePromoteRequest> LocateAsync(
+        Invocation call, string volume, VolumePromoteRequest request, CancellationToken stop)
+    {
+        if (request is { Node: null, Copy: null })
+            return request;
+        var nodes = (await NodeVolumeList.AskAsync(call.Client, volume, stop)).Where(node => request.Node is not { } named
+            || node.Hostname == named || node.NodeId.Value.StartsWith(named, StringComparison.Ordinal)).ToList();
+        var record = await call.Client.FindOwnedVolumeAsync(volume, stop);
+        var found = new NodeVolumeList(nodes, record is null ? [] : [record]).Rows
+            .Where(row => nodes.Exists(node => node.NodeId == row.NodeId) && row.Volume.Name == (request.Copy ?? row.Volume.Name)).ToList();
+        return found switch
+        {
+            [] when nodes.Count > 0 => throw new CommandException(
+                $"volume {volume} has no such copy on {request.Node ?? "any node that responds"}: \"orch volume ls --all\" lists them"),
+            [{ Role: "orphaned" } only] when VolumeCopyNames.ParseInternal(only.Volume.Name) is null =>
+                new() { Node = only.NodeId.Value, Copy = only.Volume.Name },
+            _ => request,
+        };
+    }
+
+    private static VolumePromoteRequest Parse(string? from) => from?.Split(':') switch
     {
         null => new(),
         [{ Length: > 0 } node, { Length: > 0 } copy] => new() { Node = node, Copy = copy },
