@@ -71,6 +71,8 @@ internal sealed class FakeHost : ITaskExecutor
     /// <summary>Called when a container has ended in any way.</summary>
     internal Action<TaskId> OnEnd { get; set; } = _ => { };
 
+    internal Func<ClientActivity> Clients { get; set; } = () => ClientActivity.None;
+
     /// <summary>The CPUs that each running task uses now.</summary>
     internal Func<double> Cpus { get; set; } = () => 0;
 
@@ -181,7 +183,7 @@ internal sealed class FakeHost : ITaskExecutor
     public Task<ImmutableHashSet<ContainerPort>> ReadSiblingPortsAsync(TaskAssignment task, CancellationToken stop) =>
         Task.FromResult(ImmutableHashSet<ContainerPort>.Empty);
 
-    public Task<ClientActivity> ReadClientsAsync(TaskAssignment task, CancellationToken stop) => Task.FromResult(ClientActivity.None);
+    public Task<ClientActivity> ReadClientsAsync(TaskAssignment task, CancellationToken stop) => Task.FromResult(Clients());
 
     public async Task<TaskContainerStatus?> StopAsync(TaskAssignment task, TimeSpan grace, CancellationToken stop)
     {

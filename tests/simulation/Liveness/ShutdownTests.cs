@@ -54,6 +54,14 @@ public sealed class ShutdownTests
         Assert.InRange(ShutDown(lab, 3), StopSequence.HandoverTimeout, StopSequence.HandoverTimeout + Soon);
     }
 
+    [Fact]
+    public void A_task_whose_connections_cannot_be_read_still_gets_its_stop_signal()
+    {
+        var lab = Running(1);
+        lab.Hosts[2].Clients = () => throw new IOException("setns network namespace: Invalid argument");
+        Assert.InRange(ShutDown(lab, 3), TimeSpan.Zero, Soon);
+    }
+
     private static LivenessLab Running(ulong seed)
     {
         var lab = new LivenessLab(seed, managers: 3, nodes: 3);

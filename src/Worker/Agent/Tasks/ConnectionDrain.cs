@@ -19,8 +19,13 @@ internal static class ConnectionDrain
             await WaitForProxyAsync(services, stop);
         var began = time.GetTimestamp();
         await Task.Delay(services.Backends.WereInDns(addresses) ? options.DnsDrainDelay : options.MinDrainDelay, time, stop);
-        while (time.GetElapsedTime(began) < TimeoutFor(await services.Executor.ReadClientsAsync(task, stop), options))
-            await Task.Delay(PollInterval, time, stop);
+
+        // The task must get its stop signal also if its network namespace has been unmounted.
+        await services.Work.TryAsync("reading a task's connections", async () =>
+        {
+            while (time.GetElapsedTime(began) < TimeoutFor(await services.Executor.ReadClientsAsync(task, stop), options))
+                await Task.Delay(PollInterval, time, stop);
+        }, stop);
     }
 
     /// <summary>The managers have waited for the proxies of the other nodes. One that hangs must not keep the task for ever.</summary>
