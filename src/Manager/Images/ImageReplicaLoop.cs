@@ -17,7 +17,7 @@ internal sealed class ImageReplicaLoop(Cluster cluster, Func<NodeId, INodeImages
 
     private DateTimeOffset Now => cluster.Clock.Now(time);
 
-    /// <summary>The problems of images, which the leader reports as its own. A copy that is under way is none.</summary>
+    /// <summary>The problems of images, which the leader reports as its own. A copy in progress is not a problem.</summary>
     internal IEnumerable<(string Subject, string Message)> Problems() =>
         isRunning ? ImageProblems.List(cluster.Current).Take(MaxProblems) : [];
 
