@@ -139,9 +139,8 @@ internal sealed class LabCluster : IAsyncDisposable
     {
         PrintLogs();
         var down = await LabAsync("down");
-        if (Directory.Exists(paths.Root) && !Directory.EnumerateFileSystemEntries(paths.Root).Any())
-            Directory.Delete(paths.Root);
         down.Succeeded();
+        DeleteIfUnused(paths.Root);
     }
 
     /// <summary>Prints the last log lines of daemons and shims; shown with a test that fails.</summary>
@@ -177,8 +176,22 @@ internal sealed class LabCluster : IAsyncDisposable
             if (!int.TryParse(Path.GetFileName(root)[Roots.Length..].Split('x')[0], CultureInfo.InvariantCulture, out var pid)
                 || Directory.Exists($"/proc/{pid}"))
                 continue;
-            foreach (var left in Directory.EnumerateDirectories(root).Select(Path.GetFileName))
-                (await Shell.RunAsync(OrchBinary.Path, ["lab", "down", "--root", root, "--name", left!])).Succeeded();
+            foreach (var left in LabsIn(root))
+                (await Shell.RunAsync(OrchBinary.Path, ["lab", "down", "--root", root, "--name", left])).Succeeded();
+            DeleteIfUnused(root);
         }
     }
+
+    /// <summary>The files that tests have put into a root go with its last lab.</summary>
+    private static void DeleteIfUnused(string root)
+    {
+        if (Directory.Exists(root) && LabsIn(root).Count == 0)
+            Directory.Delete(root, recursive: true);
+    }
+
+    private static List<string> LabsIn(string root) =>
+    [
+        .. new DirectoryInfo(root).EnumerateDirectories()
+            .Where(d => File.Exists($"{d.FullName}/lab.json") || Directory.Exists($"{d.FullName}/hosts")).Select(d => d.Name),
+    ];
 }
