@@ -40,7 +40,7 @@ internal sealed class ControlLoop
     internal async Task RunAsync(CancellationToken stop)
     {
         // Secrets and configs need no plan of their own: they exist before the services that use them.
-        var waiter = new StateWaiter(cluster, StateParts.Members | StateParts.Work, time);
+        var waiter = new StateWaiter(cluster, StateParts.Members | StateParts.Work | StateParts.Images, time);
         var queue = new WorkQueue();
         var leadsSince = cluster.Clock.BeginTerm(cluster.Current, time);
         var before = leadsSince;

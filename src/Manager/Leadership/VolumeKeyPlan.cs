@@ -44,16 +44,28 @@ internal static class VolumeKeyPlan
                 AddVolume(keys, volume);
         }
 
+        // A standby that cannot get an image does not take over.
+        foreach (var (_, old, image) in after.Images.ChangesSince(before.Images))
+        {
+            foreach (var failure in (old?.Failures ?? []).Concat(image?.Failures ?? []))
+                AddVolumesOn(keys, after, failure.Node);
+        }
+
         foreach (var change in after.Nodes.ChangesSince(before.Nodes))
         {
             keys.Add(Volumes);
-            foreach (var name in after.VolumeIndex.OnNode(change.Key))
-                AddVolume(keys, after.Volumes[name]);
+            AddVolumesOn(keys, after, change.Key);
 
             // In Swarm's way, a user's task may be on a node that the record does not name.
             foreach (var task in after.Tasks.OnNode(change.Key).Where(task => task.IsLive && SlotVolumes.AreMountedBy(task)))
                 AddTask(keys, task);
         }
+    }
+
+    private static void AddVolumesOn(List<WorkKey> keys, ClusterState state, NodeId node)
+    {
+        foreach (var name in state.VolumeIndex.OnNode(node))
+            AddVolume(keys, state.Volumes[name]);
     }
 
     /// <summary>A user that leaves may divide a group, so the keys of the users bring the other volumes.</summary>

@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.WhatIf;
 
@@ -32,13 +31,16 @@ internal static class ImageOutcomePlan
 
     private static IEnumerable<WhatIfFinding> MissingAtStandby(WhatIfRun run) =>
         from name in run.Scenario.Lost.SelectMany(run.Before.VolumeIndex.OnNode).Distinct(StringComparer.Ordinal)
-        let after = run.After.Volumes.GetValueOrDefault(name)
-        where after is { Origin.Kind: VolumeOriginKind.Failover } && after.Primary != run.Before.Volumes[name].Primary
-        from use in ImageNames.For(run.Before, run.Before.Volumes[name])
-        let reason = run.Before.Images.GetValueOrDefault(use.Image)?.FailureOn(after.Primary)
+        let volume = run.Before.Volumes[name]
+        let primary = run.After.Volumes.GetValueOrDefault(name)?.Primary
+        where run.Scenario.Lost.Contains(volume.Primary)
+        from standby in volume.Standbys.Except(run.Scenario.Lost)
+        where primary == standby || primary == volume.Primary
+        from use in ImageNames.For(run.Before, volume)
+        let reason = run.Before.Images.GetValueOrDefault(use.Image)?.FailureOn(standby)
         where reason is not null
         select new WhatIfFinding(
             WhatIfVerdict.Fails,
-            $"{use.Service.Spec.Name} would be down: {run.Hostname(after.Primary)} has the standby copy of volume {name}, "
+            $"{use.Service.Spec.Name} would be down: {run.Hostname(standby)} has the standby copy of volume {name}, "
             + $"but cannot get the image {ImageNames.Shorten(use.Image)} ({reason})") { Service = use.Service.Spec.Name, Volume = name };
 }

@@ -39,6 +39,8 @@ internal static class FailoverRules
         var name = VolumeReasons.Hostname(state, standby.Id);
         if (!NodeFit.TakesVolumes(standby) || unit.Exists(volume => volume.UnfitStandbys.Contains(standby.Id)))
             return $"node {name}, which has the copy, cannot run its tasks: check its availability, its resources and their constraints";
+        if (unit.Select(volume => FindMissingImage(state, volume, standby.Id)).FirstOrDefault(image => image is not null) is { } image)
+            return $"node {name}, which has the copy, cannot get the image {ImageNames.Shorten(image)}";
         if (unit.Find(volume => volume.CopyOn(standby.Id) is null) is { } missing)
             return $"node {name} has no copy of volume {missing.Name} yet, which its tasks use too";
         if (unit.DistinctBy(volume => volume.CopyOn(standby.Id)!.Instant).Count() > 1 && ShareInstants(state, unit[0], standby))
@@ -50,6 +52,14 @@ internal static class FailoverRules
     private static string? FindUncopied(List<OwnedVolume> unit) => unit.Find(volume => volume.Policy.Copies == 0) is { Name: var name }
         ? $"its tasks also use volume {name}, which has no standby copy: give that \"copies\" too, or \"data: local\" if it may be lost"
         : null;
+
+    /// <summary>The image of a writer of which the standby has failed to get every version. A reader may wait for its image.</summary>
+    private static string? FindMissingImage(ClusterState state, OwnedVolume volume, NodeId standby) => (
+        from use in ImageNames.For(state, volume)
+        group use.Image by use.Service.Id into versions
+        where versions.All(image => state.Images.GetValueOrDefault(image)?.FailureOn(standby) is not null)
+            && new VolumeGroup(state, volume).Writers.Users.Any(user => user.ServiceId == versions.Key)
+        select versions.First()).FirstOrDefault();
 
     /// <summary>The age of a copy is the span of the writes that it lacks, so it stops growing when the primary falls silent.</summary>
     private static string? FindPolicyBlocker(ClusterState state, OwnedVolume volume, NodeId standby, DateTimeOffset now)

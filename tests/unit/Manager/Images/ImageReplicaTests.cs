@@ -1,4 +1,6 @@
+using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Images;
+using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
@@ -15,6 +17,8 @@ public sealed class ImageReplicaTests : ImageScene
     private static readonly ServiceSpec Idle = Scene.Spec("app", 0);
 
     private OwnedVolume Volume => State.Volumes["data"];
+
+    private bool CannotFailOver => OwnedVolumeApi.Describe(State, Volume, Cluster.Scene.Now).CannotFailOver;
 
     private int ReadyCopies => ImageHolders.Ready(State, State.Images[One]).Count();
 
@@ -134,18 +138,51 @@ public sealed class ImageReplicaTests : ImageScene
     {
         Fault = (_, request) => request.Login is null ? "unauthorized" : null;
         DeployDatabase();
-        var copy = new StandbyStatus { Node = Volume.Standbys[0], Epoch = Volume.Epoch, Instant = Cluster.Scene.Now };
-        Cluster.Scene.Report(Volume, Volume.Status with { Standbys = [copy] });
+        Assert.True(CannotFailOver);
         Assert.Contains(
-            "orch service update --with-registry-auth app", Assert.Single(VolumeProblems.List(State, Volume, Cluster.Scene.Now)),
-            StringComparison.Ordinal);
-        Assert.Contains("but cannot get the image", Assert.Single(await FailuresWithoutAsync(Volume.Primary)), StringComparison.Ordinal);
+            VolumeProblems.List(State, Volume, Cluster.Scene.Now),
+            problem => problem.Contains("orch service update --with-registry-auth app", StringComparison.Ordinal));
+        Assert.Contains(
+            await FailuresWithoutAsync(Volume.Primary), failure => failure.Contains("cannot get the image", StringComparison.Ordinal));
 
         Update(One, new() { Username = "ann", Password = "new" });
         Assert.Empty(VolumeProblems.List(State, Volume, Cluster.Scene.Now));
     }
 
-    private void DeployDatabase() => Deploy(Mounting(Scene.Spec("app"), "data", "volume", (VolumeLabels.Copies, "1")), One);
+    [Fact]
+    public void A_standby_takes_over_only_when_it_has_got_the_image()
+    {
+        Fault = (_, _) => "unauthorized";
+        DeployDatabase();
+        var (primary, standby) = (Volume.Primary, Volume.Standbys[0]);
+        Cluster.Cut(Number(primary));
+        Cluster.Pass(60);
+        Assert.Equal(primary, Volume.Primary);
+
+        var waiting = State;
+        Fault = (_, _) => null;
+        Settle();
+        Assert.Contains(new VolumeKey("data"), KeyPlan.Plan(waiting, State));
+        Cluster.Pass(1);
+        Assert.Equal(standby, Volume.Primary);
+    }
+
+    [Fact]
+    public void A_new_version_that_no_node_can_get_does_not_prevent_a_failover()
+    {
+        Fault = (_, request) => request.Image == Two ? "not found" : null;
+        DeployDatabase();
+        Update(Two);
+        Assert.NotNull(State.Images[Two].FailureOn(Volume.Standbys[0]));
+        Assert.False(CannotFailOver);
+    }
+
+    private void DeployDatabase()
+    {
+        Deploy(Mounting(Scene.Spec("app"), "data", "volume", (VolumeLabels.Copies, "1")), One);
+        var copy = new StandbyStatus { Node = Volume.Standbys[0], Epoch = Volume.Epoch, Instant = Cluster.Scene.Now };
+        Cluster.Scene.Report(Volume, Volume.Status with { Standbys = [copy] });
+    }
 
     private void Update(string image, RegistryAuth? login = null)
     {
