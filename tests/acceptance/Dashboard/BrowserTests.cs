@@ -9,6 +9,8 @@ namespace Orchestrator.Tests.Acceptance.Dashboard;
 /// </summary>
 public sealed class BrowserTests
 {
+    private const string Scripts = "tests/acceptance/Dashboard/Scripts";
+
     private static readonly string Pictures = Checkout.At("build/dashboard");
 
     [Fact]
@@ -71,7 +73,10 @@ public sealed class BrowserTests
         Assert.SkipUnless(ClientPrograms.Has("node") && ClientPrograms.Has("chromium"), "node or chromium is not on this machine");
         var packages = await ClientPrograms.NpmAsync("tests/acceptance/Dashboard/Npm");
         Directory.CreateDirectory(Pictures);
-        await journey.RunAsync("node", [Checkout.At($"tests/acceptance/Dashboard/Scripts/{script}")],
+
+        // Chromium ends its requests whenever a link or an address changes, so it gets a network namespace in which none does.
+        await journey.RunAsync(
+            "unshare", ["--net", "sh", "-c", "ip link set lo up && exec node \"$0\"", Checkout.At($"{Scripts}/{script}")],
             [("NODE_PATH", packages), ("ORCH", OrchBinary.Path), ("SHOTS", Pictures), .. more]);
         journey.Finish();
     }
