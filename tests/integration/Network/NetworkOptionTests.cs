@@ -52,6 +52,6 @@ public sealed class NetworkOptionTests
 
         Assert.StartsWith("box", await NamespaceClient.FetchAsync(world.HostNs, "127.0.0.1", 8081), StringComparison.Ordinal);
         Assert.StartsWith("box", await NamespaceClient.FetchAsync(world.HostNs, "127.0.0.1", 8080), StringComparison.Ordinal);
-        await Assert.ThrowsAnyAsync<Exception>(() => NamespaceClient.FetchAsync(world.OutsideNs, $"{NetworkWorld.HostAddress}", 8080));
+        Assert.False(await Ipv6World.ConnectsAsync(world.OutsideNs, $"{NetworkWorld.HostAddress}", 8080));
     }
 }
