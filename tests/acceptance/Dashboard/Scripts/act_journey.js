@@ -2,7 +2,7 @@
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const { step, run } = require('../../../integration/Clients/Scripts/steps.js');
-const { dashboard, launch, open } = require('./browser.js');
+const { dashboard, launch, navigate, open } = require('./browser.js');
 
 const socket = process.env.DOCKER_HOST.replace('unix://', '');
 const patience = { timeout: 60_000 };
@@ -23,7 +23,7 @@ step('the address works once', async () => {
     await other.context().close();
 });
 step('a service is scaled, and the message has the command for it', async () => {
-    await page.getByRole('navigation').getByRole('link', { name: 'Services' }).click();
+    await navigate(page, 'Services');
     await page.getByRole('link', { name: 'web', exact: true }).click();
     await page.getByRole('button', { name: 'Scale' }).click();
     const dialog = page.getByRole('dialog');

@@ -23,6 +23,12 @@ exports.launch = () => chromium.launch({
     args: ['--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync'],
 });
 
+/** Follows a link of the navigation. The former page stays until the new one has loaded, and may have elements of the same names. */
+exports.navigate = async (page, name) => {
+    await page.getByRole('navigation').getByRole('link', { name, exact: true }).click();
+    await page.getByRole('heading', { level: 1, name }).waitFor();
+};
+
 /** A picture of the whole page. The browser draws only what is in sight, so the window becomes as high as the page. */
 exports.picture = async (page, file) => {
     const size = page.viewportSize();

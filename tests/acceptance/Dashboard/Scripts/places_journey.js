@@ -2,7 +2,7 @@
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const { step, run } = require('../../../integration/Clients/Scripts/steps.js');
-const { dashboard, launch, open, picture } = require('./browser.js');
+const { dashboard, launch, navigate, open, picture } = require('./browser.js');
 
 const socket = process.env.DOCKER_HOST.replace('unix://', '');
 const axe = fs.readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8');
@@ -24,7 +24,6 @@ networks: { inside: }
 volumes: { data: }
 `;
 let browser, server, page, text;
-const place = (name) => page.getByRole('navigation').getByRole('link', { name, exact: true }).click();
 const foresee = () => page.getByRole('button', { name: 'Preview changes' }).click();
 
 step('the stacks are reached from the first page', async () => {
@@ -32,7 +31,7 @@ step('the stacks are reached from the first page', async () => {
     server = await dashboard(socket);
     page = await open(browser, server.address);
     page.setDefaultTimeout(60_000);
-    await place('Stacks');
+    await navigate(page, 'Stacks');
     await page.getByText('There are no stacks yet').waitFor();
     await page.getByRole('link', { name: 'Deploy a stack' }).click();
     text = page.getByRole('textbox', { name: 'Stack file', exact: true });
@@ -97,7 +96,7 @@ step('removing a service by the file asks for its name', async () => {
     await page.getByText(/^1 service · /).waitFor();
 });
 step('a secret is created and replaced, is never shown, and is removed by its name', async () => {
-    await place('Secrets');
+    await navigate(page, 'Secrets');
     await page.getByRole('button', { name: 'New secret' }).click();
     const dialog = page.getByRole('dialog');
     await dialog.getByLabel('Name', { exact: true }).fill('key');
@@ -115,7 +114,7 @@ step('a secret is created and replaced, is never shown, and is removed by its na
     await page.getByText('There are no secrets.').waitFor();
 });
 step('an unused volume is told with what it frees, and removed', async () => {
-    await place('Volumes');
+    await navigate(page, 'Volumes');
     await page.getByRole('cell', { name: 'shop_data' }).first().waitFor();
     await page.getByRole('button', { name: 'Remove left' }).click();
     await page.getByRole('dialog').getByLabel('Type left to confirm').fill('left');
