@@ -35,7 +35,7 @@ internal static class Operations
         // It is refused while an automatic one is under way.
         new("rebalance", Impact.None, (run, _) => run.Cluster.Orch.EventuallyAsync("rebalance --yes --with-data")),
 
-        new("reboot", Impact.Reboot, (run, host) => run.Cluster.RebootAsync(host)) { IsInShortRun = true },
+        new("reboot", Impact.Reboot, RebootAsync) { IsInShortRun = true },
 
         new("kill-daemon", Impact.Fault, (run, host) => run.Cluster.RestartDaemonAsync(host, "--kill")),
         new("cut-power", Impact.Fault, (run, host) => run.Cluster.CutPowerAsync([host], Seconds(3))),
@@ -61,6 +61,10 @@ internal static class Operations
             $"an alert about {host}", () => Task.FromResult(run.Folder.ReadFiringAlerts()), alerts => alerts.Contains($"node {host}"));
         await run.Recovery.WaitForTakeoverAsync(host);
     };
+
+    /// <summary>A host that returned at once would hide a shutdown that hands nothing over: no failover would follow.</summary>
+    private static Task RebootAsync(ShopRun run, string host) =>
+        run.Cluster.RebootAsync(host, () => run.Recovery.WaitForTakeoverAsync(host));
 
     /// <summary>Clients still reach the host.</summary>
     private static Task PartitionAsync(ShopRun run, string host) =>

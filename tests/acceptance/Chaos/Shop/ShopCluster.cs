@@ -54,9 +54,10 @@ internal sealed class ShopCluster(LabCluster lab, string binary, LabDisks? disks
         await UnlockAsync(host);
     }
 
-    internal async Task RebootAsync(string host)
+    internal async Task RebootAsync(string host, Func<Task> outage)
     {
         await lab.Control(Binaries[host], "shutdown").RunAsync(host);
+        await outage();
         await lab.PowerOnAsync(host);
         await UnlockAsync(host);
     }
