@@ -3,10 +3,20 @@ using Orchestrator.Tests.Bench.Cluster;
 
 namespace Orchestrator.Tests.Bench.Volumes;
 
+/// <summary>A lab has one disk. A copy in memory stands in for the standby's own, which does not delay the database's commits.</summary>
+internal enum StandbyStorage
+{
+    Disk,
+    Memory,
+}
+
 /// <summary>The costs of moves and of standby copies for PostgreSQL under pgbench. The two sides of a comparison take turns.</summary>
 internal static class DatabaseBench
 {
     private const int DrainRounds = 3, EverySeconds = 10, RateSeconds = 3 * EverySeconds;
+
+    /// <summary>A standby's space for the database's log, and for the redo logs of a copy.</summary>
+    private const int SpareMegabytes = 4000;
 
     /// <summary>A restart replaces the task on its node. Both stops are as the clients see them, and so include the health check.</summary>
     internal static async Task MeasureDrainAsync(int megabytes)
@@ -27,9 +37,9 @@ internal static class DatabaseBench
 
     /// <summary>
     /// The measurements with a standby lie between those without, so one first copy serves them all. Each follows a restart, and so a
-    /// checkpoint. The standby shares the primary's cores and its disk.
+    /// checkpoint. The standby shares the primary's cores.
     /// </summary>
-    internal static async Task MeasureStandbyAsync(int megabytes)
+    internal static async Task MeasureStandbyAsync(int megabytes, StandbyStorage storage)
     {
         await using var lab = await BenchLab.UpAsync(2, managers: 1);
         var database = await LabDatabase.StartAsync(lab, megabytes);
@@ -37,6 +47,8 @@ internal static class DatabaseBench
         var (primary, standby) = await volume.UntilAsync(_ => true);
         await volume.UpdateAsync("--force");
         await MeasureAsync(without);
+        if (storage == StandbyStorage.Memory)
+            await volume.KeepReplicasInMemoryAsync(standby, megabytes + SpareMegabytes);
         await volume.AddStandbyAsync(EverySeconds);
         var before = await FreezeBench.ReadFreezesAsync(lab, primary);
         await MeasureAsync(with);
@@ -46,7 +58,7 @@ internal static class DatabaseBench
         await volume.RemoveStandbyAsync(standby);
         await MeasureAsync(without);
 
-        Console.WriteLine($"transactions a second of pgbench with {megabytes} MB");
+        Console.WriteLine($"transactions a second of pgbench with {megabytes} MB; storage of the standby: {storage}");
         Console.WriteLine($"  with a standby copy every {EverySeconds} s {List(with, "F0")}; without {List(without, "F0")}; "
             + $"ratio {with.Sum() / without.Sum():F2}");
         Console.WriteLine($"  {after.Count - before.Count} freezes, with a mean of {FreezeBench.MeanMilliseconds(before, after):F0} ms");

@@ -29,7 +29,7 @@ internal sealed class LabVolume(BenchLab lab, string target)
 
     internal string Data(string host) => Path.Combine(lab.Data(host), "volumes", Name, "_data");
 
-    internal string Replica(string host) => Path.Combine(lab.Data(host), "volumes", ".owned", Name, "replica");
+    internal string Replica(string host) => Path.Combine(Owned(host), Name, "replica");
 
     /// <summary>The hosts share one file system.</summary>
     internal Task SyncAsync() => lab.RunAsync("exec", "host1", "--", "sync", "-f", lab.Data("host1"));
@@ -65,8 +65,13 @@ internal sealed class LabVolume(BenchLab lab, string target)
     internal async Task RemoveStandbyAsync(string standby)
     {
         await UpdateAsync("--mount-add", $"{Mount},volume-label={VolumeLabels.Copies}=0");
-        await UntilAsync(() => !Directory.Exists(Replica(standby)));
+        await lab.RunAsync(
+            "exec", standby, "--", "timeout", "300", "sh", "-c", "while [ -d \"$0\" ]; do sleep 0.1; done", Replica(standby));
     }
+
+    /// <summary>The mount is visible only in the host.</summary>
+    internal Task KeepReplicasInMemoryAsync(string host, int megabytes) => lab.RunAsync(
+        "exec", host, "--", "mount", "--mkdir", "-t", "tmpfs", "-o", $"size={megabytes}m", "replicas", Owned(host));
 
     /// <summary>A replica has the folder <c>update</c> from a copy's first message until the copy is durable.</summary>
     internal async Task<TimeSpan> TimeCopyAsync(string standby)
@@ -86,6 +91,8 @@ internal sealed class LabVolume(BenchLab lab, string target)
 
     /// <summary>The bytes that a host's daemon has read from files, also from the page cache.</summary>
     internal double ReadBytes(string host) => DaemonValue(host, "io", "rchar:");
+
+    private string Owned(string host) => Path.Combine(lab.Data(host), "volumes", ".owned");
 
     private double DaemonValue(string host, string file, string key)
     {

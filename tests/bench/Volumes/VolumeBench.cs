@@ -13,7 +13,8 @@ internal static class VolumeBench
         ("next-small", 200_000, files => CopyBench.MeasureNextAsync(FileSet.Small(files))),
         ("freeze", 20_000, FreezeBench.MeasureAsync),
         ("drain", 1000, DatabaseBench.MeasureDrainAsync),
-        ("standby", 1000, DatabaseBench.MeasureStandbyAsync),
+        ("standby", 1000, megabytes => DatabaseBench.MeasureStandbyAsync(megabytes, StandbyStorage.Disk)),
+        ("standby-memory", 1000, megabytes => DatabaseBench.MeasureStandbyAsync(megabytes, StandbyStorage.Memory)),
         ("memory-large", 4000, megabytes => CopyBench.MeasureMemoryAsync(FileSet.Large(megabytes / 10), FileSet.Large(megabytes))),
         ("memory-small", 500_000, files => CopyBench.MeasureMemoryAsync(FileSet.Small(files / 10), FileSet.Small(files))),
     ];
