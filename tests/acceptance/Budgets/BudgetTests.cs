@@ -22,6 +22,7 @@ public sealed class BudgetTests
     public async Task The_binarys_types_are_within_their_budget()
     {
         var parts = Path.GetFullPath("../../release.parts/obj/Cli", OrchBinary.Path);
+        Assert.SkipUnless(Directory.Exists(parts), "ORCH_BINARY names a program without the compiler's object file");
         var file = Assert.Single(Directory.GetFiles(parts, "orch.o", SearchOption.AllDirectories));
 
         Budget.Named("binary-types").Check(Number(await Machine.RunAsync($"sh -c 'nm --no-sort -j {file} | grep -c ^_ZTV'")));
