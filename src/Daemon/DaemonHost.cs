@@ -6,7 +6,7 @@ using Orchestrator.Daemon.Conditions;
 using Orchestrator.Daemon.Members;
 using Orchestrator.Daemon.Metrics;
 using Orchestrator.Daemon.Metrics.Otlp;
-using Orchestrator.Daemon.NodeProxy;
+using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Daemon.Registry;
 using Orchestrator.Daemon.Roots;
 using Orchestrator.Daemon.Routes;
@@ -318,7 +318,7 @@ public sealed class DaemonHost
             {
                 Worker = worker,
                 Local = local,
-                ProxyServer = new NodeProxyServer(router, new SharedImages(worker.Images), time, log),
+                ApiForwardingServer = new ApiForwardingServer(router, new SharedImages(worker.Images), time, log),
                 RouteProxy = proxy,
                 ServeUser = users.ServeUserAsync,
                 Options = options,
@@ -328,7 +328,7 @@ public sealed class DaemonHost
             membership);
         ClusterApi.Map(router, node, new(networks, worker.Images.PinAsync), time, logs);
         (clusterVolumes = new(node, time)).Map(router);
-        new NodeProxyApi(node, () => membership.ProxyClient, worker.Containers, time, log).Wrap(router);
+        new ApiForwarder(node, () => membership.ProxyClient, worker.Containers, time, log).Wrap(router);
         new ContainerGuard(node).Wrap(router);
         new StorageApi(node, () => membership.ProxyClient, time).Map(router);
         new VolumeRemovalApi(node, () => membership.ProxyClient, worker.Volumes, clusterVolumes, time).Map(router);

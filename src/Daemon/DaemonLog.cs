@@ -74,10 +74,10 @@ internal static partial class DaemonLog
     public static partial void RenewalFailed(this ILogger log, string reason, double seconds, DateTimeOffset ends);
 
     [LoggerMessage(22, LogLevel.Warning, "Refused {Method} {Path} from another node at {Address}: {Reason}")]
-    public static partial void NodeProxyRefused(this ILogger log, string method, string path, string address, string reason);
+    public static partial void ApiForwardingRefused(this ILogger log, string method, string path, string address, string reason);
 
     [LoggerMessage(23, LogLevel.Warning, "The connection of {Method} {Path} to {What} on node {Node} broke: {Reason}")]
-    public static partial void NodeProxyConnectionBroke(
+    public static partial void ApiForwardingConnectionBroke(
         this ILogger log, string method, string path, string what, string node, string reason);
 
     [LoggerMessage(24, LogLevel.Error, "This node's membership in its swarm cannot be read, and the daemon runs without it: {Reason}")]

@@ -242,7 +242,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
 
     /// <summary>Runs the node's agent until cancelled. The containers keep running.</summary>
     public async Task RunAgentAsync(
-        IDispatcher dispatcher, NodeId node, NodeImages images, VolumePeerConnect peers, INodeProxy proxy, CancellationToken stop)
+        IDispatcher dispatcher, NodeId node, NodeImages images, VolumePeerConnect peers, IApiForwarding proxy, CancellationToken stop)
     {
         var log = logs.CreateLogger<NodeAgent>();
         var agent = new NodeAgent(

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Daemon.NodeProxy;
+using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Hijacking;
 using Orchestrator.Shared.Rpc;

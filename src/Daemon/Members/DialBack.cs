@@ -1,5 +1,5 @@
 using Orchestrator.Daemon.Members.Identity;
-using Orchestrator.Daemon.NodeProxy;
+using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Manager;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;

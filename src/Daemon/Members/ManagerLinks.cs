@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Net.Security;
 using Orchestrator.Daemon.Members.Identity;
-using Orchestrator.Daemon.NodeProxy;
+using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Daemon.Members.Identity;
 using Orchestrator.Daemon.Members.Roles;
-using Orchestrator.Daemon.NodeProxy;
+using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Daemon.Registry;
 using Orchestrator.Manager.Gossip;
 using Orchestrator.Manager.Raft.Transport;
@@ -22,13 +22,13 @@ internal sealed class MemberServices
 {
     private readonly LocalManager manager;
     private readonly ManagerLinks managers;
-    private readonly NodeProxyServer proxyServer;
+    private readonly ApiForwardingServer forwardingServer;
     private readonly NodeRegistry registry;
     private readonly VolumeAgent volumes;
 
     internal MemberServices(SwarmParts parts, LocalManager manager, ManagerLinks managers, NodeRegistry registry, RemovedNodes removed)
     {
-        (this.manager, this.managers, proxyServer, this.registry) = (manager, managers, parts.ProxyServer, registry);
+        (this.manager, this.managers, forwardingServer, this.registry) = (manager, managers, parts.ApiForwardingServer, registry);
         volumes = parts.Worker.OwnedVolumes;
         Rpc = new(parts.Time, parts.Logs.CreateLogger("Orchestrator.Shared.Rpc"))
         {
@@ -56,16 +56,16 @@ internal sealed class MemberServices
     /// nodes' registries and volume agents.
     /// </summary>
     internal Task HandleAsync(HttpContext http) =>
-        http.Request.Path.StartsWithSegments("/registry", StringComparison.Ordinal) ? proxyServer.RegistryAsync(http, Rpc, registry)
-        : VolumeLinks.Handles(http.Request) ? proxyServer.VolumePeerAsync(http, Rpc, volumes)
+        http.Request.Path.StartsWithSegments("/registry", StringComparison.Ordinal) ? forwardingServer.RegistryAsync(http, Rpc, registry)
+        : VolumeLinks.Handles(http.Request) ? forwardingServer.VolumePeerAsync(http, Rpc, volumes)
         : PeerImagePaths.ParseImage(http.Request.Path.Value) is { } image
-            ? proxyServer.ShareAsync(
+            ? forwardingServer.ShareAsync(
                 http, Rpc, image, caller => new ImageLocator(manager, managers).RefuseAsync(image, caller, http.RequestAborted))
         : SharedLayers.Handles(http.Request)
-            ? proxyServer.SendLayerAsync(http, Rpc, manager.Host is { } host ? id => AddressOf(host.Cluster.Current, new(id)) : null)
+            ? forwardingServer.SendLayerAsync(http, Rpc, manager.Host is { } host ? id => AddressOf(host.Cluster.Current, new(id)) : null)
         : manager.Host is not null && SharedImages.Handles(http.Request)
-            ? proxyServer.ShareAsync(http, Rpc)
-            : proxyServer.HandleAsync(http, Rpc, RefuseProxyCall);
+            ? forwardingServer.ShareAsync(http, Rpc)
+            : forwardingServer.HandleAsync(http, Rpc, RefuseProxyCall);
 
     private static string? AddressOf(ClusterState state, NodeId node) =>
         state.Nodes.TryGetValue(node, out var known) && known.Status.State != NodeState.Down ? WireGuardNodes.DialAddress(known) : null;

@@ -1,4 +1,4 @@
-using Orchestrator.Daemon.NodeProxy;
+using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Manager.Api;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -39,7 +39,7 @@ internal sealed class NodeMembership
     internal IDispatcher? Dispatcher => member?.Manager.Host?.Dispatcher;
 
     /// <summary>The client for other nodes' containers; null while this node is in no cluster.</summary>
-    internal NodeProxyClient? ProxyClient => this.member is { Ready: true } member ? member.ProxyClient : null;
+    internal ApiForwardingClient? ProxyClient => this.member is { Ready: true } member ? member.ProxyClient : null;
 
     /// <summary>This node, as the caller on the daemon's own socket.</summary>
     internal PeerIdentity? Self => this.member is { } member

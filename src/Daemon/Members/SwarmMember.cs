@@ -4,7 +4,7 @@ using Orchestrator.Daemon.Backups;
 using Orchestrator.Daemon.Builds;
 using Orchestrator.Daemon.Members.Identity;
 using Orchestrator.Daemon.Members.Roles;
-using Orchestrator.Daemon.NodeProxy;
+using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Daemon.Registry;
 using Orchestrator.Daemon.Users;
 using Orchestrator.Manager;
@@ -72,7 +72,7 @@ internal sealed class SwarmMember : IAsyncDisposable
     internal CredentialHolder Credentials { get; }
 
     /// <summary>The client for other nodes' containers.</summary>
-    internal NodeProxyClient ProxyClient { get; }
+    internal ApiForwardingClient ProxyClient { get; }
 
     /// <summary>The connections to the cluster's managers.</summary>
     internal ManagerLinks Managers { get; }

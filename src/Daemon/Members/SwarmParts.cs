@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Daemon.NodeProxy;
+using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Daemon.Routes;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker;
@@ -20,7 +20,7 @@ internal sealed record SwarmParts
     public required IDispatcher Local { get; init; }
 
     /// <summary>Serves calls of other nodes to this host's Engine API.</summary>
-    public required NodeProxyServer ProxyServer { get; init; }
+    public required ApiForwardingServer ApiForwardingServer { get; init; }
 
     /// <summary>Runs the process that serves the cluster's routes on this host.</summary>
     public required ProxySupervisor RouteProxy { get; init; }

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Orchestrator.Daemon.Members.Identity;
-using Orchestrator.Daemon.NodeProxy;
+using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;

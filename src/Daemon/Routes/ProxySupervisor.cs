@@ -14,7 +14,7 @@ namespace Orchestrator.Daemon.Routes;
 /// upgrades and restarts it, and stops it with the last route. Its loop begins with the first route, and owns the process.
 /// </summary>
 internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess ports, NodeConditions conditions, LoopServices loop)
-    : INodeProxy, IAsyncDisposable
+    : IApiForwarding, IAsyncDisposable
 {
     /// <summary>A proxy that has not responded for this long is killed. A shorter time would kill one that is only overloaded.</summary>
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMinutes(1);

@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Http;
-using Orchestrator.Daemon.NodeProxy;
+using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Http;
@@ -10,7 +10,7 @@ using Orchestrator.Shared.Model.Routes;
 namespace Orchestrator.Daemon.Routes;
 
 /// <summary><c>/orch/routes/traffic</c> and <c>/orch/routes/logs</c>: the manager asks every node that runs a proxy, also itself.</summary>
-internal sealed class RouteTrafficApi(ISwarmNode node, Func<NodeProxyClient?> nodeClient, TimeProvider time)
+internal sealed class RouteTrafficApi(ISwarmNode node, Func<ApiForwardingClient?> nodeClient, TimeProvider time)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
@@ -42,12 +42,12 @@ internal sealed class RouteTrafficApi(ISwarmNode node, Func<NodeProxyClient?> no
         });
     }
 
-    private (ICluster Cluster, NodeProxyClient Client) Manager() => node.Manager is { } manager && nodeClient() is { } client
+    private (ICluster Cluster, ApiForwardingClient Client) Manager() => node.Manager is { } manager && nodeClient() is { } client
         ? (manager.Cluster, client)
         : throw new ApiException(StatusCodes.Status503ServiceUnavailable, node.NoManagerReason);
 
     private static async Task<IReadOnlyList<RouteTraffic>> AskAsync(
-        NodeProxyClient client, ClusterState state, Node asked, CancellationToken stop)
+        ApiForwardingClient client, ClusterState state, Node asked, CancellationToken stop)
     {
         var response = await client.Engine.AskAsync(state, asked.Id, HttpMethod.Get, ProxyApi.TrafficPath, body: null, stop);
         return response.Status == StatusCodes.Status200OK ? ModelJson.Read<IReadOnlyList<RouteTraffic>>(response.Body) : [];

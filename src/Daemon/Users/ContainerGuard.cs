@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Http;
-using Orchestrator.Daemon.NodeProxy;
+using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Manager.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
@@ -11,7 +11,7 @@ using Orchestrator.Shared.Protocol;
 namespace Orchestrator.Daemon.Users;
 
 /// <summary>
-/// Keeps deployers to the containers of their own tasks. It wraps the routes after <see cref="NodeProxyApi"/>, so it decides before a call
+/// Keeps deployers to the containers of their own tasks. It wraps the routes after <see cref="ApiForwarder"/>, so it decides before a call
 /// is passed on: the other node knows no users, and trusts the manager.
 /// </summary>
 internal sealed class ContainerGuard(ISwarmNode node)
@@ -21,13 +21,13 @@ internal sealed class ContainerGuard(ISwarmNode node)
 
     internal void Wrap(ApiRouter router)
     {
-        foreach (var route in NodeProxyRoutes.Containers)
+        foreach (var route in ApiForwardingRoutes.Containers)
         {
             var enters = router.PermissionOf(route.Method, route.Template) != Permission.ReadStack;
             router.Around(route.Method, route.Template, inner => request => ContainerAsync(request, inner, route, enters));
         }
 
-        foreach (var route in NodeProxyRoutes.Execs)
+        foreach (var route in ApiForwardingRoutes.Execs)
         {
             router.Around(route.Method, route.Template, inner => request =>
                 request.Deployer is { } deployer && execs.Find(Key(deployer, request.Argument("id"))) is null
@@ -40,7 +40,7 @@ internal sealed class ContainerGuard(ISwarmNode node)
     private static string Key(ApiUser deployer, string exec) => FormattableString.Invariant(
         $"{deployer.User.Id}/{deployer.User.Version.Index}/{exec}");
 
-    private Task ContainerAsync(ApiRequest request, ApiHandler inner, NodeProxyRoute route, bool enters)
+    private Task ContainerAsync(ApiRequest request, ApiHandler inner, ApiForwardingRoute route, bool enters)
     {
         if (request.User is { IsRedacted: true } && request.Flag("details"))
             throw new ApiException(403, "a viewer gets no details of a log, because they may hold the values of variables");

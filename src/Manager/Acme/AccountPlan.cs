@@ -1,6 +1,6 @@
 using Orchestrator.Manager.Acme.Protocol;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Sites;
+using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Manager.Acme;

@@ -1,5 +1,5 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Sites;
+using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Rules;
 

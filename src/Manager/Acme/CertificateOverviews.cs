@@ -1,6 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Sites;
+using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Rules;
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.Acme.Protocol;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Sites;
+using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Acme;

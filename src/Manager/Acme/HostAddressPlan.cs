@@ -1,7 +1,7 @@
 using System.Net;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
-using Orchestrator.Manager.State.Sites;
+using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Manager.Acme.Protocol;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Sites;
+using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Security;
 

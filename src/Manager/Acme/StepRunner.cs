@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.Acme.Protocol;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
-using Orchestrator.Manager.State.Sites;
+using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;

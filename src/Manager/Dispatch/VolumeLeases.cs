@@ -14,7 +14,7 @@ namespace Orchestrator.Manager.Dispatch;
 internal sealed class VolumeLeases(ICluster cluster, TimeProvider time)
 {
     /// <summary>A node that depends on the lease sends heartbeats at least this often, whatever the cluster's period.</summary>
-    private static readonly TimeSpan MaxPeriod = VolumeConditions.Lease / 5;
+    private static readonly TimeSpan MaxPeriod = VolumePredicates.Lease / 5;
 
     private readonly Mailbox<bool> wanted = new(1, OverflowPolicy.DropNewest);
     private readonly Lock guard = new();
@@ -63,10 +63,10 @@ internal sealed class VolumeLeases(ICluster cluster, TimeProvider time)
 
         // A standby gets its first copy only after the primary has read of it in this session, so no failover can be under way.
         if (!volumes.Exists(volume => volume.Primary == node && volume.Standbys.Count > 0))
-            return (VolumeConditions.Lease, volumes.Exists(volume => volume.Policy.Copies > 0) ? MaxPeriod : TimeSpan.MaxValue);
+            return (VolumePredicates.Lease, volumes.Exists(volume => volume.Policy.Copies > 0) ? MaxPeriod : TimeSpan.MaxValue);
         wanted.TrySend(true);
         var left = confirmed is { } since && state.Nodes.GetValueOrDefault(node) is { Status.State: not NodeState.Down }
-            ? VolumeConditions.Lease - time.GetElapsedTime(since)
+            ? VolumePredicates.Lease - time.GetElapsedTime(since)
             : TimeSpan.Zero;
         return (left > TimeSpan.Zero ? left : TimeSpan.Zero, MaxPeriod);
     }

@@ -26,7 +26,7 @@ internal static class MountWaitPlan
             var volume = state.Volumes[mounted.Name];
             if (!task.OccupiesNode)
                 return new();
-            if ((task.NodeId == volume.Primary || volume.IsCarried(state)) && !volume.IsMountableOn(state, task.NodeId))
+            if ((task.NodeId == volume.Primary || volume.PinsTasks(state)) && !volume.IsMountableOn(state, task.NodeId))
                 wait = (wait ?? new()) with { Reason = wait?.Reason ?? VolumeReasons.Explain(state, volume) };
 
             // A service that was removed and deployed again has other slots, and its former task may still be stopping.

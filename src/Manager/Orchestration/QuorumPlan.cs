@@ -27,7 +27,7 @@ internal static class QuorumPlan
     /// have stopped.
     /// </summary>
     internal static bool CanWait(Slot slot, ServiceTask task, ReplacementCause cause) => cause == ReplacementCause.VolumeMoved
-        ? VolumeTies.Used(slot.Context.State, task).All(v => v.Primary == task.NodeId && v is { Reset: null, Move: not { IsFinal: true } }
+        ? TaskVolumes.Used(slot.Context.State, task).All(v => v.Primary == task.NodeId && v is { Reset: null, Move: not { IsFinal: true } }
             && v.Users.All(user => user.ServiceId != task.ServiceId || user.Slot == task.Slot))
         : cause is ReplacementCause.Outdated or ReplacementCause.NodeDrained or ReplacementCause.Misplaced or ReplacementCause.Rebalanced;
 

@@ -48,11 +48,11 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
     /// <summary>The time at which the new task is created.</summary>
     internal DateTimeOffset? CreateAt => cause switch
     {
-        ReplacementCause.VolumeMoved when !VolumeTies.IsReplaced(Context.State, task) => null,
+        ReplacementCause.VolumeMoved when !TaskVolumes.IsReplaced(Context.State, task) => null,
         ReplacementCause.VolumeMoved when !RunsDuringCopy => At(!slot.Others(task).Any()),
 
         // A job may complete during the copy, so it gets no replacement before it stops.
-        ReplacementCause.VolumeMoved when task.JobIteration is null && !VolumeTies.Successors(Context.State, task).Any() =>
+        ReplacementCause.VolumeMoved when task.JobIteration is null && !TaskVolumes.Successors(Context.State, task).Any() =>
             FailedReplacement is { } failed ? StartDeadline(failed) + PlacementTimeout : RetryAt ?? Now,
         ReplacementCause.NodeSilent when NeedsOtherNode =>
             Context.IsLost(task) ? Context.OtherNodeAvailableAt(task) : Context.LostAt(task),
@@ -69,16 +69,16 @@ internal readonly struct Replacement(Slot slot, ServiceTask task, ReplacementCau
     private ServiceContext Context => slot.Context;
     private DateTimeOffset Now => Context.Now;
 
-    private bool RunsDuringCopy => !IsNodeStopping && VolumeTies.RunsDuringCopy(Context.State, task);
+    private bool RunsDuringCopy => !IsNodeStopping && TaskVolumes.RunsDuringCopy(Context.State, task);
 
     private bool IsNodeStopping => Context.NodeOf(task) is { StopsAllTasks: true };
 
     /// <summary>The task does not wait for its replacement. A job's work must not be done twice at a time.</summary>
     private bool LeavesAtOnce => !MayMove || slot.Service.Spec.Mode.IsJob || !task.IsServing || IsNodeStopping
-        || (successor is null && FailedReplacement is null && IsWaitingUseless);
+        || (successor is null && FailedReplacement is null && CannotPrepareReplacement);
 
     /// <summary>No replacement could be prepared beside the task. One that may run beside it can wait for a node that restarts.</summary>
-    private bool IsWaitingUseless => IsExclusive || cause == ReplacementCause.Misplaced
+    private bool CannotPrepareReplacement => IsExclusive || cause == ReplacementCause.Misplaced
         ? Context.OtherNodeAvailableAt(task) is null || (IsExclusive && !Context.Has(ClusterCapabilities.Handovers))
         : Context.State.NodeIndex.Drained.Count == Context.State.Nodes.Count;
 

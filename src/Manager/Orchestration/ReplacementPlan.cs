@@ -54,7 +54,7 @@ internal static class ReplacementPlan
     /// <summary>The update has reached the slot: creates its new task. Tasks that serve stay until that one can take over.</summary>
     internal static SlotDecision BeginUpdate(Slot slot) =>
         slot.Context.Rollout.StartFirst && !slot.WritesOwnedVolume(slot.Service.Spec.TaskTemplate)
-            ? SlotDecision.Desire(TaskState.Shutdown, Useless(slot)) with { Create = slot.CreateTask(slot.Context.FirstDesiredState) }
+            ? SlotDecision.Desire(TaskState.Shutdown, Superseded(slot)) with { Create = slot.CreateTask(slot.Context.FirstDesiredState) }
             : BeginHandover(slot, new());
 
     /// <summary>Creates a task that starts after the slot's old one has ended. It replaces a new task that has found no node.</summary>
@@ -62,9 +62,9 @@ internal static class ReplacementPlan
     {
         if (!slot.Context.Has(ClusterCapabilities.Handovers))
             return StopAtOnce(slot);
-        var useless = Useless(slot);
-        var isNeeded = useless.Count < slot.Live.Length || handover.Evicts.Count > 0;
-        return SlotDecision.Desire(TaskState.Shutdown, useless)
+        var superseded = Superseded(slot);
+        var isNeeded = superseded.Count < slot.Live.Length || handover.Evicts.Count > 0;
+        return SlotDecision.Desire(TaskState.Shutdown, superseded)
             with { Create = slot.CreateTask(TaskState.Ready) with { Handover = isNeeded ? handover : null } };
     }
 
@@ -80,13 +80,13 @@ internal static class ReplacementPlan
     /// The tasks that a new one need not wait for. Those of an earlier update that do not serve would pile up beside the one that does. But
     /// a restart of a version that has run stays, while nothing shows that the new version can start.
     /// </summary>
-    private static List<ServiceTask> Useless(Slot slot)
+    private static List<ServiceTask> Superseded(Slot slot)
     {
         var context = slot.Context;
-        var useless = slot.Live.Where(t => !t.IsServing || context.IsLost(t)).ToList();
-        if (useless.Count == slot.Live.Length && useless.FindLast(IsRestarting) is { } restarting)
-            useless.Remove(restarting);
-        return useless;
+        var superseded = slot.Live.Where(t => !t.IsServing || context.IsLost(t)).ToList();
+        if (superseded.Count == slot.Live.Length && superseded.FindLast(IsRestarting) is { } restarting)
+            superseded.Remove(restarting);
+        return superseded;
 
         bool IsRestarting(ServiceTask task) => task is { AwaitsHandover: false, Status: { State: < TaskState.Running, Err: null } }
             && !context.IsLost(task) && context.KeepsVersionOf(task)
@@ -95,7 +95,7 @@ internal static class ReplacementPlan
 
     /// <summary>The common case, decided without asking for each cause: the slot's only task has no reason to leave.</summary>
     private static bool IsUndisturbed(Slot slot, ServiceTask task) => !task.Status.State.IsTerminal()
-        && slot.Context.Index.EvictingSlots.Count == 0 && !VolumeTies.MustFollow(slot.Context.State, task)
+        && slot.Context.Index.EvictingSlots.Count == 0 && !TaskVolumes.MustFollow(slot.Context.State, task)
         && (task.NodeId.Value is not { Length: > 0 }
             || (slot.Context.NodeOf(task) is { Status.State: not NodeState.Down, Spec.Availability: not NodeAvailability.Drain } node
                 && !node.Evicts(task) && PlacementConstraint.AllHold(task.Spec.Placement, node)));
@@ -109,10 +109,10 @@ internal static class ReplacementPlan
             ReplacementCause.Ended => hasEnded || (!isGlobal && HasLeftCluster(context, task)),
             _ when hasEnded => false,
             ReplacementCause.MoveFailed => task.Replaces?.Target is not null && MayFallBack(slot, task),
-            ReplacementCause.VolumeMoved => VolumeTies.MustFollow(context.State, task),
+            ReplacementCause.VolumeMoved => TaskVolumes.MustFollow(context.State, task),
 
             // No other cause, and so no deadline, stops a task while its data is being copied.
-            _ when VolumeTies.MustFollow(context.State, task) => false,
+            _ when TaskVolumes.MustFollow(context.State, task) => false,
             ReplacementCause.NodeSilent => !isGlobal && context.IsOnSilentNode(task),
             ReplacementCause.NodeDrained => context.IsOnDrainedNode(task),
             ReplacementCause.Superseded => context.MayStay(task) && slot.ReplacementOf(task) is { IsServing: true, Replaces.Target: null },

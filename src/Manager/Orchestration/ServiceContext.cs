@@ -112,11 +112,11 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
     /// <summary>The task awaits its handover and has its node, image, mounts and secrets: it starts once the old one has ended.</summary>
     internal bool IsPrepared(ServiceTask task) =>
         task is { AwaitsHandover: true, Status.State: TaskState.Ready } && HoldsStart is null && !(task.NotBefore > now) && MayStay(task)
-        && VolumeTies.Used(state, task).All(volume => !volume.IsCarried(state) || volume.IsMountableOn(state, task.NodeId));
+        && TaskVolumes.Used(state, task).All(volume => !volume.PinsTasks(state) || volume.IsMountableOn(state, task.NodeId));
 
     /// <summary>The task has no reason to leave its node.</summary>
     internal bool MayStay(ServiceTask task) =>
-        !IsOnDrainedNode(task) && !IsOnSilentNode(task) && !IsMisplaced(task) && !VolumeTies.MustFollow(state, task);
+        !IsOnDrainedNode(task) && !IsOnSilentNode(task) && !IsMisplaced(task) && !TaskVolumes.MustFollow(state, task);
 
     /// <summary>The task's node no longer satisfies its constraints. A global service's slot is removed instead.</summary>
     internal bool IsMisplaced(ServiceTask task) =>

@@ -120,5 +120,5 @@ internal sealed class Slot
         : Live.Where(Context.IsUpToDate);
 
     private IEnumerable<SlotVolume> OwnedVolumes(TaskSpec template) =>
-        template.ContainerSpec is { Mounts.Count: > 0 } ? VolumeTies.Owned(Context.State, Service, template, Id.Number) : [];
+        template.ContainerSpec is { Mounts.Count: > 0 } ? TaskVolumes.Owned(Context.State, Service, template, Id.Number) : [];
 }

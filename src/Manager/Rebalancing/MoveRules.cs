@@ -61,7 +61,7 @@ internal static class MoveRules
     {
         if (OnlyCopies.LeftBehindBy(context.State, task) is [_, ..] left)
             return new($"it has a local volume that the cluster cannot copy ({string.Join(", ", left)})");
-        var owned = VolumeTies.Used(context.State, task).ToList();
+        var owned = TaskVolumes.Used(context.State, task).ToList();
         if (owned.Count == 0)
             return null;
         if (owned.Find(volume => volume.Users.Count > 1) is { } shared)

@@ -86,7 +86,7 @@ internal static class MoveStartPlan
             return new(outdated.Message);
         if (!state.Nodes.TryGetValue(move.To, out var target))
             return new($"node {move.ToName} was removed");
-        if (state.Tasks.Find(move.TaskId) is not { IsLive: true } task || VolumeTies.Used(state, task).Any() != (move.Volumes.Count > 0))
+        if (state.Tasks.Find(move.TaskId) is not { IsLive: true } task || TaskVolumes.Used(state, task).Any() != (move.Volumes.Count > 0))
             return new("the task was replaced");
         if (context.NodeOf(task) is { Spec.Availability: NodeAvailability.Pause })
             return new($"node {move.FromName} was paused");
@@ -106,7 +106,7 @@ internal static class MoveStartPlan
         if (move.Volumes.Count == 0)
             return new CreateTasks([Replacement.CreateMoved(slot, task, move)]) { At = context.Now };
         var wanted = new VolumeMove { Number = 0, Target = move.To, IsRequested = true };
-        var volumes = VolumeTies.Used(context.State, task).DistinctBy(volume => volume.Name, StringComparer.Ordinal);
+        var volumes = TaskVolumes.Used(context.State, task).DistinctBy(volume => volume.Name, StringComparer.Ordinal);
         return new EditVolumes([.. volumes.Select(volume => VolumeEdits.BeginMove(volume, wanted))], ids.Next()) { At = context.Now };
     }
 }

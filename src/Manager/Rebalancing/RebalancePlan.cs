@@ -162,7 +162,7 @@ internal sealed class RebalancePlan
     /// <summary>The new task needs its resources beside the old one's, which <see cref="Candidate.Passes"/> counts.</summary>
     private bool MayTake(ServiceSpread service, ServiceTask task, Candidate node) => node.Passes(task) && !HasFailedOn(service, node)
         && (scope.Returned is null || service.NewestTaskAt >= scope.Returned.GetValueOrDefault(node.Node.Id)?.From)
-        && (VolumeTies.Used(state, task).FirstOrDefault() is not { } volume
+        && (TaskVolumes.Used(state, task).FirstOrDefault() is not { } volume
             || (NodeFit.TakesVolumes(node.Node) && new VolumeGroup(state, volume).FindOtherWriter(node.Node.Id) is null));
 
     private bool HasFailedOn(ServiceSpread service, Candidate node) => failures.Count > 0 && failures.Contains(new()
@@ -183,8 +183,8 @@ internal sealed class RebalancePlan
             TaskId = task.Id, ServiceId = task.ServiceId, ServiceName = context.Service.Spec.Name, Slot = task.Slot,
             SpecVersion = context.Service.SpecVersion.Index, From = from.Node.Id, FromName = fromName, To = to.Node.Id, ToName = toName,
             Reason = service.Explain(from, to) ?? $"{fromName} had {from.Tasks} tasks, {toName} had {to.Tasks}",
-            Volumes = [.. VolumeTies.Used(state, task).Select(volume => volume.Name).Distinct(StringComparer.Ordinal)],
-            StopsFirst = VolumeTies.Used(state, task).Any() || new Slot(context, new(task.Slot)).IsExclusive(task),
+            Volumes = [.. TaskVolumes.Used(state, task).Select(volume => volume.Name).Distinct(StringComparer.Ordinal)],
+            StopsFirst = TaskVolumes.Used(state, task).Any() || new Slot(context, new(task.Slot)).IsExclusive(task),
         });
         unmoved.RemoveAt(position);
         from.Remove(task);

@@ -52,7 +52,7 @@ internal static class SchedulePlan
         var claimed = new HashSet<string>(StringComparer.Ordinal);
         return placed.FindAll(placement =>
         {
-            var names = VolumeTies.Unrecorded(state, byId[placement.Id]).Select(mounted => mounted.Name).ToList();
+            var names = TaskVolumes.Unrecorded(state, byId[placement.Id]).Select(mounted => mounted.Name).ToList();
             var isFirst = !claimed.Overlaps(names);
             claimed.UnionWith(names);
             return isFirst;

@@ -25,13 +25,13 @@ internal static class VolumeAffinity
         if (task.Slot == 0 || task.Spec.ContainerSpec is not { Mounts.Count: > 0 } || !LocalVolumes.Names(task.Spec).Any()
             || !state.Services.TryGetValue(task.ServiceId, out var service))
             return null;
-        var seeds = VolumeTies.Unrecorded(state, task).Select(m => SeededVolumes.Find(state, task, m)).OfType<VolumeSeed>().ToList();
+        var seeds = TaskVolumes.Unrecorded(state, task).Select(m => SeededVolumes.Find(state, task, m)).OfType<VolumeSeed>().ToList();
         if (seeds.Find(seed => seed.Refusal is not null) is { } refused)
             return new(refused.Node, refused.Refusal!, IsBlocked: true);
         var owned = SlotVolumes.For(task)
             .Where(mounted => VolumeClaims.Decide(state, task, mounted) is VolumeClaim.Used or VolumeClaim.Join)
             .Select(mounted => state.Volumes[mounted.Name]).ToList();
-        if (owned.FindAll(volume => volume.IsCarried(state)) is [_, ..] carried)
+        if (owned.FindAll(volume => volume.PinsTasks(state)) is [_, ..] carried)
             return Require(state, task, carried);
         var slot = state.Tasks.InSlot(task.ServiceId, new(task.Slot));
         if (owned is [var first, ..])
@@ -61,20 +61,21 @@ internal static class VolumeAffinity
     private static VolumePin Require(ClusterState state, ServiceTask task, List<OwnedVolume> volumes)
     {
         var first = volumes[0];
-        if (volumes.Find(v => v.Reset is not null || (v.PrimaryIfUp(state) is null && v.Home == v.Primary)) is { } absent)
-            return new(absent.Home, VolumeReasons.Explain(state, absent)!, IsBlocked: true);
-        if (volumes.Find(volume => volume.Home != first.Home) is { } other)
+        if (volumes.Find(v => v.Reset is not null || (v.PrimaryIfUp(state) is null && v.TargetNode == v.Primary)) is { } absent)
+            return new(absent.TargetNode, VolumeReasons.Explain(state, absent)!, IsBlocked: true);
+        if (volumes.Find(volume => volume.TargetNode != first.TargetNode) is { } other)
         {
             var both = $"{VolumeReasons.ExplainStay(state, first)}; {VolumeReasons.ExplainStay(state, other)}";
-            return new(first.Home, $"the task's volumes have to be on one node: {both}", IsBlocked: true);
+            return new(first.TargetNode, $"the task's volumes have to be on one node: {both}", IsBlocked: true);
         }
 
         // A task from before the record was made would start as soon as it has a node.
-        var moving = volumes.Find(volume => volume.Home != volume.Primary);
+        var moving = volumes.Find(volume => volume.TargetNode != volume.Primary);
         return new(
-            first.Home,
+            first.TargetNode,
             moving is null ? VolumeReasons.ExplainStay(state, first) : VolumeReasons.Explain(state, moving)!,
-            IsBlocked: task.DesiredState == TaskState.Running && !volumes.TrueForAll(volume => volume.IsMountableOn(state, first.Home)));
+            IsBlocked: task.DesiredState == TaskState.Running
+                && !volumes.TrueForAll(volume => volume.IsMountableOn(state, first.TargetNode)));
     }
 
     private static VolumePin? Prefer(

@@ -30,7 +30,7 @@ internal static class ClaimPlan
                 };
                 if (edited is not null)
                     return new([edited]);
-                if (claim == VolumeClaim.Separate || (claim == VolumeClaim.Used && task.OccupiesNode && task.NodeId != volume!.Home))
+                if (claim == VolumeClaim.Separate || (claim == VolumeClaim.Used && task.OccupiesNode && task.NodeId != volume!.TargetNode))
                     waits |= VolumeWaits.OtherSlots;
                 if (claim == VolumeClaim.Create)
                     waits |= VolumeWaits.Capacity; // a node may yet report the volume

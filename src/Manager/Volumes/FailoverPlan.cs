@@ -38,7 +38,7 @@ internal static class FailoverPlan
     /// that is up. A new leader waits for a full lease, because the stored time is of another clock.
     /// </summary>
     internal static DateTimeOffset? FencedAt(ClusterState state, OwnedVolume volume) =>
-        volume.Loss is { } loss ? state.CountedFrom(loss.NoticedAt) + VolumeConditions.Lease + LeaseMargin
+        volume.Loss is { } loss ? state.CountedFrom(loss.NoticedAt) + VolumePredicates.Lease + LeaseMargin
         : volume.PrimaryIfUp(state) is not null && volume.MayBeWritten(state) ? null
         : DateTimeOffset.MinValue;
 

@@ -102,8 +102,8 @@ internal static class MovePlan
     /// The task's slot can go on at the target without a download. A task that waits for the old one's address cannot do more.
     /// </summary>
     private static bool IsPrepared(VolumeGroup group, ServiceTask task) =>
-        !VolumeTies.MustFollow(group.State, task) || !task.MayRun || task.JobIteration is not null
-            || !VolumeTies.IsReplaced(group.State, task)
-        || VolumeTies.Successors(group.State, task)
+        !TaskVolumes.MustFollow(group.State, task) || !task.MayRun || task.JobIteration is not null
+            || !TaskVolumes.IsReplaced(group.State, task)
+        || TaskVolumes.Successors(group.State, task)
             .Any(next => next.Status is { State: >= TaskState.Ready } or { State: TaskState.New, Err: not null });
 }

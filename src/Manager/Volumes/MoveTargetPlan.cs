@@ -25,7 +25,7 @@ internal static class MoveTargetPlan
         var (state, choice) = (group.State, new NodeChoice(group));
         if (moving.Exists(volume => volume.PrimaryIfUp(state) is null))
             return VolumeDecision.Nothing;
-        var primaries = group.Volumes.Where(volume => volume.IsCarried(state)).Select(volume => volume.Primary).Distinct().ToList();
+        var primaries = group.Volumes.Where(volume => volume.PinsTasks(state)).Select(volume => volume.Primary).Distinct().ToList();
         var canStay = primaries is [var only] && choice.CanKeep(only);
         var target = state.Nodes.GetValueOrDefault(move.Target);
         if (target is null || (move.IsRequested && !group.IsAllowedOn(target))

@@ -90,7 +90,7 @@ internal sealed class NodeChoice(VolumeGroup group)
     private bool SuitsShutdown(NodeId target) =>
         !group.Volumes.Any(volume => volume.PrimaryIfUp(State) is { Status.ShutdownAt: not null })
         || (group.Volumes.All(volume => volume.Primary == target || volume.CopyOn(target) is not null)
-            && group.Live.All(task => LocalVolumes.Names(task.Spec).Count() == VolumeTies.Used(State, task).Count()));
+            && group.Live.All(task => LocalVolumes.Names(task.Spec).Count() == TaskVolumes.Used(State, task).Count()));
 
     private bool MayReceive(Node node) => NodeFit.TakesVolumes(node) && group.IsAllowedOn(node) && group.FindOtherWriter(node.Id) is null;
 

@@ -42,7 +42,8 @@ internal static class ResetPlan
             return requested.Status.State == NodeState.Ready ? named : null;
         var others = group.Volumes.Where(other => other.Name != volume.Name && other.Reset is null).ToList();
         var choice = new NodeChoice(group);
-        return others.Select(other => other.Home).Concat(others.SelectMany(other => other.Standbys.Where(n => other.CopyOn(n) is not null)))
+        return others.Select(other => other.TargetNode)
+            .Concat(others.SelectMany(other => other.Standbys.Where(n => other.CopyOn(n) is not null)))
             .Append(volume.Primary).Where(choice.CanTake).Select(node => (NodeId?)node).FirstOrDefault() ?? choice.FindTarget([]);
     }
 }

@@ -55,7 +55,7 @@ internal static class ServiceOutcomePlan
 
     /// <summary>The scheduler's words for a lost volume advise giving it up, which is wrong while its node is in fact up.</summary>
     private static string? Explain(WhatIfRun run, SlotOutcome slot) => run.Quorum.Holds && slot.Old is { } old
-        && VolumeTies.Used(run.After, old).FirstOrDefault(v => v.IsCarried(run.After) && run.Scenario.Lost.Contains(v.Primary)) is { } away
+        && TaskVolumes.Used(run.After, old).FirstOrDefault(v => v.PinsTasks(run.After) && run.Scenario.Lost.Contains(v.Primary)) is { } away
             ? $"its volume {away.Name} would be away"
             : slot.Task.Reason;
 

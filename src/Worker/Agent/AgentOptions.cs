@@ -54,7 +54,7 @@ internal sealed record AgentOptions
     public ClusterVolumeAgent? ClusterVolumes { get; init; }
 
     /// <summary>Null: the node serves no routes (most simulations).</summary>
-    public INodeProxy? Proxy { get; init; }
+    public IApiForwarding? Proxy { get; init; }
 
     /// <summary>Reads the counters of the running tasks that the predicate chooses. Null: the node sends no samples of tasks.</summary>
     public Func<Func<TaskId, bool>, IReadOnlyDictionary<TaskId, TaskCounters>>? TaskCounters { get; init; }

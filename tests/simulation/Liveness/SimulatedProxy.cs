@@ -7,7 +7,7 @@ using Orchestrator.Worker.Agent;
 namespace Orchestrator.Tests.Simulation.Liveness;
 
 /// <summary>A node's proxy as a table. It always has requests in flight to its backends.</summary>
-internal sealed class SimulatedProxy(VirtualTime time) : INodeProxy
+internal sealed class SimulatedProxy(VirtualTime time) : IApiForwarding
 {
     private readonly ProxyChangeSet table = new();
     private readonly Dictionary<string, DateTimeOffset> busyUntil = new(StringComparer.Ordinal);

@@ -42,7 +42,7 @@ public sealed partial class LimitTableTests
         ["CopyLimits.DefaultMaxFreeze"],
         ["CopyLimits.DefaultMaxSpoolBytes"],
         ["FreezerService.MaxFreeze"],
-        ["VolumeConditions.Lease"],
+        ["VolumePredicates.Lease"],
         ["KeptVolumePlan.SourceRetention"],
         ["VolumeReports.MaxCopiesOfNode"],
         ["NodeVolumes.MaxPlain"],

@@ -2,7 +2,7 @@ using System.Reflection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Daemon.Backups;
 using Orchestrator.Daemon.Metrics;
-using Orchestrator.Daemon.NodeProxy;
+using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Daemon.Registry;
 using Orchestrator.Daemon.Routes;
 using Orchestrator.Daemon.Tracing;

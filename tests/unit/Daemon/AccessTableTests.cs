@@ -58,7 +58,7 @@ public sealed class AccessTableTests
     [Fact]
     public void Every_route_that_a_node_serves_to_managers_on_its_cluster_port_is_named()
     {
-        var table = NodeProxyRoutes.Containers.Concat(NodeProxyRoutes.Execs).Concat(NodeProxyRoutes.Node)
+        var table = ApiForwardingRoutes.Containers.Concat(ApiForwardingRoutes.Execs).Concat(ApiForwardingRoutes.Node)
             .Select(r => $"{r.Method} {r.Template}{(r.Hijacks ? " taken over" : "")}").Order(StringComparer.Ordinal);
 
         Assert.Equal(

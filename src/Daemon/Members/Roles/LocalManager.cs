@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Members.Identity;
-using Orchestrator.Daemon.NodeProxy;
+using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Linux;
 using Orchestrator.Manager;
 using Orchestrator.Manager.Api;

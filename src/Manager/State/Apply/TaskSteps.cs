@@ -120,7 +120,7 @@ internal static class TaskSteps
     /// </summary>
     private static void RememberVolumes(Draft draft, List<ServiceTask> gone)
     {
-        var users = gone.Where(t => t.Slot > 0 && LocalVolumes.Names(t.Spec).Count() > VolumeTies.Used(draft.State, t).Count()).ToList();
+        var users = gone.Where(t => t.Slot > 0 && LocalVolumes.Names(t.Spec).Count() > TaskVolumes.Used(draft.State, t).Count()).ToList();
         if (users.Count == 0)
             return;
         var ids = users.Select(t => (TaskId?)t.Id).ToHashSet();

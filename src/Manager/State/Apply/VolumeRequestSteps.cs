@@ -39,7 +39,7 @@ internal static class VolumeRequestSteps
         {
             if (!leaving.Contains(other))
                 VolumeSteps.Put(draft, other.Move is null ? CancelRestore(draft.State, other, command) : VolumeEdits.Cancel(other));
-            else if (other.Move is { } move && other.Home == command.Node)
+            else if (other.Move is { } move && other.TargetNode == command.Node)
                 VolumeSteps.Put(draft, other with { Move = move with { BytesPerSecond = command.BytesPerSecond, IsRequested = true } });
             else
                 VolumeSteps.Put(draft, VolumeEdits.BeginMove(other, wanted));

@@ -1,4 +1,4 @@
-using Orchestrator.Manager.State.Sites;
+using Orchestrator.Manager.State.RouteCertificates;
 
 namespace Orchestrator.Manager.State.Commands;
 

@@ -36,7 +36,7 @@ public static class OnlyCopies
     /// <summary>The volumes that a replacement of the task on another node would find empty, even after a move of its owned ones.</summary>
     internal static IReadOnlyList<string> LeftBehindBy(ClusterState state, ServiceTask task)
     {
-        var movable = VolumeTies.Used(state, task).Where(volume => volume.Primary == task.NodeId && !volume.IsOnOlderNode(state));
+        var movable = TaskVolumes.Used(state, task).Where(volume => volume.Primary == task.NodeId && !volume.IsOnOlderNode(state));
         var sources = SlotVolumes.For(task).Where(m => movable.Any(volume => volume.Name == m.Name)).Select(m => m.Mount.Source!);
         var named = LocalVolumes.Names(task.Spec).Except(sources, StringComparer.Ordinal);
         return HasAnonymousVolume(state, task) ? [.. named, "anonymous"] : [.. named];

@@ -75,7 +75,7 @@ internal static class VolumeClaims
 
     private static VolumeClaim DecideForUser(ClusterState state, ServiceTask task, OwnedVolume volume)
     {
-        if (task.NodeId == volume.Primary || !task.OccupiesNode || volume.IsCarried(state) || !IsUp(state, task))
+        if (task.NodeId == volume.Primary || !task.OccupiesNode || volume.PinsTasks(state) || !IsUp(state, task))
             return VolumeClaim.Used;
         var staying = volume.PrimaryIfUp(state) is null
             ? []

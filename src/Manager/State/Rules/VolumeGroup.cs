@@ -37,7 +37,7 @@ internal sealed class VolumeGroup
     internal IReadOnlyList<ServiceTask> Live => field ??=
     [
         .. Users.SelectMany(user => State.Tasks.InSlot(user.ServiceId, new(user.Slot)))
-            .Where(task => task.IsLive && VolumeTies.Used(State, task).Any()),
+            .Where(task => task.IsLive && TaskVolumes.Used(State, task).Any()),
     ];
 
     /// <summary>The newest live task of each user: those that the group's node has to take.</summary>

@@ -28,7 +28,7 @@ public static class VolumeProblems
     ];
 
     internal static string? FindLoss(ClusterState state, OwnedVolume volume) =>
-        volume.Users.Count > 0 && volume.IsCarried(state) ? VolumeReasons.ExplainLoss(state, volume) : null;
+        volume.Users.Count > 0 && volume.PinsTasks(state) ? VolumeReasons.ExplainLoss(state, volume) : null;
 
     /// <summary>While the primary is down, <see cref="FindLoss"/> has the reason. A move or a new epoch is about to change it.</summary>
     internal static string? FindFailoverProblem(ClusterState state, OwnedVolume volume, DateTimeOffset now) =>

@@ -28,7 +28,7 @@ internal static class VolumeReasons
         }
 
         return ExplainLoss(state, volume) ?? ExplainError(state, volume)
-            ?? (volume.Home != volume.Primary ? ExplainMoveFailure(state, volume) ?? ExplainProgress(state, volume) : null)
+            ?? (volume.TargetNode != volume.Primary ? ExplainMoveFailure(state, volume) ?? ExplainProgress(state, volume) : null)
             ?? (volume is { IsActive: false, Origin.Kind: VolumeOriginKind.Restore } ? $"volume {volume.Name} is being restored" : null);
     }
 
@@ -103,6 +103,6 @@ internal static class VolumeReasons
                     $"{(int)Math.Clamp(100m * copied / total, 0, 100) / PercentStep * PercentStep}%")
             : "0%";
         return $"volume {volume.Name} is being copied from node {Hostname(state, volume.Primary)} "
-            + $"to {Hostname(state, volume.Home)} ({stage})";
+            + $"to {Hostname(state, volume.TargetNode)} ({stage})";
     }
 }

@@ -6,7 +6,7 @@ namespace Orchestrator.Manager.State.Tables;
 /// <summary>The numbers of a service's tasks that meet each condition, so that no reader has to pass over the tasks.</summary>
 /// <param name="Unfinished">Live, and not ended.</param>
 /// <param name="Starting">Live, and not running yet.</param>
-/// <param name="Started">See <c>HasStarted</c> in <see cref="TaskConditions"/>.</param>
+/// <param name="Started">See <c>HasStarted</c> in <see cref="TaskPredicates"/>.</param>
 /// <param name="Failed">Failed or rejected.</param>
 /// <param name="Running">Observed as running, whatever their desired state.</param>
 internal readonly record struct TaskCounts(

@@ -57,7 +57,7 @@ internal sealed class ProxyUpdates(AgentOptions options, LoopWork work, TimeProv
         }
     }
 
-    private async Task SettleAsync(INodeProxy proxy, ProxyChanges changes, List<string> removed, CancellationToken stop)
+    private async Task SettleAsync(IApiForwarding proxy, ProxyChanges changes, List<string> removed, CancellationToken stop)
     {
         if (!await work.TryAsync("applying routes", () => proxy.ApplyAsync(changes, stop), stop) || removed.Count == 0)
             return;

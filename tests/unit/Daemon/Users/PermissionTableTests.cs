@@ -40,7 +40,7 @@ public sealed class PermissionTableTests
                 && route.Template is ["containers" or "exec", "{id}", ..] or ["orch", "containers", ..])
             .Select(route => $"{route.Method} {Path(route)}")
             .Except(
-                Orchestrator.Shared.Protocol.NodeProxyRoutes.Containers.Concat(Orchestrator.Shared.Protocol.NodeProxyRoutes.Execs)
+                Orchestrator.Shared.Protocol.ApiForwardingRoutes.Containers.Concat(Orchestrator.Shared.Protocol.ApiForwardingRoutes.Execs)
                     .Select(route => $"{route.Method} {route.Template}"),
                 StringComparer.Ordinal));
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Manager.Acme;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Sites;
+using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Manager.Acme;

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Manager.Acme;
-using Orchestrator.Manager.State.Sites;
+using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Tests.Doubles;

@@ -1,0 +1,67 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Orchestrator.Manager.Api;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
+
+namespace Orchestrator.Daemon.ApiForwarding;
+
+/// <summary>
+/// <c>GET /orch/storage</c>: the images and volumes of every node of the cluster. Each one is asked. With <c>volume=NAME</c> it has only
+/// that volume and its copies, with an empty name all volumes; <c>size=0</c> then leaves their sizes out.
+/// </summary>
+internal sealed class StorageApi(ISwarmNode node, Func<ApiForwardingClient?> proxyClient, TimeProvider time)
+{
+    /// <summary>A node measures its volumes on the disk, so many small files take long.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+
+    private static readonly TimeSpan ListTimeout = TimeSpan.FromSeconds(5);
+
+    internal void Map(ApiRouter router) => router.Map("GET", "/orch/storage", Permission.ReadCluster, async request =>
+        await request.ReplyAsync(await (request.Query("volume") switch
+        {
+            null => AskAsync("type=image&type=volume&type=build-cache", Timeout, request.Stop),
+            var name when request.Flag("size", otherwise: true) => AskAsync(VolumeQuery(name), Timeout, request.Stop),
+            var name => ListVolumesAsync(name, request.Stop),
+        })));
+
+    /// <summary>The volume and its copies, without sizes. A node of a release before 0.12.0 responds with all its volumes.</summary>
+    internal Task<IReadOnlyList<NodeStorage>> ListVolumesAsync(string name, CancellationToken stop) =>
+        AskAsync($"{VolumeQuery(name)}&size=0", ListTimeout, stop);
+
+    private static string VolumeQuery(string name) => $"type=volume&volume={Uri.EscapeDataString(name)}";
+
+    /// <summary>Asks this node too, over its own cluster port.</summary>
+    private Task<IReadOnlyList<NodeStorage>> AskAsync(string query, TimeSpan timeout, CancellationToken stop)
+    {
+        if (node.Manager is not { Cluster.Current: var state } || proxyClient() is not { } proxy)
+            throw new ApiException(StatusCodes.Status503ServiceUnavailable, node.NoManagerReason);
+        return new NodeFanOut(timeout, time).AskAsync(
+            state.Nodes.Values,
+            async (asked, ends) =>
+                Read(Name(asked), await proxy.Engine.AskAsync(state, asked.Id, HttpMethod.Get, $"/system/df?{query}", body: null, ends)),
+            (asked, problem) => Name(asked) with { Problem = problem }, stop);
+
+        static NodeStorage Name(Node asked) => new() { NodeId = asked.Id, Hostname = asked.Description?.Hostname ?? asked.Id.Value };
+    }
+
+    /// <summary>One node's bad response does not hide the storage of the others.</summary>
+    internal static NodeStorage Read(NodeStorage node, NodeResponse response)
+    {
+        try
+        {
+            return response.Status switch
+            {
+                StatusCodes.Status200OK => node with { Usage = ModelJson.Read<DiskUsageReply>(response.Body) },
+                StatusCodes.Status404NotFound => node with { Problem = "its release is older than 0.10.0 and does not report this" },
+                _ => node with { Problem = ModelJson.Read<ErrorReply>(response.Body).Message },
+            };
+        }
+        catch (JsonException unreadable)
+        {
+            return node with { Problem = $"its answer with status {response.Status} is not readable: {unreadable.Message}" };
+        }
+    }
+}

@@ -1,0 +1,89 @@
+namespace Orchestrator.Shared.Protocol;
+
+/// <summary>
+/// The routes of the Engine API that a node offers to managers over the cluster port, for its own objects only. Client and server both
+/// use this list. No route here creates anything or changes the cluster, and none removes anything that a container uses.
+/// </summary>
+public static class ApiForwardingRoutes
+{
+    /// <summary>Routes for a container, which is given by its id, its name or its task.</summary>
+    public static IReadOnlyList<ApiForwardingRoute> Containers { get; } =
+    [
+        new("GET", "/containers/{id}/json") { ShowsTasks = true },
+        new("GET", "/containers/{id}/logs"),
+        new("GET", "/containers/{id}/top"),
+        new("GET", "/containers/{id}/stats"),
+        new("GET", "/containers/{id}/changes"),
+        new("GET", "/containers/{id}/export"),
+        new("HEAD", "/containers/{id}/archive"),
+        new("GET", "/containers/{id}/archive"),
+        new("PUT", "/containers/{id}/archive"),
+        new("GET", "/orch/containers/{id}/files"), // nodes of release 0.1.0 respond with 404
+        new("POST", "/containers/{id}/wait"),
+        new("POST", "/containers/{id}/kill"), // what an attached client's Ctrl-C becomes
+        new("POST", "/containers/{id}/resize"),
+        new("POST", "/containers/{id}/attach") { Hijacks = true },
+        new("POST", "/containers/{id}/exec") { MakesExec = true },
+    ];
+
+    /// <summary>Routes for an exec, which is given by its id.</summary>
+    public static IReadOnlyList<ApiForwardingRoute> Execs { get; } =
+    [
+        new("POST", "/exec/{id}/start") { Hijacks = true },
+        new("POST", "/exec/{id}/resize"),
+        new("GET", "/exec/{id}/json"),
+    ];
+
+    /// <summary>Routes for the node itself. Managers ask every node, and the responses are put together.</summary>
+    public static IReadOnlyList<ApiForwardingRoute> Node { get; } =
+    [
+        new("GET", "/system/df"), // nodes of release 0.1.0 respond with 404
+        new("POST", "/orch/snapshots/list"), // only the node that can reach the repository is asked
+        new("POST", "/orch/swarm/snapshots"), // only a leader whose backups fail is asked
+        new("GET", "/orch/proxy/traffic"), // only nodes that run a proxy are asked
+        new("GET", "/orch/proxy/logs"),
+        new("POST", NetworkProbe.Route), // only nodes of release 0.11.0 and later are asked
+        new("POST", "/containers/prune"), // nodes before release 0.11.0 respond to all prunes with 404
+        new("POST", "/volumes/prune"),
+        new("DELETE", "/volumes/{name}"), // only nodes of release 0.12.0 and later are asked
+        new("POST", "/build/prune"),
+        new("POST", "/orch/images/prune"),
+        new("POST", "/orch/networks/prune"),
+        new("GET", "/orch/usage/node"), // nodes before release 0.11.0 respond with 404
+    ];
+
+    /// <summary>
+    /// Routes that would start, stop, change or remove a container. They are refused with an error message for a task's container on
+    /// another node, because its service decides about it.
+    /// </summary>
+    public static IReadOnlyList<ApiForwardingRoute> Refused { get; } =
+    [
+        new("POST", "/containers/{id}/start"),
+        new("POST", "/containers/{id}/stop"),
+        new("POST", "/containers/{id}/restart"),
+        new("POST", "/containers/{id}/pause"),
+        new("POST", "/containers/{id}/unpause"),
+        new("POST", "/containers/{id}/update"),
+        new("POST", "/containers/{id}/rename"),
+        new("DELETE", "/containers/{id}"),
+    ];
+}
+
+/// <summary>One route of the Engine API.</summary>
+public sealed record ApiForwardingRoute(string Method, string Template)
+{
+    /// <summary>Whether the connection becomes the program's stdio. The client may then end its input and go on reading.</summary>
+    public bool Hijacks { get; init; }
+
+    /// <summary>Whether the response is the id of a new exec.</summary>
+    public bool MakesExec { get; init; }
+
+    /// <summary>
+    /// Whether clients try this route first for every kind of object. It does not accept a plain task id then, because that would hide the
+    /// task.
+    /// </summary>
+    public bool ShowsTasks { get; init; }
+
+    /// <summary>The path for an id.</summary>
+    public string PathOf(string id) => Template.Replace("{id}", id, StringComparison.Ordinal);
+}
