@@ -7,7 +7,7 @@ namespace Orchestrator.Tests.Unit.Manager.Scheduling;
 /// <summary>A database has its volume on node 1, which is the fuller node: the spread alone would choose node 2.</summary>
 public sealed class VolumeAffinityTests
 {
-    private static readonly NodeId TargetNode = new("node-1");
+    private static readonly NodeId Home = new("node-1");
     private static readonly NodeId Other = new("node-2");
     private static readonly Mount Data = new() { Type = "volume", Source = "data", Target = "/data" };
     private readonly Scene scene = new(2);
