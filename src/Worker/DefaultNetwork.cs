@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Host;
 
 namespace Orchestrator.Worker;
 

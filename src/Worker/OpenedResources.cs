@@ -3,7 +3,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Build;
 using Orchestrator.Worker.Events;
 using Orchestrator.Worker.Images;
-using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Host;
 using Orchestrator.Worker.Plugins;
 using Orchestrator.Worker.Shim;
 

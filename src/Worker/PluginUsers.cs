@@ -1,5 +1,5 @@
 using Orchestrator.Worker.ManagedPlugins;
-using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Host;
 using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Worker;

@@ -18,6 +18,7 @@ using Orchestrator.Worker.Events;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.ManagedPlugins;
 using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Host;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Plugins;
 using Orchestrator.Worker.Shim;

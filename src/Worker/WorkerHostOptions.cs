@@ -5,7 +5,6 @@ using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Network;
-using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Worker;

@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Daemon.Registry;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Hijacking;
 using Orchestrator.Shared.Model;
@@ -75,10 +74,11 @@ internal sealed class ApiForwardingServer(ApiRouter engine, SharedImages images,
     }
 
     /// <summary>Lets another node's registry call this one's.</summary>
-    internal async Task RegistryAsync(HttpContext http, RpcServer rpc, NodeRegistry registry)
+    internal async Task RegistryAsync(
+        HttpContext http, RpcServer rpc, Func<PeerIdentity, string?> refuse, Func<HttpContext, NodeId, Task> serve)
     {
-        if (!await IsRefusedAsync(http, rpc, RpcAccess.Member, registry.Refuse))
-            await registry.ServeAsync(http, Caller(http)!.NodeId);
+        if (!await IsRefusedAsync(http, rpc, RpcAccess.Member, refuse))
+            await serve(http, Caller(http)!.NodeId);
     }
 
     /// <summary>Lets a member call this node's volume agent, which checks that it is the volume's primary.</summary>

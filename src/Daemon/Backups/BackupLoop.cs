@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Daemon.Settings;
 using Orchestrator.Linux;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Orchestrator.Daemon.Members;
+using Orchestrator.Daemon.Roles;
 using Orchestrator.Manager;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -65,7 +65,7 @@ internal sealed class WatchedBuild(SwarmParts parts)
 
     private async Task<bool> OrchAsync(string folder, CancellationToken stop, params string[] arguments)
     {
-        var self = DaemonHost.SelfCommand();
+        var self = parts.Options.SelfCommand;
         var start = new ProcessStartInfo(self[0], [.. self.Skip(1), "--host", $"unix://{parts.Options.SocketPaths[0]}", .. arguments])
         {
             WorkingDirectory = folder, UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true,

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Orchestrator.Daemon.Members;
+using Orchestrator.Daemon.Membership;
 using Orchestrator.Linux;
 using Orchestrator.Manager;
 using Orchestrator.Manager.Api;

@@ -1,4 +1,4 @@
-using Orchestrator.Daemon.Members;
+using Orchestrator.Daemon.Membership;
 using Orchestrator.Daemon.Routes;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;

@@ -1,5 +1,5 @@
 using System.Text;
-using Orchestrator.Daemon.Members;
+using Orchestrator.Daemon.Membership;
 using Orchestrator.Manager.Api;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;

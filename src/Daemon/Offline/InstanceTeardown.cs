@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Daemon.Roots;
 using Orchestrator.Daemon.Routes;
+using Orchestrator.Daemon.Settings;
 using Orchestrator.Linux;
 using Orchestrator.Proxy;
 using Orchestrator.Shared.Model;

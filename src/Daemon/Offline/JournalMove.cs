@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Daemon.Members.Identity;
+using Orchestrator.Daemon.Identity;
 using Orchestrator.Linux;
 using Orchestrator.Manager;
 using Orchestrator.Manager.Raft.Storage;

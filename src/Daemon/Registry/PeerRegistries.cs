@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.Json;
-using Orchestrator.Daemon.Members.Identity;
 using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;

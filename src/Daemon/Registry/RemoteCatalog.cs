@@ -1,5 +1,4 @@
-using Orchestrator.Daemon.Members;
-using Orchestrator.Daemon.Members.Roles;
+using Orchestrator.Daemon.Roles;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Security;
 

@@ -17,6 +17,9 @@ internal enum RootOwner
 /// <summary>The layout of a data root or an exec root: the names that orch creates in it, and those that show whose it is.</summary>
 internal sealed record RootLayout
 {
+    /// <summary>The socket on which the agent calls this node's manager, in the exec root.</summary>
+    internal const string ClusterSocketName = "cluster.sock";
+
     internal static RootLayout Data { get; } = new()
     {
         Flag = "--data-root",

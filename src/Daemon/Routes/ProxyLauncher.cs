@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Globalization;
+using Orchestrator.Daemon.Settings;
 using Orchestrator.Proxy;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Cgroups;

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent;
-using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Host;
 
 namespace Orchestrator.Daemon.Routes;
 

@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Orchestrator.Daemon.Members.Identity;
-using Orchestrator.Daemon.Metrics.Otlp;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Security;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Orchestrator.Daemon.Metrics.Otlp;
 using Orchestrator.Daemon.Roots;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Streams;

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Orchestrator.Daemon.Backups;
 using Orchestrator.Manager.Raft.Storage;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;

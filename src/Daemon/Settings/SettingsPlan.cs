@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Orchestrator.Daemon.Metrics.Otlp;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Security;

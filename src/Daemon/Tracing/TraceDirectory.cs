@@ -1,5 +1,4 @@
 using System.Net;
-using Orchestrator.Daemon.Members.Identity;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
-using Orchestrator.Daemon.Members;
 using Orchestrator.Daemon.ApiForwarding;
+using Orchestrator.Daemon.Membership;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;

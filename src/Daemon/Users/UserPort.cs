@@ -4,8 +4,8 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Orchestrator.Daemon.Members;
-using Orchestrator.Daemon.Members.Identity;
+using Orchestrator.Daemon.Identity;
+using Orchestrator.Daemon.Roles;
 using Orchestrator.Manager;
 using Orchestrator.Manager.Api;
 using Orchestrator.Shared.Hosting;
@@ -75,7 +75,7 @@ internal sealed class UserPort(ManagerHost manager, NodeIdentity own, SwarmParts
             host = await HttpHost.StartAsync(
                 server =>
                 {
-                    DaemonListeners.SetApiLimits(server);
+                    ApiLimits.Apply(server);
                     server.Listen(Endpoint, Configure);
                 },
                 parts.ServeUser, parts.Logs, stop);

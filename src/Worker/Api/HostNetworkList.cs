@@ -9,6 +9,7 @@ using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Events;
 using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Host;
 
 namespace Orchestrator.Worker.Api;
 

@@ -6,7 +6,6 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Network;
-using Orchestrator.Worker.Network.Macvlan;
 using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Api;

@@ -2,6 +2,7 @@ using System.Globalization;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Host;
 
 namespace Orchestrator.Worker.Containers;
 

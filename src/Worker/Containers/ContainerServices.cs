@@ -6,7 +6,7 @@ using Orchestrator.Worker.Containers.Cdi;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Events;
 using Orchestrator.Worker.Images;
-using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Host;
 using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Worker.Containers;

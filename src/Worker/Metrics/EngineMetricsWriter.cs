@@ -2,7 +2,7 @@ using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Images;
-using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Host;
 
 namespace Orchestrator.Worker.Metrics;
 

@@ -5,7 +5,6 @@ using System.Net.Sockets;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
-using Orchestrator.Worker.Network.Macvlan;
 
 namespace Orchestrator.Worker.Network;
 
@@ -122,3 +121,7 @@ public sealed record HostNetwork
     /// <summary>The IDs of the cluster's networks are shorter than those that a host creates.</summary>
     internal static bool IsClusterId(string id) => id.Length == IdText.ClusterLength;
 }
+
+/// <summary>A range that is divided into subnets.</summary>
+/// <param name="Size">The prefix length of the subnets.</param>
+public readonly record struct SubnetRange(IPNetwork Base, int Size);

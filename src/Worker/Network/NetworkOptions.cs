@@ -1,7 +1,6 @@
 using System.Net;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Worker.Network;

@@ -245,4 +245,15 @@ public sealed record Sandbox
 
     /// <summary>The whole text of the container's <c>/etc/resolv.conf</c>.</summary>
     public required string ResolvConf { get; init; }
+
+    internal static string Short(string id) => id.Length > 12 ? id[..12] : id;
 }
+
+/// <summary>A sandbox with everything that a restarted daemon needs to manage it.</summary>
+internal sealed record SandboxFile(SandboxRequest Request, Sandbox Sandbox, int DnsPort)
+{
+    internal bool Uses(string networkId) => Sandbox.Endpoints.Any(endpoint => endpoint.NetworkId == networkId);
+}
+
+/// <summary>A range of addresses on an interface's link, besides the interface's own subnet.</summary>
+internal readonly record struct LinkRange(string Interface, IPNetwork Prefix);

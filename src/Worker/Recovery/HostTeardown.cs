@@ -5,6 +5,7 @@ using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Runtime.State;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Host;
 using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Worker.Recovery;

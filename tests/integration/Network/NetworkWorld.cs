@@ -10,6 +10,7 @@ using Orchestrator.Shim;
 using Orchestrator.Shim.Dns;
 using Orchestrator.Shim.Ports;
 using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Host;
 using Orchestrator.Worker.Plugins;
 using Orchestrator.Worker.Shim;
 

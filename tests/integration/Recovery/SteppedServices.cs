@@ -5,6 +5,7 @@ using Orchestrator.Runtime.Spec;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Host;
 using Orchestrator.Worker.Network.Overlay;
 
 namespace Orchestrator.Tests.Integration.Recovery;

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Daemon.Members.Identity;
+using Orchestrator.Daemon.Identity;
 using Orchestrator.Manager.Certificates;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;

@@ -82,6 +82,25 @@ public sealed class LayeringTests
     public void A_manager_module_depends_only_on(string module, params string[] known) =>
         Knows(Manager, "Orchestrator.Manager", module, known);
 
+    /// <summary>The module's own files come before its folders. A folder includes those below it.</summary>
+    [Theory]
+    [InlineData("Orchestrator.Daemon",
+        "Roots Settings Identity Joining ApiForwarding Routes Roles Registry Users Backups Builds Membership "
+        + "Api Conditions Metrics Tracing Usage Diagnosis Offline Host")]
+    [InlineData("Orchestrator.Worker.Network",
+        "Plan Overlay State Firewalls WireGuard Bridge FastPath Kernel Macvlan Ports Services Setup Drivers Sandboxes "
+        + "Reconciliation Tracing Host")]
+    public void A_folder_depends_only_on_earlier_ones(string module, string folders)
+    {
+        string[] order = ["", .. folders.Split(' ')];
+        var inner = Daemon.Concat(Worker).Where(m => m.In(module) && m.RefersTo(module)).ToList();
+        Assert.Equal(order.Order(), inner.SelectMany(m => new[] { Folder(m.From), Folder(m.To) }).Distinct().Order());
+        Assert.Equal("", string.Join('\n',
+            inner.Where(m => order.IndexOf(Folder(m.To)) > order.IndexOf(Folder(m.From))).Select(m => $"{m.From} -> {m.To}")));
+
+        string Folder(string name) => name.Split("::")[0][(module.Length + 1)..].Split('.') is [var folder, _, ..] ? folder : "";
+    }
+
     [Fact]
     public void Raft_core_knows_nobody_and_touches_no_clock_disk_socket_or_logger()
     {
@@ -102,7 +121,7 @@ public sealed class LayeringTests
     {
         string[] entries =
         [
-            "Orchestrator.Daemon.DaemonHost", "Orchestrator.Daemon.DaemonOptions", "Orchestrator.Daemon.DaemonException",
+            "Orchestrator.Daemon.Host.DaemonHost", "Orchestrator.Daemon.DaemonException",
             "Orchestrator.Daemon.Settings", "Orchestrator.Daemon.Offline", "Orchestrator.Daemon.Diagnosis",
             "Orchestrator.Daemon.Roots.InstanceRoots", "Orchestrator.Shim.ShimHost", "Orchestrator.Shim.RuntimeHost",
         ];

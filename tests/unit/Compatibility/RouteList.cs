@@ -1,9 +1,8 @@
 using System.Reflection;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Daemon.Backups;
-using Orchestrator.Daemon.Metrics;
+using Orchestrator.Daemon.Api;
 using Orchestrator.Daemon.ApiForwarding;
-using Orchestrator.Daemon.Registry;
+using Orchestrator.Daemon.Metrics;
 using Orchestrator.Daemon.Routes;
 using Orchestrator.Daemon.Tracing;
 using Orchestrator.Daemon.Usage;

@@ -1,4 +1,4 @@
-using Orchestrator.Daemon.Members.Identity;
+using Orchestrator.Daemon.Identity;
 using Orchestrator.Manager.Raft.Storage.Keys;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Backups;

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Cli.Client;
 using Orchestrator.Daemon;
+using Orchestrator.Daemon.Settings;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Security;
 

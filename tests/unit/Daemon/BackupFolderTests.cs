@@ -1,5 +1,5 @@
-using Orchestrator.Daemon;
 using Orchestrator.Daemon.Backups;
+using Orchestrator.Daemon.Settings;
 
 namespace Orchestrator.Tests.Unit.Daemon;
 

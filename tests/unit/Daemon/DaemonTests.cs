@@ -1,6 +1,8 @@
 using System.Net;
 using Orchestrator.Daemon;
-using Orchestrator.Daemon.Members.Joining;
+using Orchestrator.Daemon.Joining;
+using Orchestrator.Daemon.Roots;
+using Orchestrator.Daemon.Settings;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 

@@ -1,4 +1,4 @@
-using Orchestrator.Daemon;
+using Orchestrator.Daemon.Host;
 using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Daemon;

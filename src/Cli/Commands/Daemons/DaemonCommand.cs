@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.CommandLine;
-using Orchestrator.Daemon;
+using Orchestrator.Daemon.Host;
 using Orchestrator.Daemon.Settings;
 
 namespace Orchestrator.Cli.Commands.Daemons;

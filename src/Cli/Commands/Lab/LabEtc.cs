@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
-using Orchestrator.Daemon;
+using Orchestrator.Daemon.Settings;
 
 namespace Orchestrator.Cli.Commands.Lab;
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Orchestrator.Daemon;
 using Orchestrator.Daemon.Offline;
+using Orchestrator.Daemon.Settings;
 
 namespace Orchestrator.Cli.Commands.Swarms;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Cli.Output;
-using Orchestrator.Daemon;
 using Orchestrator.Daemon.Diagnosis;
+using Orchestrator.Daemon.Settings;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Systems;

@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Daemon.Metrics.Otlp.Messages;
+using Orchestrator.Daemon.Settings;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 

@@ -1,4 +1,5 @@
 using Orchestrator.Daemon.Metrics.Otlp.Messages;
+using Orchestrator.Daemon.Settings;
 
 namespace Orchestrator.Daemon.Metrics.Otlp;
 

@@ -12,6 +12,7 @@ using Orchestrator.Worker.Containers.Health;
 using Orchestrator.Worker.Containers.Payloads;
 using Orchestrator.Worker.Csi;
 using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Host;
 
 namespace Orchestrator.Worker.Agent.Execution;
 

@@ -4,7 +4,6 @@ using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Network;
-using Orchestrator.Worker.Network.Macvlan;
 using Orchestrator.Worker.Network.Overlay;
 
 namespace Orchestrator.Worker.Agent.Execution;

@@ -7,19 +7,6 @@ using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Network.Bridge;
 
-/// <summary>A network as the rules see it.</summary>
-internal readonly record struct RuledNetwork(string Bridge, ImmutableArray<IPNetwork> Prefixes, bool Internal, BridgeSettings Settings)
-{
-    /// <summary>See <see cref="RoutingSettings.OpensIpv6"/>.</summary>
-    internal bool KeepsIpv6Sources { get; init; }
-
-    /// <summary>See <see cref="RoutingSettings.AllowsDirectRouting"/>.</summary>
-    internal bool AllowsDirectRouting { get; init; }
-
-    internal bool IsMasqueraded(AddressFamily family) => !Internal && !Settings.KeepsSources
-        && Settings.ModeOf(family) != GatewayMode.Routed && !(KeepsIpv6Sources && family == AddressFamily.InterNetworkV6);
-}
-
 /// <summary>The links on the host that belong to no instance of this program.</summary>
 /// <param name="IsRouter">The operator has switched ip_forward on, so packets between them may pass.</param>
 /// <param name="Routing">Links for which the operator has switched forwarding on.</param>

@@ -15,9 +15,6 @@ namespace Orchestrator.Worker.Network.Bridge;
 /// <summary>One interface to bring up inside a sandbox.</summary>
 internal readonly record struct SandboxInterface(string Name, IPAddress Address, int PrefixLength);
 
-/// <summary>A range of addresses on an interface's link, besides the interface's own subnet.</summary>
-internal readonly record struct LinkRange(string Interface, IPNetwork Prefix);
-
 /// <summary>
 /// A container's network namespace. A new one has loopback up and the redirect to the DNS resolver, but no interfaces yet.
 /// </summary>

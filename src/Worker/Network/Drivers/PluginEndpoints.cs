@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Network.Plan;
+using Orchestrator.Worker.Network.State;
 using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Worker.Network.Drivers;

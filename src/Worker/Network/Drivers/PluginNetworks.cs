@@ -5,6 +5,8 @@ using Orchestrator.Linux;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Network.Plan;
+using Orchestrator.Worker.Network.Setup;
+using Orchestrator.Worker.Network.State;
 using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Worker.Network.Drivers;

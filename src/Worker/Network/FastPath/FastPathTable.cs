@@ -8,7 +8,6 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Network.Bridge;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.Plan;
-using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.FastPath;
 

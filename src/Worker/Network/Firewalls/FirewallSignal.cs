@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Orchestrator.Worker.Network.Reconciliation;
 
 namespace Orchestrator.Worker.Network.Firewalls;
 

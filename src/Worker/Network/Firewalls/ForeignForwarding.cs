@@ -4,14 +4,13 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Plan;
-using Orchestrator.Worker.Network.WireGuard;
 
 namespace Orchestrator.Worker.Network.Firewalls;
 
 /// <summary>
 /// Lets the packets of bridges and tunnels pass other programs' firewalls. Every base chain has to accept a packet, so a firewall that
 /// drops what it has no rule for also drops what this instance's table accepts. That table still decides what may pass. Only the network
-/// thread uses this object; <see cref="FirewallMonitor"/> does the work that waits for other programs.
+/// thread uses this object; <c>FirewallMonitor</c> does the work that waits for other programs.
 /// </summary>
 internal sealed class ForeignForwarding(NetlinkSocket netfilter, LinkNames names)
 {
@@ -82,7 +81,7 @@ internal sealed class ForeignForwarding(NetlinkSocket netfilter, LinkNames names
         foreach (var chain in chains.Where(chain => !Firewall.IsOwn(chain.Table)))
         {
             var ours = NftDump.Rules(netfilter, chain)
-                .Where(rule => (rule.Comment == names.Table || rule.Comment == WireGuardRules.Table(names)) && pick(rule)).ToList();
+                .Where(rule => (rule.Comment == names.Table || rule.Comment == names.WireGuardTable) && pick(rule)).ToList();
             if (ours.Count == 0)
                 continue;
             var batch = new NftBatch(chain.Table, chain.Family);

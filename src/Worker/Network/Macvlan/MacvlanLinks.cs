@@ -3,7 +3,9 @@ using System.Net.NetworkInformation;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Bridge;
+using Orchestrator.Worker.Network.Kernel;
 using Orchestrator.Worker.Network.Plan;
+using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.Macvlan;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using Orchestrator.Shared.Model.Rules;
-using Orchestrator.Worker.Network.Tracing;
+using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Network.Overlay;
 

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Orchestrator.Worker.Network.WireGuard;
 
 namespace Orchestrator.Worker.Network.Overlay;
 
@@ -44,7 +43,8 @@ internal sealed class PeerPathPlan
 
     /// <summary>The bytes that VXLAN adds to a packet: the IP, UDP and VXLAN headers and the inner Ethernet header.</summary>
     /// <remarks>With WireGuard it includes that link's own bytes, from before any packet is sent on the link until it is gone.</remarks>
-    internal int Overhead => table.WireGuard is not null ? 50 + WireGuardRules.Overhead : Family == AddressFamily.InterNetwork ? 50 : 70;
+    internal int Overhead =>
+        table.WireGuard is not null ? 50 + TunnelTable.WireGuardOverhead : Family == AddressFamily.InterNetwork ? 50 : 70;
 
     /// <summary>The addresses at which this host accepts the tunnels' packets.</summary>
     internal IEnumerable<IPAddress> OwnEnds => own.Inner is { } inner ? [Bound, inner] : [Bound];

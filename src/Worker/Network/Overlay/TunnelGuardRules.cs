@@ -1,7 +1,6 @@
 using System.Net;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Plan;
-using Orchestrator.Worker.Network.WireGuard;
 
 namespace Orchestrator.Worker.Network.Overlay;
 
@@ -125,8 +124,8 @@ internal static class TunnelGuardRules
     /// <summary>The tunnels inside WireGuard use only IPv4.</summary>
     private static void IsOutsideWireGuard(NftBatch batch, NftExpressions rule)
     {
-        if (batch.Addresses == WireGuardRules.Range.BaseAddress.AddressFamily)
-            rule.SourceNotIn(WireGuardRules.Range);
+        if (batch.Addresses == TunnelTable.WireGuardRange.BaseAddress.AddressFamily)
+            rule.SourceNotIn(TunnelTable.WireGuardRange);
     }
 
     private static void ToPort(NftExpressions rule, int port)

@@ -7,6 +7,12 @@ namespace Orchestrator.Worker.Network.Overlay;
 /// <summary>The overlay's table of all other hosts and their containers. The host compares the table with the kernel's entries.</summary>
 public sealed record TunnelTable
 {
+    /// <summary>The bytes that WireGuard adds to a packet over IPv6. IPv4 gets the same, so that all nodes have one MTU.</summary>
+    internal const int WireGuardOverhead = 80;
+
+    /// <summary>The addresses inside WireGuard. The range is reserved (RFC 1112, section 4), so no network of a host uses it.</summary>
+    internal static IPNetwork WireGuardRange { get; } = new(new IPAddress([241, 0, 0, 0]), 8);
+
     /// <summary>There are no other hosts.</summary>
     internal static TunnelTable None { get; } = new();
 

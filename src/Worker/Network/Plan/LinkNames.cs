@@ -37,6 +37,8 @@ internal readonly record struct LinkNames(string InstanceId)
     /// <summary>The beginning of the names of all links of the instance that the link belongs to.</summary>
     internal static string PrefixOf(string link) => link[..PrefixLength];
 
+    internal string WireGuardTable => Table + "-wireguard";
+
     internal string WireGuardPrefix => Prefix + "w";
 
     /// <summary>The WireGuard link on this UDP port.</summary>

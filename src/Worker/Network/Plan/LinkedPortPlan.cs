@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Net;
-using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.Plan;
 

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Net;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.Plan;
 

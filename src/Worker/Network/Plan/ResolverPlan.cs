@@ -1,7 +1,6 @@
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.Plan;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using System.Net;
 using Orchestrator.Runtime.Network;
-using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.Plan;
 
@@ -26,12 +26,12 @@ internal sealed record ServicePortPlan(ImmutableArray<PublishedPort> Fresh, Immu
             var key = Key(port);
             var container = bound[key].FirstOrDefault(other => other.Port.HostIp is null || other.Port.HostIp.Equals(port.HostIp)).File;
             var same = seen.TryGetValue(key, out var known) ? known : seen[key] = [];
-            var earlier = same.Find(other => HostState.Overlaps(other.HostIp, port.HostIp));
+            var earlier = same.Find(other => Overlaps(other.HostIp, port.HostIp));
             var reason = port.Protocol is not (PortProtocol.Tcp or PortProtocol.Udp)
                 ? $"port {port.Port}: sctp is not supported; use tcp or udp"
                 : earlier is not null ? $"port {key} is already published by service {earlier.ServiceName}"
                 : container is not null
-                    ? $"port {key} is already published by container {container.Request.Hostname} ({HostState.Short(container.Request.Id)})"
+                    ? $"port {key} is already published by container {container.Request.Hostname} ({Sandbox.Short(container.Request.Id)})"
                 : null;
             if (reason is not null)
                 conflicts.Add(
@@ -68,4 +68,7 @@ internal sealed record ServicePortPlan(ImmutableArray<PublishedPort> Fresh, Immu
     internal static HostPort Key(PublishedPort port) => new(port.Protocol, port.Port);
 
     internal static HeldPort Held(PublishedPort port) => new(port.Protocol, port.HostIp, port.Port);
+
+    /// <summary>Whether the same port on both addresses conflicts; null means every address.</summary>
+    internal static bool Overlaps(IPAddress? a, IPAddress? b) => a is null || b is null || a.Equals(b);
 }

@@ -16,10 +16,6 @@ internal readonly record struct TakenRange(IPNetwork Prefix, string Owner)
         && SubnetPlan.Overlap(Prefix, subnet) && !(IsDivisible && subnet.PrefixLength > Prefix.PrefixLength);
 }
 
-/// <summary>A range that is divided into subnets.</summary>
-/// <param name="Size">The prefix length of the subnets.</param>
-public readonly record struct SubnetRange(IPNetwork Base, int Size);
-
 /// <summary>Checks whether a network's ranges are free on this host, and chooses a range for a network without one.</summary>
 internal static class SubnetPlan
 {

@@ -5,8 +5,8 @@ using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Worker.Network.Bridge;
+using Orchestrator.Worker.Network.Kernel;
 using Orchestrator.Worker.Network.Plan;
-using Orchestrator.Worker.Network.Sandboxes;
 using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.Ports;

@@ -2,8 +2,10 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Network.Bridge;
+using Orchestrator.Worker.Network.Kernel;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.Ports;
+using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.Reconciliation;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Worker.Network.Bridge;
+using Orchestrator.Worker.Network.Kernel;
 
 namespace Orchestrator.Worker.Network.Reconciliation;
 

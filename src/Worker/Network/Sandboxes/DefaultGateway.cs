@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Worker.Network.Setup;
 using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.Sandboxes;

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Worker.Network.Bridge;
+using Orchestrator.Worker.Network.Kernel;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Network.Ports;
 using Orchestrator.Worker.Network.Services;
@@ -28,7 +29,7 @@ internal sealed class HostSandboxes(
     internal (ImmutableArray<EndpointInfo> Endpoints, DnsListen Listen) Reserve(SandboxRequest request, SandboxNamespace ns)
     {
         if (state.Sandboxes.ContainsKey(request.Id) || !state.Busy.Add(request.Id))
-            throw new NetworkException($"container {request.Hostname} ({HostState.Short(request.Id)}) already has a network sandbox");
+            throw new NetworkException($"container {request.Hostname} ({Sandbox.Short(request.Id)}) already has a network sandbox");
         var pools = new Dictionary<string, LocalAddressPool>(StringComparer.Ordinal);
         try
         {

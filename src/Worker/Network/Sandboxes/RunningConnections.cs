@@ -1,6 +1,5 @@
 using Orchestrator.Linux;
 using Orchestrator.Worker.Network.Drivers;
-using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.Sandboxes;
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using Orchestrator.Worker.Network.Bridge;
+using Orchestrator.Worker.Network.Kernel;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Network.Ports;
 using Orchestrator.Worker.Network.State;
@@ -104,7 +105,7 @@ internal sealed class SandboxConnections(HostState state, HostKernel kernel, Net
     internal SandboxFile Running(string id)
         => state.Sandboxes.TryGetValue(id, out var file) && !state.Busy.Contains(id)
             ? file
-            : throw new NetworkException($"container {HostState.Short(id)} cannot change its networks now: it is starting or stopping, or its network record is lost");
+            : throw new NetworkException($"container {Sandbox.Short(id)} cannot change its networks now: it is starting or stopping, or its network record is lost");
 
     private SandboxFile Store(SandboxFile file)
     {

@@ -3,7 +3,9 @@ using System.Net.Sockets;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Bridge;
+using Orchestrator.Worker.Network.Kernel;
 using Orchestrator.Worker.Network.Macvlan;
+using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.Sandboxes;
 

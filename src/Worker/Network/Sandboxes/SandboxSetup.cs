@@ -5,7 +5,6 @@ using Orchestrator.Runtime.Wire;
 using Orchestrator.Worker.Network.Bridge;
 using Orchestrator.Worker.Network.Drivers;
 using Orchestrator.Worker.Network.Ports;
-using Orchestrator.Worker.Network.State;
 using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Worker.Network.Sandboxes;

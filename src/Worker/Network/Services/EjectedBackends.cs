@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using System.Net;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Worker.Network.Bridge;
+using Orchestrator.Worker.Network.Kernel;
 using Orchestrator.Worker.Network.Plan;
+using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.Services;
 

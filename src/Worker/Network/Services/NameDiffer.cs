@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Worker.Network.Plan;
-using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.Services;
 

@@ -1,6 +1,7 @@
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Worker.Network.Plan;
+using Orchestrator.Worker.Network.State;
 using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Worker.Network.Services;

@@ -25,7 +25,7 @@ internal sealed class PublishLoop : IAsyncDisposable
         var request = new Request(table, new TaskCompletionSource<ServiceTableResult>(TaskCreationOptions.RunContinuationsAsynchronously));
         return requests.Writer.TryWrite(request)
             ? request.Done.Task.WaitAsync(stop)
-            : throw new ObjectDisposedException(nameof(HostNetworks));
+            : throw new ObjectDisposedException(nameof(PublishLoop));
     }
 
     /// <summary>Finishes the waiting requests.</summary>

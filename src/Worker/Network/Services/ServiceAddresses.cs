@@ -4,7 +4,9 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Worker.Network.Bridge;
+using Orchestrator.Worker.Network.Kernel;
 using Orchestrator.Worker.Network.Plan;
+using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.Services;
 

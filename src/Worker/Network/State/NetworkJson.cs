@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
 using Orchestrator.Runtime.Network;
-using Orchestrator.Worker.Network.Drivers;
 using Orchestrator.Worker.Network.Overlay;
 
 namespace Orchestrator.Worker.Network.State;

@@ -9,12 +9,6 @@ namespace Orchestrator.Worker.Network.State;
 /// <summary>The networks of this host.</summary>
 internal sealed record NetworksFile(ImmutableArray<HostNetwork> Networks);
 
-/// <summary>A sandbox with everything that a restarted daemon needs to manage it.</summary>
-internal sealed record SandboxFile(SandboxRequest Request, Sandbox Sandbox, int DnsPort)
-{
-    internal bool Uses(string networkId) => Sandbox.Endpoints.Any(endpoint => endpoint.NetworkId == networkId);
-}
-
 /// <summary>
 /// The state of the networks in <c>data-root/network</c>. A crash leaves each file as before or after a write. Namespaces and rules are
 /// gone after a reboot, so only the networks are flushed to disk; after a power cut the other files may be empty.

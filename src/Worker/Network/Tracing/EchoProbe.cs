@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Network.Tracing;
 

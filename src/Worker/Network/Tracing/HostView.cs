@@ -3,7 +3,6 @@ using System.Net;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.Plan;
-using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.Tracing;
 

@@ -2,9 +2,10 @@ using System.Collections.Immutable;
 using System.Net;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Network.Bridge;
-using Orchestrator.Worker.Network.Firewalls;
+using Orchestrator.Worker.Network.Kernel;
 using Orchestrator.Worker.Network.Overlay;
+using Orchestrator.Worker.Network.Reconciliation;
+using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Worker.Network.Tracing;
 
@@ -24,7 +25,7 @@ internal sealed class NetworkProber(HostState state, HostKernel kernel, Firewall
     {
         var view = await kernel.Thread.RunAsync(() => View(readsEntries: probe.Outgoing.Count + probe.Peers.Count > 0));
         var sender = origin.SandboxId is not { } id ? null : view.Sandboxes.FirstOrDefault(file => file.Request.Id == id)
-            ?? throw new NetworkException($"container {HostState.Short(id)} has no network now: it is starting or stopping");
+            ?? throw new NetworkException($"container {Sandbox.Short(id)} has no network now: it is starting or stopping");
         using var thread = await StartThreadAsync();
         var (outgoing, incoming) = await thread.RunAsync(() =>
         {

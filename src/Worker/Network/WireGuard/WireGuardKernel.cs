@@ -21,7 +21,7 @@ internal sealed class WireGuardKernel(LinkNames names, NetlinkSocket route, Netl
     /// <summary>Keeps packets for the addresses inside WireGuard from leaving in the clear, by a route and by rules.</summary>
     internal void Protect(TunnelTable table)
     {
-        Execute(batch => batch.AddUnreachableRoute(WireGuardRules.Range), Errno.EEXIST);
+        Execute(batch => batch.AddUnreachableRoute(TunnelTable.WireGuardRange), Errno.EEXIST);
         var wanted = (table.Port, table.WireGuard!.ClusterPort);
         if (rules != wanted)
             netfilter.Execute(WireGuardRules.Rebuild(names, wanted.Port, wanted.ClusterPort));
@@ -58,12 +58,12 @@ internal sealed class WireGuardKernel(LinkNames names, NetlinkSocket route, Netl
         NetSysctl.Ensure(NetSysctl.OfLink(name, "rp_filter"), "2");
         NetSysctl.Ensure(NetSysctl.OfLink(name, "forwarding"), "1"); // for a relay
         var addresses = route.List(AddressMessages.DumpAddresses, RouteParsers.Address)
-            .FindAll(address => address.Link == link.Index && WireGuardRules.Range.Contains(address.Address));
+            .FindAll(address => address.Link == link.Index && TunnelTable.WireGuardRange.Contains(address.Address));
         var own = table.Path?.Inner;
         Execute(
             batch =>
             {
-                if (UnderlayMtu(table) - WireGuardRules.Overhead is { } mtu && mtu != link.Mtu)
+                if (UnderlayMtu(table) - TunnelTable.WireGuardOverhead is { } mtu && mtu != link.Mtu)
                     batch.SetMtu(name, mtu);
                 foreach (var stale in addresses.Where(address => !address.Address.Equals(own)))
                     batch.DeleteAddress(stale);
@@ -79,7 +79,7 @@ internal sealed class WireGuardKernel(LinkNames names, NetlinkSocket route, Netl
     }
 
     /// <summary>Sends all packets for the addresses inside WireGuard into this link. The kernel ignores a route that it has.</summary>
-    internal void RouteTo(int link) => Execute(batch => batch.SetLinkRoute(WireGuardRules.Range, link));
+    internal void RouteTo(int link) => Execute(batch => batch.SetLinkRoute(TunnelTable.WireGuardRange, link));
 
     internal void RemoveLinks(IReadOnlyCollection<string> kept)
     {
@@ -93,7 +93,7 @@ internal sealed class WireGuardKernel(LinkNames names, NetlinkSocket route, Netl
         userspace.RemoveAll();
         netfilter.Execute(WireGuardRules.Delete(names));
         rules = null;
-        Execute(batch => batch.DeleteUnreachableRoute(WireGuardRules.Range), Errno.ESRCH);
+        Execute(batch => batch.DeleteUnreachableRoute(TunnelTable.WireGuardRange), Errno.ESRCH);
     }
 
     private void Remove(LinkInfo link)

@@ -17,12 +17,6 @@ namespace Orchestrator.Worker.Network.WireGuard;
 /// </summary>
 internal static class WireGuardRules
 {
-    /// <summary>The bytes that WireGuard adds to a packet over IPv6. IPv4 gets the same, so that all nodes have one MTU.</summary>
-    internal const int Overhead = 80;
-
-    /// <summary>The addresses inside WireGuard. The range is reserved (RFC 1112, section 4), so no network of a host uses it.</summary>
-    internal static IPNetwork Range { get; } = new(new IPAddress([241, 0, 0, 0]), 8);
-
     /// <param name="clusterPort">Null: no node connects to this one inside WireGuard.</param>
     internal static NetlinkBatch Rebuild(LinkNames names, int tunnelPort, int? clusterPort)
     {
@@ -31,7 +25,8 @@ internal static class WireGuardRules
         batch.AddBaseChain("prerouting", "filter", NftHook.PreRouting, -310);
         batch.AddBaseChain("input", "filter", NftHook.Input, -1);
         batch.AddBaseChain("postrouting", "filter", NftHook.PostRouting, 0);
-        Action<NftExpressions>[] inRange = [rule => rule.SourceIn(Range), rule => rule.DestinationIn(Range)];
+        Action<NftExpressions>[] inRange =
+            [rule => rule.SourceIn(TunnelTable.WireGuardRange), rule => rule.DestinationIn(TunnelTable.WireGuardRange)];
         foreach (var match in inRange)
         {
             Add("prerouting", NftVerdict.Drop, rule =>
@@ -44,7 +39,7 @@ internal static class WireGuardRules
 
         Add("postrouting", NftVerdict.Drop, rule =>
         {
-            rule.DestinationIn(Range);
+            rule.DestinationIn(TunnelTable.WireGuardRange);
             rule.OutputNamePrefix(NftExpressions.NotEqual, names.WireGuardPrefix);
             rule.OutputName(NftExpressions.NotEqual, "lo");
         });
@@ -72,8 +67,6 @@ internal static class WireGuardRules
 
     internal static NetlinkBatch Delete(LinkNames names) => Deleting(names).Finish();
 
-    internal static string Table(LinkNames names) => names.Table + "-wireguard";
-
     /// <summary>
     /// The packets from the links that other programs' firewalls have to admit. An operator's rules may name only the hosts' own addresses.
     /// </summary>
@@ -90,7 +83,7 @@ internal static class WireGuardRules
     /// <summary>Adding the table first prevents an error if it does not exist.</summary>
     private static NftBatch Deleting(LinkNames names)
     {
-        var batch = new NftBatch(Table(names));
+        var batch = new NftBatch(names.WireGuardTable);
         batch.AddTable();
         batch.DeleteTable();
         return batch;

@@ -2,7 +2,6 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Worker.Api;
 using Orchestrator.Worker.Network;
-using Orchestrator.Worker.Network.Macvlan;
 
 namespace Orchestrator.Tests.Unit.Worker.Api;
 

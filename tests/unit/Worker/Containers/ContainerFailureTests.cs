@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Doubles;
 using Orchestrator.Worker.Images;
-using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Host;
 
 namespace Orchestrator.Tests.Unit.Worker.Containers;
 

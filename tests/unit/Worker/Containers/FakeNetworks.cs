@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Host;
 using Orchestrator.Worker.Network.Overlay;
 
 namespace Orchestrator.Tests.Unit.Worker.Containers;

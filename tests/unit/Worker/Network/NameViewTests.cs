@@ -3,7 +3,6 @@ using System.Net.NetworkInformation;
 using Orchestrator.Shim.Dns;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Plan;
-using Orchestrator.Worker.Network.State;
 
 namespace Orchestrator.Tests.Unit.Worker.Network;
 

@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Net;
 using Orchestrator.Daemon.Metrics.Otlp;
 using Orchestrator.Daemon.Metrics.Otlp.Messages;
+using Orchestrator.Daemon.Settings;
 using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Daemon.Metrics.Otlp;

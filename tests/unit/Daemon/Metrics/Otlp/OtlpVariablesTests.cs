@@ -1,4 +1,4 @@
-using Orchestrator.Daemon.Metrics.Otlp;
+using Orchestrator.Daemon.Settings;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Daemon.Metrics.Otlp;

@@ -4,6 +4,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Tests.Unit.Worker.Plugins;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Drivers;
+using Orchestrator.Worker.Network.State;
 using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Tests.Unit.Worker.Network.Drivers;

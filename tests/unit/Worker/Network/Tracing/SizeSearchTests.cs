@@ -1,4 +1,4 @@
-using Orchestrator.Worker.Network.Tracing;
+using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Tests.Unit.Worker.Network.Tracing;
 

@@ -1,0 +1,133 @@
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Logging;
+using Orchestrator.Daemon.Membership;
+using Orchestrator.Manager.Api;
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Users;
+
+namespace Orchestrator.Daemon.Api;
+
+/// <summary>
+/// Finds the user of each call, and ends the call's connection when that user is removed, is changed or expires. The leader confirms the
+/// state each time, so a manager that is cut off serves no user whom the others have removed.
+/// </summary>
+internal sealed class UserAuthenticator(NodeMembership membership, RequestDelegate next, TimeProvider time, ILogger log)
+{
+    internal static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+
+    private const string Scheme = "Bearer ";
+
+    /// <summary>Serves a client that is an admin by its way in. With a token it has only that user's rights.</summary>
+    internal Task ServeTrustedAsync(HttpContext http) => TakeToken(http) is { } token ? ServeAsync(http, token) : next(http);
+
+    /// <summary>Serves a client at the users' port, which needs a token or a user's certificate.</summary>
+    internal Task ServeUserAsync(HttpContext http) =>
+        (TakeToken(http) ?? ReadCertificate(http)) is { } credential
+            ? ServeAsync(http, credential)
+            : RefuseAsync(http, StatusCodes.Status401Unauthorized,
+                "this port needs a user's token or certificate: an admin makes them with \"orch user create\"");
+
+    /// <summary>Removes the header, because a call may be passed on to a worker with all of its headers.</summary>
+    private static Credential? TakeToken(HttpContext http)
+    {
+        var header = http.Request.Headers.Authorization.ToString();
+        if (!header.Contains(UserToken.Prefix, StringComparison.Ordinal))
+            return null;
+        http.Request.Headers.Remove("Authorization");
+        return new(RegistryTokens.Hash(header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) ? header[Scheme.Length..] : ""), true);
+    }
+
+    private static Credential? ReadCertificate(HttpContext http) =>
+        http.Features.Get<ITlsConnectionFeature>()?.ClientCertificate is { } certificate ? new(UserAccess.Hash(certificate), false) : null;
+
+    private static Task RefuseAsync(HttpContext http, int status, string message)
+    {
+        http.Response.Headers.Connection = "close";
+        return ErrorResponse.WriteAsync(http, status, message);
+    }
+
+    private async Task ServeAsync(HttpContext http, Credential credential)
+    {
+        ICluster cluster;
+        ClusterUser? user;
+        try
+        {
+            (cluster, user) = await FindAsync(credential, http.RequestAborted);
+        }
+        catch (ClusterUnavailableException unavailable)
+        {
+            await RefuseAsync(http, StatusCodes.Status503ServiceUnavailable, unavailable.Message);
+            return;
+        }
+
+        if (user is null)
+        {
+            var kind = credential.IsToken ? "token" : "certificate";
+            log.UserRefused(http.Connection.RemoteIpAddress?.ToString() ?? "this host", kind);
+            await RefuseAsync(http, StatusCodes.Status401Unauthorized,
+                $"the {kind} is not that of a user of this cluster: the user was removed, or got new credentials");
+            return;
+        }
+
+        if (FindExpiry(user) is { } expiry)
+        {
+            await RefuseAsync(http, StatusCodes.Status401Unauthorized, expiry);
+            return;
+        }
+
+        http.Features.Set(UserAccess.Describe(user, () => cluster.Current));
+        using var over = new CancellationTokenSource();
+        var watching = WatchAsync(http, credential, user, over.Token);
+        try
+        {
+            await next(http);
+        }
+        finally
+        {
+            await over.CancelAsync();
+            await watching;
+        }
+    }
+
+    /// <exception cref="ClusterUnavailableException">This node is not a manager, or the cluster has no leader.</exception>
+    private async Task<(ICluster Cluster, ClusterUser? User)> FindAsync(Credential credential, CancellationToken stop)
+    {
+        var cluster = membership.Manager?.Cluster ?? throw new ClusterUnavailableException(membership.UnavailableReason);
+        return (cluster, UserAccess.FindUser(await cluster.FreshAsync(stop), credential.Hash, credential.IsToken));
+    }
+
+    /// <summary>The reason for refusing a user that has expired; otherwise null.</summary>
+    private string? FindExpiry(ClusterUser user) => user.Spec is { ExpiresAt: { } end, Name: var name } && end <= time.GetUtcNow()
+        ? $"user {name} expired at {end.UtcDateTime:u}. An admin can extend it: orch user update {name} --expires 90d"
+        : null;
+
+    private async Task WatchAsync(HttpContext http, Credential credential, ClusterUser user, CancellationToken over)
+    {
+        var reason = "the user was changed or removed";
+        try
+        {
+            do
+                await Task.Delay(CheckInterval, time, over);
+            while (FindExpiry(user) is null && (await FindAsync(credential, over)).User?.Version == user.Version);
+            reason = FindExpiry(user) ?? reason;
+        }
+        catch (OperationCanceledException) when (over.IsCancellationRequested)
+        {
+            return; // the call has ended
+        }
+        catch (Exception failure)
+        {
+            reason = failure.Message; // a user who cannot be confirmed is not served
+        }
+
+        log.UserDisconnected(user.Spec.Name, http.Request.Path, reason);
+        // Closes the connection even if a handler has taken it over.
+        http.Features.GetRequiredFeature<IConnectionLifetimeFeature>().Abort();
+    }
+
+    private sealed record Credential(string Hash, bool IsToken);
+}

@@ -1,0 +1,28 @@
+using System.Globalization;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Daemon.Identity;
+
+/// <summary>Explains an expired node certificate and its remedy.</summary>
+/// <remarks>
+/// A manager has the CA's key, but does not sign a new certificate without a majority: it cannot know whether it was demoted or removed
+/// while it was off, and revocations are forgotten once the revoked certificates have expired.
+/// </remarks>
+internal static class ExpiredCertificate
+{
+    private const string JoinAgain = "run \"orch swarm leave --force\" and join again with a token";
+
+    /// <summary>Null while the certificate is valid.</summary>
+    internal static string? Describe(NodeRole role, DateTimeOffset ends, DateTimeOffset now)
+    {
+        if (now < ends)
+            return null;
+        var fault = string.Create(
+            CultureInfo.InvariantCulture, $"This node's certificate expired at {ends.UtcDateTime:u}, so other nodes refuse it.");
+        return role == NodeRole.Worker
+            ? $"{fault} If this host's clock is right, {JoinAgain}."
+            : $"{fault} If this host's clock is right and the other managers have a leader, {JoinAgain}. If they have none, run "
+                + "\"orch swarm init --force-new-cluster\" on one manager: it gets a new certificate and continues with the swarm's "
+                + $"whole state. Then, on every other node whose certificate has expired, {JoinAgain}.";
+    }
+}

@@ -1,0 +1,41 @@
+using Microsoft.Extensions.Logging;
+using Orchestrator.Daemon.Roles;
+using Orchestrator.Manager;
+using Orchestrator.Manager.Api;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Rpc;
+using Orchestrator.Worker.Cleanup;
+using Orchestrator.Worker.Images;
+
+namespace Orchestrator.Daemon.Membership;
+
+/// <summary>Asks the managers which images this node's clean-up and prunes have to keep.</summary>
+internal sealed class ClusterImageSource(NodeMembership membership, ILogger log)
+{
+    /// <summary>A manager's side. An old state could lack the image of a version that was deployed since.</summary>
+    internal static ServiceImagesCall Serve(ManagerHost manager) => async stop =>
+        new ServiceImagesReply { Images = [.. ServiceImages.Collect(await ImageLocator.FreshAsync(manager, stop))] };
+
+    /// <summary>The images that a prune keeps. If no manager responds, any copy on this node may be the last one.</summary>
+    internal async Task<IReadOnlyCollection<string>> ListKeptAsync(ImageStore images, CancellationToken stop) =>
+        membership.Manager is { } manager
+            ? ServiceImages.Collect(manager.Cluster.Current)
+            : (await AskAsync(stop)).Needed ?? NodeImages.ListCopies(images);
+
+    internal async Task<ClusterImages> AskAsync(CancellationToken stop)
+    {
+        if (membership.Member is not { Ready: true } member)
+            return new(membership is { Member: null, Damage: null } ? [] : null, []);
+        using var managers = new ManagerFailoverClient<ServiceImagesCall>(
+            member.Manager, member.Managers, Serve, ServiceImagesRpc.Client, keep: false);
+        try
+        {
+            return new((await managers.AskAsync(list => list(stop), stop)).Images, member.Managers.ImageSources);
+        }
+        catch (RpcException failure)
+        {
+            log.ServiceImagesUnknown(failure.Detail);
+            return new(null, []);
+        }
+    }
+}

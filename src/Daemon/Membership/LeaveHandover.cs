@@ -1,0 +1,32 @@
+using Orchestrator.Shared.Http;
+using Orchestrator.Worker.Agent.Stopping;
+
+namespace Orchestrator.Daemon.Membership;
+
+/// <summary>Hands the tasks and volumes of a leaving node over, as a shutdown does, and stops its agent.</summary>
+internal static class LeaveHandover
+{
+    /// <exception cref="ApiException">A volume has not reached its standby. The node stays a member.</exception>
+    internal static async Task RunAsync(SwarmMember member, StopSequence sequence, bool force, CancellationToken stop)
+    {
+        try
+        {
+            if (member.Managers.Others.Count > 0) // else the cluster ends here
+                await sequence.HandOverAsync(stop);
+            if (!force && sequence.RemainingVolumes is [_, ..] names)
+            {
+                throw new ApiException(409,
+                    $"This node has the newest data of volume {string.Join(", ", names.Order(StringComparer.Ordinal))}, which could not be "
+                    + "moved to a standby: \"orch volume ls\" on a manager shows the copies. Drain the node first, or use the \"--force\" "
+                    + "option to leave anyway.");
+            }
+
+            await sequence.StopTasksAsync(stop);
+            await member.StopLoopsAsync();
+        }
+        finally
+        {
+            sequence.End();
+        }
+    }
+}

@@ -1,0 +1,287 @@
+using System.Net;
+using Microsoft.Extensions.Logging;
+using Orchestrator.Daemon.ApiForwarding;
+using Orchestrator.Daemon.Backups;
+using Orchestrator.Daemon.Builds;
+using Orchestrator.Daemon.Identity;
+using Orchestrator.Daemon.Registry;
+using Orchestrator.Daemon.Roles;
+using Orchestrator.Daemon.Users;
+using Orchestrator.Manager;
+using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Raft.Storage;
+using Orchestrator.Manager.State;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Rpc;
+using Orchestrator.Shared.Security;
+
+namespace Orchestrator.Daemon.Membership;
+
+/// <summary>
+/// The parts that run while this node is a member of a cluster. <see cref="SwarmNode"/> creates, changes and ends this object.
+/// </summary>
+internal sealed class SwarmMember : IAsyncDisposable
+{
+    /// <summary>The time for which a leaving node tries to inform the managers.</summary>
+    private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly SwarmParts parts;
+    private readonly ILogger log;
+    private readonly LoopSupervisor loops;
+    private readonly CertificateRenewal renewal;
+    private readonly RoleReconciler roles;
+    private readonly RemoteCatalog catalog;
+    private readonly ManagerCertificates authority;
+    private readonly RemovedNodes removed = new();
+    private readonly CancellationTokenSource leaving = new();
+    private volatile TaskCompletionSource heard = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile bool ready;
+    private ClusterListener? listener;
+    private Task watching = Task.CompletedTask;
+
+    internal SwarmMember(SwarmParts parts, MemberFiles files, NodeIdentity identity, NodeCredentials credentials)
+    {
+        this.parts = parts;
+        log = parts.Log;
+        loops = new(parts.Time, log, SwarmParts.Jitter);
+        Identity = new(files.Identity, identity);
+        Credentials = new(credentials);
+        ProxyClient = new(Credentials, parts.Time, leaving.Token);
+        Managers = new(Identity, Credentials, parts.Local, OnAssignments, parts.Time);
+        Manager = new(parts, Identity, Managers, ProxyClient.Links, stop => renewal!.RenewAsync(stop))
+        {
+            Started = host =>
+            {
+                if (ready)
+                    Follow(host);
+            },
+        };
+        authority = new(Manager, Managers);
+        renewal = new(Credentials, files.Credentials, authority, new(parts.Time, log) { Jitter = SwarmParts.Jitter });
+        catalog = new(Manager, Managers);
+        Registry = new(parts, Credentials, catalog);
+        roles = new(files, Identity, Manager, renewal, new(parts.Time, log) { Jitter = SwarmParts.Jitter });
+    }
+
+    internal MemberIdentity Identity { get; }
+
+    internal CredentialHolder Credentials { get; }
+
+    /// <summary>The client for other nodes' containers.</summary>
+    internal ApiForwardingClient ProxyClient { get; }
+
+    /// <summary>The connections to the cluster's managers.</summary>
+    internal ManagerLinks Managers { get; }
+
+    /// <summary>The manager on this node.</summary>
+    internal LocalManager Manager { get; }
+
+    /// <summary>The cluster's registry on this node.</summary>
+    internal NodeRegistry Registry { get; }
+
+    /// <summary>The scheduled backups of the swarm; null until this node has been a manager.</summary>
+    internal SwarmBackupLoop? Backups { get; private set; }
+
+    /// <summary>See <see cref="Shared.Model.Engine.SwarmInfo.Encryption"/>.</summary>
+    internal string? Encryption { get; private set; }
+
+    /// <summary>True once the cluster port is open, until the member ends.</summary>
+    internal bool Ready => ready;
+
+    /// <summary>The reason why tunnels cannot end at this node's address; null: they can.</summary>
+    internal string? AddressProblem => BoundAddressPlan.Problem(Identity.Current);
+
+    /// <summary>The reason why the node's certificate cannot be renewed; null: it can, or it need not be.</summary>
+    internal string? RenewalProblem => renewal.Problem;
+
+    /// <summary>The explanation and the remedy if the node's certificate has expired; else null.</summary>
+    internal string? ExpiredCertificate => renewal.Expired;
+
+    /// <summary>Gets a new certificate if the present one has expired.</summary>
+    /// <exception cref="RpcException">No manager issued one.</exception>
+    internal Task RenewIfExpiredAsync(CancellationToken stop) => renewal.Expired is null ? Task.CompletedTask : renewal.RenewAsync(stop);
+
+    /// <summary>Opens the cluster port, and starts the agent and the other loops.</summary>
+    /// <param name="changeLock">Taken by each change of the node's role.</param>
+    /// <param name="failed">Receives the failure of a loop that the daemon cannot do without.</param>
+    internal async Task OpenAsync(AsyncLock changeLock, TaskCompletionSource failed, CancellationToken stop)
+    {
+        var own = Identity.FollowAddresses();
+        if (ClusterEndpoints.Parse(own.ListenAddr) is not IPEndPoint listen)
+            throw new DaemonException($"this node's stored listen address '{own.ListenAddr}' is not a valid address");
+        var services = new MemberServices(parts, Manager, Managers, Registry, removed);
+        DialBackRpc.Map(services.Rpc, (node, token) => DialBack.ConnectsAsync(Manager.Host, ProxyClient.Links, node, token));
+        listener = await ClusterListener.StartAsync(listen, Credentials, services, parts.Time, parts.Logs, stop);
+        parts.Worker.Images.UseMembers(Managers.ToMember);
+        parts.Worker.UseClusterPort(own.BoundAddr ?? own.Address, listen.Port);
+        loops.Start("agent",
+            token => parts.Worker.RunAgentAsync(
+                Managers.Dispatcher, own.NodeId, Manager.Images, Managers.ToVolumePeerAsync, parts.RouteProxy, token),
+            LoopFailurePolicy.Restart);
+        loops.Start("dial-back", CreateDialBack().RunAsync, LoopFailurePolicy.Restart);
+        loops.Start("certificate", renewal.RunAsync, LoopFailurePolicy.Restart);
+        loops.Start("registry", Registry.RunAsync, LoopFailurePolicy.Restart);
+        loops.Start("roles", token => FollowRoleAsync(changeLock, token), LoopFailurePolicy.Restart);
+        if (Manager.Host is { } manager)
+            Follow(manager);
+        ready = true;
+        watching = WatchAsync(failed);
+        log.IsMember(own.NodeId.Value, own.Worker ? "worker" : "manager", own.ClusterId, own.ClusterAddr);
+    }
+
+    /// <summary>Refuses to become a manager behind NAT: the leader could never send it the log. The cluster port must be open.</summary>
+    internal async Task DemandReachableAsync(CancellationToken stop)
+    {
+        if (await CreateDialBack().CheckAsync(stop) == true)
+        {
+            throw new ApiException(400, $"this host is behind NAT, and the managers cannot connect to it at {Identity.Current.ClusterAddr}: "
+                + "join it as a worker, or forward the cluster's ports to it and give the public address with --advertise-addr");
+        }
+    }
+
+    /// <summary>Waits until the agent has a session and, on a manager, until it votes.</summary>
+    internal async Task JoinedAsync(CancellationToken stop)
+    {
+        await heard.Task.WaitAsync(stop);
+        if (Manager.Host is { } manager)
+            await manager.AdmittedAsync(stop);
+    }
+
+    /// <summary>Gives the agent its managers' addresses, and waits until one of them has accepted its session.</summary>
+    internal async Task FindManagersAsync(IReadOnlyList<ManagerPeer> managers, CancellationToken stop)
+    {
+        var next = heard = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Managers.Dispatcher.SetManagers(managers);
+        await next.Task.WaitAsync(stop);
+    }
+
+    /// <summary>Stops the agent and the other loops.</summary>
+    internal Task StopLoopsAsync() => loops.StopAsync();
+
+    /// <summary>Informs the other managers that this node leaves. If none of them can be reached, that is only logged.</summary>
+    internal async Task LeaveAsync()
+    {
+        if (Managers.Others.Count == 0)
+            return;
+        try
+        {
+            if (Manager.Host is { } manager)
+            {
+                await manager.LeadershipTransfer.LeaveAsync(LeaveTimeout, CancellationToken.None);
+            }
+            else
+            {
+                await Managers.Control.CallAsync(
+                    (control, stop) =>
+                        control.LeaveAsync(new() { NodeId = Identity.Current.NodeId }, stop), LeaveTimeout, CancellationToken.None);
+            }
+        }
+        catch (RpcException unheard)
+        {
+            log.LeaveNotReported(unheard.Detail);
+        }
+    }
+
+    /// <summary>Stops everything. The tasks' containers keep running.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        ready = false;
+        await leaving.CancelAsync();
+        await loops.DisposeAsync();
+        parts.Worker.Images.UseMembers(null);
+        stopped.TrySetResult();
+        await watching;
+        if (this.listener is { } listener)
+            await ShutdownWatchdog.WatchAsync(listener.DisposeAsync().AsTask(), () => "the cluster port", parts.Time, log);
+        if (Manager.Host is { } manager)
+            await ShutdownWatchdog.WatchAsync(manager.DisposeAsync().AsTask(), () => "the manager", parts.Time, log);
+        catalog.Dispose();
+        authority.Dispose();
+        Managers.Dispose();
+        renewal.Dispose();
+        leaving.Dispose();
+    }
+
+    /// <summary>Takes the node's part of a session's message: root certificates, removed nodes, role and managers.</summary>
+    private void OnAssignments(Assignments message)
+    {
+        if (message.TrustedRoots is { } roots)
+            renewal.SetRoots(roots);
+        if (message.Registry is { } registry)
+            Registry.SetTable(registry);
+        if (message.Overlay is { } overlay)
+            Encryption = WireGuardProgress.Describe(overlay.WireGuard?.Status);
+        removed.Apply(message);
+        roles.Observe(message);
+        heard.TrySetResult();
+    }
+
+    private async Task FollowRoleAsync(AsyncLock changeLock, CancellationToken stop)
+    {
+        do
+        {
+            using var turn = await changeLock.AcquireAsync(stop);
+            Identity.KeepManagers(Managers.Known);
+            await roles.StepAsync(stop);
+        }
+        while (await roles.WaitAsync(stop));
+    }
+
+    /// <summary>
+    /// Publishes the cluster's events on this host, serves users, builds watched branches, and watches for the manager's failure, for as
+    /// long as the manager runs.
+    /// </summary>
+    private void Follow(ManagerHost manager)
+    {
+        void WithManager(string name, Func<CancellationToken, Task> run) => loops.Start(name, async stop =>
+        {
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, manager.Stopping);
+            try
+            {
+                await run(either.Token);
+            }
+            catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+            {
+                // The manager has stopped, and the node goes on.
+            }
+        }, LoopFailurePolicy.Restart);
+
+        // The member number is new for each journal, so it tells this admission from those of the node's earlier times as a manager.
+        var own = Identity.Current;
+        bool IsAdmitted(ClusterState state) =>
+            !own.Joined || (state.Nodes.GetValueOrDefault(own.NodeId)?.ManagerStatus is { } status && status.Member == own.Member);
+
+        WithManager("cluster events",
+            stop => ClusterEvents.RunAsync(manager.Cluster, IsAdmitted, manager.Failures, parts.Worker.Events.Publish, stop));
+        var backups = Backups = new SwarmBackupLoop(
+            manager, new(new(parts.Options.DataRoot, parts.Time), parts.Time), new(manager.Dispatcher, own.NodeId, parts.Time),
+            parts.Worker.Conditions);
+        WithManager("swarm backups", stop => backups.RunAsync(parts.Time, log, stop));
+        WithManager("users' port", new UserPort(manager, own, parts).RunAsync);
+        WithManager("watched branches", WatchedBuild.Loop(manager, parts).RunAsync);
+        loops.Start("manager", async stop =>
+        {
+            try
+            {
+                await manager.Failed.WaitAsync(stop);
+            }
+            catch (JournalException) when (manager.LostServer is not null)
+            {
+                roles.Wake(); // its loop starts another manager when the server is back
+            }
+        }, LoopFailurePolicy.FailHost);
+    }
+
+    private async Task WatchAsync(TaskCompletionSource failed)
+    {
+        var ended = await Task.WhenAny(loops.Failed, stopped.Task);
+        if (ended.Exception is { } failure)
+            failed.TrySetException(failure.InnerExceptions);
+    }
+
+    private DialBack CreateDialBack() => new(Identity, Managers, parts.Worker.SetCallsOut, parts.Time);
+}

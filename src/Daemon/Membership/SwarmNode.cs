@@ -1,0 +1,384 @@
+using System.Net;
+using System.Security.Cryptography;
+using Microsoft.Extensions.Logging;
+using Orchestrator.Daemon.Identity;
+using Orchestrator.Daemon.Joining;
+using Orchestrator.Daemon.Roles;
+using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Raft.Storage;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Backups;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Rpc;
+using Orchestrator.Shared.Security;
+
+namespace Orchestrator.Daemon.Membership;
+
+/// <summary>
+/// Changes this node's <see cref="NodeMembership"/>: it begins with init or join or is found on disk, and ends with leave. One change runs
+/// at a time. Each one writes its files in an order that lets the next start finish or undo it after a crash.
+/// </summary>
+internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : ISwarmNode, IAsyncDisposable
+{
+    /// <summary>
+    /// The time that a caller waits until the node takes part. After that the join goes on in the background (moby's swarmConnectTimeout).
+    /// </summary>
+    private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(20);
+
+    private readonly ILogger log = parts.Log;
+    private readonly MemberFiles files = new(parts.Options.DataRoot, parts.Options.Journal, parts.Log);
+    private readonly AsyncLock changeLock = new();
+    private readonly TaskCompletionSource failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public RunningManager? Manager => membership.Manager;
+
+    public string NoManagerReason => membership.UnavailableReason;
+
+    public string? ExpiredCertificate => membership.Member?.ExpiredCertificate;
+
+    public BackupReport? Backups => membership.Backups?.Invoke();
+
+    /// <summary>Faults when a loop fails that the daemon cannot do without. Does not complete otherwise.</summary>
+    internal Task Failed => failed.Task;
+
+    private ApiException AlreadyMember => new(
+        503, membership.Damage ?? "This node is already part of a swarm. Use \"orch swarm leave\" (or \"docker swarm leave\") to leave this swarm and join another one.");
+
+    /// <summary>Continues the membership that is on disk, and finishes or undoes a change that a crash interrupted.</summary>
+    internal async Task ResumeAsync(CancellationToken stop)
+    {
+        NodeIdentity identity;
+        NodeCredentials? credentials;
+        try
+        {
+            if (files.Identity.Read() is not { } found)
+            {
+                // Init and join write the identity last. Without it the other files belong to a node that never became a member.
+                await parts.RouteProxy.RemoveAsync();
+                files.Forget();
+                return;
+            }
+
+            credentials = files.ReadCredentials();
+            if (credentials is null && (found.Worker || found.Joined))
+                throw new DaemonException($"the certificate of node {found.NodeId} is missing below {files.Identity.Directory}");
+            identity = found;
+        }
+        catch (DaemonException damage)
+        {
+            // The daemon goes on without the membership, because this host's containers need their engine.
+            membership.Damage = $"This node's membership in its swarm cannot be read: {damage.Message}. Repair the file and start the daemon again, or forget the membership by \"orch swarm leave --force\" (or \"docker swarm leave --force\").";
+            log.MembershipDamaged(damage.Message);
+            return;
+        }
+
+        if (identity.Worker)
+            files.DropJournal(); // left from a demotion that was interrupted
+        else if (!files.HasJournal)
+            identity = files.WithNewNumber(identity);
+        var member = Begin(identity, credentials ?? await AddCertificateAsync(identity, stop));
+        try
+        {
+            member.Identity.FollowAddresses(); // before the cluster port opens, which may listen on one of them
+            if (!identity.Worker)
+                await member.Manager.ResumeAsync(stop);
+            await member.OpenAsync(changeLock, failed, stop);
+        }
+        catch
+        {
+            await EndAsync(member);
+            throw;
+        }
+    }
+
+    public async Task<NodeId> InitAsync(SwarmInitRequest request, CancellationToken stop)
+    {
+        using var turn = await changeLock.AcquireAsync(stop);
+        if (membership.Damage is not null)
+            throw AlreadyMember;
+        if (membership.Member is { } former)
+            return request.ForceNewCluster ? await ForceNewClusterAsync(former, request, stop) : throw AlreadyMember;
+        var now = parts.Time.GetUtcNow();
+        request = request with { AdvertiseAddr = Advertised(request.AdvertiseAddr) };
+        var plan = SwarmInitPlan.Make(
+            request, IdText.Cluster(RandomNumberGenerator.GetBytes(17)), await DescribeHostAsync(),
+            [.. parts.Options.DefaultAddressPools.Select(AddressPoolParser.Parse).OfType<AddressRange>()], now);
+        Probe(plan.Endpoints.Listen);
+        var security = BootstrapCertificate.NewSecurity(now) with
+        {
+            UnlockKey = request.AutoLockManagers ? RandomNumberGenerator.GetBytes(32) : null,
+        };
+        await BootstrapAsync(plan, security, async member =>
+        {
+            await member.Manager.StartAsync(unlockKey: null, stop);
+            var outcome = await member.Manager.Host!.InitAsync(
+                new InitSwarm(plan.Swarm, plan.FirstNode) { At = now, Security = security }, stop);
+            if (outcome.Refusal is { } refusal)
+                throw ClusterAccess.Refused(refusal);
+        }, stop);
+        return plan.Identity.NodeId;
+    }
+
+    private string Advertised(string? requested) =>
+        ClusterEndpoints.ChooseAdvertised(requested, parts.Options.DefaultAdvertiseAddress, NodeAddresses.Read());
+
+    private async Task<BootstrapHost> DescribeHostAsync() => new(
+        new(IdText.Cluster(RandomNumberGenerator.GetBytes(17))), await parts.Worker.DescribeAsync(), NodeAddresses.Read(),
+        MemberFiles.DrawNumber());
+
+    public async Task<SwarmRestoreReply> RestoreAsync(SwarmRestoreRequest request, CancellationToken stop)
+    {
+        using var turn = await changeLock.AcquireAsync(stop);
+        if (membership.Member is not null || membership.Damage is not null)
+            throw AlreadyMember;
+        var (header, backup) = await BackupFile.ReadAsync(request.Backup, new(request.Passphrase, request.Key), stop);
+        request = request with { AdvertiseAddr = Advertised(request.AdvertiseAddr) };
+        var plan = SwarmRestorePlan.Make(request, backup, await DescribeHostAsync());
+        Probe(plan.Endpoints.Listen);
+        var state = RestorePlan.Make(backup, plan.FirstNode, parts.Time.GetUtcNow());
+        var unlockKey = state.Security!.UnlockKey;
+        await BootstrapAsync(plan, state.Security, async member =>
+        {
+            await member.Manager.CreateJournalAsync(state, unlockKey, stop);
+            await member.Manager.StartAsync(unlockKey, stop);
+        }, stop);
+        return SwarmRestorePlan.Reply(header, backup, plan.FirstNode);
+    }
+
+    /// <remarks>
+    /// In this order: a manager creates the node and signs its certificate; certificate; identity; then the agent and, with a manager's
+    /// token, the manager start. A crash before the identity is written leaves nothing here, and in the cluster a node that never reported,
+    /// which an operator removes. On a worker that has lost its managers, the request only names their new addresses.
+    /// </remarks>
+    public async Task JoinAsync(SwarmJoinRequest request, CancellationToken stop)
+    {
+        using var turn = await changeLock.AcquireAsync(stop);
+        if (membership.Member is { } present && WorkerReconnect.IsRequested(present, request))
+        {
+            await WorkerReconnect.ReconnectAsync(present, request, JoinTimeout, parts.Time, stop);
+            return;
+        }
+
+        if (membership.Member is not null || membership.Damage is not null)
+            throw AlreadyMember;
+        request = request with { AdvertiseAddr = Advertised(request.AdvertiseAddr) };
+        var plan = SwarmJoinPlan.Make(request, NodeAddresses.Read(), ClusterEndpoints.SourceAddressFor);
+        Probe(plan.Endpoints.Listen);
+        var joined = await AdmittedAsync(plan, stop);
+        var identity = plan.Identity(joined, MemberFiles.DrawNumber());
+        var member = Begin(identity, joined.Credentials);
+        try
+        {
+            files.Credentials.Write(joined.Credentials);
+            files.Identity.Write(identity);
+            await member.OpenAsync(changeLock, failed, stop);
+            if (!identity.Worker)
+            {
+                await member.DemandReachableAsync(stop);
+                await member.Manager.StartAsync(unlockKey: null, stop);
+            }
+        }
+        catch
+        {
+            await member.LeaveAsync();
+            await EndAsync(member);
+            await parts.RouteProxy.RemoveAsync();
+            files.Forget();
+            throw;
+        }
+
+        using var timeout = new CancellationTokenSource(JoinTimeout, parts.Time);
+        using var both = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop);
+        try
+        {
+            await member.JoinedAsync(both.Token);
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            throw new ApiException(
+                503, "Timeout was reached before node joined. The attempt to join the swarm will continue in the background. Use the \"orch info\" (or \"docker info\") command to see the current swarm status of your node.");
+        }
+    }
+
+    private async Task<JoinedNode> AdmittedAsync(SwarmJoinPlan plan, CancellationToken stop)
+    {
+        using var key = SigningRequest.Create(); // the same key for all attempts, so that they create only one node
+        var call = new JoinCall(
+            async manager => await ClusterJoin.RunAsync(
+                RpcConnects.Tcp(manager), plan.Token,
+                new(key, plan.Endpoints.Advertised, plan.Availability, await parts.Worker.DescribeAsync()), parts.Time, stop),
+            JoinTimeout, parts.Time);
+        return await call.RunAsync(plan.Remotes, stop);
+    }
+
+    public async Task UnlockAsync(string key, CancellationToken stop)
+    {
+        using var turn = await changeLock.AcquireAsync(stop);
+        if (membership.Member is not { Ready: true } member)
+            throw new ApiException(409, "This node is not part of a swarm.");
+        if (!member.Manager.Locked)
+            throw new ApiException(409, "swarm is not locked");
+        if (UnlockKeyText.Parse(key) is not { } bytes)
+            throw new ApiException(400, "swarm could not be unlocked: invalid key: expected SWMKEY-1- and 43 letters, as \"orch swarm unlock-key\" prints it on a manager that is not locked");
+        try
+        {
+            await member.Manager.StartAsync(bytes, stop);
+        }
+        catch (JournalLockedException wrong)
+        {
+            throw new ApiException(400, $"swarm could not be unlocked: invalid key provided ({wrong.Message})", inner: wrong);
+        }
+    }
+
+    /// <remarks>
+    /// After the handover: the agent stops, because its next message would say that the node is there; the managers are informed; the
+    /// manager stops; the proxy and the tasks' containers are removed; identity; the other files. Once the identity is deleted, a start
+    /// finishes the rest.
+    /// </remarks>
+    public async Task LeaveAsync(bool force, CancellationToken stop)
+    {
+        using var turn = await changeLock.AcquireAsync(stop);
+        if (membership.Damage is { } damage)
+        {
+            if (!force)
+                throw new ApiException(503, damage);
+            await parts.RouteProxy.RemoveAsync();
+            await parts.Worker.RemoveTasksAsync(CancellationToken.None);
+            await parts.Worker.Images.ForgetRegistryAsync();
+            files.Forget();
+            membership.Damage = null;
+            return;
+        }
+
+        var member = membership.Member ?? throw new ApiException(503, "This node is not part of a swarm.");
+        var identity = member.Identity.Current;
+        if (!force && member.Manager.Outage is not null)
+            throw new ApiException(503, $"{NoManagerReason} Use the \"--force\" option to leave the swarm anyway.");
+        if (!force && !identity.Worker)
+            throw new ApiException(503, LeavePlan.Refusal(identity.NodeId, member.Manager.Locked, member.Manager.Host?.Managers.View));
+        if (!force)
+            await new OnlyCopyClient(membership).CheckLeaveAsync(parts.Worker.Volumes.UsedByServices, stop);
+
+        await LeaveHandover.RunAsync(member, parts.Worker.Stop, force, stop);
+
+        // The caller can no longer cancel: a node that has left only half would be worse than one that has left or stayed.
+        await member.LeaveAsync();
+        await EndAsync(member);
+        await parts.RouteProxy.RemoveAsync();
+        await parts.Worker.RemoveTasksAsync(CancellationToken.None);
+        await parts.Worker.Images.ForgetRegistryAsync();
+        files.Forget();
+        log.Left(identity.NodeId.Value);
+    }
+
+    /// <summary>The first step of the daemon's stop, while everything still answers: hands leadership to another manager.</summary>
+    internal async ValueTask TransferLeadershipAsync()
+    {
+        if (membership.Member?.Manager.Host is { } manager)
+            await manager.LeadershipTransfer.BeforeStopAsync(TimeSpan.FromSeconds(1));
+    }
+
+    /// <summary>Stops agent and manager. The tasks' containers keep running.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (membership.Member is { } member)
+            await EndAsync(member);
+    }
+
+    /// <summary>Makes this node the only one that manages a cluster, which is new or comes from a backup.</summary>
+    /// <param name="begin">Creates the journal and starts the manager.</param>
+    /// <remarks>
+    /// In this order: certificate; journal with the cluster's first state; identity. A start that finds no identity removes the rest.
+    /// </remarks>
+    private async Task BootstrapAsync(SwarmInitPlan plan, ClusterSecurity security, Func<SwarmMember, Task> begin, CancellationToken stop)
+    {
+        var identity = plan.Identity;
+        var member = Begin(
+            identity, BootstrapCertificate.Issue(security, identity, plan.Swarm.Spec.CaConfig.NodeCertExpiry, parts.Time.GetUtcNow()));
+        try
+        {
+            files.Credentials.Write(member.Credentials.Current);
+            await begin(member);
+            files.Identity.Write(identity);
+            await member.OpenAsync(changeLock, failed, stop);
+        }
+        catch
+        {
+            await EndAsync(member);
+            files.Forget();
+            throw;
+        }
+
+        log.Manages(identity.NodeId.Value, identity.ClusterId);
+        await member.Manager.WaitForNodeReadyAsync(stop);
+    }
+
+    /// <summary>
+    /// Recovers a cluster that has lost its majority: Raft goes on with this manager alone, on everything in its journal. The intent is
+    /// written to the identity before anything changes, so that a start after a crash finishes it.
+    /// </summary>
+    private async Task<NodeId> ForceNewClusterAsync(SwarmMember member, SwarmInitRequest request, CancellationToken stop)
+    {
+        if (member.Manager.UnavailableReason is { } reason)
+            throw new ApiException(503, reason);
+        var own = member.Identity.Current;
+        if (own.Worker || member.Manager.Host is not { } former)
+            throw new ApiException(503, "This node is a worker. Only a manager has the state with which a new cluster can begin.");
+        var identity = ForceNewClusterPlan.Make(own, request, NodeAddresses.Read());
+        member.Identity.Change(identity);
+        member.Managers.Dispatcher.SetManagers(identity.Managers);
+
+        // The caller can no longer cancel. Tasks on this node and the others keep running.
+        var key = former.UnlockKey;
+        await member.Manager.StopAsync();
+        await member.Manager.StartAsync(key, CancellationToken.None);
+        await member.RenewIfExpiredAsync(CancellationToken.None); // other nodes can join only a manager with a valid certificate
+        await member.Manager.WaitForNodeReadyAsync(stop);
+        return identity.NodeId;
+    }
+
+    private SwarmMember Begin(NodeIdentity identity, NodeCredentials credentials) =>
+        membership.Member = new(parts, files, identity, credentials);
+
+    /// <summary>Ends the member in this process. Its files stay.</summary>
+    private async Task EndAsync(SwarmMember member)
+    {
+        await member.DisposeAsync();
+        if (ReferenceEquals(membership.Member, member))
+            membership.Member = null;
+    }
+
+    private async Task<NodeCredentials> AddCertificateAsync(NodeIdentity identity, CancellationToken stop)
+    {
+        var options = parts.Options;
+        var credentials = await BootstrapCertificate.AddAsync(
+            new()
+            {
+                NodeId = identity.NodeId, Member = identity.Member, DataRoot = options.DataRoot, Journal = options.Journal,
+                Logs = parts.Logs, Time = parts.Time,
+            },
+            identity,
+            stop);
+        files.Credentials.Write(credentials);
+        return credentials;
+    }
+
+    /// <summary>Makes a port that cannot be opened the caller's error, because the caller can name another one.</summary>
+    private static void Probe(IPEndPoint listen)
+    {
+        try
+        {
+            ClusterListener.Probe(listen);
+        }
+        catch (DaemonException cannot)
+        {
+            throw new ApiException(400, cannot.Message, inner: cannot);
+        }
+    }
+}

@@ -1,0 +1,114 @@
+using System.Collections.Immutable;
+using System.Net.Security;
+using Orchestrator.Daemon.ApiForwarding;
+using Orchestrator.Daemon.Identity;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Shared.Rpc;
+using Orchestrator.Shared.Security;
+using Orchestrator.Worker.Images.Registry;
+
+namespace Orchestrator.Daemon.Roles;
+
+/// <summary>A member's connections to the managers of its cluster.</summary>
+internal sealed class ManagerLinks : IDisposable
+{
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly MemberIdentity identity;
+    private readonly CredentialHolder credentials;
+    private readonly TimeProvider time;
+
+    /// <param name="identity">This node, which is not called over the network.</param>
+    /// <param name="credentials">The certificate for new connections.</param>
+    /// <param name="local">The dispatcher of this process's own manager.</param>
+    /// <param name="heard">Receives every message of the agent's session.</param>
+    /// <param name="time">The clock.</param>
+    internal ManagerLinks(
+        MemberIdentity identity, CredentialHolder credentials, IDispatcher local, Action<Assignments> heard, TimeProvider time)
+    {
+        this.identity = identity;
+        this.credentials = credentials;
+        this.time = time;
+        Dispatcher = new(new()
+        {
+            Managers = identity.Current.Managers,
+            Dial = peer => IsSelf(peer) ? new(local, Channel: null) : Dial(peer),
+            Complete = request =>
+            {
+                var own = identity.FollowAddresses();
+                return request with { Address = own.ClusterAddr, DataAddress = own.DataPathAddr, BoundAddress = own.BoundAddr };
+            },
+            OnMessage = heard,
+            Jitter = SwarmParts.Jitter,
+            Time = time,
+        });
+        Control = new(() => Others, address => new OneCall(() => Open(Find(address))), time);
+    }
+
+    /// <summary>The agent's session with the leading manager.</summary>
+    internal ClusterDispatcher Dispatcher { get; }
+
+    /// <summary>The node's own calls to the leading manager.</summary>
+    internal ControlCaller Control { get; }
+
+    /// <summary>The last known managers, including one on this node.</summary>
+    internal IReadOnlyList<ManagerPeer> Known => Dispatcher.Managers;
+
+    /// <summary>The last known managers on other nodes.</summary>
+    internal IReadOnlyList<ManagerPeer> Others => [.. Known.Where(m => !IsSelf(m))];
+
+    /// <summary>The managers as registries: they are asked for an image before its own registry is.</summary>
+    internal ImmutableArray<RegistryEndpoint> ImageSources =>
+        [.. Others.Select(peer => RegistryEndpoint.ForManager(peer.Address, Connect(peer, MutualTls.Http11)))];
+
+    /// <summary>Connects to any member of the cluster.</summary>
+    internal RpcConnect ToMember(string node, string address) => MutualTls.Client(
+        ClusterEndpoints.Parse(address) is { } endpoint ? NodeLinks.WithKeepAlive(RpcConnects.Tcp(endpoint)) : _ =>
+            throw new IOException($"'{address}' is not a valid address"),
+        credentials, time, new(Role: null, new(node)), MutualTls.Http11);
+
+    /// <summary>Connects to the volume agent of any member.</summary>
+    internal Task<Stream> ToVolumePeerAsync(NodeId node, string address, CancellationToken stop) =>
+        VolumeLinks.ConnectAsync(ToMember(node.Value, address), time, stop);
+
+    /// <summary>Connects to a manager. If the peer has a node id, the certificate of the other end must have it, too.</summary>
+    internal RpcConnect Connect(ManagerPeer peer, SslApplicationProtocol? protocol = null) => MutualTls.Client(
+        ClusterEndpoints.Parse(peer.Address) is { } endpoint ? RpcConnects.Tcp(endpoint) : _ =>
+            throw new IOException($"'{peer.Address}' is not a valid address"),
+        credentials, time, new(NodeRole.Manager, peer.NodeId.Value is { Length: > 0 } ? peer.NodeId : null), protocol);
+
+    public void Dispose() => Dispatcher.Dispose();
+
+    private bool IsSelf(ManagerPeer peer) => peer.NodeId == identity.Current.NodeId || peer.Address == identity.Current.ClusterAddr;
+
+    private ManagerPeer Find(string address) => Known.FirstOrDefault(m => m.Address == address) ?? new() { Address = address };
+
+    /// <summary>Opens a channel to a manager. The caller disposes it.</summary>
+    internal RpcChannel Open(ManagerPeer peer) => new(new() { Connect = Connect(peer), ConnectTimeout = ConnectTimeout, Time = time });
+
+    private DispatcherLink? Dial(ManagerPeer peer)
+    {
+        if (ClusterEndpoints.Parse(peer.Address) is null)
+            return null;
+        var channel = new RpcChannel(DispatcherRpc.ChannelOptions(Connect(peer), credentials.Current, time));
+        return new(DispatcherRpc.Client(channel), channel);
+    }
+
+    /// <summary>Opens a connection for each call, because a node makes few of them.</summary>
+    private sealed class OneCall(Func<RpcChannel> open) : IControl
+    {
+        public Task<ProposeReply> ProposeAsync(ProposeRequest request, CancellationToken stop) =>
+            AskAsync(c => c.ProposeAsync(request, stop));
+
+        public Task<AdmitReply> AdmitAsync(AdmitRequest request, CancellationToken stop) => AskAsync(c => c.AdmitAsync(request, stop));
+
+        public Task<LeaveReply> LeaveAsync(LeaveRequest request, CancellationToken stop) => AskAsync(c => c.LeaveAsync(request, stop));
+
+        private async Task<T> AskAsync<T>(Func<IControl, Task<T>> ask)
+        {
+            using var channel = open();
+            return await ask(ControlRpc.Client(channel));
+        }
+    }
+}

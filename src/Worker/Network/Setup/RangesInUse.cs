@@ -1,0 +1,41 @@
+using System.Net.Sockets;
+using Orchestrator.Worker.Network.Kernel;
+using Orchestrator.Worker.Network.Plan;
+using Orchestrator.Worker.Network.State;
+
+namespace Orchestrator.Worker.Network.Setup;
+
+/// <summary>The address ranges that a new network cannot use on this host. Only the network thread uses this object.</summary>
+internal sealed class RangesInUse(HostState state, HostKernel kernel)
+{
+    /// <summary>Lists the IPv4 ranges that this host uses besides the cluster's networks, which cannot use them here.</summary>
+    internal IReadOnlyList<TakenRange> BesideCluster() => SubnetPlan.Widest(
+        [.. OfNetworks(network => !network.IsOfCluster || network.ConfigFrom is not null)
+                .Where(range => range.Prefix.BaseAddress.AddressFamily == AddressFamily.InterNetwork),
+            .. OfRoutes(link => link.StartsWith(kernel.Names.BridgePrefix, StringComparison.Ordinal))]);
+
+    /// <summary>Lists the ranges that one network cannot use.</summary>
+    internal IReadOnlyList<TakenRange> BesideNetwork(string networkId, string bridge, bool withIpv6 = false) =>
+        [.. OfNetworks(network => network.Id != networkId), .. OfRoutes(link => link == bridge, withIpv6)];
+
+    /// <summary>Lists the ranges of the other networks alone.</summary>
+    internal IReadOnlyList<TakenRange> OfOthers(string networkId) => [.. OfNetworks(network => network.Id != networkId)];
+
+    private IEnumerable<TakenRange> OfNetworks(Func<HostNetwork, bool> choose) =>
+        from other in state.Networks.Values
+        where choose(other.Network)
+        from subnet in other.Network.Subnets
+        select new TakenRange(subnet.Prefix, $"network {other.Network.Name} ({subnet.Prefix})");
+
+    private IEnumerable<TakenRange> OfRoutes(Func<string, bool> isOwn, bool withIpv6 = false)
+    {
+        var links = kernel.Bridges.Links().ToDictionary(link => link.Index, link => link.Name);
+        return from route in kernel.Bridges.Routes(withIpv6)
+               let link = links.GetValueOrDefault(route.Link, "")
+               where SubnetPlan.IsTaken(route.Destination) && kernel.Names.VxlanOf(link) is null && !isOwn(link)
+               select new TakenRange(route.Destination, $"the host's route {route.Destination}{(link.Length > 0 ? " on " + link : "")}")
+               {
+                   IsDivisible = route.Destination.BaseAddress.AddressFamily == AddressFamily.InterNetworkV6,
+               };
+    }
+}
