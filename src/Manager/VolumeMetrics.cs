@@ -15,10 +15,10 @@ internal static class VolumeMetrics
         Add("size_bytes", "The size of a volume, as its node last reported it", v => v.Status.SizeBytes);
         Add("problems", "The problems of a volume", v => VolumeProblems.List(state, v, now).Count);
         Add("moving", "Whether a volume is being moved to another node", v => v.Move is null ? 0 : 1);
-        Add("standbys", "The standby copies that a volume has", v => v.StandbyInstants().Count());
+        Add("standbys", "The standby copies that a volume has", v => v.StandbyTimes().Count());
         Add("standbys_desired", "The standby copies that a volume should have", v => v.Policy.Copies);
-        Add("standby_age_seconds", "The age of a volume's newest standby copy", v => (now - v.NewestStandbyInstant())?.TotalSeconds);
-        Add("backup_timestamp_seconds", "The instant of a volume's last backup", v => v.Status.Backup?.Instant?.ToUnixTimeSeconds());
+        Add("standby_age_seconds", "The age of a volume's newest standby copy", v => (now - v.NewestStandbyTime())?.TotalSeconds);
+        Add("backup_timestamp_seconds", "The instant of a volume's last backup", v => v.Status.Backup?.SnapshotTime?.ToUnixTimeSeconds());
         Add("backup_failed", "Whether the last attempt to back up a volume failed", v => BackupFlag(v, b => b.Error is not null));
         Add("backup_overdue", "Whether a scheduled backup of a volume is missing", v => BackupFlag(v, b => b.IsOverdue));
 

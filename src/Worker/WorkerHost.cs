@@ -219,7 +219,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     public void UseClusterPort(string address, int port) => networks.Firewall.UseClusterPort(address, port);
 
     /// <summary>Records whether other nodes cannot connect to this one, as behind NAT.</summary>
-    public void SetCallsOut(bool callsOut) => networks.WireGuard.SetCallsOut(callsOut);
+    public void SetBehindNat(bool isBehindNat) => networks.WireGuard.SetBehindNat(isBehindNat);
 
     /// <summary>Puts new settings into effect. Transfers that have begun go on with the former ones.</summary>
     public void Use(EngineSettings next)
@@ -237,7 +237,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     {
         UsedRanges = await UsedRangesAsync(),
         TunnelKey = await networks.TunnelKeyAsync(),
-        WireGuard = networks.WireGuard.Status, CallsOut = networks.WireGuard.CallsOut,
+        WireGuard = networks.WireGuard.Status, IsBehindNat = networks.WireGuard.IsBehindNat,
         CsiInfo = await clusterVolumes.Plugins.DescribeAsync(),
     };
 
@@ -283,7 +283,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         var log = logs.CreateLogger<NodeAgent>();
         var executor = Executor(log, (image, _, _) => throw ImageException.NotFound(image)); // it starts no task
         var work = new LoopWork("leaving the cluster", options.Time, log);
-        SetCallsOut(false);
+        SetBehindNat(false);
         (string Operation, Func<Task> Do)[] steps =
         [
             ("removing published ports and service names", async () =>

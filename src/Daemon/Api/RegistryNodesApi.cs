@@ -13,7 +13,7 @@ internal sealed class RegistryNodesApi(NodeMembership membership, TimeProvider t
 
     internal void Map(ApiRouter router) => router.Map("GET", "/orch/registry/nodes", Permission.ReadCluster, async request =>
     {
-        var own = membership.Member?.Registry;
+        var own = membership.Node?.Registry;
         var asked = (own?.Table?.Nodes ?? []).Select(n => AskAsync(own!, n, request.Stop)).ToList();
         await request.ReplyAsync<IReadOnlyList<RegistryNodeStatus>>(await Task.WhenAll(asked));
     });

@@ -39,7 +39,7 @@ internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic, 
     {
         var manager = Manager;
         var state = await manager.Cluster.FreshAsync(request.Stop);
-        if (state.Swarm?.Spec.Backup is not { } policy || membership.Member is not { } member)
+        if (state.Swarm?.Spec.Backup is not { } policy || membership.Node is not { } member)
             throw new ApiException(400, "the swarm has no repository: name a file, or set one with \"orch swarm update --backup-to\"");
         // A success on another manager would leave the leader's fault, and its condition, as they are.
         if (manager.Managers.View.Leader is { } leader && leader != manager.Self && HasFailingBackups(state, leader))

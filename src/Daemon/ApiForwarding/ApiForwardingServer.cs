@@ -50,7 +50,7 @@ internal sealed class ApiForwardingServer(ApiRouter engine, SharedImages images,
     /// <summary>Sends an image of this host to a member that needs it for a task.</summary>
     internal async Task ShareAsync(HttpContext http, RpcServer rpc)
     {
-        if (!await IsRefusedAsync(http, rpc, RpcAccess.Member, _ => null))
+        if (!await IsRefusedAsync(http, rpc, RpcAccess.Node, _ => null))
             await images.HandleAsync(http);
     }
 
@@ -58,10 +58,10 @@ internal sealed class ApiForwardingServer(ApiRouter engine, SharedImages images,
     /// <param name="refuse">Returns why a node may not get the image; null if it may.</param>
     internal async Task ShareAsync(HttpContext http, RpcServer rpc, string image, Func<NodeId, Task<string?>> refuse)
     {
-        if (await IsRefusedAsync(http, rpc, RpcAccess.Member, _ => null))
+        if (await IsRefusedAsync(http, rpc, RpcAccess.Node, _ => null))
             return;
         var refusal = await refuse(Caller(http)!.NodeId);
-        if (!await IsRefusedAsync(http, rpc, RpcAccess.Member, _ => refusal))
+        if (!await IsRefusedAsync(http, rpc, RpcAccess.Node, _ => refusal))
             await images.HandleAsync(http, image);
     }
 
@@ -69,7 +69,7 @@ internal sealed class ApiForwardingServer(ApiRouter engine, SharedImages images,
     /// <param name="addressOf">On a manager: the address of a node; null: it is down.</param>
     internal async Task SendLayerAsync(HttpContext http, RpcServer rpc, Func<string, string?>? addressOf)
     {
-        if (!await IsRefusedAsync(http, rpc, RpcAccess.Member, _ => null))
+        if (!await IsRefusedAsync(http, rpc, RpcAccess.Node, _ => null))
             await images.Layers.HandleAsync(http, Caller(http)!.NodeId.Value, addressOf);
     }
 
@@ -77,14 +77,14 @@ internal sealed class ApiForwardingServer(ApiRouter engine, SharedImages images,
     internal async Task RegistryAsync(
         HttpContext http, RpcServer rpc, Func<PeerIdentity, string?> refuse, Func<HttpContext, NodeId, Task> serve)
     {
-        if (!await IsRefusedAsync(http, rpc, RpcAccess.Member, refuse))
+        if (!await IsRefusedAsync(http, rpc, RpcAccess.Node, refuse))
             await serve(http, Caller(http)!.NodeId);
     }
 
     /// <summary>Lets a member call this node's volume agent, which checks that it is the volume's primary.</summary>
     internal async Task VolumePeerAsync(HttpContext http, RpcServer rpc, VolumeAgent volumes)
     {
-        if (!await IsRefusedAsync(http, rpc, RpcAccess.Member, _ => http.Features.Get<IHijackFeature>() is null ? "use HTTP/1.1" : null))
+        if (!await IsRefusedAsync(http, rpc, RpcAccess.Node, _ => http.Features.Get<IHijackFeature>() is null ? "use HTTP/1.1" : null))
             await VolumeLinks.ServeAsync(http, (stream, stop) => volumes.ServeAsync(Caller(http)!.NodeId, stream, stop));
     }
 

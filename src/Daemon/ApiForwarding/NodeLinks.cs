@@ -74,7 +74,8 @@ internal sealed class NodeLinks(CredentialHolder credentials, TimeProvider time)
             return $"node {node}, which is no longer a member,";
         var name = known.Description is { Hostname.Length: > 0 } description ? $"{description.Hostname} ({node})" : node.Value;
         var remark = known.Status.State == NodeState.Down ? ", which is down,"
-            : known.Description is { CallsOut: true, WireGuard: null } ? ", which is behind NAT and needs \"orch swarm update --encrypt\","
+            : known.Description is { IsBehindNat: true, WireGuard: null }
+                ? ", which is behind NAT and needs \"orch swarm update --encrypt\","
             : "";
         return $"node {name}{(known.ClusterAddr is { } address ? $" at {address}" : "")}{remark}";
     }

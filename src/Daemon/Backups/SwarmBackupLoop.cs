@@ -83,7 +83,7 @@ internal sealed class SwarmBackupLoop(ManagerHost manager, SwarmRepository repos
         var known = new BackupStatus();
         try
         {
-            known = known with { Instant = await repository.FindNewestAsync(state, stop) };
+            known = known with { SnapshotTime = await repository.FindNewestAsync(state, stop) };
         }
         catch (IOException failure)
         {
@@ -92,11 +92,12 @@ internal sealed class SwarmBackupLoop(ManagerHost manager, SwarmRepository repos
 
         // Without a snapshot, the schedule has been due all along, so a first backup that fails is tried again.
         known = known with { Since = DateTimeOffset.UnixEpoch };
-        var first = order with { Request = known.Instant is null ? 1u : 0 };
+        var first = order with { Request = known.SnapshotTime is null ? 1u : 0 };
         await new BackupScheduler(known, Report, time, new("swarm backups", time, log)).RunAsync(() => first, new(), BackUpAsync, stop);
 
         void Report(BackupStatus status) => conditions.Set(
-            ConditionTypes.BackupFailing, Subject, Describe(status with { IsOverdue = status is { IsOverdue: true, Instant: not null } }));
+            ConditionTypes.BackupFailing, Subject,
+            Describe(status with { IsOverdue = status is { IsOverdue: true, SnapshotTime: not null } }));
     }
 
     private async Task<BackupResult> BackUpAsync(CancellationToken stop)

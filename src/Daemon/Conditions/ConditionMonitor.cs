@@ -32,7 +32,7 @@ internal sealed class ConditionMonitor(NodeConditions conditions, NodeMembership
     internal IReadOnlyList<string> Warnings()
     {
         CheckParts();
-        var self = membership.Member?.Identity.Current.NodeId;
+        var self = membership.Node?.Identity.Current.NodeId;
         var others = membership.Manager is { } manager ? NodeLookup.WithConditions(manager.Cluster.Current).Where(n => n.Id != self) : [];
         return
         [
@@ -45,7 +45,7 @@ internal sealed class ConditionMonitor(NodeConditions conditions, NodeMembership
     {
         lock (guard)
         {
-            var member = membership.Member is { Ready: true } ready ? ready : null;
+            var member = membership.Node is { Ready: true } ready ? ready : null;
             conditions.SetAll(
                 ConditionTypes.ManagerDegraded,
                 member?.Manager.UnavailableReason is { } reason ? [("", reason)] : member?.Manager.Host?.Problems() ?? []);

@@ -126,7 +126,7 @@ public sealed class DaemonHost
             StartWatchdog();
             await Task.WhenAny(failed, signals.ShutdownRequested, Task.Delay(Timeout.InfiniteTimeSpan, time, stop));
             var shutsDown = signals.ShutdownRequested.IsCompleted;
-            if (membership.Member is not null && !failed.IsCompleted)
+            if (membership.Node is not null && !failed.IsCompleted)
                 await (shutsDown ? NodeShutdown.RunAsync(worker, Notify, new(time, log), stop) : worker.Stop.PrepareDaemonStopAsync());
             Notify("STOPPING=1");
             if (failed is { IsFaulted: true, Exception: { } failure })
@@ -244,7 +244,7 @@ public sealed class DaemonHost
     private UsageSampler StartSampling(WorkerHost worker, NodeMembership membership)
     {
         var counters = new UsageCounterReader(worker.ReadTaskCounters, options.DataRoot);
-        var sampler = new UsageSampler(() => membership.Member is not null, counters.Read, time);
+        var sampler = new UsageSampler(() => membership.Node is not null, counters.Read, time);
         StartLoop("usage", token => sampler.RunAsync(log, token));
         return sampler;
     }
@@ -313,7 +313,7 @@ public sealed class DaemonHost
         new ProxyApi(proxy, time).Map(router);
         new NetworkTraceApi(membership, worker.NetworkProbes, time).Map(router);
         new UsageApi(membership, StartSampling(worker, membership), time).Map(router);
-        var users = new UserAuthenticator(membership, router.DispatchAsync, time, log);
+        var users = new UserAuthenticator(membership.RequireCluster, router.DispatchAsync, time, log);
         var node = new SwarmNode(
             new()
             {

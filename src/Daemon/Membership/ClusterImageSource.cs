@@ -24,8 +24,8 @@ internal sealed class ClusterImageSource(NodeMembership membership, ILogger log)
 
     internal async Task<ClusterImages> AskAsync(CancellationToken stop)
     {
-        if (membership.Member is not { Ready: true } member)
-            return new(membership is { Member: null, Damage: null } ? [] : null, []);
+        if (membership.Node is not { Ready: true } member)
+            return new(membership is { Node: null, Damage: null } ? [] : null, []);
         using var managers = new ManagerFailoverClient<ServiceImagesCall>(
             member.Manager, member.Managers, Serve, ServiceImagesRpc.Client, keep: false);
         try

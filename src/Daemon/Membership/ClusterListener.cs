@@ -22,7 +22,7 @@ internal sealed class ClusterListener : IAsyncDisposable
 
     /// <exception cref="DaemonException">The port can't be opened.</exception>
     internal static async Task<ClusterListener> StartAsync(
-        IPEndPoint listen, CredentialHolder credentials, MemberServices services, TimeProvider time, ILoggerFactory logs,
+        IPEndPoint listen, CredentialHolder credentials, ClusterPortServices services, TimeProvider time, ILoggerFactory logs,
         CancellationToken stop)
     {
         try

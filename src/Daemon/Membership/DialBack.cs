@@ -13,7 +13,7 @@ namespace Orchestrator.Daemon.Membership;
 /// router may forward the node's ports. So a manager that sees one tries to connect to the node.
 /// </summary>
 /// <param name="found">Receives each result.</param>
-internal sealed class DialBack(MemberIdentity identity, ManagerLinks managers, Action<bool> found, TimeProvider time)
+internal sealed class DialBack(IdentityHolder identity, ManagerLinks managers, Action<bool> found, TimeProvider time)
 {
     /// <summary>Between checks while the node can only call out: the ports may be forwarded later, or an attempt was lost.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
@@ -39,10 +39,10 @@ internal sealed class DialBack(MemberIdentity identity, ManagerLinks managers, A
     {
         while (identity.Current.Worker)
         {
-            if (await CheckAsync(stop) is { } callsOut)
+            if (await CheckAsync(stop) is { } isBehindNat)
             {
-                found(callsOut);
-                if (!callsOut)
+                found(isBehindNat);
+                if (!isBehindNat)
                     break;
             }
 
@@ -69,7 +69,7 @@ internal sealed class DialBack(MemberIdentity identity, ManagerLinks managers, A
         using var channel = managers.Open(manager);
         try
         {
-            return (await DialBackRpc.CallAsync(channel, source, stop)).CallsOut;
+            return (await DialBackRpc.CallAsync(channel, source, stop)).IsBehindNat;
         }
         catch (RpcException) when (!stop.IsCancellationRequested)
         {

@@ -7,7 +7,7 @@ namespace Orchestrator.Daemon.Membership;
 internal static class LeaveHandover
 {
     /// <exception cref="ApiException">A volume has not reached its standby. The node stays a member.</exception>
-    internal static async Task RunAsync(SwarmMember member, StopSequence sequence, bool force, CancellationToken stop)
+    internal static async Task RunAsync(ActiveNode member, StopSequence sequence, bool force, CancellationToken stop)
     {
         try
         {

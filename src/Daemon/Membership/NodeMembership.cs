@@ -1,5 +1,6 @@
 using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Rules;
@@ -11,11 +12,11 @@ namespace Orchestrator.Daemon.Membership;
 /// <summary>This node's current membership in a cluster, shared by all readers. Only <see cref="SwarmNode"/> changes it.</summary>
 internal sealed class NodeMembership
 {
-    private volatile SwarmMember? member;
+    private volatile ActiveNode? member;
     private volatile string? damage;
 
     /// <summary>Null while this node is in no cluster. Already set while the node is still joining or creating one.</summary>
-    internal SwarmMember? Member { get => member; set => member = value; }
+    internal ActiveNode? Node { get => member; set => member = value; }
 
     /// <summary>The reason why the stored membership cannot be read, with the remedy; null if it can be read.</summary>
     internal string? Damage { get => damage; set => damage = value; }
@@ -48,6 +49,9 @@ internal sealed class NodeMembership
 
     /// <summary>Returns the state of the scheduled backups; null if the daemon makes none.</summary>
     internal Func<BackupReport>? Backups { get; set; }
+
+    /// <exception cref="ClusterUnavailableException">No manager runs here.</exception>
+    internal ICluster RequireCluster() => Manager?.Cluster ?? throw new ClusterUnavailableException(UnavailableReason);
 
     /// <summary>Warnings about the addresses with which this node takes part.</summary>
     internal IReadOnlyList<string> Warnings() => member?.AddressProblem is { } problem ? [$"WARNING: {problem}"] : [];

@@ -54,9 +54,9 @@ internal sealed class OnlyCopyClient(NodeMembership membership)
 
     private async Task<OnlyCopyList?> AskAsync(OnlyCopyQuery query, CancellationToken stop)
     {
-        if (membership is { Member: null, Damage: null })
+        if (membership is { Node: null, Damage: null })
             return null;
-        if (membership.Member is not { Ready: true } member)
+        if (membership.Node is not { Ready: true } member)
             throw new RpcException(RpcStatus.Unavailable, membership.UnavailableReason);
         using var managers = new ManagerFailoverClient<OnlyCopiesCall>(
             member.Manager, member.Managers, host => Serve(host, member.Identity.Current.NodeId), OnlyCopiesRpc.Client, keep: false);

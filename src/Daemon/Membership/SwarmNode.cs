@@ -32,7 +32,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(20);
 
     private readonly ILogger log = parts.Log;
-    private readonly MemberFiles files = new(parts.Options.DataRoot, parts.Options.Journal, parts.Log);
+    private readonly NodeFiles files = new(parts.Options.DataRoot, parts.Options.Journal, parts.Log);
     private readonly AsyncLock changeLock = new();
     private readonly TaskCompletionSource failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -40,7 +40,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
 
     public string NoManagerReason => membership.UnavailableReason;
 
-    public string? ExpiredCertificate => membership.Member?.ExpiredCertificate;
+    public string? ExpiredCertificate => membership.Node?.ExpiredCertificate;
 
     public BackupReport? Backups => membership.Backups?.Invoke();
 
@@ -102,7 +102,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         using var turn = await changeLock.AcquireAsync(stop);
         if (membership.Damage is not null)
             throw AlreadyMember;
-        if (membership.Member is { } former)
+        if (membership.Node is { } former)
             return request.ForceNewCluster ? await ForceNewClusterAsync(former, request, stop) : throw AlreadyMember;
         var now = parts.Time.GetUtcNow();
         request = request with { AdvertiseAddr = Advertised(request.AdvertiseAddr) };
@@ -130,12 +130,12 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
 
     private async Task<BootstrapHost> DescribeHostAsync() => new(
         new(IdText.Cluster(RandomNumberGenerator.GetBytes(17))), await parts.Worker.DescribeAsync(), NodeAddresses.Read(),
-        MemberFiles.DrawNumber());
+        NodeFiles.DrawNumber());
 
     public async Task<SwarmRestoreReply> RestoreAsync(SwarmRestoreRequest request, CancellationToken stop)
     {
         using var turn = await changeLock.AcquireAsync(stop);
-        if (membership.Member is not null || membership.Damage is not null)
+        if (membership.Node is not null || membership.Damage is not null)
             throw AlreadyMember;
         var (header, backup) = await BackupFile.ReadAsync(request.Backup, new(request.Passphrase, request.Key), stop);
         request = request with { AdvertiseAddr = Advertised(request.AdvertiseAddr) };
@@ -159,19 +159,19 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
     public async Task JoinAsync(SwarmJoinRequest request, CancellationToken stop)
     {
         using var turn = await changeLock.AcquireAsync(stop);
-        if (membership.Member is { } present && WorkerReconnect.IsRequested(present, request))
+        if (membership.Node is { } present && WorkerReconnect.IsRequested(present, request))
         {
             await WorkerReconnect.ReconnectAsync(present, request, JoinTimeout, parts.Time, stop);
             return;
         }
 
-        if (membership.Member is not null || membership.Damage is not null)
+        if (membership.Node is not null || membership.Damage is not null)
             throw AlreadyMember;
         request = request with { AdvertiseAddr = Advertised(request.AdvertiseAddr) };
         var plan = SwarmJoinPlan.Make(request, NodeAddresses.Read(), ClusterEndpoints.SourceAddressFor);
         Probe(plan.Endpoints.Listen);
         var joined = await AdmittedAsync(plan, stop);
-        var identity = plan.Identity(joined, MemberFiles.DrawNumber());
+        var identity = plan.Identity(joined, NodeFiles.DrawNumber());
         var member = Begin(identity, joined.Credentials);
         try
         {
@@ -220,7 +220,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
     public async Task UnlockAsync(string key, CancellationToken stop)
     {
         using var turn = await changeLock.AcquireAsync(stop);
-        if (membership.Member is not { Ready: true } member)
+        if (membership.Node is not { Ready: true } member)
             throw new ApiException(409, "This node is not part of a swarm.");
         if (!member.Manager.Locked)
             throw new ApiException(409, "swarm is not locked");
@@ -256,7 +256,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
             return;
         }
 
-        var member = membership.Member ?? throw new ApiException(503, "This node is not part of a swarm.");
+        var member = membership.Node ?? throw new ApiException(503, "This node is not part of a swarm.");
         var identity = member.Identity.Current;
         if (!force && member.Manager.Outage is not null)
             throw new ApiException(503, $"{NoManagerReason} Use the \"--force\" option to leave the swarm anyway.");
@@ -280,14 +280,14 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
     /// <summary>The first step of the daemon's stop, while everything still answers: hands leadership to another manager.</summary>
     internal async ValueTask TransferLeadershipAsync()
     {
-        if (membership.Member?.Manager.Host is { } manager)
+        if (membership.Node?.Manager.Host is { } manager)
             await manager.LeadershipTransfer.BeforeStopAsync(TimeSpan.FromSeconds(1));
     }
 
     /// <summary>Stops agent and manager. The tasks' containers keep running.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (membership.Member is { } member)
+        if (membership.Node is { } member)
             await EndAsync(member);
     }
 
@@ -296,7 +296,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
     /// <remarks>
     /// In this order: certificate; journal with the cluster's first state; identity. A start that finds no identity removes the rest.
     /// </remarks>
-    private async Task BootstrapAsync(SwarmInitPlan plan, ClusterSecurity security, Func<SwarmMember, Task> begin, CancellationToken stop)
+    private async Task BootstrapAsync(SwarmInitPlan plan, ClusterSecurity security, Func<ActiveNode, Task> begin, CancellationToken stop)
     {
         var identity = plan.Identity;
         var member = Begin(
@@ -323,7 +323,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
     /// Recovers a cluster that has lost its majority: Raft goes on with this manager alone, on everything in its journal. The intent is
     /// written to the identity before anything changes, so that a start after a crash finishes it.
     /// </summary>
-    private async Task<NodeId> ForceNewClusterAsync(SwarmMember member, SwarmInitRequest request, CancellationToken stop)
+    private async Task<NodeId> ForceNewClusterAsync(ActiveNode member, SwarmInitRequest request, CancellationToken stop)
     {
         if (member.Manager.UnavailableReason is { } reason)
             throw new ApiException(503, reason);
@@ -343,15 +343,15 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
         return identity.NodeId;
     }
 
-    private SwarmMember Begin(NodeIdentity identity, NodeCredentials credentials) =>
-        membership.Member = new(parts, files, identity, credentials);
+    private ActiveNode Begin(NodeIdentity identity, NodeCredentials credentials) =>
+        membership.Node = new(parts, files, identity, credentials);
 
     /// <summary>Ends the member in this process. Its files stay.</summary>
-    private async Task EndAsync(SwarmMember member)
+    private async Task EndAsync(ActiveNode member)
     {
         await member.DisposeAsync();
-        if (ReferenceEquals(membership.Member, member))
-            membership.Member = null;
+        if (ReferenceEquals(membership.Node, member))
+            membership.Node = null;
     }
 
     private async Task<NodeCredentials> AddCertificateAsync(NodeIdentity identity, CancellationToken stop)

@@ -18,13 +18,13 @@ internal static class WorkerReconnect
     /// Returns whether a join request is meant to reconnect the node: it is a worker without a session, and the request has no token or one
     /// of the same swarm.
     /// </summary>
-    internal static bool IsRequested(SwarmMember member, SwarmJoinRequest request) =>
+    internal static bool IsRequested(ActiveNode member, SwarmJoinRequest request) =>
         member is { Ready: true, Identity.Current.Worker: true, Managers.Dispatcher.Leader: null }
             && IsOwn(request.JoinToken, member.Credentials.Current.Roots);
 
     /// <exception cref="ApiException">An address is not valid, or no manager accepted the node in time.</exception>
     internal static async Task ReconnectAsync(
-        SwarmMember member, SwarmJoinRequest request, TimeSpan timeout, TimeProvider time, CancellationToken stop)
+        ActiveNode member, SwarmJoinRequest request, TimeSpan timeout, TimeProvider time, CancellationToken stop)
     {
         var former = member.Managers.Known;
         var named = SwarmJoinPlan.ReadRemotes(request, out var problems).Select(r => new ManagerPeer { Address = r.Text }).ToList();

@@ -19,7 +19,7 @@ internal sealed class DaemonReport(WorkerHost worker, ProxySupervisor proxy, Nod
         if (info.NodeId.Length > 0)
             metrics.Info(
                 "swarm_node_info", "Information related to the swarm", ("swarm_id", info.Cluster?.Id ?? ""), ("node_id", info.NodeId));
-        if (membership.Member is { Ready: true } member)
+        if (membership.Node is { Ready: true } member)
         {
             metrics.Gauge("orch_node_certificate_expiry_timestamp_seconds",
                 "When this node's certificate expires, in seconds since the unix epoch",

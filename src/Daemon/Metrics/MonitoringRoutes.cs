@@ -39,8 +39,8 @@ internal sealed class MonitoringRoutes(DaemonReport report, NodeMembership membe
     private string? NotReadyReason() => membership switch
     {
         { Damage: { } damage } => damage,
-        { Member: { Ready: false } } => "this node is still joining its swarm",
-        { Member.Manager.UnavailableReason: { } reason } => reason,
+        { Node: { Ready: false } } => "this node is still joining its swarm",
+        { Node.Manager.UnavailableReason: { } reason } => reason,
         { Manager: { } manager } when HealthApi.Build(manager).Problem is { Length: > 0 } problem => problem,
         _ => null,
     };

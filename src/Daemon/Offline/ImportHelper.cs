@@ -14,7 +14,7 @@ public enum HelperOperation
     Read,
 
     /// <summary>Sends a volume whose writers may run.</summary>
-    SendAhead,
+    SendPreCopy,
 
     /// <summary>Sends a volume whose writers have ended.</summary>
     SendFinal,
@@ -61,8 +61,8 @@ public static class ImportHelper
                     .ToDictionary(file => Path.GetFileName(file), file => Convert.ToBase64String(File.ReadAllBytes(file)));
                 await streams.Output.WriteAsync(ModelJson.Write(files), stop);
                 break;
-            case HelperOperation.SendAhead or HelperOperation.SendFinal:
-                var kind = operation == HelperOperation.SendFinal ? CopyKind.Final : CopyKind.Ahead;
+            case HelperOperation.SendPreCopy or HelperOperation.SendFinal:
+                var kind = operation == HelperOperation.SendFinal ? CopyKind.Final : CopyKind.PreCopy;
                 volume.Send(work, kind, streams, time, stop);
                 break;
             case HelperOperation.Receive or HelperOperation.Replace:

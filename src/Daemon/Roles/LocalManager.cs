@@ -21,7 +21,7 @@ namespace Orchestrator.Daemon.Roles;
 /// <param name="nodes">Connections to the nodes whose tasks' logs the manager reads.</param>
 /// <param name="renew">Gets this node a new certificate.</param>
 internal sealed class LocalManager(
-    SwarmParts parts, MemberIdentity identity, ManagerLinks managers, NodeLinks nodes, Func<CancellationToken, Task> renew)
+    SwarmParts parts, IdentityHolder identity, ManagerLinks managers, NodeLinks nodes, Func<CancellationToken, Task> renew)
 {
     private readonly ILogger log = parts.Log;
     private volatile ManagerHost? host;
@@ -58,7 +58,7 @@ internal sealed class LocalManager(
         : Outage is { } reason ? $"This manager rests, and starts again by itself: {reason}. Containers keep running." : null;
 
     /// <summary>Reports to gRPC's standard tools whether a manager runs here.</summary>
-    internal MemberHealth Health { get; } = new();
+    internal GrpcHealth Health { get; } = new();
 
     /// <summary>
     /// Like <see cref="StartAsync"/> without a key, but a journal that is locked, or whose server is unreachable, is only logged: the node

@@ -15,7 +15,7 @@ internal sealed class ManagerLinks : IDisposable
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly MemberIdentity identity;
+    private readonly IdentityHolder identity;
     private readonly CredentialHolder credentials;
     private readonly TimeProvider time;
 
@@ -25,7 +25,7 @@ internal sealed class ManagerLinks : IDisposable
     /// <param name="heard">Receives every message of the agent's session.</param>
     /// <param name="time">The clock.</param>
     internal ManagerLinks(
-        MemberIdentity identity, CredentialHolder credentials, IDispatcher local, Action<Assignments> heard, TimeProvider time)
+        IdentityHolder identity, CredentialHolder credentials, IDispatcher local, Action<Assignments> heard, TimeProvider time)
     {
         this.identity = identity;
         this.credentials = credentials;
@@ -63,14 +63,14 @@ internal sealed class ManagerLinks : IDisposable
         [.. Others.Select(peer => RegistryEndpoint.ForManager(peer.Address, Connect(peer, MutualTls.Http11)))];
 
     /// <summary>Connects to any member of the cluster.</summary>
-    internal RpcConnect ToMember(string node, string address) => MutualTls.Client(
+    internal RpcConnect ToNode(string node, string address) => MutualTls.Client(
         ClusterEndpoints.Parse(address) is { } endpoint ? NodeLinks.WithKeepAlive(RpcConnects.Tcp(endpoint)) : _ =>
             throw new IOException($"'{address}' is not a valid address"),
         credentials, time, new(Role: null, new(node)), MutualTls.Http11);
 
     /// <summary>Connects to the volume agent of any member.</summary>
     internal Task<Stream> ToVolumePeerAsync(NodeId node, string address, CancellationToken stop) =>
-        VolumeLinks.ConnectAsync(ToMember(node.Value, address), time, stop);
+        VolumeLinks.ConnectAsync(ToNode(node.Value, address), time, stop);
 
     /// <summary>Connects to a manager. If the peer has a node id, the certificate of the other end must have it, too.</summary>
     internal RpcConnect Connect(ManagerPeer peer, SslApplicationProtocol? protocol = null) => MutualTls.Client(

@@ -12,7 +12,7 @@ namespace Orchestrator.Daemon.Roles;
 /// run again.
 /// </summary>
 internal sealed class RoleReconciler(
-    MemberFiles files, MemberIdentity identity, LocalManager manager, CertificateRenewal renewal, LoopServices services)
+    NodeFiles files, IdentityHolder identity, LocalManager manager, CertificateRenewal renewal, LoopServices services)
 {
     /// <summary>The delays between attempts to start a suspended manager. Each attempt may start <c>orch-journal</c>.</summary>
     private static readonly Backoff ResumeBackoff = new() { First = TimeSpan.FromSeconds(1), Max = TimeSpan.FromSeconds(20) };
@@ -81,7 +81,7 @@ internal sealed class RoleReconciler(
         if (renewal.Role != NodeRole.Manager)
             return; // demoted again since; the session will report that, too
         files.DropJournal(); // left from an earlier time as a manager
-        identity.Change(identity.Current with { Worker = false, Joined = true, Member = MemberFiles.DrawNumber() });
+        identity.Change(identity.Current with { Worker = false, Joined = true, Member = NodeFiles.DrawNumber() });
         await manager.ResumeAsync(stop);
     }
 

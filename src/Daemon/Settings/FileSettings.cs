@@ -61,7 +61,7 @@ internal sealed record FileSettings(ImmutableSortedDictionary<string, FileSettin
             }
         }
 
-        private void TakeInner(FileMember member, string key)
+        private void TakeInner(FileProperty member, string key)
         {
             if (member.Value.Kind == JsonTokenType.StartObject)
                 Take(member.Value, key + '.');
@@ -69,7 +69,7 @@ internal sealed record FileSettings(ImmutableSortedDictionary<string, FileSettin
                 Reject(member, key, "must be an object");
         }
 
-        private void Take(FileMember member, DaemonSetting setting)
+        private void Take(FileProperty member, DaemonSetting setting)
         {
             if (member.Value.Kind == JsonTokenType.Null)
                 return; // as in Docker, the same as no key
@@ -80,7 +80,7 @@ internal sealed record FileSettings(ImmutableSortedDictionary<string, FileSettin
         }
 
         /// <summary>Handles a value of the wrong form: a warning if all settings at or below the key are lenient, else a problem.</summary>
-        private void Reject(FileMember member, string key, string why)
+        private void Reject(FileProperty member, string key, string why)
         {
             if (DaemonSettings.All.Where(s => s.Key == key || s.Key.StartsWith(key + '.', StringComparison.Ordinal)).All(s => s.IsLenient))
                 Unused.Add($"{file}:{member.Position}: {key} has no effect: it {why}");
@@ -88,7 +88,7 @@ internal sealed record FileSettings(ImmutableSortedDictionary<string, FileSettin
                 Refuse(member, key, why);
         }
 
-        private void Judge(FileMember member, DockerKey key)
+        private void Judge(FileProperty member, DockerKey key)
         {
             var value = member.Value;
             if (value.Kind == JsonTokenType.Null || key.IsDefault(value))
@@ -99,7 +99,7 @@ internal sealed record FileSettings(ImmutableSortedDictionary<string, FileSettin
                 Unused.Add($"{file}:{member.Position}: {key.Name} has no effect: {key.Reason}");
         }
 
-        private void Refuse(FileMember member, string key, string why) => problems.Add(new($"{file}:{member.Position}: {key}", why));
+        private void Refuse(FileProperty member, string key, string why) => problems.Add(new($"{file}:{member.Position}: {key}", why));
     }
 
     /// <summary>The texts of a value; null: it does not have the setting's form.</summary>

@@ -12,14 +12,14 @@ internal readonly record struct FilePosition(int Line, int Column)
 }
 
 /// <summary>A member of an object in the configuration file.</summary>
-internal sealed record FileMember(string Key, FilePosition Position, FileValue Value);
+internal sealed record FileProperty(string Key, FilePosition Position, FileValue Value);
 
 /// <summary>A JSON value with its position, which the error messages name.</summary>
 /// <param name="Kind">The token with which it begins.</param>
 /// <param name="Text">A string's or number's text, <c>true</c> or <c>false</c>.</param>
 internal sealed record FileValue(JsonTokenType Kind, FilePosition Position, string Text = "")
 {
-    internal ImmutableArray<FileMember> Members { get; private init; } = [];
+    internal ImmutableArray<FileProperty> Members { get; private init; } = [];
     internal ImmutableArray<FileValue> Items { get; private init; } = [];
 
     /// <summary>Reads a file's text; null if it is empty.</summary>
@@ -58,7 +58,7 @@ internal sealed record FileValue(JsonTokenType Kind, FilePosition Position, stri
         switch (reader.TokenType)
         {
             case JsonTokenType.StartObject:
-                var members = ImmutableArray.CreateBuilder<FileMember>();
+                var members = ImmutableArray.CreateBuilder<FileProperty>();
                 while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
                 {
                     var (key, at) = (reader.GetString()!, positions.MoveTo((int)reader.TokenStartIndex));

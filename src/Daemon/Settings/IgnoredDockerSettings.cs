@@ -81,7 +81,7 @@ internal static class IgnoredDockerSettings
     private static bool Always(FileValue value) => true;
 
     /// <summary>Whether an option of a network keeps packets from going where they would go without it, or from being read.</summary>
-    private static bool Restricts(FileMember option) => option.Key[(option.Key.LastIndexOf('.') + 1)..] switch
+    private static bool Restricts(FileProperty option) => option.Key[(option.Key.LastIndexOf('.') + 1)..] switch
     {
         "encrypted" or "internal" => true,
         "enable_icc" or "enable_ip_masquerade" => option.Value.Text is not ("1" or "t" or "T" or "true" or "True" or "TRUE"),

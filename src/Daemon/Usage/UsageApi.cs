@@ -83,7 +83,7 @@ internal sealed class UsageApi(NodeMembership membership, UsageSampler sampler, 
 
     private ApiException Unavailable() => new(StatusCodes.Status503ServiceUnavailable, membership.UnavailableReason);
 
-    private UsageReport ReportHere(Query query) => membership.Member is { } member
+    private UsageReport ReportHere(Query query) => membership.Node is { } member
         ? UsageReportPlan.ForNode(member.Identity.Current.NodeId, sampler.Samples, sampler.Now, query.Step, query.Task)
         : throw Unavailable();
 

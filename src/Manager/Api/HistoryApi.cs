@@ -44,7 +44,7 @@ internal sealed class HistoryApi(ClusterAccess access)
         var number = request.OptionalNumber("to") is { } asked ? ToNumber(asked)
             : history.Revisions is [.., var previous, _] ? previous.Stamp.Number
             : throw new ApiException(400, $"stack {history.Name} does not have a previous version");
-        var ids = history.MembersAt(number).Values.Where(m => m.Service is not null && state.ServiceIndex.Named(m.Name) is null)
+        var ids = history.ItemsAt(number).Values.Where(m => m.Service is not null && state.ServiceIndex.Named(m.Name) is null)
             .ToDictionary(m => m.Name, _ => ClusterAccess.NewId(), StringComparer.Ordinal);
         var outcome = await access.ProposeAsync(new RestoreStack(history.Name, number) { At = access.Now, ServiceIds = ids }, request);
         await request.ReplyAsync(outcome.Stack ?? new StackReply());

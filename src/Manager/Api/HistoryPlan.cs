@@ -15,7 +15,7 @@ internal static class HistoryPlan
     internal static IReadOnlyList<HistoryEntry> Describe(StackHistory history) =>
     [
         .. from revision in history.Revisions
-           let before = history.MembersAt(revision.Stamp.Number - 1)
+           let before = history.ItemsAt(revision.Stamp.Number - 1)
            select Entry(revision.Stamp, revision.Changes.Select(member => Change(before.GetValueOrDefault(member.Key), member))),
     ];
 
@@ -25,14 +25,14 @@ internal static class HistoryPlan
         Changes = [.. changes],
     };
 
-    private static HistoryChange Change(StackMember? before, StackMember after) => after.Service is { } service
+    private static HistoryChange Change(StackItem? before, StackItem after) => after.Service is { } service
         ? Change(before?.Service?.Spec, service.Spec)
         : new(after.Kind, after.Name, after.IsRemoved ? StackAction.Removed : before is null ? StackAction.Created : StackAction.Updated);
 
     private static HistoryChange Change(ServiceSpec? before, ServiceSpec after) => before is null
-        ? new(StackMember.ServiceKind, after.Name, StackAction.Created)
+        ? new(StackItem.ServiceKind, after.Name, StackAction.Created)
         {
             Settings = [new("Image", StackAction.Created) { After = after.TaskTemplate.WithPinnedImage().ContainerSpec?.Image }],
         }
-        : new(StackMember.ServiceKind, after.Name, StackAction.Updated) { Settings = ChangedSettings.Between(before, after) };
+        : new(StackItem.ServiceKind, after.Name, StackAction.Updated) { Settings = ChangedSettings.Between(before, after) };
 }

@@ -50,6 +50,6 @@ public static class ImageSourcePlan
 
     /// <summary>Whether other nodes can call this one about its images.</summary>
     internal static bool CanServe(Node? node) =>
-        node is { Status.State: NodeState.Ready, Description: not { CallsOut: true, WireGuard: null } }
+        node is { Status.State: NodeState.Ready, Description: not { IsBehindNat: true, WireGuard: null } }
         && ClusterCapabilities.ImageReplicas.IsSupportedBy(node);
 }

@@ -56,7 +56,7 @@ internal static class VolumeKeyPlan
             keys.Add(Volumes);
             AddVolumesOn(keys, after, change.Key);
 
-            // In Swarm's way, a user's task may be on a node that the record does not name.
+            // Under "volume-data local", a user's task may be on a node that the record does not name.
             foreach (var task in after.Tasks.OnNode(change.Key).Where(task => task.IsLive && SlotVolumes.AreMountedBy(task)))
                 AddTask(keys, task);
         }

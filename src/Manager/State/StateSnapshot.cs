@@ -212,7 +212,7 @@ internal static class StateSnapshot
             Revisions = [.. history.Revisions.Select(revision => revision with { Changes = Shared(revision.Changes) })],
         };
 
-        private List<StackMember> Shared(IReadOnlyList<StackMember> members) =>
+        private List<StackItem> Shared(IReadOnlyList<StackItem> members) =>
             [.. members.Select(member => member.Service is { } service ? member with { Service = Shared(service) } : member)];
 
         private ServiceRevision Shared(ServiceRevision revision) => revision with { Spec = Shared(revision.Spec) };

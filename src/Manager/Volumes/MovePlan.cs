@@ -14,7 +14,8 @@ internal static class MovePlan
         var moving = group.Volumes.Where(volume => volume.Move is not null).ToList();
         if (moving.FindAll(volume => volume.Move!.IsCancelled) is [_, ..] cancelled)
         {
-            // A task that is prepared on the target must not outlive the move: in Swarm's way it would start there, without the data.
+            // A task that is prepared on the target must not outlive the move: under "volume-data local" it would start
+            // there, without the data.
             // While the primary is away, the target's copy may be the last one.
             return VolumeDecision.Edit(cancelled
                 .Where(v => v.PrimaryIfUp(state) is not null || !v.Follows(state))

@@ -35,7 +35,7 @@ internal static class DataOutcomePlan
             : WhatIfVerdict.Fails;
         if (after.Primary == volume.Primary)
         {
-            var backup = volume.Status.Backup?.Instant;
+            var backup = volume.Status.Backup?.SnapshotTime;
             var copies = run.Quorum.Holds ? "no standby copy could take over" : "no standby copy takes over without a quorum";
             var saved = backup is { } at ? $"its last backup is {Age(run, at)}" : "it has no backup";
             return run.Scenario.Lost.Contains(volume.Primary)
@@ -47,7 +47,7 @@ internal static class DataOutcomePlan
             return Outcome(WhatIfVolumeOutcome.Moves, WhatIfVerdict.Survives, null, $"would be copied from {from} to {to}");
         if (after.Origin.Kind == VolumeOriginKind.Failover)
         {
-            var instant = volume.CopyOn(after.Primary)?.Instant;
+            var instant = volume.CopyOn(after.Primary)?.SnapshotTime;
             return Outcome(WhatIfVolumeOutcome.Failover, WhatIfVerdict.Survives, instant, $"would go on from its standby copy on {to}"
                 + $"{(instant is { } copied ? $", which is {Age(run, copied)}" : "")}: later writes would be lost");
         }

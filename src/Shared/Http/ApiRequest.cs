@@ -130,18 +130,18 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
     /// ignored. A member that only orch lacks is refused. An error names the path of the wrong value.
     /// </summary>
     /// <param name="tolerated">Members that orch lacks and that may be dropped because they change nothing here: see
-    /// <see cref="UnknownMembers.FindLacking"/>.</param>
+    /// <see cref="UnknownProperties.FindLacking"/>.</param>
     public Task<T> BodyAsync<T>(params string[] tolerated) =>
-        BodyAsync<T>((body, type) => UnknownMembers.FindLacking(body, type, tolerated));
+        BodyAsync<T>((body, type) => UnknownProperties.FindLacking(body, type, tolerated));
 
     /// <summary>The same for orch's own routes, which refuse every member that the model does not have.</summary>
-    public Task<T> StrictBodyAsync<T>() => BodyAsync<T>(UnknownMembers.Find);
+    public Task<T> StrictBodyAsync<T>() => BodyAsync<T>(UnknownProperties.Find);
 
     /// <summary>The same as <see cref="BodyAsync{T}(string[])"/>, but null when there is no body or it is null.</summary>
     public async Task<T?> BodyOrNullAsync<T>() where T : class
     {
         using var json = await ParseAsync(NameOf<T>());
-        return json is null ? null : Read<T>(json.RootElement, (body, type) => UnknownMembers.FindLacking(body, type));
+        return json is null ? null : Read<T>(json.RootElement, (body, type) => UnknownProperties.FindLacking(body, type));
     }
 
     private async Task<T> BodyAsync<T>(Func<JsonElement, JsonTypeInfo, IReadOnlyList<Problem>> find)

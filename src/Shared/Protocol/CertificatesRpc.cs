@@ -32,8 +32,8 @@ public static class CertificatesRpc
     public static void Map(RpcServer server, Func<ICertificates?> current) => server
         .MapUnary(Root, RpcAccess.Anyone, (_, call) => Require(current).RootAsync(call.Stop))
         .MapUnary(Issue, RpcAccess.Anyone, (request, call) => Require(current).IssueAsync(request, call.Stop))
-        .MapUnary(Renew, RpcAccess.Member, (request, call) => Require(current).RenewAsync(request, call.Peer!, call.Stop))
-        .MapUnary(Confirm, RpcAccess.Member, (request, call) => Require(current).ConfirmAsync(request, call.Peer!, call.Stop));
+        .MapUnary(Renew, RpcAccess.Node, (request, call) => Require(current).RenewAsync(request, call.Peer!, call.Stop))
+        .MapUnary(Confirm, RpcAccess.Node, (request, call) => Require(current).ConfirmAsync(request, call.Peer!, call.Stop));
 
     /// <summary>The client. The server knows the peer from the connection, so that argument is not sent.</summary>
     public static ICertificates Client(RpcChannel channel) => new Caller(channel);

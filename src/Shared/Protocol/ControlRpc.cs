@@ -26,7 +26,7 @@ public static class ControlRpc
     public static void Map(RpcServer server, Func<RpcServerCall, IControl?> current) => server
         .MapUnary(Propose, RpcAccess.Manager, (request, call) => Require(current, call).ProposeAsync(request, call.Stop))
         .MapUnary(Admit, RpcAccess.Manager, (request, call) => Require(current, call).AdmitAsync(request, call.Stop))
-        .MapUnary(Leave, RpcAccess.Member, (request, call) => Require(current, call).LeaveAsync(request, call.Stop));
+        .MapUnary(Leave, RpcAccess.Node, (request, call) => Require(current, call).LeaveAsync(request, call.Stop));
 
     /// <summary>The client.</summary>
     public static IControl Client(RpcChannel channel) => new Caller(channel);

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Rpc;
@@ -10,8 +11,8 @@ namespace Orchestrator.Shared.Protocol;
 public sealed record DialBackRequest(string Source);
 
 /// <summary>The response to a <see cref="DialBackRequest"/>.</summary>
-/// <param name="CallsOut">A router has translated the request's source, and the node's advertised address does not lead to it.</param>
-public sealed record DialBackReply(bool CallsOut);
+/// <param name="IsBehindNat">A router has translated the request's source, and the node's advertised address does not lead to it.</param>
+public sealed record DialBackReply([property: JsonPropertyName("CallsOut")] bool IsBehindNat);
 
 /// <summary>Client and server of the gRPC service by which a node finds out that it can only call out.</summary>
 public static class DialBackRpc
@@ -24,7 +25,7 @@ public static class DialBackRpc
 
     /// <param name="connects">Tries to connect to the caller at the address that the cluster has stored for it.</param>
     public static void Map(RpcServer server, Func<NodeId, CancellationToken, Task<bool>> connects) => server.MapUnary(
-        Check, RpcAccess.Member,
+        Check, RpcAccess.Node,
         async (request, call) =>
             new DialBackReply(IsTranslated(request.Source, call.RemoteAddress) && !await connects(call.Peer!.NodeId, call.Stop)));
 

@@ -38,14 +38,14 @@ public static class DispatcherRpc
     /// </summary>
     public static void Map(RpcServer server, Func<IDispatcher?> current) => server
         .MapServerStreaming(
-            Session, RpcAccess.Member, (request, call) => Require(current, request.NodeId, call).SessionAsync(request, call.Stop))
-        .MapUnary(Heartbeat, RpcAccess.Member, (request, call) => Require(current, request.NodeId, call).HeartbeatAsync(request, call.Stop))
-        .MapUnary(Report, RpcAccess.Member, (request, call) => Require(current, request.NodeId, call).ReportAsync(request, call.Stop))
-        .MapUnary(FindNetwork, RpcAccess.Member,
+            Session, RpcAccess.Node, (request, call) => Require(current, request.NodeId, call).SessionAsync(request, call.Stop))
+        .MapUnary(Heartbeat, RpcAccess.Node, (request, call) => Require(current, request.NodeId, call).HeartbeatAsync(request, call.Stop))
+        .MapUnary(Report, RpcAccess.Node, (request, call) => Require(current, request.NodeId, call).ReportAsync(request, call.Stop))
+        .MapUnary(FindNetwork, RpcAccess.Node,
             (request, call) => Require(current, request.NodeId, call).FindNetworkAsync(request, call.Stop))
-        .MapUnary(LockRepositories, RpcAccess.Member,
+        .MapUnary(LockRepositories, RpcAccess.Node,
             (request, call) => Require(current, request.NodeId, call).LockRepositoriesAsync(request, call.Stop))
-        .MapUnary(Attach, RpcAccess.Member, (request, call) => Require(current, request.NodeId, call).AttachAsync(request, call.Stop));
+        .MapUnary(Attach, RpcAccess.Node, (request, call) => Require(current, request.NodeId, call).AttachAsync(request, call.Stop));
 
     /// <summary>
     /// The options of a node's channel to a manager. Heartbeats find a manager that is gone, at a rate that follows the cluster's size.

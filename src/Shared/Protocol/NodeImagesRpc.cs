@@ -23,7 +23,7 @@ public static class NodeImagesRpc
     {
         server.MapUnary(Check, RpcAccess.Manager, (request, call) => Admit(call).CheckAsync(request, call.Stop));
         server.MapUnary(Fetch, RpcAccess.Manager, (request, call) => Admit(call).FetchAsync(request, call.Stop));
-        server.MapUnary(Locate, RpcAccess.Member,
+        server.MapUnary(Locate, RpcAccess.Node,
             (query, call) => (locator() ?? throw new RpcException(RpcStatus.Unavailable, "this node is not a manager"))(query, call.Stop));
 
         INodeImages Admit(RpcServerCall call) =>

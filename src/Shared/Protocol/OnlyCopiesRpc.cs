@@ -49,7 +49,7 @@ public static class OnlyCopiesRpc
 
     /// <param name="serviceFor">Gets the caller. Returns null on a node that is not a manager.</param>
     public static void Map(RpcServer server, Func<NodeId, OnlyCopiesCall?> serviceFor) => server.MapUnary(
-        Find, RpcAccess.Member,
+        Find, RpcAccess.Node,
         (query, call) => call.Peer is { } peer && serviceFor(peer.NodeId) is { } service
             ? service(query, call.Stop)
             : throw new RpcException(RpcStatus.Unavailable, "this node is not a manager"));

@@ -47,13 +47,13 @@ public static class RegistryRpc
     /// Serves calls from the catalog that <paramref name="current"/> returns; null means that this node is not a manager.
     /// </summary>
     public static void Map(RpcServer server, Func<IRegistryCatalog?> current) => server
-        .MapUnary(Find, RpcAccess.Member, (request, call) => Require(current).FindAsync(request, call.Stop))
-        .MapUnary(Blobs, RpcAccess.Member, (request, call) => Require(current).BlobsAsync(request, call.Stop))
-        .MapUnary(Names, RpcAccess.Member, (request, call) => Require(current).NamesAsync(request, call.Stop))
-        .MapUnary(Put, RpcAccess.Member, (request, call) => Require(current).PutAsync(request, call.Stop))
-        .MapUnary(Remove, RpcAccess.Member, (request, call) => Require(current).RemoveAsync(request, call.Stop))
-        .MapUnary(Content, RpcAccess.Member, (request, call) => Require(current).ContentAsync(request, call.Stop))
-        .MapUnary(Certify, RpcAccess.Member, (request, call) => Require(current).CertifyAsync(request, call.Peer!, call.Stop));
+        .MapUnary(Find, RpcAccess.Node, (request, call) => Require(current).FindAsync(request, call.Stop))
+        .MapUnary(Blobs, RpcAccess.Node, (request, call) => Require(current).BlobsAsync(request, call.Stop))
+        .MapUnary(Names, RpcAccess.Node, (request, call) => Require(current).NamesAsync(request, call.Stop))
+        .MapUnary(Put, RpcAccess.Node, (request, call) => Require(current).PutAsync(request, call.Stop))
+        .MapUnary(Remove, RpcAccess.Node, (request, call) => Require(current).RemoveAsync(request, call.Stop))
+        .MapUnary(Content, RpcAccess.Node, (request, call) => Require(current).ContentAsync(request, call.Stop))
+        .MapUnary(Certify, RpcAccess.Node, (request, call) => Require(current).CertifyAsync(request, call.Peer!, call.Stop));
 
     /// <summary>The client. The server knows the peer from the connection, so that argument is not sent.</summary>
     public static IRegistryCatalog Client(RpcChannel channel) => new Caller(channel);

@@ -27,7 +27,7 @@ public static class ServiceImagesRpc
 
     /// <param name="current">Returns null on a node that is not a manager.</param>
     public static void Map(RpcServer server, Func<ServiceImagesCall?> current) => server.MapUnary(
-        List, RpcAccess.Member,
+        List, RpcAccess.Node,
         (_, call) => (current() ?? throw new RpcException(RpcStatus.Unavailable, "this node is not a manager"))(call.Stop));
 
     public static ServiceImagesCall Client(RpcChannel channel) => stop => channel.CallAsync(List, new ServiceImagesQuery(), Short, stop);

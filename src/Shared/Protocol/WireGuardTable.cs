@@ -20,7 +20,10 @@ public sealed record WireGuardPath(string Address)
 
     public WireGuardKey? Next { get; init; }
 
-    /// <summary>See <see cref="NodeDescription.CallsOut"/>.</summary>
+    /// <summary>
+    /// <see cref="NodeDescription.IsBehindNat"/> under its released name. Messages and the host's file spell it in different cases, which
+    /// no attribute can express.
+    /// </summary>
     public bool CallsOut { get; init; }
 
     /// <summary>The node is down, so no step waits for a handshake with it.</summary>

@@ -9,7 +9,7 @@ public enum RpcAccess
     /// <summary>
     /// A node of this cluster. <see cref="RpcServerCall.Peer"/> says which one; the handler checks what that node may see or change.
     /// </summary>
-    Member,
+    Node,
 
     /// <summary>A node that is a manager by its certificate and by the cluster's state.</summary>
     Manager,

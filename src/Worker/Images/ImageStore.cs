@@ -43,7 +43,7 @@ public sealed class ImageStore : IImageLayers, IDisposable
     /// <summary>
     /// Sets how to connect to the members of the cluster, by id and address, to exchange layers; null: this host is in none.
     /// </summary>
-    public void UseMembers(Func<string, string, RpcConnect>? members) => Registries.UseMembers(members);
+    public void UseNodes(Func<string, string, RpcConnect>? members) => Registries.UseNodes(members);
 
     /// <summary>Deletes what this host kept for the cluster's registry, after it has left the cluster.</summary>
     public Task ForgetRegistryAsync() => Task.Run(() =>

@@ -46,7 +46,7 @@ internal sealed class Recovery(ShopCluster cluster, ShopStack stack, ShopClients
 
     private static bool IsProtected(VolumeOverview record, double since) =>
         record.Volume is { IsActive: true, Move: null, Loss: null, Status.Standbys: { Count: > 0 } standbys }
-        && standbys.All(standby => standby.Instant is { } instant && Period.ToSeconds(instant) > since);
+        && standbys.All(standby => standby.SnapshotTime is { } instant && Period.ToSeconds(instant) > since);
 
     private void AssertServing(IEnumerable<string> hosts, double since)
     {

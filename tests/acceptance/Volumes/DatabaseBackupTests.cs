@@ -20,8 +20,8 @@ public sealed class DatabaseBackupTests
         await orch.RunAsync("swarm backup");
         await orch.RunAsync($"save --output {folder.At("image.tar")} {Image}");
         var saved = await Shell.EventuallyAsync(
-            "backups of one instant", () => database.UntilAsync("a backup", one => one.Volume.Status.Backup?.Instant > deployedAt),
-            both => both[0].Volume.Status.Backup!.Instant == both[1].Volume.Status.Backup!.Instant);
+            "backups of one instant", () => database.UntilAsync("a backup", one => one.Volume.Status.Backup?.SnapshotTime > deployedAt),
+            both => both[0].Volume.Status.Backup!.SnapshotTime == both[1].Volume.Status.Backup!.SnapshotTime);
         await database.StopWritesAsync();
 
         await disks.PowerOffAsync([.. lab.Hosts]);

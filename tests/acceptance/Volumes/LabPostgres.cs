@@ -128,7 +128,7 @@ internal sealed class LabPostgres(LabCluster lab) : IAsyncDisposable
     internal Task<VolumeOverview[]> CopiedAsync()
     {
         var now = TimeProvider.System.GetUtcNow();
-        return UntilAsync("a new standby copy", one => one.Volume.NewestStandbyInstant() > now);
+        return UntilAsync("a new standby copy", one => one.Volume.NewestStandbyTime() > now);
     }
 
     /// <summary>After a failover or a restore: the rows of the span that the cluster reports as missing may be lost.</summary>

@@ -32,7 +32,7 @@ public sealed class ReplicationTests : IDisposable
         copy.OnThaw = () => copy.Change("date +%N | tee small | dd of=d/table conv=notrunc status=none");
         for (var round = 0; round < 2; round++)
         {
-            var result = await copy.SendAsync(CopyKind.Instant);
+            var result = await copy.SendAsync(CopyKind.Snapshot);
             Assert.Equal(frozen, CopyFixture.Describe(copy.Copy));
             Assert.True(round == 0 || result.SentBytes < 50_000);
             await using var snapshot = await copy.Sender.SnapshotAsync(null, CancellationToken.None);
@@ -54,12 +54,12 @@ public sealed class ReplicationTests : IDisposable
         {
             var (mark, tree) = (copy.Replica.Mark, CopyFixture.Describe(copy.Data));
             copy.Change($"head -c {(isFirst ? 9 : megabytes)}M /dev/urandom >a");
-            var failure = await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Instant));
+            var failure = await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Snapshot));
             Assert.Contains("free some space", failure.Message);
             Assert.Equal(mark, copy.Replica.Mark);
             Assert.True(isFirst || tree == CopyFixture.Describe(copy.Copy));
             copy.Change("seq 9999 >a");
-            await copy.SendAsync(CopyKind.Instant);
+            await copy.SendAsync(CopyKind.Snapshot);
             copy.AssertEqual();
         }
     }
@@ -72,9 +72,9 @@ public sealed class ReplicationTests : IDisposable
         using var copy = new CopyFixture();
         copy.Replica = Replica.Open(Path.Combine(Disk, "replica"));
         copy.Write("a", "the content");
-        await copy.SendAsync(CopyKind.Instant);
+        await copy.SendAsync(CopyKind.Snapshot);
         CopyFixture.Bash(folder, "echo x | dd of=image bs=1 conv=notrunc status=none seek=$(grep -abo 'the content' image | cut -d: -f1)");
-        Assert.True((await copy.SendAsync(CopyKind.Ahead)).IsRepaired);
+        Assert.True((await copy.SendAsync(CopyKind.PreCopy)).IsRepaired);
         copy.AssertEqual();
     }
 
@@ -83,16 +83,16 @@ public sealed class ReplicationTests : IDisposable
     {
         using var copy = new CopyFixture();
         copy.Change("mkdir d; cd d; for n in {1..40000}; do echo $n >$n; done");
-        await copy.SendAsync(CopyKind.Instant);
+        await copy.SendAsync(CopyKind.Snapshot);
         copy.AssertEqual();
         copy.Change("rm -r d");
-        await copy.SendAsync(CopyKind.Instant);
+        await copy.SendAsync(CopyKind.Snapshot);
         Assert.Empty(Directory.GetFileSystemEntries(copy.Copy));
     }
 
     [Theory]
-    [InlineData(1ul, CopyKind.Ahead)]
-    [InlineData(2ul, CopyKind.Instant)]
+    [InlineData(1ul, CopyKind.PreCopy)]
+    [InlineData(2ul, CopyKind.Snapshot)]
     [InlineData(3ul, CopyKind.Final)]
     public Task A_replica_follows_many_random_changes_as_tar_sees_them(ulong seed, CopyKind kind) =>
         CopyScenarios.FollowRandomChangesAsync(seed, kind, rounds: 60, CopyFixture.Describe);

@@ -41,21 +41,21 @@ public sealed class StandbyTrustTests
         await orch.RunAsync("swarm update --dispatcher-heartbeat 2s");
         var first = await lab.RunningAsync();
         await lab.ExecAsync(first, "seq 9999 >/data/table");
-        await lab.UntilAsync("a copy", volume => volume.NewestStandbyInstant() is not null);
+        await lab.UntilAsync("a copy", volume => volume.NewestStandbyTime() is not null);
 
         await orch.RunAsync("service update --quiet --mount-add src=log,dst=/log,volume-label=orch.copies=1,volume-label=orch.every=1s db");
-        await HaveOneInstantAsync(epoch: 1);
+        await HaveOneSnapshotAsync(epoch: 1);
         await orch.RunAsync($"volume move data {VolumeLab.Other(first.Host)}");
-        await HaveOneInstantAsync(epoch: 2);
+        await HaveOneSnapshotAsync(epoch: 2);
 
         var table = $"{lab.Hosts.DataRoot(first.Host)}/volumes/.owned/data/replica/data/table";
         (await Shell.RunAsync("sh", ["-ec", $"t=$(stat -c %y {table}); printf X 1<>{table}; touch -d \"$t\" {table}"])).Succeeded();
         await lab.Hosts.PowerOffAsync(VolumeLab.Other(first.Host));
         await orch.EventuallyAsync("volume ls", "volume data went on from a standby copy that is damaged, at least in /table");
 
-        Task HaveOneInstantAsync(ulong epoch) => Shell.EventuallyAsync(
+        Task HaveOneSnapshotAsync(ulong epoch) => Shell.EventuallyAsync(
             "one instant", () => lab.Hosts.ListAsync<VolumeOverview>(VolumeLab.Manager, "/orch/volumes"),
-            all => all is [{ Volume: var one }, { Volume: var other }] && one.Epoch == epoch && one.NewestStandbyInstant() is { } instant
-                && other.NewestStandbyInstant() == instant);
+            all => all is [{ Volume: var one }, { Volume: var other }] && one.Epoch == epoch && one.NewestStandbyTime() is { } instant
+                && other.NewestStandbyTime() == instant);
     }
 }

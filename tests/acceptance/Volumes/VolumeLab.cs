@@ -90,7 +90,7 @@ internal sealed class VolumeLab(LabCluster lab) : IAsyncDisposable
     internal Task<VolumeOverview> CopiedAsync()
     {
         var now = TimeProvider.System.GetUtcNow();
-        return UntilAsync("a new standby copy", volume => volume.Status.Standbys.Any(standby => standby.Instant > now));
+        return UntilAsync("a new standby copy", volume => volume.Status.Standbys.Any(standby => standby.SnapshotTime > now));
     }
 
     public ValueTask DisposeAsync() => lab.DisposeAsync();

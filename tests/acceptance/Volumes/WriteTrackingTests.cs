@@ -48,7 +48,7 @@ public sealed class WriteTrackingTests : IDisposable
         {
             (way, copy.Replica) = (round / 5, replicas[round % 7 == 0 ? 1 : 0]);
             clock.Advance(TimeSpan.FromHours(round % 5 == 4 ? 24 : 0));
-            var sending = copy.SendAsync(CopyKind.Instant);
+            var sending = copy.SendAsync(CopyKind.Snapshot);
             for (var changes = 0; changes < 40 && !sending.IsCompleted; changes++)
             {
                 await turn.WaitAsync();
@@ -77,7 +77,7 @@ public sealed class WriteTrackingTests : IDisposable
         using var memory = new CopyFixture();
         copy.Replica = memory.Replica;
         copy.Change("{ head -c 3M /dev/urandom; echo the content; } >table; sync table");
-        await copy.SendAsync(CopyKind.Instant);
+        await copy.SendAsync(CopyKind.Snapshot);
         copy.Change($"""
             at=$(grep -m1 -abo 'the content' {folder}/image | cut -d: -f1)
             printf T | dd of={folder}/image bs=1 seek=$at conv=notrunc status=none
@@ -85,9 +85,9 @@ public sealed class WriteTrackingTests : IDisposable
             echo written | dd of=table conv=notrunc status=none
             """);
         copy.CutAt = 2000;
-        await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Instant));
+        await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Snapshot));
         copy.CutAt = null;
-        foreach (var kind in new[] { CopyKind.Instant, CopyKind.Final })
+        foreach (var kind in new[] { CopyKind.Snapshot, CopyKind.Final })
         {
             await copy.SendAsync(kind);
             Assert.Equal("written\nthe content\n", CopyFixture.Bash(copy.Copy, "head -c 8 table; tail -c 12 table"));
@@ -98,7 +98,7 @@ public sealed class WriteTrackingTests : IDisposable
         for (var step = 0; step < (occasion == "check" ? 12 : 1); step++)
         {
             clock.Advance(TimeSpan.FromHours(2));
-            await copy.SendAsync(occasion == "move" ? CopyKind.Ahead : CopyKind.Instant);
+            await copy.SendAsync(occasion == "move" ? CopyKind.PreCopy : CopyKind.Snapshot);
         }
 
         copy.AssertEqual();
@@ -113,7 +113,7 @@ public sealed class WriteTrackingTests : IDisposable
         {
             clock.Advance(TimeSpan.FromHours(1));
             copy.Change("head -c 2M /dev/urandom >table");
-            await copy.SendAsync(CopyKind.Instant);
+            await copy.SendAsync(CopyKind.Snapshot);
             copy.AssertEqual();
         }
 

@@ -31,8 +31,8 @@ internal static class RpcBench
         var length = TimeSpan.FromSeconds(arguments.Length > 0 ? double.Parse(arguments[0], CultureInfo.InvariantCulture) : 5);
         var authority = CertificateAuthority.Create(TimeProvider.System.GetUtcNow());
         var server = new RpcServer(TimeProvider.System, NullLogger.Instance)
-            .MapUnary(Echo, RpcAccess.Member, static (request, _) => Task.FromResult(request))
-            .MapDuplex(Talk, RpcAccess.Member, static (requests, _) => requests);
+            .MapUnary(Echo, RpcAccess.Node, static (request, _) => Task.FromResult(request))
+            .MapDuplex(Talk, RpcAccess.Node, static (requests, _) => requests);
         var address = new IPEndPoint(IPAddress.Loopback, FreePort());
         await using var host = await HttpHost.StartInlineAsync(
             options =>

@@ -58,7 +58,7 @@ internal sealed class LabVolume(BenchLab lab, string target)
     internal async Task AddStandbyAsync(int everySeconds)
     {
         await UpdateAsync("--mount-add", $"{Mount},volume-label={VolumeLabels.Copies}=1,volume-label={VolumeLabels.Every}={everySeconds}s");
-        await UntilAsync(volume => volume.Status.Standbys.Any(standby => standby.Instant is not null));
+        await UntilAsync(volume => volume.Status.Standbys.Any(standby => standby.SnapshotTime is not null));
     }
 
     /// <summary>Restarts the task, and returns when the standby's copy is gone.</summary>

@@ -219,9 +219,9 @@ public sealed partial class AccessTests
         };
         server
             .MapUnary(Public, RpcAccess.Anyone, (_, call) => Task.FromResult(new EchoMessage(Describe(call.Peer), 0)))
-            .MapUnary(Members, RpcAccess.Member, (_, call) => Task.FromResult(new EchoMessage(Describe(call.Peer), 0)))
+            .MapUnary(Members, RpcAccess.Node, (_, call) => Task.FromResult(new EchoMessage(Describe(call.Peer), 0)))
             .MapUnary(Managers, RpcAccess.Manager, (_, call) => Task.FromResult(new EchoMessage(Describe(call.Peer), 0)))
-            .MapDuplex(Stream, RpcAccess.Member, (messages, _) => messages);
+            .MapDuplex(Stream, RpcAccess.Node, (messages, _) => messages);
         return SecureHost.StartAsync(new CredentialHolder(own ?? Node("m1", NodeRole.Manager)), server);
     }
 }

@@ -31,7 +31,7 @@ public sealed class EveryMethodTests
         RpcPeerNetwork.Map(server, () => null);
         GossipCalls.Map(server, () => null);
         TaskLogsRpc.Map(server, new NoLogs(), _ => null);
-        new MemberHealth().Map(server);
+        new GrpcHealth().Map(server);
         await using var host = await SecureHost.StartAsync(new(Node("m1", NodeRole.Manager)), server);
         using var nobody = Caller(MutualTls.Unverified(host.Transport));
         using var worker = Caller(Client(host, Node("w1", NodeRole.Worker)));

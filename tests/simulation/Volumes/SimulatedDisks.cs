@@ -58,7 +58,7 @@ internal sealed class SimulatedDisks
         if (active.GetValueOrDefault(key).Epoch != volume.Epoch)
             active[key] = (volume.Epoch, Activate(state, volume));
         var standbys = volume.Standbys.Where(Copy)
-            .Select(node => new StandbyStatus { Node = node, Epoch = volume.Epoch, Sequence = (ulong)now.Ticks, Instant = now });
+            .Select(node => new StandbyStatus { Node = node, Epoch = volume.Epoch, Sequence = (ulong)now.Ticks, SnapshotTime = now });
         return new()
         {
             ActiveEpoch = volume.Epoch, Standbys = [.. standbys],
@@ -77,7 +77,8 @@ internal sealed class SimulatedDisks
     }
 
     /// <summary>
-    /// Only a failover, an operator or Swarm's way lets an epoch begin without a write, and then the record lists the data that has it.
+    /// Only a failover, an operator or "volume-data local" lets an epoch begin without a write, and then the record lists the data
+    /// that has it.
     /// </summary>
     private ImmutableHashSet<int> Activate(ClusterState state, OwnedVolume volume)
     {

@@ -106,7 +106,7 @@ public sealed partial class LimitTableTests
         ["CertificateChain.MaxCertificates"],
         ["AcmeTransport.MaxResponseBytes", "AcmeTransport.Timeout"],
         ["DnsHooks.Timeout"],
-        ["DaemonListeners.MaxHeadBytes"],
+        ["ApiLimits.MaxHeadBytes"],
         ["ApiRequest.MaxJsonBytes"],
         [JsonDepth],
         ["TlsEndpoint.Timeout"],

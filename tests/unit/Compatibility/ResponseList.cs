@@ -17,7 +17,7 @@ namespace Orchestrator.Tests.Unit.Compatibility;
 /// <summary>The members of this version's responses, as the lines of <c>responses.txt</c>.</summary>
 internal static class ResponseList
 {
-    /// <summary>Responses that the Engine API's specification does not describe. <see cref="SpecMembersTests"/> has the others.</summary>
+    /// <summary>Responses that the Engine API's specification does not describe. <see cref="SpecPropertyTests"/> has the others.</summary>
     private static readonly Dictionary<string, Type> Undocumented = new()
     {
         ["POST /secrets/create"] = typeof(CreatedReply),
@@ -92,7 +92,7 @@ internal static class ResponseList
     /// <summary>The contract of each route that responds with JSON. Every placeholder is <c>{name}</c>.</summary>
     internal static Dictionary<string, JsonTypeInfo> Contracts()
     {
-        var contracts = SpecMembersTests.Responses.Concat(Undocumented).ToDictionary(
+        var contracts = SpecPropertyTests.Responses.Concat(Undocumented).ToDictionary(
             route => route.Key.Replace("{id}", "{name}", StringComparison.Ordinal),
             route => ResponseJson.Contract(route.Value, ApiVersion.Newest));
         foreach (var route in ProgressRoutes)

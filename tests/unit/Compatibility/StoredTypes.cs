@@ -20,12 +20,12 @@ namespace Orchestrator.Tests.Unit.Compatibility;
 internal static class StoredTypes
 {
     /// <summary>The members of log entries and snapshots, which managers of different releases exchange.</summary>
-    internal static List<StoredMember> Replicated { get; } = StoredMember.List(
+    internal static List<StoredProperty> Replicated { get; } = StoredProperty.List(
         ("entry", StateJson.Command),
         ("snapshot", StateJson.Record));
 
     /// <summary>The members of a node's own files, which only the same release or a later one reads.</summary>
-    internal static List<StoredMember> Local { get; } = StoredMember.List(
+    internal static List<StoredProperty> Local { get; } = StoredProperty.List(
         ("agent-task", ModelJson.TypeInfo<TaskAssignment>()),
         ("backup-header", BackupJson.Default.BackupHeader),
         ("build-cache-step", BuildJson.Default.CachedStep),

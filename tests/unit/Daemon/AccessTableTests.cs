@@ -23,31 +23,31 @@ public sealed class AccessTableTests
         TaskLogsRpc.Map(server, new NoLogs(), _ => null);
         ServiceImagesRpc.Map(server, () => null);
         NodeImagesRpc.Map(server, null!, _ => null, () => null);
-        new MemberHealth().Map(server);
+        new GrpcHealth().Map(server);
 
         var table = server.Methods.OrderBy(m => m.Key, StringComparer.Ordinal).Select(m => $"{m.Key} {m.Value}");
 
         Assert.Equal(
             [
-                "/grpc.health.v1.Health/Check Member",
-                "/grpc.health.v1.Health/Watch Member",
-                "/orch.Certificates/Confirm Member",
+                "/grpc.health.v1.Health/Check Node",
+                "/grpc.health.v1.Health/Watch Node",
+                "/orch.Certificates/Confirm Node",
                 "/orch.Certificates/Issue Anyone",
-                "/orch.Certificates/Renew Member",
+                "/orch.Certificates/Renew Node",
                 "/orch.Certificates/Root Anyone",
                 "/orch.Control/Admit Manager",
-                "/orch.Control/Leave Member",
+                "/orch.Control/Leave Node",
                 "/orch.Control/Propose Manager",
-                "/orch.Dispatcher/Attach Member",
-                "/orch.Dispatcher/FindNetwork Member",
-                "/orch.Dispatcher/Heartbeat Member",
-                "/orch.Dispatcher/LockRepositories Member",
-                "/orch.Dispatcher/Report Member",
-                "/orch.Dispatcher/Session Member",
+                "/orch.Dispatcher/Attach Node",
+                "/orch.Dispatcher/FindNetwork Node",
+                "/orch.Dispatcher/Heartbeat Node",
+                "/orch.Dispatcher/LockRepositories Node",
+                "/orch.Dispatcher/Report Node",
+                "/orch.Dispatcher/Session Node",
                 "/orch.NodeImages/Check Manager",
                 "/orch.NodeImages/Fetch Manager",
-                "/orch.NodeImages/Locate Member",
-                "/orch.ServiceImages/List Member",
+                "/orch.NodeImages/Locate Node",
+                "/orch.ServiceImages/List Node",
                 "/orch.TaskLogs/Read Manager",
                 "/orch.presence.v1.Presence/Frames Manager",
                 "/orch.raft.v1.Raft/Messages Manager",

@@ -61,7 +61,7 @@ internal static class CompletionNames
 
         // A node that has not connected yet has no description.
         async Task<IReadOnlyList<string>> NamesAsync(string path, params string[] members) =>
-            [.. (await ListAsync(path)).Select(item => members.Aggregate(item, JsonMembers.Member))
+            [.. (await ListAsync(path)).Select(item => members.Aggregate(item, JsonProperties.Member))
                 .Where(name => name.ValueKind == JsonValueKind.String).Select(name => name.GetString()!)];
     }
 }

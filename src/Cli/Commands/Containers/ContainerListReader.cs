@@ -9,7 +9,7 @@ namespace Orchestrator.Cli.Commands.Containers;
 internal static class ContainerListReader
 {
     /// <exception cref="JsonException">The text is not a list of containers.</exception>
-    internal static List<ContainerSummary> Read(byte[] body) => JsonMembers.ReadList(body, ReadContainer);
+    internal static List<ContainerSummary> Read(byte[] body) => JsonProperties.ReadList(body, ReadContainer);
 
     private static ContainerSummary ReadContainer(JsonElement container) => new()
     {

@@ -31,7 +31,7 @@ internal static class NodeText
             Line($" Message:              \t{message}");
         Line($" Availability:         \t{Word(node.Spec.Availability)}");
         Line($" Address:\t\t{node.Status.Addr}");
-        if (description.CallsOut == true)
+        if (description.IsBehindNat == true)
             Line(" Behind NAT:\t\tYes");
         if (description.WireGuard is { } encryption)
         {

@@ -11,7 +11,7 @@ namespace Orchestrator.Cli.Commands.Services;
 internal static class ServiceListReader
 {
     /// <exception cref="JsonException">The text is not a list of services.</exception>
-    internal static List<Service> Read(byte[] body) => JsonMembers.ReadList(body, ReadService);
+    internal static List<Service> Read(byte[] body) => JsonProperties.ReadList(body, ReadService);
 
     private static Service ReadService(JsonElement service)
     {

@@ -46,7 +46,7 @@ internal static class VolumeAbandonCommand
         if (volume.Users.Count > 0)
             lines.Add($"{VolumeText.Users(overview)} will start on an EMPTY volume.");
         lines.Add($"If {node} comes back, it keeps that data as a volume with another name.");
-        if (volume.Policy.Backup is not null && volume.Status.Backup?.Instant is { } instant)
+        if (volume.Policy.Backup is not null && volume.Status.Backup?.SnapshotTime is { } instant)
         {
             lines.Add($"The last backup was made {VolumeText.Ago(instant, now)}. "
                 + $"To go on from it instead: orch volume restore {ShellQuoting.Quote(volume.Name)}");

@@ -23,13 +23,13 @@ internal static class VolumeText
     /// <summary>The standby copies that could take over, of those that are wanted, and the age of the newest.</summary>
     internal static string Copies(VolumeOverview overview, DateTimeOffset now) => overview.Volume is not { Policy.Copies: > 0 } volume ? ""
         : overview.CannotFailOver ? $"0/{volume.Policy.Copies} (no failover)"
-        : $"{volume.StandbyInstants().Count()}/{volume.Policy.Copies}"
-            + (volume.NewestStandbyInstant() is { } newest ? $" ({Ago(newest, now)})" : "");
+        : $"{volume.StandbyTimes().Count()}/{volume.Policy.Copies}"
+            + (volume.NewestStandbyTime() is { } newest ? $" ({Ago(newest, now)})" : "");
 
     internal static string LastBackup(OwnedVolume volume, DateTimeOffset now)
     {
         var backup = volume.Status.Backup;
-        var last = backup?.Instant is { } instant ? Ago(instant, now) : volume.Policy.Backup is null ? "" : "never";
+        var last = backup?.SnapshotTime is { } instant ? Ago(instant, now) : volume.Policy.Backup is null ? "" : "never";
         return volume.Policy.Backup is null ? last
             : backup switch { { Error: not null } => $"{last} (failing)", { IsOverdue: true } => $"{last} (overdue)", _ => last };
     }

@@ -72,8 +72,8 @@ internal sealed class EndpointMap
             moved.Add(node);
             hasNewPath |= node.Location.Address is not null && location.Address is not null && node.Location.Path != location.Path;
             PeerLists.Invalidate(Nodes.Members);
-            hasNewPath |= node.Location.CallsOut || location.CallsOut; // it is a peer of all nodes
-            PeerLists.Invalidate(Nodes.CallingOut);
+            hasNewPath |= node.Location.IsBehindNat || location.IsBehindNat; // it is a peer of all nodes
+            PeerLists.Invalidate(Nodes.BehindNat);
             foreach (var network in node.Networks.Keys)
                 PeerLists.Invalidate(networks[network].Members);
         }

@@ -16,7 +16,7 @@ internal sealed class NodeDirectory
     internal HashOrderedSet<NodeEntry> Members { get; } = new();
 
     /// <summary>The members that can only call out.</summary>
-    internal HashOrderedSet<NodeEntry> CallingOut { get; } = new();
+    internal HashOrderedSet<NodeEntry> BehindNat { get; } = new();
 
     /// <summary>In a small cluster all nodes are each other's peers, and every node gets all backends.</summary>
     internal bool IsLarge => HashRange.MaxBitsFor(Members.Count) > 0;
@@ -38,7 +38,7 @@ internal sealed class NodeDirectory
         MarkNeighbours(node);
         node.Location = location;
         Members.Set(node.Id.Value, location.State is null ? null : node);
-        CallingOut.Set(node.Id.Value, location.CallsOut ? node : null);
+        BehindNat.Set(node.Id.Value, location.IsBehindNat ? node : null);
         ring = location is { IsConnected: true, SupportsProbes: true } ? ring.Add(node.Id) : ring.Remove(node.Id);
         MarkNeighbours(node);
     }

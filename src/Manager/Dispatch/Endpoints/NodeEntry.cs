@@ -14,7 +14,7 @@ internal readonly record struct NodeLocation(NodeState? State, string? Address, 
     internal PeerPath? Path { get; init; }
 
     /// <summary>Other nodes reach the node's cluster port only inside WireGuard.</summary>
-    internal bool CallsOut => Path?.WireGuard?.CallsOut == true;
+    internal bool IsBehindNat => Path?.WireGuard?.CallsOut == true;
 
     internal bool IsUp => State is not (null or NodeState.Down);
 

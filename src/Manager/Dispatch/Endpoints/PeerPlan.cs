@@ -35,7 +35,7 @@ internal sealed class PeerPlan
         {
             Probed = [.. map.Nodes.Successors(node).Select(other => other.Location.Address).OfType<string>().Where(other => other != own)],
         };
-        if (!map.Nodes.IsLarge || node.Location.CallsOut)
+        if (!map.Nodes.IsLarge || node.Location.IsBehindNat)
         {
             plan.AddMembers(map, map.Nodes.Members, withKeys: networks.Any(network => NetworkEncryption.IsOn(network.Options)));
             return plan;
@@ -47,8 +47,8 @@ internal sealed class PeerPlan
             plan.AddHosts(map, pool, pool.SubsetFor(node, map.State, isLarge: true).Peers);
         foreach (var range in ServedRanges(map, node))
             plan.Add(range, map.PeerLists.For(map.Nodes.Members, range));
-        if (map.Nodes.CallingOut.Count > 0)
-            plan.AddMembers(map, map.Nodes.CallingOut, withKeys: false);
+        if (map.Nodes.BehindNat.Count > 0)
+            plan.AddMembers(map, map.Nodes.BehindNat, withKeys: false);
         plan.Add(node, PeerList.From(map.Nodes.Neighbours(node)));
         return plan;
     }
@@ -68,7 +68,7 @@ internal sealed class PeerPlan
             return;
         }
 
-        foreach (var node in map.Nodes.CallingOut.All)
+        foreach (var node in map.Nodes.BehindNat.All)
             node.Mark(FeedParts.Peers);
         foreach (var network in moved.SelectMany(node => node.Networks.Keys))
             map.Edit(network).Changed |= FeedParts.Peers;

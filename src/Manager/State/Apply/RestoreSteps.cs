@@ -37,19 +37,19 @@ internal static class RestoreSteps
         if (draft.Refused is not null)
             return null;
 
-        var members = history.MembersAt(command.Number).Values;
-        var (services, payloads) = (members.Where(m => m.Service is not null).ToList(), members.Where(m => m.Service is null).ToList());
-        var changes = payloads.ConvertAll(member => Payload(draft, command.Name, member));
+        var items = history.ItemsAt(command.Number).Values;
+        var (services, payloads) = (items.Where(m => m.Service is not null).ToList(), items.Where(m => m.Service is null).ToList());
+        var changes = payloads.ConvertAll(item => Payload(draft, command.Name, item));
         changes.AddRange(StackSteps.Prune(draft, command.Name, services.Select(m => m.Name)));
-        var restored = services.ConvertAll(member => Service(draft, command, member));
+        var restored = services.ConvertAll(item => Service(draft, command, item));
         changes.AddRange(restored);
 
         // As in a deploy, ports and dependencies are checked when every service has its spec.
         var cycle = new Lazy<IReadOnlyList<string>?>(() => DependencySteps.FindCycle(draft));
-        foreach (var (member, change) in services.Zip(restored))
+        foreach (var (item, change) in services.Zip(restored))
         {
-            ServiceSteps.RefuseTakenPorts(draft, new(change.Id), member.Service!.Spec, Where(member));
-            DependencySteps.Refuse(draft, member.Service.Spec, Where(member), cycle);
+            ServiceSteps.RefuseTakenPorts(draft, new(change.Id), item.Service!.Spec, Where(item));
+            DependencySteps.Refuse(draft, item.Service.Spec, Where(item), cycle);
         }
 
         changes.AddRange(RetiredPayloadSteps.UpdateUsers(draft, RetiredPayloadSteps.Successors(draft, changes), command.Name));
@@ -57,47 +57,47 @@ internal static class RestoreSteps
         return new() { Changes = changes };
     }
 
-    private static StackChange Payload(Draft draft, string stack, StackMember member)
+    private static StackChange Payload(Draft draft, string stack, StackItem item)
     {
-        var (noun, name) = (member.Kind, member.Name);
-        if (draft.State.FindPayload(member.Id) is not { } wanted)
+        var (noun, name) = (item.Kind, item.Name);
+        if (draft.State.FindPayload(item.Id) is not { } wanted)
         {
-            draft.Refuse(RefusalKind.Invalid, $"{noun} {name} was removed, and its data is gone: deploy the stack's file", Where(member));
-            return new(noun, name, member.Id, StackAction.Unchanged);
+            draft.Refuse(RefusalKind.Invalid, $"{noun} {name} was removed, and its data is gone: deploy the stack's file", Where(item));
+            return new(noun, name, item.Id, StackAction.Unchanged);
         }
 
         var present = PayloadSteps.KindOf(draft, wanted).Named(name);
         if (present?.Id == wanted.Id)
             return new(noun, name, wanted.Id, StackAction.Unchanged);
         if (present is not null && !StackSteps.InStack(present.Content.Labels, stack))
-            draft.Refuse(RefusalKind.Conflict, $"{noun} {name} exists and is not part of stack {stack}", Where(member));
+            draft.Refuse(RefusalKind.Conflict, $"{noun} {name} exists and is not part of stack {stack}", Where(item));
         RetiredPayloadSteps.MakeCurrent(draft, wanted);
         return new(noun, name, wanted.Id, present is null ? StackAction.Created : StackAction.Updated);
     }
 
-    private static StackChange Service(Draft draft, RestoreStack command, StackMember member)
+    private static StackChange Service(Draft draft, RestoreStack command, StackItem item)
     {
         // The service's own history has a login that was renewed after the stack's version was recorded.
-        var revision = draft.State.ServiceHistories.GetValueOrDefault(new(member.Id))?.Find(member.Service!.Stamp.Number)
-            ?? member.Service!;
-        var (name, where) = (member.Name, Where(member));
+        var revision = draft.State.ServiceHistories.GetValueOrDefault(new(item.Id))?.Find(item.Service!.Stamp.Number)
+            ?? item.Service!;
+        var (name, where) = (item.Name, Where(item));
         if (draft.ServiceIndex.Named(name) is not { } existing)
         {
-            var id = command.ServiceIds.GetValueOrDefault(name) ?? member.Id;
+            var id = command.ServiceIds.GetValueOrDefault(name) ?? item.Id;
             if (!command.ServiceIds.ContainsKey(name))
                 draft.Refuse(RefusalKind.Conflict, $"service {name} was removed during the rollback: try again", where);
             SpecReferences.Resolve(draft, revision.Spec, where);
             ServiceSteps.Put(draft, new(id), revision.Spec);
             LoginSteps.Set(draft, new(id), revision.Login);
-            return new(member.Kind, name, id, StackAction.Created);
+            return new(item.Kind, name, id, StackAction.Created);
         }
 
         if (!StackSteps.InStack(existing.Spec.Labels, command.Name))
             draft.Refuse(RefusalKind.Conflict, $"service {name} exists and is not part of stack {command.Name}", where);
         if (SpecEquivalence.IsSame(existing.Spec, revision.Spec))
-            return new(member.Kind, name, existing.Id.Value, StackAction.Unchanged);
+            return new(item.Kind, name, existing.Id.Value, StackAction.Unchanged);
         Put(draft, existing, revision, where);
-        return new(member.Kind, name, existing.Id.Value, StackAction.Updated);
+        return new(item.Kind, name, existing.Id.Value, StackAction.Updated);
     }
 
     private static void Put(Draft draft, Service service, ServiceRevision revision, string where)
@@ -116,5 +116,5 @@ internal static class RestoreSteps
         draft.Refuse(RefusalKind.Invalid, FormattableString.Invariant($"{subject} has no version {number}: its history has {range}"));
     }
 
-    private static string Where(StackMember member) => $"{member.Kind}s.{member.Name}";
+    private static string Where(StackItem item) => $"{item.Kind}s.{item.Name}";
 }

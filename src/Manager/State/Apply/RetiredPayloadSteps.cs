@@ -139,6 +139,6 @@ internal static class RetiredPayloadSteps
             .SelectMany(ServiceReferences.PayloadsOf);
     }
 
-    private static IEnumerable<string> UsedBy(StackHistory? history) => (history?.KeptMembers() ?? [])
+    private static IEnumerable<string> UsedBy(StackHistory? history) => (history?.KeptItems() ?? [])
         .SelectMany(member => member.Service is { } service ? ServiceReferences.PayloadsOf(service.Spec.TaskTemplate) : [member.Id]);
 }

@@ -18,15 +18,15 @@ internal static class StackHistorySteps
     {
         foreach (var stack in Written(before, draft.State).Distinct().GroupBy(w => w.Stack, w => w.Key, StringComparer.Ordinal))
         {
-            if (StackHistory.ReadMembers(draft.State, stack.Key) is { Count: > 0 } members)
-                draft.Put(StoredKinds.StackHistories, Next(StackHistory.Read(before, stack.Key), members, [.. stack], command));
+            if (StackHistory.ReadItems(draft.State, stack.Key) is { Count: > 0 } items)
+                draft.Put(StoredKinds.StackHistories, Next(StackHistory.Read(before, stack.Key), items, [.. stack], command));
             else
                 draft.Remove(StoredKinds.StackHistories, stack.Key);
         }
     }
 
-    /// <param name="written">The keys of the members that the command wrote.</param>
-    private static StackHistory Next(StackHistory history, List<StackMember> members, List<string> written, Command command)
+    /// <param name="written">The keys of the items that the command wrote.</param>
+    private static StackHistory Next(StackHistory history, List<StackItem> items, List<string> written, Command command)
     {
         var isComplete = command is DeployStack or RestoreStack or ReplacePayload { DeployedStack: null };
         var series = !isComplete && history.Series is { } open && open.By == command.By && (command.At - open.At).Duration() <= MaxPause
@@ -43,7 +43,7 @@ internal static class StackHistorySteps
         };
         if (series is { HasRevision: true })
             (stamp, history) = (history.Revisions[^1].Stamp, history with { Revisions = [.. history.Revisions.SkipLast(1)] });
-        var changes = Difference(history.MembersAt(history.NewestNumber), members);
+        var changes = Difference(history.ItemsAt(history.NewestNumber), items);
         var hasRevision = changes.Count > 0 || series is { HasRevision: true };
         return (hasRevision ? history.Append(new(stamp, changes)) : history) with
         {
@@ -51,29 +51,29 @@ internal static class StackHistorySteps
         };
     }
 
-    private static List<StackMember> Difference(SortedDictionary<string, StackMember> earlier, List<StackMember> now)
+    private static List<StackItem> Difference(SortedDictionary<string, StackItem> earlier, List<StackItem> now)
     {
-        var changed = now.Where(member => !earlier.Remove(member.Key, out var old) || !IsSame(old, member)).ToList();
-        return [.. changed.Concat(earlier.Values.Select(gone => new StackMember(gone.Kind, gone.Name, "")))
-            .OrderBy(member => member.Key, StringComparer.Ordinal)];
+        var changed = now.Where(item => !earlier.Remove(item.Key, out var old) || !IsSame(old, item)).ToList();
+        return [.. changed.Concat(earlier.Values.Select(gone => new StackItem(gone.Kind, gone.Name, "")))
+            .OrderBy(item => item.Key, StringComparer.Ordinal)];
     }
 
-    private static bool IsSame(StackMember a, StackMember b) => a.Id == b.Id
+    private static bool IsSame(StackItem a, StackItem b) => a.Id == b.Id
         && (a.Service is not { } old || old.Stamp.Number == b.Service!.Stamp.Number || SpecEquivalence.IsSame(old.Spec, b.Service.Spec));
 
-    /// <summary>The members that the entry wrote, each with the stack that it was in and the one that it is in.</summary>
+    /// <summary>The items that the entry wrote, each with the stack that it was in and the one that it is in.</summary>
     private static IEnumerable<(string Stack, string Key)> Written(ClusterState before, ClusterState now)
     {
         var services = now.Services.ChangesSince(before.Services)
             .Where(c => c.Before?.SpecVersion != c.After?.SpecVersion || c.Before?.PendingDelete != c.After?.PendingDelete)
             .SelectMany(c => new[] { c.Before, c.After }).OfType<Service>().Where(s => !s.PendingDelete)
-            .Select(s => (s.Spec.Labels, Key: StackMember.KeyOf(StackMember.ServiceKind, s.Spec.Name)));
+            .Select(s => (s.Spec.Labels, Key: StackItem.KeyOf(StackItem.ServiceKind, s.Spec.Name)));
         var payloads = StoredKinds.Secrets.Changes(before, now).Concat(StoredKinds.Configs.Changes(before, now))
             .SelectMany(c => new[] { c.Before, c.After }).OfType<StoredPayload>()
-            .Select(p => (p.Content.Labels, Key: StackMember.KeyOf(p.Noun, p.Content.Name)));
-        return from member in services.Concat(payloads)
-               let stack = member.Labels.GetValueOrDefault(StackSpec.NamespaceLabel)
+            .Select(p => (p.Content.Labels, Key: StackItem.KeyOf(p.Noun, p.Content.Name)));
+        return from item in services.Concat(payloads)
+               let stack = item.Labels.GetValueOrDefault(StackSpec.NamespaceLabel)
                where stack is not null
-               select (stack, member.Key);
+               select (stack, item.Key);
     }
 }

@@ -29,7 +29,7 @@ internal static class WireGuardSteps
     internal static (Node Node, NodeDescription Description) Register(Draft draft, Node node, NodeDescription description)
     {
         if (!draft.Has(ClusterCapabilities.WireGuardRecords))
-            return (node, description with { WireGuard = null, CallsOut = null });
+            return (node, description with { WireGuard = null, IsBehindNat = null });
         var isDue = description.WireGuard is not null && node.WireGuardAddr is null;
         return (isDue ? node with { WireGuardAddr = WireGuardNodes.FreeAddress(draft.Nodes.Values) } : node, description);
     }

@@ -3,8 +3,8 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Manager.State.History;
 
 /// <summary>A service, secret or config in a version of a stack.</summary>
-/// <param name="Id">The id of the service, or of the version of the secret or config. Empty: the revision removes the member.</param>
-internal sealed record StackMember(string Kind, string Name, string Id)
+/// <param name="Id">The id of the service, or of the version of the secret or config. Empty: the revision removes the item.</param>
+internal sealed record StackItem(string Kind, string Name, string Id)
 {
     internal const string ServiceKind = "service";
 
@@ -19,14 +19,14 @@ internal sealed record StackMember(string Kind, string Name, string Id)
 }
 
 /// <summary>One version of a stack, as its difference from the version before it.</summary>
-internal sealed record StackRevision(RevisionStamp Stamp, IReadOnlyList<StackMember> Changes)
+internal sealed record StackRevision(RevisionStamp Stamp, IReadOnlyList<StackItem> Changes)
 {
-    public IReadOnlyList<StackMember> Changes { get; init => field = value ?? []; } = Changes ?? [];
+    public IReadOnlyList<StackItem> Changes { get; init => field = value ?? []; } = Changes ?? [];
 }
 
-/// <summary>Consecutive requests of one client for different members of a stack. The stock client deploys a stack in this way.</summary>
+/// <summary>Consecutive requests of one client for different items of a stack. The stock client deploys a stack in this way.</summary>
 /// <param name="At">The time of the last request.</param>
-/// <param name="Keys">The members that the requests wrote, also without a difference.</param>
+/// <param name="Keys">The items that the requests wrote, also without a difference.</param>
 /// <param name="HasRevision">Whether the requests made the newest revision.</param>
 internal sealed record RequestSeries(string? By, DateTimeOffset At, IReadOnlyList<string> Keys, bool HasRevision)
 {
@@ -42,8 +42,8 @@ internal sealed record StackHistory(string Name, IReadOnlyList<StackRevision> Re
 
     public IReadOnlyList<StackRevision> Revisions { get; init => field = value ?? []; } = Revisions ?? [];
 
-    /// <summary>The members before the oldest revision.</summary>
-    public IReadOnlyList<StackMember> Base { get; init => field = value ?? []; } = [];
+    /// <summary>The items before the oldest revision.</summary>
+    public IReadOnlyList<StackItem> Base { get; init => field = value ?? []; } = [];
 
     /// <summary>The requests that a further one may continue.</summary>
     public RequestSeries? Series { get; init; }
@@ -58,49 +58,49 @@ internal sealed record StackHistory(string Name, IReadOnlyList<StackRevision> Re
     {
         if (state.StackHistories.TryGetValue(name, out var stored))
             return stored;
-        var members = ReadMembers(state, name);
-        var at = members.Select(m => m.Service?.Stamp.At ?? state.FindPayload(m.Id)!.UpdatedAt).DefaultIfEmpty().Max();
-        return new(name, members.Count == 0 ? [] : [new(new(1, at, RevisionCause.Create), members)]);
+        var items = ReadItems(state, name);
+        var at = items.Select(m => m.Service?.Stamp.At ?? state.FindPayload(m.Id)!.UpdatedAt).DefaultIfEmpty().Max();
+        return new(name, items.Count == 0 ? [] : [new(new(1, at, RevisionCause.Create), items)]);
     }
 
     /// <summary>The stack as it is now. Secrets and configs have no index by stack, so this passes over all of them.</summary>
-    internal static List<StackMember> ReadMembers(ClusterState state, string name) =>
+    internal static List<StackItem> ReadItems(ClusterState state, string name) =>
     [
         .. state.Secrets.Values.Concat<StoredPayload>(state.Configs.Values)
             .Where(p => p.Content.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) == name)
-            .Select(p => new StackMember(p.Noun, p.Content.Name, p.Id)),
+            .Select(p => new StackItem(p.Noun, p.Content.Name, p.Id)),
         .. state.ServiceIndex.InStack(name).Select(s =>
-            new StackMember(StackMember.ServiceKind, s.Spec.Name, s.Id.Value) { Service = ServiceHistory.Read(state, s).Newest }),
+            new StackItem(StackItem.ServiceKind, s.Spec.Name, s.Id.Value) { Service = ServiceHistory.Read(state, s).Newest }),
     ];
 
     internal bool Has(int number) => Revisions.Any(r => r.Stamp.Number == number);
 
-    /// <summary>The members after the revisions up to this number, by <see cref="StackMember.Key"/>.</summary>
-    internal SortedDictionary<string, StackMember> MembersAt(int number)
+    /// <summary>The items after the revisions up to this number, by <see cref="StackItem.Key"/>.</summary>
+    internal SortedDictionary<string, StackItem> ItemsAt(int number)
     {
-        var members = new SortedDictionary<string, StackMember>(StringComparer.Ordinal);
-        foreach (var member in Base.Concat(Revisions.TakeWhile(r => r.Stamp.Number <= number).SelectMany(r => r.Changes)))
+        var items = new SortedDictionary<string, StackItem>(StringComparer.Ordinal);
+        foreach (var item in Base.Concat(Revisions.TakeWhile(r => r.Stamp.Number <= number).SelectMany(r => r.Changes)))
         {
-            if (member.IsRemoved)
-                members.Remove(member.Key);
+            if (item.IsRemoved)
+                items.Remove(item.Key);
             else
-                members[member.Key] = member;
+                items[item.Key] = item;
         }
 
-        return members;
+        return items;
     }
 
-    /// <summary>The members that a rollback can bring back. Those that only <see cref="Base"/> has are not among them.</summary>
-    internal IEnumerable<StackMember> KeptMembers() => Revisions.Count == 0
+    /// <summary>The items that a rollback can bring back. Those that only <see cref="Base"/> has are not among them.</summary>
+    internal IEnumerable<StackItem> KeptItems() => Revisions.Count == 0
         ? []
-        : MembersAt(Revisions[0].Stamp.Number).Values.Concat(Revisions.Skip(1).SelectMany(r => r.Changes).Where(m => !m.IsRemoved));
+        : ItemsAt(Revisions[0].Stamp.Number).Values.Concat(Revisions.Skip(1).SelectMany(r => r.Changes).Where(m => !m.IsRemoved));
 
     internal StackHistory Append(StackRevision revision)
     {
         var next = this with { Revisions = [.. Revisions, revision] };
         while (next.Revisions.Count > ServiceHistory.MaxRevisions
             || (next.Revisions.Count > 2 && next.Revisions.SelectMany(r => r.Changes).Sum(m => m.Service?.Bytes ?? 0L) > MaxBytes))
-            next = next with { Base = [.. next.MembersAt(next.Revisions[0].Stamp.Number).Values], Revisions = [.. next.Revisions.Skip(1)] };
+            next = next with { Base = [.. next.ItemsAt(next.Revisions[0].Stamp.Number).Values], Revisions = [.. next.Revisions.Skip(1)] };
         return next;
     }
 }

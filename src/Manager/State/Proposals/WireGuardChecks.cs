@@ -25,7 +25,7 @@ internal static class WireGuardChecks
                 + "upgrade this host first"),
         ],
         UpdateNode { Spec.Role: NodeRole.Manager } update
-            when state.Nodes.GetValueOrDefault(update.Id) is { Spec.Role: NodeRole.Worker, Description: { CallsOut: true } about } =>
+            when state.Nodes.GetValueOrDefault(update.Id) is { Spec.Role: NodeRole.Worker, Description: { IsBehindNat: true } about } =>
         [
             new("Role", $"{about.Hostname} is behind NAT and can only call out, but every node has to connect to a manager: "
                 + "promote another node"),

@@ -15,7 +15,7 @@ internal static class EncryptedNetworks
     /// <summary>Null if the node cannot encrypt. IPsec runs between the nodes' numbers, so these have to be their addresses.</summary>
     internal static string? KeyOf(Node node) => HasIpsecAddress(node) ? node.Description?.TunnelKey : null;
 
-    internal static bool HasIpsecAddress(Node node) => node.Number is null && node.Description?.CallsOut != true;
+    internal static bool HasIpsecAddress(Node node) => node.Number is null && node.Description?.IsBehindNat != true;
 
     /// <summary>Returns the reason why a container of the node cannot be attached to the network; null: it can.</summary>
     internal static string? Refuse(ClusterState state, NodeId id, Network network) =>

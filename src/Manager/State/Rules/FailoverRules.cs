@@ -43,7 +43,7 @@ internal static class FailoverRules
             return $"node {name}, which has the copy, cannot get the image {ImageNames.Shorten(image)}";
         if (unit.Find(volume => volume.CopyOn(standby.Id) is null) is { } missing)
             return $"node {name} has no copy of volume {missing.Name} yet, which its tasks use too";
-        if (unit.DistinctBy(volume => volume.CopyOn(standby.Id)!.Instant).Count() > 1 && ShareInstants(state, unit[0], standby))
+        if (unit.DistinctBy(volume => volume.CopyOn(standby.Id)!.SnapshotTime).Count() > 1 && ShareSnapshots(state, unit[0], standby))
             return $"the copies of {string.Join(" and ", unit.Select(volume => volume.Name))} on node {name} are of different instants";
         return unit.Select(volume => FindPolicyBlocker(state, volume, standby.Id, now)).FirstOrDefault(blocker => blocker is not null);
     }
@@ -73,14 +73,14 @@ internal static class FailoverRules
         if (FailoverPolicy.MaxAge(volume) is not { } maxAge)
             return isDown || volume.HasLostData ? $"the failover of volume {volume.Name} is manual" : null;
         var lastWrite = isDown ? status?.SilentSince ?? volume.Loss?.NoticedAt ?? now : now;
-        return volume.CopyOn(standby)!.Instant is { } instant && lastWrite - instant > maxAge
+        return volume.CopyOn(standby)!.SnapshotTime is { } instant && lastWrite - instant > maxAge
             ? $"the copy on node {VolumeReasons.Hostname(state, standby)} is of {VolumeProblems.Time(instant)}, "
                 + FormattableString.Invariant($"which is older than failover.max_age ({maxAge.TotalSeconds:0}s) allows")
             : null;
     }
 
     /// <summary>With a node of release 0.11.0, each volume has its own instant.</summary>
-    private static bool ShareInstants(ClusterState state, OwnedVolume volume, Node standby) =>
+    private static bool ShareSnapshots(ClusterState state, OwnedVolume volume, Node standby) =>
         AreStored(state) && ClusterCapabilities.BoundedFailover.IsSupportedBy(standby)
         && (state.Nodes.GetValueOrDefault(volume.Primary) is not { } primary || ClusterCapabilities.BoundedFailover.IsSupportedBy(primary));
 }

@@ -18,7 +18,7 @@ internal static class ImageNames
         .Concat(LiveTemplates(state, service.Id)));
 
     internal static IEnumerable<string> For(StackHistory stack) =>
-        For(stack.KeptMembers().Select(member => member.Service?.Spec.TaskTemplate));
+        For(stack.KeptItems().Select(member => member.Service?.Spec.TaskTemplate));
 
     /// <summary>The versions with which the volume's users may go on after a failover.</summary>
     internal static IEnumerable<(string Image, Service Service, TaskSpec Template)> For(ClusterState state, OwnedVolume volume) =>

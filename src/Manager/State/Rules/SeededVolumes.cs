@@ -54,7 +54,7 @@ internal static class SeededVolumes
         where volume is not null
         select (node, volume);
 
-    /// <summary>The volume is the node's own in Swarm's way, as for a global service or for one of several replicas.</summary>
+    /// <summary>The volume is the node's own under "volume-data local", as for a global service or for one of several replicas.</summary>
     private static bool WasUsedByTasks(ClusterState state, Node node, string name) =>
         state.Tasks.OnNode(node.Id).Any(task => LocalVolumes.Names(task.Spec).Contains(name, StringComparer.Ordinal))
         || state.ServiceIndex.References.Mounting(name)

@@ -64,7 +64,7 @@ internal static class VolumePredicates
         /// <summary>The primary's report on the present move; null until the primary has reported.</summary>
         internal MoveProgress? Progress => volume.Status.Move is { } progress && progress.Number == volume.Move?.Number ? progress : null;
 
-        /// <summary>A task has left this data behind in Swarm's way. It is still its node's volume of that name.</summary>
+        /// <summary>A task has left this data behind under "volume-data local". It is still its node's volume of that name.</summary>
         internal bool IsLeftInPlace(FormerCopy copy) => copy.KeptAs == volume.Name;
 
         /// <summary>The tasks of its users that mount it, also those that have ended.</summary>

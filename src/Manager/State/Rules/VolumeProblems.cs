@@ -71,7 +71,7 @@ public static class VolumeProblems
     {
         if (volume is not { Users.Count: > 0, Policy.Backup: { } policy })
             return null;
-        var last = volume.Status.Backup?.Instant is { } instant ? $"the last one is of {Time(instant)}" : "it has none";
+        var last = volume.Status.Backup?.SnapshotTime is { } instant ? $"the last one is of {Time(instant)}" : "it has none";
         return VolumeReasons.FindMissingSecret(state, policy) is { } missing ? $"volume {volume.Name} cannot be backed up: {missing}"
             : volume.IsOnOlderNode(state) ? $"volume {volume.Name} gets no backups: {Upgrade(state, volume)}"
             : volume.Status.Backup is { Error: { } error } ? $"the backup of volume {volume.Name} has failed, and {last}: {error}"
@@ -97,13 +97,14 @@ public static class VolumeProblems
         foreach (var node in volume.Standbys)
         {
             var status = volume.Status.Standbys.FirstOrDefault(standby => standby.Node == node);
-            var isStale = now - status?.Instant - StaleGrace is { } late && late / 3 > volume.Policy.Every && volume.MayBeWritten(state);
+            var isStale = now - status?.SnapshotTime - StaleGrace is { } late && late / 3 > volume.Policy.Every
+                && volume.MayBeWritten(state);
             var reason = state.Nodes.GetValueOrDefault(node) is not { Status.State: NodeState.Ready } ? "that node is not ready"
                 : status?.Error
                     ?? (isStale ? "the copies do not keep up: check the network and the disks, or make \"every\" longer" : null);
             if (reason is null)
                 continue;
-            var age = volume.CopyOn(node)?.Instant is { } instant ? $"is of {Time(instant)}" : "is not complete";
+            var age = volume.CopyOn(node)?.SnapshotTime is { } instant ? $"is of {Time(instant)}" : "is not complete";
             yield return $"the standby copy of volume {volume.Name} on node {VolumeReasons.Hostname(state, node)} {age}: {reason}";
         }
     }

@@ -24,13 +24,13 @@ public static class WireGuardNodes
         node is { WireGuardAddr: { } inner, Description: { WireGuard: { } own } about } && !HasLeft(node)
             ? new(inner)
             {
-                Current = own.Current, Next = own.Next, CallsOut = about.CallsOut == true, IsDown = node.Status.State == NodeState.Down,
+                Current = own.Current, Next = own.Next, CallsOut = about.IsBehindNat == true, IsDown = node.Status.State == NodeState.Down,
             }
             : null;
 
     internal static WireGuardTable? TableFor(ClusterState state, NodeId id) =>
         state.Swarm?.WireGuard is not { HasLinks: true } status ? null
-        : state.Nodes.GetValueOrDefault(id) is { Description.CallsOut: true } node
+        : state.Nodes.GetValueOrDefault(id) is { Description.IsBehindNat: true } node
             ? new(status) { Relay = Relay(state), ClusterPort = ClusterPort(node) }
             : new(status);
 
@@ -41,12 +41,12 @@ public static class WireGuardNodes
     internal static string? Relay(ClusterState state) => state.Swarm?.WireGuard is not { HasLinks: true } ? null
         : state.NodeIndex.Managers.Values
             .Where(node => node.Status.State == NodeState.Ready)
-            .Where(node => node.Description is { CallsOut: not true, WireGuard.Implementation: not null })
+            .Where(node => node.Description is { IsBehindNat: not true, WireGuard.Implementation: not null })
             .MinBy(node => node.Id)?.WireGuardAddr;
 
     /// <summary>The address at which other nodes connect to the node's cluster port, <c>host:port</c>; null if it is not known.</summary>
     public static string? DialAddress(Node? node) =>
-        node is { Description: { CallsOut: true, WireGuard: not null }, WireGuardAddr: { } inner } && ClusterPort(node) is { } port
+        node is { Description: { IsBehindNat: true, WireGuard: not null }, WireGuardAddr: { } inner } && ClusterPort(node) is { } port
             ? string.Create(CultureInfo.InvariantCulture, $"{inner}:{port}")
             : node?.ClusterAddr is { Length: > 0 } address ? address : node?.ManagerStatus?.Addr;
 

@@ -37,7 +37,7 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
     /// <summary>The problems of everything that a program in the container can use.</summary>
     internal IEnumerable<Problem> CheckAccess() =>
     [
-        .. SpecMemberPolicy.Check(scope.User, service.Spec),
+        .. SpecPropertyPolicy.Check(scope.User, service.Spec),
         .. HostAccessPolicy.Check(scope.User, service.Spec.TaskTemplate),
         .. At($"{Container}.Mounts", Spec.Mounts.SelectMany(mount => MountPolicy.Refuse(scope, after, service.Spec, mount))),
         .. At($"{Container}.Secrets", Spec.Secrets.Select(used => RefuseUse(scope, after.FindPayload(used.SecretId)))),

@@ -10,7 +10,7 @@ namespace Orchestrator.Shared.Http.Json;
 
 /// <summary>
 /// The JSON of the Engine API's responses. Clients of Docker rely on members that the stored form of the model leaves out because they are
-/// empty: <see cref="MemberRules"/> says which. The stored form does not change.
+/// empty: <see cref="PropertyRules"/> says which. The stored form does not change.
 /// </summary>
 public static class ResponseJson
 {
@@ -26,7 +26,7 @@ public static class ResponseJson
 
     internal static JsonTypeInfo Contract(Type type, ApiVersion version, bool isRedacted = false)
     {
-        var next = MemberRules.Changes.FirstOrDefault(change => version.CompareTo(change) < 0);
+        var next = PropertyRules.Changes.FirstOrDefault(change => version.CompareTo(change) < 0);
         return Known.GetOrAdd(
                 (next, isRedacted), static (key, version) => ModelJson.With(type => Shape(type, version, key.IsRedacted)), version)
             .GetTypeInfo(type);
@@ -37,8 +37,8 @@ public static class ResponseJson
         if (type.Kind != JsonTypeInfoKind.Object)
             return;
         if (isRedacted)
-            RedactedMembers.Apply(type);
-        var rules = MemberRules.For(type.Type, version);
+            RedactedProperties.Apply(type);
+        var rules = PropertyRules.For(type.Type, version);
         foreach (var property in type.Properties)
         {
             if (property.Get is not { } get)

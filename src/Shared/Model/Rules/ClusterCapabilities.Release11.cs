@@ -10,35 +10,35 @@ public static partial class ClusterCapabilities
 
     public static ClusterCapability NodeConditions { get; } = Add(new("a node's conditions", Release11, Managers)
     {
-        StoredMembers = ["Node.Status.Conditions", "FirstNode.Status.Conditions", "(kind=node-register).Conditions"],
+        StoredProperties = ["Node.Status.Conditions", "FirstNode.Status.Conditions", "(kind=node-register).Conditions"],
     });
 
     /// <summary>A service keeps the registry login of its previous spec, for that spec's tasks and for a rollback.</summary>
     public static ClusterCapability PreviousLogins { get; } = Add(new("a service's previous registry login", Release11, Managers)
     {
-        StoredMembers = ["RegistryLogin.Previous"],
+        StoredProperties = ["RegistryLogin.Previous"],
     });
 
     /// <summary>A template holds the digest that the manager found for its image's tag.</summary>
     public static ClusterCapability ImageDigests { get; } = Add(new("a digest beside an image's name", Release11, Managers)
     {
-        StoredMembers = ["TaskTemplate.ImageDigest", "Spec.ImageDigest"],
+        StoredProperties = ["TaskTemplate.ImageDigest", "Spec.ImageDigest"],
     });
 
     public static ClusterCapability History { get; } = Add(new("a rollback to a version of the history", Release11, Managers)
     {
-        StoredMembers = ["(kind=service-restore)", "(kind=stack-restore)", "snapshot.ServiceHistory", "snapshot.StackHistory"],
+        StoredProperties = ["(kind=service-restore)", "(kind=stack-restore)", "snapshot.ServiceHistory", "snapshot.StackHistory"],
     });
 
     public static ClusterCapability PayloadVersions { get; } = Add(new("new data for a secret or config", Release11, Managers)
     {
-        StoredMembers = ["(kind=payload-replace)", "snapshot.RetiredPayload"],
+        StoredProperties = ["(kind=payload-replace)", "snapshot.RetiredPayload"],
     });
 
     /// <summary>The cluster keeps a record of each local volume that belongs to slots.</summary>
     public static ClusterCapability OwnedVolumes { get; } = Add(new("a volume that belongs to a slot", Release11, Managers)
     {
-        StoredMembers =
+        StoredProperties =
         [
             "snapshot.OwnedVolume", "Orchestration.VolumeData", "(kind=volumes-edit)", "(kind=volumes-report)", "(kind=volume-move)",
             "(kind=volume-abandon)", "(kind=volume-backup)", "(kind=volume-restore)",
@@ -58,7 +58,7 @@ public static partial class ClusterCapabilities
     /// <summary>A service remembers the nodes of its slots' local volumes when their tasks are deleted.</summary>
     public static ClusterCapability VolumeLocations { get; } = Add(new("the locations of local volumes", Release11, Managers)
     {
-        StoredMembers = ["Service.VolumeLocations"],
+        StoredProperties = ["Service.VolumeLocations"],
     });
 
     /// <summary>An older manager takes a volume's settings for plain labels, and replaces the tasks when they change.</summary>
@@ -68,7 +68,7 @@ public static partial class ClusterCapabilities
     /// <summary>The cluster keeps the certificates of routes, its accounts at ACME authorities, and a CA for private names.</summary>
     public static ClusterCapability SiteCertificates { get; } = Add(new("a certificate for a route", Release11, Managers)
     {
-        StoredMembers =
+        StoredProperties =
         [
             "snapshot.SiteCertificate", "snapshot.AcmeAccount", "snapshot.PrivateCa", "(kind=certificates-edit)", "(kind=private-ca-set)",
         ],
@@ -77,13 +77,13 @@ public static partial class ClusterCapabilities
     /// <summary>An older leader would start a prepared task beside the one that it is to follow.</summary>
     public static ClusterCapability Handovers { get; } = Add(new("a task that is prepared before the old one stops", Release11, Managers)
     {
-        StoredMembers = ["Handover"],
+        StoredProperties = ["Handover"],
     });
 
     /// <summary>An older leader would stop a moved task's replacement as unneeded.</summary>
     public static ClusterCapability Rebalancing { get; } = Add(new("rebalancing", Release11, Managers)
     {
-        StoredMembers =
+        StoredProperties =
         [
             "(kind=rebalance-begin)", "(kind=rebalance-cancel)", "(kind=rebalance-advance)", "snapshot.Rebalance",
             "Orchestration.Rebalance", "Relief.Target", "Relief.Reason",
@@ -101,7 +101,7 @@ public static partial class ClusterCapabilities
     /// <summary>The cluster keeps the state of its encryption, and knows which nodes can only call out.</summary>
     public static ClusterCapability WireGuardRecords { get; } = Add(new("the state of the encryption between nodes", Release11, Managers)
     {
-        StoredMembers =
+        StoredProperties =
         [
             "(kind=wireguard-advance)", "Spec.WireGuard", "Swarm.WireGuard", "Description.WireGuard", "Description.CallsOut",
             "WireGuardAddr",
@@ -110,43 +110,43 @@ public static partial class ClusterCapabilities
 
     public static ClusterCapability SwarmBackups { get; } = Add(new("a repository for the swarm's backups", Release11, Managers)
     {
-        StoredMembers = ["Spec.Backup"],
+        StoredProperties = ["Spec.Backup"],
     });
 
     public static ClusterCapability Notifications { get; } = Add(new("a receiver of alerts", Release11, Managers)
     {
-        StoredMembers =
+        StoredProperties =
             ["Spec.Notifications", "snapshot.Alert", "snapshot.Notification", "(kind=alerts-edit)", "(kind=notification-confirm)"],
     });
 
     public static ClusterCapability NodePenalties { get; } = Add(new("the memory of nodes' failures", Release11, Managers)
     {
-        StoredMembers = ["Penalties"],
+        StoredProperties = ["Penalties"],
     });
 
     /// <summary>Apply measures a task's run by its node's clock, and leaves the start of a rollback to the leader's.</summary>
     public static ClusterCapability SingleClockDurations { get; } = Add(new("a duration by one clock", Release11, Managers)
     {
-        StoredMembers = ["Status.RanFor"],
+        StoredProperties = ["Status.RanFor"],
     });
 
     /// <summary>An update survives changes that leave its tasks alone, and slots that it has not reached keep their template.</summary>
     public static ClusterCapability ResumableUpdates { get; } = Add(new("pausing, resuming or promoting an update", Release11, Managers)
     {
-        StoredMembers = ["(kind=service-control-update)", "Service.UpdatesPaused", "IsResumed", "ResumedAt", "TemplateOf"],
+        StoredProperties = ["(kind=service-control-update)", "Service.UpdatesPaused", "IsResumed", "ResumedAt", "TemplateOf"],
     });
 
     public static ClusterCapability Canaries { get; } = Add(new("a canary", Release11, Managers)
     {
         IsUsedBy = spec => CanaryLabels.Effective(spec) is not null,
-        StoredMembers = ["Orch.Canary", "CanarySince", "IsPromoted"],
+        StoredProperties = ["Orch.Canary", "CanarySince", "IsPromoted"],
     });
 
     /// <summary>An older manager takes the labels of a schedule for plain ones, and runs the job at its deploy.</summary>
     public static ClusterCapability Schedules { get; } = Add(new("a scheduled or requested run of a job", Release11, Managers)
     {
         IsUsedBy = spec => ScheduleLabels.Effective(spec) is not null,
-        StoredMembers =
+        StoredProperties =
         [
             "Orch.Schedule", "Service.ScheduleStatus", "Task.Run", "(kind=job-run)", "(kind=schedule-advance)", "(kind=run-start)",
             "(kind=run-end)",
@@ -157,7 +157,7 @@ public static partial class ClusterCapabilities
     public static ClusterCapability Autoscaling { get; } = Add(new("autoscaling", Release11, Managers)
     {
         IsUsedBy = spec => AutoscaleLabels.Effective(spec) is not null,
-        StoredMembers = ["Orch.Autoscale", "Service.AutoscaleStatus", "(kind=service-autoscale)"],
+        StoredProperties = ["Orch.Autoscale", "Service.AutoscaleStatus", "(kind=service-autoscale)"],
     });
 
     /// <summary>An older node runs the tasks of autoscaled services, and they count with the mean load of the others.</summary>
@@ -166,31 +166,32 @@ public static partial class ClusterCapabilities
     /// <summary>A node's description holds the memory that its cgroup allows the daemon.</summary>
     public static ClusterCapability HeapLimits { get; } = Add(new("a daemon's limit of memory", Release11, Managers)
     {
-        StoredMembers = ["Description.HeapLimitBytes"],
+        StoredProperties = ["Description.HeapLimitBytes"],
     });
 
     /// <summary>The managers give a number to a node whose data address is translated, shared or IPv6. An older node gets none.</summary>
     public static ClusterCapability NodeNumbers { get; } = Add(new("a node's number", Release11, Managers)
     {
-        StoredMembers = ["Node.Number", "FirstNode.Number", "Node.BoundAddr", "FirstNode.BoundAddr", "(kind=node-register).BoundAddress"],
+        StoredProperties =
+            ["Node.Number", "FirstNode.Number", "Node.BoundAddr", "FirstNode.BoundAddr", "(kind=node-register).BoundAddress"],
     });
 
     /// <summary>An older node keeps the MTU of its own link, so its packets would not reach containers with a smaller one.</summary>
     public static ClusterCapability PathMtus { get; } = Add(new("the MTU of a node's paths", Release11, Managers)
     {
-        StoredMembers = ["Description.TunnelMTU"],
+        StoredProperties = ["Description.TunnelMTU"],
     });
 
     /// <summary>A task's status names the published ports on which its program does not listen.</summary>
     public static ClusterCapability PortMismatches { get; } = Add(new("a task's closed ports", Release11, Managers)
     {
-        StoredMembers = ["Status.PortMismatch"],
+        StoredProperties = ["Status.PortMismatch"],
     });
 
     /// <summary>A changed target port of the routing mesh replaces the tasks, and the old ones keep the former target.</summary>
     public static ClusterCapability FormerPorts { get; } = Add(new("a former target port", Release11, Managers)
     {
-        StoredMembers = ["Service.FormerPorts"],
+        StoredProperties = ["Service.FormerPorts"],
     });
 
     /// <summary>An older node sends a published port's connections to the same target port on all backends.</summary>
@@ -199,13 +200,13 @@ public static partial class ClusterCapabilities
     /// <summary>A command that is too large for one log entry is written in several.</summary>
     public static ClusterCapability CommandParts { get; } = Add(new("a change in several log entries", Release11, Managers)
     {
-        StoredMembers = ["(kind=part-add)", "(kind=parts-apply)", "(kind=parts-discard)", "snapshot.CommandPart"],
+        StoredProperties = ["(kind=part-add)", "(kind=parts-apply)", "(kind=parts-discard)", "snapshot.CommandPart"],
     });
 
     /// <summary>A task's status tells the wait for a listener from the wait for a health check, which also holds back names.</summary>
     public static ClusterCapability ListenerStatus { get; } = Add(new("a task that waits for a listener", Release11, Managers)
     {
-        StoredMembers = ["Status.AwaitsListener"],
+        StoredProperties = ["Status.AwaitsListener"],
     });
 
     /// <summary>A stack deploy that only states or drops the update order is stored.</summary>
@@ -218,7 +219,7 @@ public static partial class ClusterCapabilities
     public static ClusterCapability ClusterVolumes { get; } = Add(new("a cluster volume", Release11, Managers)
     {
         IsUsedBy = spec => ClusterMounts.AreIn(spec.TaskTemplate),
-        StoredMembers =
+        StoredProperties =
         [
             "(kind=csi-create)", "(kind=csi-update)", "(kind=csi-remove)", "(kind=csi-release)", "(kind=csi-record)", "(kind=csi-delete)",
             "(kind=csi-hold)", "(kind=csi-begin)", "(kind=csi-advance)", "snapshot.ClusterVolume", "Description.CSIInfo", "Task.Volumes",
@@ -231,7 +232,7 @@ public static partial class ClusterCapabilities
     {
         IsUsedBy = spec => ResourceDemand.AreIn(spec.TaskTemplate)
             || Extension(spec).Devices.Any(device => CdiName.Parse(device.PathOnHost) is not null),
-        StoredMembers = ["AssignedGenericResources", "Orch.DeviceRequests"],
+        StoredProperties = ["AssignedGenericResources", "Orch.DeviceRequests"],
     });
 
     public static ClusterCapability RoutedNetworks { get; } = Add(new("a routed network", Release11, AllNodes));
@@ -265,14 +266,14 @@ public static partial class ClusterCapabilities
     public static ClusterCapability ReadinessChecks { get; } = Add(new("a readiness check", Release11, Managers)
     {
         IsUsedBy = spec => Extension(spec).Readiness is not null,
-        StoredMembers = ["Orch.Readiness", "Status.NotReady", "ServiceStatus.NotReadyTasks"],
+        StoredProperties = ["Orch.Readiness", "Status.NotReady", "ServiceStatus.NotReadyTasks"],
     });
 
     /// <summary>The leader gives a slot's next task the same addresses. Workers of every release can run such tasks.</summary>
     public static ClusterCapability SlotAddresses { get; } = Add(new("an address that stays with a slot", Release11, Managers)
     {
         IsUsedBy = KeptAddresses.AreStable,
-        StoredMembers = ["Orch.StableAddresses", "Service.SlotAddresses", "(kind=service-slot-addresses)"],
+        StoredProperties = ["Orch.StableAddresses", "Service.SlotAddresses", "(kind=service-slot-addresses)"],
     });
 
     /// <summary>An older node that joins later gets neither tasks of such a network nor IPv6 addresses in its tables.</summary>
@@ -283,19 +284,19 @@ public static partial class ClusterCapabilities
 
     public static ClusterCapability Ipv6Allocation { get; } = Add(new("the allocation of IPv6 addresses", Release11, Managers)
     {
-        StoredMembers = ["Address6"],
+        StoredProperties = ["Address6"],
     });
 
     public static ClusterCapability OomKills { get; } = Add(new("a task's processes that were killed for memory", Release11, Managers)
     {
-        StoredMembers = ["Status.OomKills"],
+        StoredProperties = ["Status.OomKills"],
     });
 
     /// <summary>An older manager takes the labels of routes for plain ones, and checks no claims of host names.</summary>
     public static ClusterCapability Routes { get; } = Add(new("a route", Release11, Managers)
     {
         IsUsedBy = spec => RouteLabels.Effective(spec, null).Routes.Count > 0,
-        StoredMembers = ["Orch.Routes", "Spec.Proxy", "Spec.Acme", "Spec.Route", "CanaryFailure", "(kind=service-fail-canary)"],
+        StoredProperties = ["Orch.Routes", "Spec.Proxy", "Spec.Acme", "Spec.Route", "CanaryFailure", "(kind=service-fail-canary)"],
     });
 
     /// <summary>An older node runs no proxy. The proxies of other nodes reach its tasks.</summary>
@@ -304,7 +305,7 @@ public static partial class ClusterCapabilities
     /// <summary>An older manager would apply a deployer's command without checking it.</summary>
     public static ClusterCapability Users { get; } = Add(new("a user", Release11, Managers)
     {
-        StoredMembers =
+        StoredProperties =
         [
             "(kind=user-create)", "(kind=user-update)", "(kind=user-rotate)", "(kind=user-remove)", "snapshot.User",
             "snapshot.UserAuthority", "UserId", "Refusal.Kind=4", "Token.ExpiresAt", "Tokens[].ExpiresAt",

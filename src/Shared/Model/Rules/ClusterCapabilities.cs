@@ -21,32 +21,32 @@ public static partial class ClusterCapabilities
     /// <summary>A node announces its shutdown, and its tasks and volumes leave before it does.</summary>
     public static ClusterCapability PlannedStops { get; } = Add(new("a planned stop of a node", Release12, Managers)
     {
-        StoredMembers = ["Status.ShutdownAt", "Status.Stop", "Status.LastShutdown", "(kind=node-register).Stop"],
+        StoredProperties = ["Status.ShutdownAt", "Status.Stop", "Status.LastShutdown", "(kind=node-register).Stop"],
     });
 
     /// <summary>The volumes of a group are copied in one freeze and one commit, and a failover reports a damaged copy.</summary>
     public static ClusterCapability VolumeGroupCopies { get; } = Add(new("one instant for a task's volumes", Release12, Managers)
     {
-        StoredMembers = ["Status.Damage"],
+        StoredProperties = ["Status.Damage"],
     });
 
     /// <summary>A copy that is too old takes over only when an operator promotes it.</summary>
     public static ClusterCapability BoundedFailover { get; } = Add(new("the control of a volume's failover", Release12, Managers)
     {
-        StoredMembers =
+        StoredProperties =
             ["(kind=volume-promote)", "(kind=volumes-adopt)", "Origin.IsRequested", "Origin.Copy", "UnfitStandbys", "CoveredSequence"],
     });
 
     /// <summary>The cluster knows which nodes have the images that no registry has.</summary>
     public static ClusterCapability ImageReplicas { get; } = Add(new("a second copy of a built image", Release12, Managers)
     {
-        StoredMembers = ["ReplicatedImage", "(kind=images-record)"],
+        StoredProperties = ["ReplicatedImage", "(kind=images-record)"],
     });
 
     /// <summary>Nodes report their volumes without an owner, and a manager removes volumes on any node.</summary>
     public static ClusterCapability VolumeInventory { get; } = Add(new("the removal of another node's volume", Release12, Managers)
     {
-        StoredMembers = ["Description.Volumes", "(kind=volume-forget)"],
+        StoredProperties = ["Description.Volumes", "(kind=volume-forget)"],
     });
 
     private static ClusterCapability Add(ClusterCapability capability)

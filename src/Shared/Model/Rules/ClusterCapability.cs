@@ -28,7 +28,7 @@ public sealed record ClusterCapability(string Name, Version Release, CapabilityS
     /// The members that it adds to log entries and snapshots, each as the end of its JSON path: <c>Node.Status.Conditions</c>. A test
     /// refuses a stored member that the last release lacks and no capability names.
     /// </summary>
-    public ImmutableArray<string> StoredMembers { get; init; } = [];
+    public ImmutableArray<string> StoredProperties { get; init; } = [];
 
     /// <summary>Whether a service uses it. Null: it is not a setting of services.</summary>
     public Func<ServiceSpec, bool>? IsUsedBy { get; init; }

@@ -177,7 +177,7 @@ public sealed record FormerCopy
 
     /// <summary>
     /// The local volume that the node has made of it; null until the node has reported that. The volume's own name: a task has left the
-    /// data there in Swarm's way. Nodes are not sent such an entry, so nothing touches that data.
+    /// data there under "volume-data local". Nodes are not sent such an entry, so nothing touches that data.
     /// </summary>
     public string? KeptAs { get; init; }
 

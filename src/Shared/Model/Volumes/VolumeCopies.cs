@@ -4,11 +4,11 @@ namespace Orchestrator.Shared.Model.Volumes;
 public static class VolumeCopies
 {
     /// <summary>The instants that the present standbys have of the present epoch.</summary>
-    public static IEnumerable<DateTimeOffset> StandbyInstants(this OwnedVolume volume) => volume.Status.Standbys
+    public static IEnumerable<DateTimeOffset> StandbyTimes(this OwnedVolume volume) => volume.Status.Standbys
         .Where(standby => standby.Epoch == volume.Epoch && volume.Standbys.Contains(standby.Node))
-        .Select(standby => standby.Instant).OfType<DateTimeOffset>();
+        .Select(standby => standby.SnapshotTime).OfType<DateTimeOffset>();
 
-    public static DateTimeOffset? NewestStandbyInstant(this OwnedVolume volume) => volume.StandbyInstants().Max(i => (DateTimeOffset?)i);
+    public static DateTimeOffset? NewestStandbyTime(this OwnedVolume volume) => volume.StandbyTimes().Max(i => (DateTimeOffset?)i);
 
     /// <summary>
     /// The local volumes of the node with writes that exist nowhere else: the primary's, a move's source until the target is active, and

@@ -7,7 +7,7 @@ namespace Orchestrator.Shared.Model.Volumes;
 [JsonConverter(typeof(StrictEnumConverter<VolumeDataMode>))]
 public enum VolumeDataMode
 {
-    /// <summary>Swarm's way: the task may start elsewhere, on an empty volume.</summary>
+    /// <summary>As in Swarm: the task may start elsewhere, on an empty volume.</summary>
     [JsonStringEnumMemberName("local")] Local,
 
     /// <summary>The data moves with the task, and the task waits while its data cannot be reached.</summary>

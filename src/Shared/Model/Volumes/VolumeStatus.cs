@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Orchestrator.Shared.Model.Volumes;
 
 /// <summary>The primary's report on an <see cref="OwnedVolume"/>. Times are of the primary's clock, and are only shown.</summary>
@@ -65,7 +67,9 @@ public sealed record StandbyStatus
     /// <summary>Orders the instants of an epoch without a clock.</summary>
     public ulong Sequence { get; init; }
 
-    public DateTimeOffset? Instant { get; init; }
+    [JsonPropertyName("Instant")]
+    public DateTimeOffset? SnapshotTime { get; init; }
+
     public string? Error { get; init; }
 }
 
@@ -76,7 +80,8 @@ public sealed record BackupStatus
     public ulong Request { get; init; }
 
     /// <summary>The instant of the last backup that succeeded.</summary>
-    public DateTimeOffset? Instant { get; init; }
+    [JsonPropertyName("Instant")]
+    public DateTimeOffset? SnapshotTime { get; init; }
 
     public string? Snapshot { get; init; }
 

@@ -23,7 +23,8 @@ internal sealed class StoppingVolumes(VolumeAgent agent, LeaseSuspension suspens
         .. from runner in Primaries
            let record = runner.Context.Newest?.Record
            where record is { Move: not { IsFinal: true } } && runner.Observed is { } observed && !record.Standbys.All(node =>
-               observed.Standbys.Any(copy => copy.Node == node && (copy.Instant >= runner.Context.LastCopyAfter || copy.Error is not null)))
+               observed.Standbys.Any(copy => copy.Node == node
+                   && (copy.SnapshotTime >= runner.Context.LastCopyAfter || copy.Error is not null)))
            select runner.Context.Name,
     ];
 

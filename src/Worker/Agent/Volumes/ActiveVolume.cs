@@ -97,7 +97,7 @@ internal sealed class ActiveVolume(
     internal async Task<Stream> ConnectAsync(NodeId node, CopyKind kind, GroupCommitRequest? commit, CancellationToken stop)
     {
         var role = Role;
-        if (kind == CopyKind.Instant)
+        if (kind == CopyKind.Snapshot)
             await lease.PrepareCopyAsync(role, node, connect, stop);
         var stream = await VolumePeers.CallAsync(connect, role, node, History.RequestFor(node, role.Record) with { Commit = commit }, stop);
         History.Accept(node);

@@ -31,7 +31,7 @@ internal static class AncestryPlan
     {
         List<VolumeAncestor> all =
         [
-            .. known.Where(ancestor => ancestor.Epoch < replica.Epoch), new(replica.Epoch, replica.Sequence, replica.Instant),
+            .. known.Where(ancestor => ancestor.Epoch < replica.Epoch), new(replica.Epoch, replica.Sequence, replica.SnapshotTime),
             .. known.Where(bound => bound.Node is not null && bound.Epoch == replica.Epoch && bound.Sequence < replica.Sequence),
         ];
         return [.. all.TakeLast(MaxEntries)];
@@ -49,11 +49,12 @@ internal static class AncestryPlan
         .. sent.Where(other => other.Node != copy.Node).TakeLast(MaxEntries - 1),
         sent.Where(last => last.Node == copy.Node).Aggregate(copy, (next, last) => next with
         {
-            Sequence = Math.Max(next.Sequence, last.Sequence), Instant = next.Instant > last.Instant ? next.Instant : last.Instant,
+            Sequence = Math.Max(next.Sequence, last.Sequence),
+            SnapshotTime = next.SnapshotTime > last.SnapshotTime ? next.SnapshotTime : last.SnapshotTime,
         }),
     ];
 
     /// <summary>Two histories can reach the same number, but not at the same time. A copy ahead is recorded before it has a time.</summary>
     private static bool Covers(VolumeAncestor bound, CopyMark replica) =>
-        replica.Sequence <= bound.Sequence && (replica.Instant <= bound.Instant || replica.Kind == CopyKind.Ahead);
+        replica.Sequence <= bound.Sequence && (replica.SnapshotTime <= bound.SnapshotTime || replica.Kind == CopyKind.PreCopy);
 }

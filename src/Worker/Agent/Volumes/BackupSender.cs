@@ -62,7 +62,7 @@ internal sealed class BackupSender(ActiveVolume volume, bool beganEmpty)
         var (policy, writer) = (given.Volume.Policy.Backup!, new BackupWriter(repository, given.Volume.Id, history));
         BackupResult saved;
         await using (var instant = await services.Groups.JoinBackup(volume).SnapshotAsync(volume, PrepareAsync, stop))
-            saved = await writer.SaveAsync(instant.Folder, instant.Instant, isClone: !instant.KeepsInodes, stop);
+            saved = await writer.SaveAsync(instant.Folder, instant.SnapshotTime, isClone: !instant.KeepsInodes, stop);
         return await writer.FinishAsync(saved, policy.Keep, stop);
 
         async Task PrepareAsync()

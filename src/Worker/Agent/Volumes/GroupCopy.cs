@@ -104,7 +104,8 @@ internal sealed class GroupCopy
 
     private Task ReportAsync()
     {
-        Invariant.Assert(Parts.All(part => part.Result!.Mark.Instant == Parts.First().Result!.Mark.Instant), "a group has one instant");
+        Invariant.Assert(
+            Parts.All(part => part.Result!.Mark.SnapshotTime == Parts.First().Result!.Mark.SnapshotTime), "a group has one instant");
         services.Reporter.ChangeAll(Volumes, name => parts[name].Report());
         return Task.CompletedTask;
     }

@@ -5,9 +5,9 @@ using Orchestrator.Worker.Volumes.Replication;
 namespace Orchestrator.Worker.Agent.Volumes;
 
 /// <summary>The data with which a volume's epoch begins after a failover.</summary>
-/// <param name="Instant">Null: the node has no complete copy.</param>
-/// <param name="IsGrouped">See <see cref="VolumeState.HasGroupInstant"/>.</param>
-internal sealed record FailoverCopy(string Volume, ulong Epoch, DateTimeOffset? Instant, bool IsGrouped);
+/// <param name="SnapshotTime">Null: the node has no complete copy.</param>
+/// <param name="IsGrouped">See <see cref="VolumeState.HasGroupSnapshot"/>.</param>
+internal sealed record FailoverCopy(string Volume, ulong Epoch, DateTimeOffset? SnapshotTime, bool IsGrouped);
 
 /// <summary>Decides which of a primary's volumes are copied and promoted together.</summary>
 internal static class GroupPlan
@@ -32,7 +32,7 @@ internal static class GroupPlan
 
     /// <summary>The volumes that go to the node in one copy. The given one is missing if its record asks for no such copy.</summary>
     internal static IReadOnlyList<string> CopiedWith(IReadOnlyList<OwnedVolume> group, string volume, NodeId node, CopyKind kind) =>
-        kind == CopyKind.Ahead ? [volume]
+        kind == CopyKind.PreCopy ? [volume]
         : [.. group.Where(v => kind == CopyKind.Final ? v.Move?.Target == node : v.Standbys.Contains(node)).Select(v => v.Name)];
 
     /// <summary>The step that keeps a standby copy from being promoted; null: it has the instant of its group.</summary>
@@ -45,7 +45,7 @@ internal static class GroupPlan
             return new(VolumeStepKind.Wait);
 
         // A primary of 0.11.0 never makes equal instants, and its volumes fail over as they did in that release.
-        if (!copies.Any(copy => copy!.IsGrouped) || copies.All(copy => copy!.Instant == copies[0]!.Instant))
+        if (!copies.Any(copy => copy!.IsGrouped) || copies.All(copy => copy!.SnapshotTime == copies[0]!.SnapshotTime))
             return null;
         return new(VolumeStepKind.Wait)
         {

@@ -27,7 +27,7 @@ internal sealed class MoveSender(ActiveVolume volume)
         {
             try
             {
-                await (move.IsFinal ? SendFinalAsync(move, stop) : SendAheadAsync(move, stop));
+                await (move.IsFinal ? SendFinalAsync(move, stop) : SendPreCopyAsync(move, stop));
             }
             catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
             {
@@ -42,12 +42,12 @@ internal sealed class MoveSender(ActiveVolume volume)
 
     /// <summary>A standby's copy has to stay one instant.</summary>
     private CopyKind KindOf(VolumeMove move) =>
-        move.IsFinal ? CopyKind.Final : volume.Role.Record.Standbys.Contains(move.Target) ? CopyKind.Instant : CopyKind.Ahead;
+        move.IsFinal ? CopyKind.Final : volume.Role.Record.Standbys.Contains(move.Target) ? CopyKind.Snapshot : CopyKind.PreCopy;
 
     private Task PauseAsync(VolumeMove move, TimeSpan? duration, CancellationToken stop) =>
         services.Groups.PauseAsync(volume.Context.Name, move.Target, KindOf(move), duration, stop);
 
-    private async Task SendAheadAsync(VolumeMove move, CancellationToken stop)
+    private async Task SendPreCopyAsync(VolumeMove move, CancellationToken stop)
     {
         var kind = KindOf(move);
         var (passes, isCaughtUp) = (new List<CopyPass>(), false);

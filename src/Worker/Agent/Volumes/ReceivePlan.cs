@@ -24,5 +24,5 @@ internal static class ReceivePlan
     /// <summary>A standby takes no mix of instants, even if it is also a move's target.</summary>
     internal static bool Admits(VolumeRole? role, NodeId caller, VolumePeerRequest request, CopyMark copy) =>
         Refusal(role, caller, request) is null && copy.VolumeId == request.Id && copy.Epoch == request.Epoch
-        && (copy.Kind == CopyKind.Instant || (role!.IsTarget && (copy.Kind == CopyKind.Final || !role.IsStandby)));
+        && (copy.Kind == CopyKind.Snapshot || (role!.IsTarget && (copy.Kind == CopyKind.Final || !role.IsStandby)));
 }

@@ -91,7 +91,7 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
         // With the present record's id, so that it is reported even if the copy is of an earlier record.
         var copy = new KeptCopy(
             volume.Name, role?.Record.Id ?? mark?.VolumeId ?? "", mark?.Epoch ?? role?.OrderToKeep?.Epoch ?? 0, FormerCopyKind.Diverged);
-        var kept = new StoredVolume { Name = volume.Name, Created = mark?.Instant ?? services.Time.GetUtcNow(), Kept = copy };
+        var kept = new StoredVolume { Name = volume.Name, Created = mark?.SnapshotTime ?? services.Time.GetUtcNow(), Kept = copy };
         volume.Folder.StageReplica(kept);
         services.Log.CopyKept(volume.Name, await services.Store.KeepCopyAsync(volume.Folder.Staging, kept, copy));
     }
@@ -116,7 +116,7 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
         try
         {
             await services.Engine.ReceiveAsync(volume.Folder.Replica, stream, Admits, commit, stop);
-            volume.State.Update(state => state with { HasGroupInstant = request.LastSent is not null });
+            volume.State.Update(state => state with { HasGroupSnapshot = request.LastSent is not null });
         }
         catch (IOException) when (hasGoneBack)
         {

@@ -29,7 +29,7 @@ internal static class ReplicaSeed
             await services.Work.TryAsync("reusing the source of a move", () => services.Store.WithdrawAsync(source.Volume.Name, folder =>
             {
                 if (Directory.Exists(folder.Data)) // else a crash came between these two steps
-                    replica.Adopt(folder.Data, new(request.Id, epoch, final.Sequence, CopyKind.Instant, final.Instant));
+                    replica.Adopt(folder.Data, new(request.Id, epoch, final.Sequence, CopyKind.Snapshot, final.SnapshotTime));
                 folder.Delete();
             }), stop);
         }

@@ -30,11 +30,11 @@ internal sealed class StandbySender(ActiveVolume volume)
         while (true)
         {
             var began = services.Time.GetTimestamp();
-            var group = services.Groups.CopiedWith(volume.Context.Name, node, CopyKind.Instant);
+            var group = services.Groups.CopiedWith(volume.Context.Name, node, CopyKind.Snapshot);
             TimeSpan pause;
             try
             {
-                var result = await volume.CopyAsync(node, CopyKind.Instant, bytesPerSecond: 0, progress: null, stop);
+                var result = await volume.CopyAsync(node, CopyKind.Snapshot, bytesPerSecond: 0, progress: null, stop);
                 (failures, error) = (0, null);
 
                 // However short the interval, the containers run for at least as long as they are frozen.
@@ -54,8 +54,8 @@ internal sealed class StandbySender(ActiveVolume volume)
 
             // Volumes that have just become one group have different instants.
             await volume.Context.Changed.RunWhileAsync(
-                () => group.SequenceEqual(services.Groups.CopiedWith(volume.Context.Name, node, CopyKind.Instant), StringComparer.Ordinal),
-                ends => services.Groups.PauseAsync(volume.Context.Name, node, CopyKind.Instant, pause, ends), stop);
+                () => group.SequenceEqual(services.Groups.CopiedWith(volume.Context.Name, node, CopyKind.Snapshot), StringComparer.Ordinal),
+                ends => services.Groups.PauseAsync(volume.Context.Name, node, CopyKind.Snapshot, pause, ends), stop);
         }
     }
 }

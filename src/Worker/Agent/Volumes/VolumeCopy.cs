@@ -21,7 +21,7 @@ internal sealed class VolumeCopy(ActiveVolume volume, NodeId node, CopyKind kind
         var record = volume.Role.Record;
         await using var stream = await volume.ConnectAsync(node, kind, group.Commit, stop);
         sequence = volume.History.NextSequence();
-        if (kind != CopyKind.Instant)
+        if (kind != CopyKind.Snapshot)
             await RecordAsync(group.BeganAt);
         var request = new CopyRequest(record.Id, record.Epoch, sequence, kind, bytesPerSecond)
         {
@@ -42,7 +42,8 @@ internal sealed class VolumeCopy(ActiveVolume volume, NodeId node, CopyKind kind
     {
         var mark = Result!.Mark;
         volume.Report(status => status with { SizeBytes = Result.TotalBytes });
-        if (kind == CopyKind.Instant)
-            volume.ReportStandby(node, _ => new() { Node = node, Epoch = mark.Epoch, Sequence = mark.Sequence, Instant = mark.Instant });
+        if (kind == CopyKind.Snapshot)
+            volume.ReportStandby(
+                node, _ => new() { Node = node, Epoch = mark.Epoch, Sequence = mark.Sequence, SnapshotTime = mark.SnapshotTime });
     }
 }

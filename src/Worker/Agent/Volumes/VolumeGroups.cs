@@ -84,7 +84,8 @@ internal sealed class VolumeGroups(TimeProvider time)
         if (facts.Role is not { IsPrimary: true, Record: { Origin.Kind: VolumeOriginKind.Failover } record })
             return facts;
         var promoted = new[] { facts.Local?.Volume.Owner, facts.Staged?.Owner }.FirstOrDefault(owner => owner?.IsOf(record) == true);
-        var own = new FailoverCopy(record.Name, record.Epoch, promoted?.DataFrom ?? facts.Replica?.Instant, facts.State.HasGroupInstant);
+        var own = new FailoverCopy(
+            record.Name, record.Epoch, promoted?.DataFrom ?? facts.Replica?.SnapshotTime, facts.State.HasGroupSnapshot);
         lock (guard)
         {
             var isNew = promotions.GetValueOrDefault(record.Name)?.Copy != own;

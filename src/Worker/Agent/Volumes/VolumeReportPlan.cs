@@ -29,7 +29,7 @@ internal static class VolumeReportPlan
         {
             SizeBytes = null,
             Move = status.Move is { } move ? move with { CopiedBytes = 0, TotalBytes = 0 } : null,
-            Standbys = [.. status.Standbys.Select(standby => standby with { Sequence = 0, Instant = null })],
+            Standbys = [.. status.Standbys.Select(standby => standby with { Sequence = 0, SnapshotTime = null })],
         },
     };
 

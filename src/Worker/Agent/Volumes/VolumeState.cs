@@ -33,7 +33,8 @@ internal sealed record VolumeState
     public ulong? MaxUnrecordedSequence { get; init; }
 
     /// <summary>The replica's last copy is from a primary that copies a group at one instant, as that of 0.11.0 does not.</summary>
-    public bool HasGroupInstant { get; init; }
+    [JsonPropertyName("HasGroupInstant")]
+    public bool HasGroupSnapshot { get; init; }
 
     /// <summary>The time from which the next full read of the replica is counted.</summary>
     public DateTimeOffset? ScrubbedAt { get; init; }

@@ -114,7 +114,7 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
         var isFailover = facts.Role!.Record.Origin.Kind == VolumeOriginKind.Failover;
         var damage = isFailover ? await services.Engine.FindDamageAsync(folder.Replica, stop) : null;
         var next = NewVolume(
-            facts, isFailover ? mark.Instant : null, damage is null ? AncestryPlan.AncestorsAfter(facts.State.Ancestors, mark) : []);
+            facts, isFailover ? mark.SnapshotTime : null, damage is null ? AncestryPlan.AncestorsAfter(facts.State.Ancestors, mark) : []);
         folder.StageReplica(next with { Owner = next.Owner! with { Damage = damage } });
     }
 

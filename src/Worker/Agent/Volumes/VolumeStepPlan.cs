@@ -74,7 +74,8 @@ internal static class VolumeStepPlan
         : facts.State.IsLeased && !facts.HoldsLease;
 
     /// <summary>
-    /// Whether the data of an earlier epoch has to give up the volume's name. In Swarm's way, the next epoch begins with what its node has,
+    /// Whether the data of an earlier epoch has to give up the volume's name. Under "volume-data local", the next epoch
+    /// begins with what its node has,
     /// and every node keeps its volume as it is.
     /// </summary>
     private static bool IsReplaced(VolumeRole role, VolumeOwner owner) => owner.Id == role.Record.Id && HasPassed(role, owner)
@@ -141,7 +142,7 @@ internal static class VolumeStepPlan
                 Error = $"the final copy of the move is missing on this node. The former node keeps the data as a volume named {facts.Name}"
                     + $".moved-{record.Epoch - 1}. {Remedy(facts.Name)}",
             },
-            VolumeOriginKind.Failover when mark is { Kind: not CopyKind.Ahead } && mark.Epoch < record.Epoch =>
+            VolumeOriginKind.Failover when mark is { Kind: not CopyKind.PreCopy } && mark.Epoch < record.Epoch =>
                 GroupPlan.HoldPromotion(record, facts.FailoverCopies) ?? new(VolumeStepKind.StageReplica),
             VolumeOriginKind.Failover =>
                 new(VolumeStepKind.Wait) { Error = $"the standby copy is missing on this node. {Remedy(facts.Name)}" },

@@ -26,7 +26,7 @@ internal static class CdiSpecParser
             var spec = json.RootElement.Deserialize(CdiJson.Default.CdiSpec) ?? new();
             List<string> problems =
             [
-                .. UnknownMembers.Find(json.RootElement, CdiJson.Default.CdiSpec).Select(p => $"{p.Where} is not supported"),
+                .. UnknownProperties.Find(json.RootElement, CdiJson.Default.CdiSpec).Select(p => $"{p.Where} is not supported"),
                 .. HasNullItem(json.RootElement) ? ["a list has an empty item"] : Problems(spec),
             ];
             return problems.Count == 0 ? spec : throw new InvalidDataException(string.Join("; ", problems));

@@ -17,7 +17,7 @@ internal sealed class ImagePull(
     internal required IProgress<ProgressMessage> Progress { get; init; }
 
     /// <summary>Other members of the cluster that may have the layers; null: the image comes from a registry.</summary>
-    internal LayerMembers? Members { get; init; }
+    internal LayerNodes? Members { get; init; }
 
     internal PullOptions Choice { get; init; } = PullOptions.Default;
 

@@ -48,7 +48,7 @@ internal sealed class Registries(ImageStorage content, RegistryClientSettings at
     }
 
     /// <summary>Sets how to connect to the members of the cluster; null: this host is in none.</summary>
-    internal void UseMembers(Func<string, string, RpcConnect>? members)
+    internal void UseNodes(Func<string, string, RpcConnect>? members)
     {
         lock (setting)
             host = host with { Members = members };
@@ -309,7 +309,7 @@ internal sealed class Registries(ImageStorage content, RegistryClientSettings at
         {
             using var scope = content.Pins.Open();
             var registry = call(name);
-            using var members = new LayerMembers([.. registry.Endpoints.Where(e => e is { Member: not null, Peer: null })], registry.Host);
+            using var members = new LayerNodes([.. registry.Endpoints.Where(e => e is { Member: not null, Peer: null })], registry.Host);
             return await registry.RunAsync(
                 session => new ImagePull(content, downloads, session, registry.Host, scope)
                 {

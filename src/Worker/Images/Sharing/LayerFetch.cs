@@ -25,7 +25,7 @@ internal sealed class LayerFetch
     /// <summary>The delay before a node that had nothing new is asked again.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
-    private readonly LayerMembers members;
+    private readonly LayerNodes members;
     private readonly RegistryClientSettings host;
     private readonly Descriptor blob;
     private readonly SharedLayer layer;
@@ -40,7 +40,7 @@ internal sealed class LayerFetch
     private (string Source, TimeSpan At)? asked; // a member that has not announced yet which chunk it sends
     private TimeSpan average;
 
-    private LayerFetch(LayerMembers members, RegistryClientSettings host, Descriptor blob, SharedLayer layer, BlobWriter writer)
+    private LayerFetch(LayerNodes members, RegistryClientSettings host, Descriptor blob, SharedLayer layer, BlobWriter writer)
     {
         (this.members, this.host, this.blob, this.layer, this.writer) = (members, host, blob, layer, writer);
         began = host.Time.GetTimestamp();
@@ -50,7 +50,7 @@ internal sealed class LayerFetch
 
     /// <summary>False: the members cannot send the layer, because they do not have it, are of an older release, or do not answer.</summary>
     internal static async Task<bool> TryAsync(
-        LayerMembers members, RegistryClientSettings host, ImageStorage content, WantedLayer wanted, CancellationToken stop)
+        LayerNodes members, RegistryClientSettings host, ImageStorage content, WantedLayer wanted, CancellationToken stop)
     {
         var (blob, scope, onProgress) = wanted;
         using var file = content.Blobs.Writer(scope);

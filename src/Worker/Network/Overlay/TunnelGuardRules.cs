@@ -38,7 +38,7 @@ internal static class TunnelGuardRules
         foreach (var port in (int[])[guard.Port, encryptedPort])
         {
             AddJump(batch, "input", Receiving, rule => ToPort(rule, port));
-            AddJump(batch, "forward", Forwarding, rule => ToMember(rule, port));
+            AddJump(batch, "forward", Forwarding, rule => ToNode(rule, port));
         }
 
         if (guard.IsWireGuardEnforced)
@@ -60,7 +60,7 @@ internal static class TunnelGuardRules
         batch.AddBaseChain("output", "filter", NftHook.Output, -1);
         AddDrop(batch, "output", rule =>
         {
-            ToMember(rule, encryptedPort);
+            ToNode(rule, encryptedPort);
             rule.LeavesUnencrypted();
         });
     }
@@ -134,7 +134,7 @@ internal static class TunnelGuardRules
         rule.DestinationPort(port);
     }
 
-    private static void ToMember(NftExpressions rule, int port)
+    private static void ToNode(NftExpressions rule, int port)
     {
         ToPort(rule, port);
         rule.DestinationAddressIn(Ends);

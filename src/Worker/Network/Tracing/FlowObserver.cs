@@ -125,7 +125,8 @@ internal sealed class FlowObserver(HostView view, ObservedNamespace host)
         packet = packet with { Input = InputOf(packet) };
         var ports = Published(packet.Destination!).ToList();
         var published = ports.Where(port => port.Name.Port == flow.Port && (byte)port.Name.Protocol == packet.Protocol)
-            .OrderBy(port => port.HostIp is null).FirstOrDefault(port => ServicePortPlan.Overlaps(port.HostIp, packet.Destination)).Balancer;
+            .OrderBy(port => port.HostIp is null)
+            .FirstOrDefault(port => ServicePortPlan.Overlaps(port.HostIp, packet.Destination)).Balancer;
         List<ProbeFault> faults = [.. host.Drops(packet, published is null ? [NftHook.PreRouting, NftHook.Input] : [NftHook.PreRouting])];
         if (published?.Backends is [var backend, ..] && packet.Input != ProbedRoute.Loopback)
         {

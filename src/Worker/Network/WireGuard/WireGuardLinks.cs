@@ -47,7 +47,7 @@ internal sealed class WireGuardLinks(LinkNames names, WireGuardKernel kernel, st
     /// <summary>Takes over the links of an earlier daemon, or makes them again after a reboot.</summary>
     internal TunnelTable Adopt(TunnelTable stored)
     {
-        Report.SetCallsOut(stored.Path?.WireGuard?.CallsOut == true); // until a manager has checked it again
+        Report.SetBehindNat(stored.Path?.WireGuard?.CallsOut == true); // until a manager has checked it again
         Use(stored);
         return Paths;
     }

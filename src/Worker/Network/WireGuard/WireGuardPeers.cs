@@ -16,12 +16,12 @@ internal sealed class WireGuardPeers(TunnelTable table, WireGuardGeneration gene
 
     private readonly WireGuardStatus status = table.WireGuard!.Status;
 
-    private bool CallsOut => table.Path?.WireGuard?.CallsOut == true;
+    private bool IsBehindNat => table.Path?.WireGuard?.CallsOut == true;
 
     /// <summary>The paths of the peers that have a key of this generation.</summary>
     private IEnumerable<TunnelPath> Keyed => table.Paths.Where(path => path.Inner is not null && KeyOf(path) is not null);
 
-    private TunnelPath? Relay => CallsOut ? Keyed.FirstOrDefault(path => path.WireGuard!.Address == table.WireGuard!.Relay) : null;
+    private TunnelPath? Relay => IsBehindNat ? Keyed.FirstOrDefault(path => path.WireGuard!.Address == table.WireGuard!.Relay) : null;
 
     /// <summary>The peers to which packets can be sent: a handshake with them, or with the relay to them, has succeeded.</summary>
     internal ImmutableHashSet<IPAddress> Connected(WireGuardDevice device)
@@ -72,7 +72,7 @@ internal sealed class WireGuardPeers(TunnelTable table, WireGuardGeneration gene
     /// <summary>Null also for text that is not a key, so that one node's report does not cost the others their links.</summary>
     private string? KeyOf(TunnelPath path) => path.WireGuard?.KeyOf(generation.Id) is var key && IsKey(key) ? key : null;
 
-    private bool IsRelayed(TunnelPath path) => CallsOut && path.WireGuard!.CallsOut;
+    private bool IsRelayed(TunnelPath path) => IsBehindNat && path.WireGuard!.CallsOut;
 
     /// <summary>
     /// A keepalive holds a router's mapping open, and it begins a handshake. A handshake that comes before the peer has this host's key, or
@@ -83,7 +83,7 @@ internal sealed class WireGuardPeers(TunnelTable table, WireGuardGeneration gene
         var isNext = generation == status.Next;
         if (isNext && status.Stage != WireGuardStage.Switching)
             return false;
-        if (CallsOut)
+        if (IsBehindNat)
             return KeyOf(table.Path!) is not null;
         if (known is { HasHandshake: true } || path.WireGuard!.IsDown)
             return false;

@@ -74,7 +74,10 @@ internal static class WireGuardRules
     {
         if (table.WireGuard is not { } own)
             yield break;
-        var packet = new FirstPacket(names.WireGuard(0), Output: "", NftExpressions.Udp) { Source = Range.BaseAddress, Port = table.Port };
+        var packet = new FirstPacket(names.WireGuard(0), Output: "", NftExpressions.Udp)
+        {
+            Source = TunnelTable.WireGuardRange.BaseAddress, Port = table.Port,
+        };
         yield return new(NftField.InputName, names.WireGuardPrefix + "+", packet);
         if (own.ClusterPort is { } port)
             yield return new(NftField.InputName, names.WireGuardPrefix + "+", packet with { Protocol = NftExpressions.Tcp, Port = port });

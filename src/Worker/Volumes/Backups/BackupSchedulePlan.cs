@@ -21,7 +21,7 @@ public sealed record BackupSchedulePlan(bool IsDue, bool IsOverdue, DateTimeOffs
     public static BackupSchedulePlan Make(string? cron, BackupStatus status, ulong request, BackupFailures failures, DateTimeOffset now)
     {
         var isRequested = request > status.Request;
-        var last = status.Instant ?? status.Since ?? now;
+        var last = status.SnapshotTime ?? status.Since ?? now;
         if (cron is null || !CronSchedule.TryParse(cron, null, out var schedule, out _) || schedule.Next(last) is not { } due)
             return new(isRequested, IsOverdue: false, WakeAt: null);
 

@@ -71,7 +71,7 @@ public sealed class BackupScheduler(BackupStatus status, Action<BackupStatus> re
         try
         {
             var result = await ended;
-            current = current with { Instant = result.Instant, Snapshot = result.Snapshot, Error = result.Error };
+            current = current with { SnapshotTime = result.SnapshotTime, Snapshot = result.Snapshot, Error = result.Error };
             failures = default;
         }
         catch (Exception failure) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(failure))

@@ -6,7 +6,7 @@ namespace Orchestrator.Worker.Volumes.Backups;
 /// <summary>The result of a backup that succeeded.</summary>
 /// <param name="Snapshot">Null: there are no files, and there never was a snapshot.</param>
 /// <param name="Error">The reason why old snapshots could not be removed.</param>
-public sealed record BackupResult(DateTimeOffset Instant, string? Snapshot, string? Error = null);
+public sealed record BackupResult(DateTimeOffset SnapshotTime, string? Snapshot, string? Error = null);
 
 /// <summary>The steps of one backup. <see cref="PrepareAsync"/> comes first, so that a repository that is away costs no freeze.</summary>
 /// <param name="source">The id of the volume's record, or of the swarm.</param>

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -22,7 +23,7 @@ internal sealed record VolumeOwner(string Id, ulong Epoch)
 }
 
 /// <summary>A copy from which the data descends.</summary>
-internal sealed record VolumeAncestor(ulong Epoch, ulong Sequence, DateTimeOffset Instant)
+internal sealed record VolumeAncestor(ulong Epoch, ulong Sequence, [property: JsonPropertyName("Instant")] DateTimeOffset SnapshotTime)
 {
     /// <summary>If set, a later copy of the epoch on that node is of another history.</summary>
     public NodeId? Node { get; init; }

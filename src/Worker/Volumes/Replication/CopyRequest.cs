@@ -4,28 +4,28 @@ namespace Orchestrator.Worker.Volumes.Replication;
 public enum CopyKind
 {
     /// <summary>
-    /// Read while the writers run, so it may be a mix of instants. For a replica that holds an instant it is made as an
-    /// <see cref="Instant"/>, so that the replica keeps one, unless the volume's freezes have proved too long.
+    /// Read while the writers run, so it may be a mix of instants. For a replica that holds a snapshot it is made as a
+    /// <see cref="Snapshot"/>, so that the replica keeps one, unless the volume's freezes have proved too long.
     /// </summary>
-    Ahead,
+    PreCopy,
 
     /// <summary>One instant, as after a power cut.</summary>
-    Instant,
+    Snapshot,
 
     /// <summary>Read after the writers have ended, and compared with the replica's tree.</summary>
     Final,
 }
 
 /// <summary>Identifies the complete copy that a replica holds.</summary>
-/// <param name="Instant">By the sender's clock. The copy has every write that ended before.</param>
-public sealed record CopyMark(string VolumeId, ulong Epoch, ulong Sequence, CopyKind Kind, DateTimeOffset Instant);
+/// <param name="SnapshotTime">By the sender's clock. The copy has every write that ended before.</param>
+public sealed record CopyMark(string VolumeId, ulong Epoch, ulong Sequence, CopyKind Kind, DateTimeOffset SnapshotTime);
 
 /// <summary>Asks for one copy.</summary>
 /// <param name="BytesPerSecond">The limit for the stream; 0 means none.</param>
 public sealed record CopyRequest(string VolumeId, ulong Epoch, ulong Sequence, CopyKind Kind, long BytesPerSecond = 0)
 {
     /// <summary>A final copy is to follow, so a replica that has not been read lately is first checked for damage.</summary>
-    public bool IsBeforeMove { get; init; } = Kind == CopyKind.Ahead;
+    public bool IsBeforeMove { get; init; } = Kind == CopyKind.PreCopy;
 
     /// <summary>Null: the sender's own freeze.</summary>
     public SharedFreeze? Freeze { get; init; }

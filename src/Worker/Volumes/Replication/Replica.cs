@@ -70,7 +70,7 @@ public sealed class Replica
         () =>
         {
             var records = replicas.Select(replica => replica.Folder.Prepared).OfType<ReplicaRecord>().ToList();
-            if (records.Count < replicas.Count || records.Exists(record => record.Mark!.Instant != records[0].Mark!.Instant))
+            if (records.Count < replicas.Count || records.Exists(record => record.Mark!.SnapshotTime != records[0].Mark!.SnapshotTime))
                 throw new InvalidDataException("the copies of one commit are not of one instant");
             replicas[0].Folder.Commits!.Commit(records, replicas[0].Folder.Step);
         },
@@ -117,7 +117,7 @@ public sealed class Replica
         if (Folder.Record.PromotedTo != destination || Directory.Exists(Folder.Data) || !Directory.Exists(destination))
         {
             Finish();
-            if (!acceptsMix && Mark is null or { Kind: CopyKind.Ahead })
+            if (!acceptsMix && Mark is null or { Kind: CopyKind.PreCopy })
                 throw new ReplicationException($"{Folder.Root} holds no copy of one instant: use another copy or a backup of the volume");
             if (FileOps.Status(destination) is not null)
                 throw new ReplicationException($"the copy in {Folder.Root} cannot become {destination}, which exists: move that away");
@@ -149,8 +149,8 @@ public sealed class Replica
     /// <summary>Deletes the folder with everything in it.</summary>
     public void Delete() => Run(Folder.Delete);
 
-    internal Task ReceiveAsync(CopyChannel channel, Func<CopyMark, bool> admits, bool keepsInstant, CancellationToken cancel) =>
-        RunSessionAsync(channel, () => new(Folder, channel, admits, cancel) { KeepsInstant = keepsInstant }, cancel);
+    internal Task ReceiveAsync(CopyChannel channel, Func<CopyMark, bool> admits, bool keepsSnapshot, CancellationToken cancel) =>
+        RunSessionAsync(channel, () => new(Folder, channel, admits, cancel) { KeepsSnapshot = keepsSnapshot }, cancel);
 
     private Task ReadAsync(Action read, CancellationToken cancel) => BlockingWork.Start(
         () => Run(() =>

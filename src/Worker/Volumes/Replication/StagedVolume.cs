@@ -22,7 +22,7 @@ public sealed class StagedVolume(string data)
     private string Moving => Path.Combine(Staging, "moving");
 
     /// <param name="work">A folder outside of the volume. With that of the last copy, unchanged files are not read again.</param>
-    /// <param name="kind"><see cref="CopyKind.Ahead"/> or <see cref="CopyKind.Final"/>.</param>
+    /// <param name="kind"><see cref="CopyKind.PreCopy"/> or <see cref="CopyKind.Final"/>.</param>
     public void Send(string work, CopyKind kind, (Stream Input, Stream Output) streams, TimeProvider time, CancellationToken cancel)
     {
         var limits = new CopyLimits();
@@ -36,7 +36,7 @@ public sealed class StagedVolume(string data)
         Install();
         DirectoryStack.CreatePrivate(Staging);
         var replica = Replica.Open(Path.Combine(Staging, "replica"));
-        await replica.ReceiveAsync(new CopyChannel(streams.Input, streams.Output, null, cancel), _ => true, keepsInstant: false, cancel);
+        await replica.ReceiveAsync(new CopyChannel(streams.Input, streams.Output, null, cancel), _ => true, keepsSnapshot: false, cancel);
         if (replica.Mark is not { Kind: CopyKind.Final })
             return;
         replica.Promote(Verified);

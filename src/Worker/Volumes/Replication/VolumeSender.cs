@@ -82,8 +82,8 @@ public sealed class VolumeSender
         try
         {
             var streams = (back.Reader.AsStream(), forth.Writer.AsStream());
-            var request = new CopyRequest("snapshot", 0, 0, CopyKind.Instant) { Freeze = shared };
-            return (await BlockingWork.Start(() => SendSession.Run(volume, streams, request, null, cancel), cancel)).Mark.Instant;
+            var request = new CopyRequest("snapshot", 0, 0, CopyKind.Snapshot) { Freeze = shared };
+            return (await BlockingWork.Start(() => SendSession.Run(volume, streams, request, null, cancel), cancel)).Mark.SnapshotTime;
         }
         finally
         {
@@ -97,7 +97,7 @@ public sealed class VolumeSender
             try
             {
                 var channel = new CopyChannel(forth.Reader.AsStream(), back.Writer.AsStream(), null, cancel);
-                await replica.ReceiveAsync(channel, _ => true, keepsInstant: false, cancel);
+                await replica.ReceiveAsync(channel, _ => true, keepsSnapshot: false, cancel);
             }
             finally
             {

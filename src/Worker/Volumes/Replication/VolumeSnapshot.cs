@@ -6,12 +6,12 @@ public sealed class VolumeSnapshot : IAsyncDisposable
     private Func<Task>? release;
 
     internal VolumeSnapshot(string folder, DateTimeOffset instant, bool keepsInodes, Func<Task> release) =>
-        (Folder, Instant, KeepsInodes, this.release) = (folder, instant, keepsInodes, release);
+        (Folder, SnapshotTime, KeepsInodes, this.release) = (folder, instant, keepsInodes, release);
 
     /// <summary>The same path for every snapshot of the volume.</summary>
     public string Folder { get; }
 
-    public DateTimeOffset Instant { get; }
+    public DateTimeOffset SnapshotTime { get; }
 
     /// <summary>
     /// True: an unchanged file has the inode and ctime that it had in the last snapshot, and only those show every change, because a write

@@ -62,7 +62,7 @@ internal sealed class DatabaseLab : ILogger, IDisposable
     internal SimulatedNode Primary => Nodes.Single(node => node.Id == Volume.Primary);
 
     internal bool IsAtRest => Lab.State.Volumes.Count > 0 && Primary.Writers == 1 && Lab.State.Volumes.Values.All(volume =>
-        !volume.IsChanging && volume.StandbyInstants().Count(at => Lab.Now - at < 2 * volume.Policy.Every) == volume.Policy.Copies);
+        !volume.IsChanging && volume.StandbyTimes().Count(at => Lab.Now - at < 2 * volume.Policy.Every) == volume.Policy.Copies);
 
     private IEnumerable<string> Stored => SimulatedNode.Volumes.SelectMany(volume => Rows.FindAll($"{root}/disks", volume));
 

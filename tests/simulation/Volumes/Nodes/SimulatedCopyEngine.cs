@@ -12,8 +12,8 @@ internal sealed class SimulatedCopyEngine(TimeProvider time) : ICopyEngine
     public async Task<CopyResult> SendAsync(
         ActiveVolume volume, Stream stream, CopyRequest request, Action<CopyProgress>? progress, CancellationToken stop)
     {
-        var frozen = request.Kind == CopyKind.Instant ? await request.Freeze!(stop) : null;
-        var instant = frozen?.Instant ?? request.StoppedAt ?? time.GetUtcNow();
+        var frozen = request.Kind == CopyKind.Snapshot ? await request.Freeze!(stop) : null;
+        var instant = frozen?.SnapshotTime ?? request.StoppedAt ?? time.GetUtcNow();
         var copy = new Copy(
             new(request.VolumeId, request.Epoch, request.Sequence, request.Kind, instant),
             Rows.Read(volume.Context.Services.Store.MountpointOf(volume.Context.Name)));

@@ -116,14 +116,14 @@ public sealed class SecurityTests
         cluster.Do(new UpdateNode(node.Id, node.Version.Index, node.Spec with { Role = NodeRole.Worker }) { At = Now });
         cluster.Do(new SetManager(node.Id, null) { At = Now.AddMinutes(1) });
         Assert.Contains("it was demoted", RevocationCheck.Refuse(cluster.Current, before, RpcAccess.Manager), StringComparison.Ordinal);
-        Assert.Null(RevocationCheck.Refuse(cluster.Current, before, RpcAccess.Member));
+        Assert.Null(RevocationCheck.Refuse(cluster.Current, before, RpcAccess.Node));
         // promoted again
         Assert.Null(RevocationCheck.Refuse(cluster.Current, before with { Issued = Now.AddMinutes(2) }, RpcAccess.Manager));
 
         cluster.Do(new RemoveNode(node.Id, Force: true) { At = Now.AddMinutes(3) });
         Assert.Equal(
             RevocationCheck.Removed(node.Id),
-            RevocationCheck.Refuse(cluster.Current, before with { Issued = Now.AddMinutes(2) }, RpcAccess.Member));
+            RevocationCheck.Refuse(cluster.Current, before with { Issued = Now.AddMinutes(2) }, RpcAccess.Node));
 
         // One that this manager has not heard of yet may be its next leader.
         Assert.Null(RevocationCheck.Refuse(cluster.Current, before with { NodeId = new("unheard") }, RpcAccess.Manager));

@@ -112,7 +112,7 @@ public sealed class WireGuardPlanTests
     [Fact]
     public void A_node_that_can_only_call_out_is_not_promoted()
     {
-        cluster.Register(2, description => description with { CallsOut = true });
+        cluster.Register(2, description => description with { IsBehindNat = true });
         var node = cluster.Scene.State.Nodes[WireGuardScene.Id(2)];
         var promotion = new UpdateNode(node.Id, node.Version.Index, node.Spec with { Role = NodeRole.Manager }) { At = Scene.Start };
         Assert.Contains("host-2 is behind NAT", Refusal(promotion), StringComparison.Ordinal);

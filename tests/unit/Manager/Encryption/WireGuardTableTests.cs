@@ -30,7 +30,7 @@ public sealed class WireGuardTableTests
     {
         var cluster = new WireGuardScene(nodes: 70);
         var dispatch = new DispatchScene(cluster.Scene);
-        cluster.Register(40, description => description with { CallsOut = true });
+        cluster.Register(40, description => description with { IsBehindNat = true });
         Assert.Equal("198.18.0.40:2377", WireGuardNodes.DialAddress(cluster.Scene.State.Nodes[WireGuardScene.Id(40)]));
         Assert.DoesNotContain("198.18.0.40", Table(dispatch, 60).Peers);
 

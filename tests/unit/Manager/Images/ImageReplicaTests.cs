@@ -180,7 +180,7 @@ public sealed class ImageReplicaTests : ImageScene
     private void DeployDatabase()
     {
         Deploy(Mounting(Scene.Spec("app"), "data", "volume", (VolumeLabels.Copies, "1")), One);
-        var copy = new StandbyStatus { Node = Volume.Standbys[0], Epoch = Volume.Epoch, Instant = Cluster.Scene.Now };
+        var copy = new StandbyStatus { Node = Volume.Standbys[0], Epoch = Volume.Epoch, SnapshotTime = Cluster.Scene.Now };
         Cluster.Scene.Report(Volume, Volume.Status with { Standbys = [copy] });
     }
 

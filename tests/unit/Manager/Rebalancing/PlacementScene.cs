@@ -131,7 +131,7 @@ internal sealed class PlacementScene
     private VolumeStatus Status(OwnedVolume volume) => volume.Status with
     {
         ActiveEpoch = volume.Epoch,
-        Standbys = [.. volume.Standbys.Select(node => new StandbyStatus { Node = node, Epoch = volume.Epoch, Instant = Scene.Now })],
+        Standbys = [.. volume.Standbys.Select(node => new StandbyStatus { Node = node, Epoch = volume.Epoch, SnapshotTime = Scene.Now })],
         Move = volume.Move is not { } move ? null
             : CopiesFail ? new() { Number = move.Number, Error = "no space" }
             : new() { Number = move.Number, IsCaughtUp = true, IsComplete = move.IsFinal },

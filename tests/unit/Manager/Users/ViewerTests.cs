@@ -60,7 +60,7 @@ public sealed class ViewerTests
         Assert.DoesNotContain("SWMTKN", (await scene.SucceedAsync(user, "GET", "/swarm")).Text, StringComparison.Ordinal);
     }
 
-    /// <summary>Hide the new member in <see cref="RedactedMembers"/>, or list it here if it holds no such value.</summary>
+    /// <summary>Hide the new member in <see cref="RedactedProperties"/>, or list it here if it holds no such value.</summary>
     [Fact]
     public void Every_member_of_a_viewers_responses_that_is_named_like_a_secret_is_hidden_or_known()
     {
@@ -89,7 +89,7 @@ public sealed class ViewerTests
                 return [];
             return contract.Kind != JsonTypeInfoKind.Object
                 ? contract.ElementType is { } item ? Shown(item) : []
-                : [.. contract.Properties.Where(member => member.Get is not null && RedactedMembers.Find(type, member) is null)
+                : [.. contract.Properties.Where(member => member.Get is not null && RedactedProperties.Find(type, member) is null)
                     .SelectMany(member => HoldsText(member.PropertyType) ? [$"{type.Name}.{member.Name}"] : Shown(member.PropertyType))];
         }
 

@@ -30,7 +30,7 @@ public abstract class FailoverScene : VolumeScene
     {
         foreach (var volume in volumes)
         {
-            var copies = volume.Standbys.Select(node => new StandbyStatus { Node = node, Epoch = volume.Epoch, Instant = Scene.Now });
+            var copies = volume.Standbys.Select(node => new StandbyStatus { Node = node, Epoch = volume.Epoch, SnapshotTime = Scene.Now });
             Scene.Report(volume, volume.Status with { Standbys = [.. copies] });
         }
     }

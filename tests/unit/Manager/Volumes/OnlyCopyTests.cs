@@ -16,7 +16,7 @@ public sealed class OnlyCopyTests : VolumeScene
         Begin(VolumeDataMode.Follow, copies: 1);
         Assert.Equal(["data"], Dropped(DataAct.Leave));
         var standby = Volume.Standbys[0];
-        Scene.Report(Volume, Volume.Status with { Standbys = [new() { Node = standby, Epoch = 1, Instant = Scene.Now }] });
+        Scene.Report(Volume, Volume.Status with { Standbys = [new() { Node = standby, Epoch = 1, SnapshotTime = Scene.Now }] });
         Assert.Empty(Dropped(DataAct.Leave));
         Assert.Equal(["data"], Dropped(DataAct.Remove));
         Do(new SetNodeState(standby, NodeState.Down, "silent", Scene.Now) { At = Scene.Now });

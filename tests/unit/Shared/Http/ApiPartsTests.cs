@@ -127,7 +127,7 @@ public sealed class ApiPartsTests
              "TaskTemplate":{"ContainerSpec":{"Image":"i","Mounts":[{"Type":"npipe","ClusterOptions":{"x":1}}]}},
              "Labels":{"anything":"goes"}}
             """);
-        var found = UnknownMembers.Find(body.RootElement, ModelJson.TypeInfo<ServiceSpec>()).Select(p => p.Where);
+        var found = UnknownProperties.Find(body.RootElement, ModelJson.TypeInfo<ServiceSpec>()).Select(p => p.Where);
         Assert.Equal(["Shiny", "TaskTemplate.ContainerSpec.Mounts[0].ClusterOptions"], found);
     }
 
@@ -137,7 +137,7 @@ public sealed class ApiPartsTests
         using var body = JsonDocument.Parse("""
             {"Image":"i","Shiny":"x","OnBuild":[],"HostConfig":{"SomethingNew":-1,"Links":["a:b"],"Isolation":"default","Runtime":"orch","CpuCount":2,"IOMaximumIOps":1}}
             """);
-        var found = UnknownMembers.FindLacking(
+        var found = UnknownProperties.FindLacking(
             body.RootElement, ModelJson.TypeInfo<ContainerCreateRequest>(), "HostConfig.Isolation=\"default\"", "HostConfig.CpuCount");
         Assert.Equal([new("HostConfig.IOMaximumIOps", "orch does not support this yet; leave it out")], found);
     }

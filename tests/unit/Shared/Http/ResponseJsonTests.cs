@@ -112,6 +112,6 @@ public sealed class ResponseJsonTests
         var shown = Shown(new ContainerInspect { Id = "c", Config = new() { Image = "busybox" } });
         using var body = JsonDocument.Parse(
             $$"""{"HostConfig":{{shown.GetProperty("HostConfig").GetRawText()}},{{shown.GetProperty("Config").GetRawText()[1..]}}""");
-        Assert.Empty(UnknownMembers.FindLacking(body.RootElement, ModelJson.TypeInfo<ContainerCreateRequest>()));
+        Assert.Empty(UnknownProperties.FindLacking(body.RootElement, ModelJson.TypeInfo<ContainerCreateRequest>()));
     }
 }

@@ -64,7 +64,7 @@ internal sealed class ImportReturn(ImportSession session)
         await copier.RequireNoDockerWriterAsync(stop);
         session.Save(Record with { HasCopiedBack = true, Volumes = volumes });
         await Task.WhenAll(copier.OpenInDockerAsync(stop), copier.OpenInOrchAsync(stop));
-        await copier.CopyAheadAsync(stop);
+        await copier.PreCopyAsync(stop);
         var (phase, services) = (Record.Phase, await cluster.ImportedAsync(stop));
         session.Save(Record with { Phase = ImportPhase.Returning });
         try

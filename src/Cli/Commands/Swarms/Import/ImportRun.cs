@@ -113,7 +113,7 @@ internal sealed class ImportRun(ImportSession session)
         var volumes = new VolumeCopier(session, steps.Volumes, CopyDirection.ToOrch);
         await Task.WhenAll(volumes.OpenInDockerAsync(stop), volumes.OpenInOrchAsync(stop));
         await volumes.ProtectAsync(steps.AnonymousVolumes, stop);
-        await volumes.CopyAheadAsync(stop);
+        await volumes.PreCopyAsync(stop);
         if (ImportPlan.FindChange(source, await session.Source.ReadAsync(stop)) is { } changed)
             throw new CommandException($"{changed} has changed in Docker since the plan was made");
 

@@ -17,7 +17,7 @@ internal static class MarkCodec
         output.WriteNumber((long)mark.Epoch);
         output.WriteNumber((long)mark.Sequence);
         output.WriteNumber((long)mark.Kind);
-        output.WriteTime(mark.Instant);
+        output.WriteTime(mark.SnapshotTime);
     }
 }
 
@@ -60,9 +60,9 @@ internal sealed record ReplicaOffer(
 }
 
 /// <summary>Follows each pass: the digest and the size of the tree that the sender has read.</summary>
-/// <param name="Instant">Set after the last pass, which the receiver is to commit.</param>
+/// <param name="SnapshotTime">Set after the last pass, which the receiver is to commit.</param>
 /// <param name="Now">The sender's time. A replica has no clock.</param>
-internal sealed record PassTrailer(UInt128 Digest, long Bytes, DateTimeOffset? Instant, DateTimeOffset Now)
+internal sealed record PassTrailer(UInt128 Digest, long Bytes, DateTimeOffset? SnapshotTime, DateTimeOffset Now)
 {
     internal static PassTrailer Read(ChunkReader input) =>
         new(input.ReadHash(), input.ReadNumber(long.MaxValue), input.ReadFlag() ? input.ReadTime() : null, input.ReadTime());
@@ -71,8 +71,8 @@ internal sealed record PassTrailer(UInt128 Digest, long Bytes, DateTimeOffset? I
     {
         output.WriteHash(Digest);
         output.WriteNumber(Bytes);
-        output.WriteFlag(Instant is not null);
-        if (Instant is { } instant)
+        output.WriteFlag(SnapshotTime is not null);
+        if (SnapshotTime is { } instant)
             output.WriteTime(instant);
         output.WriteTime(Now);
     }

@@ -18,7 +18,7 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
     private long loggedBytes, loggedInodes;
 
     /// <summary>False for a replica whose former instant has no value.</summary>
-    internal bool KeepsInstant { get; init; } = true;
+    internal bool KeepsSnapshot { get; init; } = true;
 
     /// <summary>Commits <see cref="ReplicaFolder.Prepared"/> with the updates of other replicas. Null: this one commits alone.</summary>
     internal Func<Task>? CommitGroup { get; init; }
@@ -30,16 +30,16 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
         folder.ApplyLogs();
         folder.Load();
         DirectoryStack.CreatePrivate(folder.Update);
-        isLogged = KeepsInstant && folder.Record.Mark is { Kind: not CopyKind.Ahead } && (canFreeze || asked.Kind != CopyKind.Ahead);
-        var kind = isLogged && asked.Kind == CopyKind.Ahead ? CopyKind.Instant : asked.Kind;
+        isLogged = KeepsSnapshot && folder.Record.Mark is { Kind: not CopyKind.PreCopy } && (canFreeze || asked.Kind != CopyKind.PreCopy);
+        var kind = isLogged && asked.Kind == CopyKind.PreCopy ? CopyKind.Snapshot : asked.Kind;
         FindManifest(asked);
         Offer(kind, isDamaged: folder.Record.Damage.Length > 0);
         for (var isCommitted = false; !isCommitted;)
         {
             var trailer = ReceivePass();
-            if (trailer.Instant is { } instant)
-                Commit(asked with { Instant = instant }, kind, trailer);
-            isCommitted = trailer.Instant is not null;
+            if (trailer.SnapshotTime is { } instant)
+                Commit(asked with { SnapshotTime = instant }, kind, trailer);
+            isCommitted = trailer.SnapshotTime is not null;
             channel.Writer.WriteFlag(isCommitted);
             channel.Writer.Flush();
         }
@@ -75,7 +75,7 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
         }
 
         var record = folder.Record;
-        var needsScrub = isBeforeMove && (asked.Instant - record.LastAhead).Duration() > ScrubInterval;
+        var needsScrub = isBeforeMove && (asked.SnapshotTime - record.LastPreCopy).Duration() > ScrubInterval;
         if (record.Digest is { } digest && !needsScrub && (manifest = folder.Manifests.Find(digest)) is not null)
             return;
         // After an interrupted copy, blocks may be only in memory.
@@ -84,7 +84,7 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
         (manifest, var bytes) = ReplicaCheck.ReadAll(folder, cancel);
         if (record.Digest is not null && record.Digest != manifest.Digest)
             record = record with { Damage = "some of its files" };
-        Save(record with { Digest = manifest.Digest, Bytes = bytes, LastAhead = needsScrub ? asked.Instant : record.LastAhead });
+        Save(record with { Digest = manifest.Digest, Bytes = bytes, LastPreCopy = needsScrub ? asked.SnapshotTime : record.LastPreCopy });
     }
 
     private void Offer(CopyKind kind, bool isDamaged)
@@ -119,7 +119,7 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
         var trailer = PassTrailer.Read(channel.Reader);
         if (trailer.Digest != manifest!.Digest)
             throw new InvalidDataException("the digest of the copy is not the digest of the files that the other node has read");
-        if (hasChanges && !isLogged && trailer.Instant is null)
+        if (hasChanges && !isLogged && trailer.SnapshotTime is null)
             Save(folder.Record with { Digest = trailer.Digest, Bytes = trailer.Bytes });
         return trailer;
     }
@@ -140,7 +140,7 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
         var record = folder.Record with
         {
             Mark = asked with { Kind = kind }, Digest = trailer.Digest, Bytes = trailer.Bytes, Logs = 0, AppliedLogs = 0, PromotedTo = "",
-            LastAhead = isBeforeMove ? trailer.Now : folder.Record.LastAhead, Damage = "",
+            LastPreCopy = isBeforeMove ? trailer.Now : folder.Record.LastPreCopy, Damage = "",
         };
         var hasLogs = isLogged && passes > 0;
         if (hasLogs)
@@ -152,7 +152,7 @@ internal sealed class ReceiveSession(ReplicaFolder folder, CopyChannel channel, 
             manifest!.Sync();
             Confirm(asked);
             // The copy is Final only after it has been verified.
-            Publish(record with { Mark = asked with { Kind = CopyKind.Instant }, Logs = passes });
+            Publish(record with { Mark = asked with { Kind = CopyKind.Snapshot }, Logs = passes });
             if (kind != CopyKind.Final)
                 return;
         }

@@ -26,7 +26,7 @@ internal sealed record ReplicaRecord(long Key)
     internal int AppliedLogs { get; init; }
 
     /// <summary>The time of the last copy before a move.</summary>
-    internal DateTimeOffset LastAhead { get; init; }
+    internal DateTimeOffset LastPreCopy { get; init; }
 
     /// <summary>The path to which the data is being renamed, or was.</summary>
     internal string PromotedTo { get; init; } = "";
@@ -49,7 +49,7 @@ internal sealed record ReplicaRecord(long Key)
             {
                 Mark = input.ReadFlag() ? MarkCodec.Read(input) : null, Digest = input.ReadFlag() ? input.ReadHash() : null,
                 Bytes = input.ReadNumber(), Logs = (int)input.ReadNumber(int.MaxValue), AppliedLogs = (int)input.ReadNumber(int.MaxValue),
-                LastAhead = input.ReadTime(), PromotedTo = input.ReadText(),
+                LastPreCopy = input.ReadTime(), PromotedTo = input.ReadText(),
                 Damage = ChunkWriter.HeaderBytes + input.Position < Inodes.Status(file).Size ? input.ReadText() : "",
             };
         }
@@ -73,7 +73,7 @@ internal sealed record ReplicaRecord(long Key)
         output.WriteNumber(Bytes);
         output.WriteNumber(Logs);
         output.WriteNumber(AppliedLogs);
-        output.WriteTime(LastAhead);
+        output.WriteTime(LastPreCopy);
         output.WriteText(PromotedTo);
         if (Damage.Length > 0)
             output.WriteText(Damage);

@@ -42,8 +42,8 @@ internal sealed class PassSender(
     internal DateTimeOffset Send(CopyKind kind, bool isRecent)
     {
         var instant = Request.StoppedAt ?? volume.Time.GetUtcNow();
-        if (kind == CopyKind.Instant)
-            instant = SendInstant(isRecent);
+        if (kind == CopyKind.Snapshot)
+            instant = SendSnapshot(isRecent);
         else if (kind == CopyKind.Final)
             SendFinal();
         else
@@ -65,7 +65,7 @@ internal sealed class PassSender(
         manifest.Dispose();
     }
 
-    private DateTimeOffset SendInstant(bool isRecent)
+    private DateTimeOffset SendSnapshot(bool isRecent)
     {
         for (var attempt = 1; ; attempt++)
         {

@@ -60,7 +60,7 @@ internal sealed class SendSession(SourceVolume volume, CopyChannel channel, Acti
         commit.GetAwaiter().GetResult();
         passes.Commit();
         progress?.Invoke(new(passes.Bytes, passes.Bytes));
-        return new(asked with { Kind = offer.Kind, Instant = instant }, channel.Writer.WrittenBytes, passes.Bytes, passes.Frozen)
+        return new(asked with { Kind = offer.Kind, SnapshotTime = instant }, channel.Writer.WrittenBytes, passes.Bytes, passes.Frozen)
         {
             IsRepaired = offer.IsDamaged,
         };

@@ -111,10 +111,10 @@ internal sealed class WriterFreeze(Func<CancellationToken, Task<IAsyncDisposable
             }
         }
 
-        return failure is null ? frozen.Instant : throw new ReplicationException(failure) { IsWorthRetrying = true };
+        return failure is null ? frozen.SnapshotTime : throw new ReplicationException(failure) { IsWorthRetrying = true };
     }
 
-    private async Task<FrozenInstant> FreezeAloneAsync(CancellationToken cancel)
+    private async Task<ActiveFreeze> FreezeAloneAsync(CancellationToken cancel)
     {
         var began = time.GetTimestamp();
         var frozen = await freeze(cancel);

@@ -71,14 +71,14 @@ public sealed class VolumeListTests
     {
         var now = DateTimeOffset.UnixEpoch.AddDays(1);
         StandbyStatus Standby(string node, ulong epoch, int age) =>
-            new() { Node = new(node), Epoch = epoch, Instant = now.AddSeconds(-age) };
+            new() { Node = new(node), Epoch = epoch, SnapshotTime = now.AddSeconds(-age) };
         var volume = Data with
         {
             Epoch = 2, Standbys = [new("a"), new("b")], Policy = new() { Copies = 2, Backup = new() { To = "/b", Password = "p" } },
             Status = new()
             {
                 Standbys = [Standby("a", 2, 30), Standby("b", 1, 5), Standby("gone", 2, 2)],
-                Backup = new() { Instant = now.AddHours(-3), Error = "no bucket" },
+                Backup = new() { SnapshotTime = now.AddHours(-3), Error = "no bucket" },
             },
         };
         Assert.Equal(

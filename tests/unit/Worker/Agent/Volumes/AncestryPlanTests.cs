@@ -57,7 +57,7 @@ public sealed class AncestryPlanTests
 
     private static VolumeAncestor Sent(NodeId node, ulong sequence, int second) => new(1, sequence, At(second)) { Node = node };
 
-    private static CopyMark Mark(ulong sequence, int second) => new("id", 1, sequence, CopyKind.Instant, At(second));
+    private static CopyMark Mark(ulong sequence, int second) => new("id", 1, sequence, CopyKind.Snapshot, At(second));
 
     private static DateTimeOffset At(int second) => DateTimeOffset.UnixEpoch.AddSeconds(second);
 }

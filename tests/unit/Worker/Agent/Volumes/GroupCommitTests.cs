@@ -8,8 +8,8 @@ namespace Orchestrator.Tests.Unit.Worker.Agent.Volumes;
 public sealed class GroupCommitTests
 {
     [Theory]
-    [InlineData(CopyKind.Instant, 0)]
-    [InlineData(CopyKind.Instant, 1)]
+    [InlineData(CopyKind.Snapshot, 0)]
+    [InlineData(CopyKind.Snapshot, 1)]
     [InlineData(CopyKind.Final, 0)]
     [InlineData(CopyKind.Final, 1)]
     public async Task A_replica_that_stops_at_any_step_leaves_both_with_the_former_or_both_with_the_new_instant(CopyKind kind, int victim)
@@ -18,7 +18,7 @@ public sealed class GroupCommitTests
         for (var (step, isDone) = (0, false); !isDone; step++)
         {
             using var group = new Group();
-            await group.SendAsync("former", CopyKind.Instant);
+            await group.SendAsync("former", CopyKind.Snapshot);
             var left = step;
             group.Copies[victim].Replica.Folder.Step = () => _ = left-- > 0 ? 0 : throw new OperationCanceledException();
             isDone = await Record.ExceptionAsync(() => group.SendAsync("new", kind)) is null;
@@ -37,10 +37,10 @@ public sealed class GroupCommitTests
     public async Task The_disk_of_a_node_that_dies_within_the_commit_opens_with_one_instant()
     {
         using var group = new Group();
-        await group.SendAsync("former", CopyKind.Instant);
+        await group.SendAsync("former", CopyKind.Snapshot);
         List<string> images = [];
         var commit = new GroupBarrier(2);
-        await group.SendAsync("new", CopyKind.Instant, () => commit.ArriveAsync(async () =>
+        await group.SendAsync("new", CopyKind.Snapshot, () => commit.ArriveAsync(async () =>
         {
             group.Copies[0].Replica.Folder.Step = () => images.Add(group.OpenImage());
             await Replica.CommitAsync([.. group.Copies.Select(copy => copy.Replica)]);
@@ -54,9 +54,9 @@ public sealed class GroupCommitTests
     public async Task A_stream_that_ends_at_any_point_leaves_both_with_one_instant()
     {
         using var group = new Group();
-        await group.SendAsync("former", CopyKind.Instant);
+        await group.SendAsync("former", CopyKind.Snapshot);
         group.Copies[1].CutAt = 1;
-        while (await Record.ExceptionAsync(() => group.SendAsync("new", CopyKind.Instant)) is not null)
+        while (await Record.ExceptionAsync(() => group.SendAsync("new", CopyKind.Snapshot)) is not null)
         {
             Assert.Equal("former", group.Reopen());
             group.Copies[1].CutAt += 23;
@@ -87,7 +87,7 @@ public sealed class GroupCommitTests
             await parts[1].EndAsync(failure);
             Assert.False(freezes[^1].CanRead);
             Assert.Equal(failure is null, (await first).Failure is null);
-            Assert.Equal(failure is null, taken.Contains(parts[0].Instant));
+            Assert.Equal(failure is null, taken.Contains(parts[0].SnapshotTime));
         }
 
         Assert.Equal(2, freezes.Count);
@@ -134,7 +134,7 @@ public sealed class GroupCommitTests
         internal string Reopen()
         {
             Array.ForEach(Copies, copy => copy.Reopen());
-            Assert.Equal(Copies[0].Replica.Mark!.Instant, Copies[1].Replica.Mark!.Instant);
+            Assert.Equal(Copies[0].Replica.Mark!.SnapshotTime, Copies[1].Replica.Mark!.SnapshotTime);
             Assert.Empty(Directory.GetFileSystemEntries($"{disk.Data}/commits"));
             return Assert.Single(Copies.Select(copy => File.ReadAllText($"{copy.Copy}/file")).Distinct(StringComparer.Ordinal));
         }

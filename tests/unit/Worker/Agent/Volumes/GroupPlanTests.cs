@@ -17,8 +17,8 @@ public sealed class GroupPlanTests
         var groups = GroupPlan.Partition(
             [Volume("log", 1), Volume("apart", 3), Volume("data", 2), Volume("link", 1, 2) with { Standbys = [] }, Volume("unused")]);
 
-        Assert.Equal(["data", "log"], GroupPlan.CopiedWith(groups["log"], "log", Standby, CopyKind.Instant));
-        Assert.Equal(["log"], GroupPlan.CopiedWith(groups["log"], "log", Standby, CopyKind.Ahead));
+        Assert.Equal(["data", "log"], GroupPlan.CopiedWith(groups["log"], "log", Standby, CopyKind.Snapshot));
+        Assert.Equal(["log"], GroupPlan.CopiedWith(groups["log"], "log", Standby, CopyKind.PreCopy));
         Assert.Empty(GroupPlan.CopiedWith(groups["log"], "log", Standby, CopyKind.Final));
         Assert.Single(groups["apart"]);
         Assert.Single(groups["unused"]);
@@ -29,7 +29,7 @@ public sealed class GroupPlanTests
     {
         Assert.Null(GroupPlan.HoldPromotion(Volume("data"), [Data, Data with { Volume = "log" }]));
         Assert.Equal(new VolumeStep(VolumeStepKind.Wait), GroupPlan.HoldPromotion(Volume("data"), [Data, null]));
-        Assert.All([LaterLog, LaterLog with { Instant = null, IsGrouped = false }], log =>
+        Assert.All([LaterLog, LaterLog with { SnapshotTime = null, IsGrouped = false }], log =>
             Assert.Contains("data, log on this node are not of one instant", GroupPlan.HoldPromotion(Volume("data"), [Data, log])!.Error));
     }
 

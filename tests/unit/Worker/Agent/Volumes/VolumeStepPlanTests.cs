@@ -16,9 +16,9 @@ public sealed class VolumeStepPlanTests
     [Theory]
     [InlineData(VolumeOriginKind.Move, CopyKind.Final, 2, true)]
     [InlineData(VolumeOriginKind.Move, CopyKind.Final, 1, false)]
-    [InlineData(VolumeOriginKind.Move, CopyKind.Instant, 2, false)]
-    [InlineData(VolumeOriginKind.Failover, CopyKind.Instant, 2, true)]
-    [InlineData(VolumeOriginKind.Failover, CopyKind.Ahead, 2, false)]
+    [InlineData(VolumeOriginKind.Move, CopyKind.Snapshot, 2, false)]
+    [InlineData(VolumeOriginKind.Failover, CopyKind.Snapshot, 2, true)]
+    [InlineData(VolumeOriginKind.Failover, CopyKind.PreCopy, 2, false)]
     public void An_epoch_begins_only_with_the_copy_that_its_origin_names(VolumeOriginKind origin, CopyKind kind, int epoch, bool begins)
     {
         var step = VolumeStepPlan.Next(Facts(Record(Me, origin)) with { HasReplica = true, Replica = Mark((ulong)epoch, kind) });
@@ -29,7 +29,7 @@ public sealed class VolumeStepPlanTests
     public void A_promoted_standby_waits_out_the_lease_that_it_has_granted()
     {
         var rest = TimeSpan.FromSeconds(4);
-        var facts = Facts(Record(Me, VolumeOriginKind.Failover)) with { Replica = Mark(2, CopyKind.Instant), Granted = rest };
+        var facts = Facts(Record(Me, VolumeOriginKind.Failover)) with { Replica = Mark(2, CopyKind.Snapshot), Granted = rest };
         Assert.Equal(new VolumeStep(VolumeStepKind.Wait) { WakeAfter = rest }, VolumeStepPlan.Next(facts));
     }
 
@@ -94,7 +94,7 @@ public sealed class VolumeStepPlanTests
         var record = Former(FormerCopyKind.Replica);
         var facts = Facts(record with { Status = new() { ActiveEpoch = 3 } }) with
         {
-            HasReplica = true, Replica = Mark(3, CopyKind.Instant),
+            HasReplica = true, Replica = Mark(3, CopyKind.Snapshot),
         };
         var lost = Facts(record with { Status = new() { Error = "the volume has vanished" } }).Role;
         Assert.Equal(VolumeStepKind.DeleteReplica, VolumeStepPlan.Next(facts).Action);
@@ -123,7 +123,7 @@ public sealed class VolumeStepPlanTests
         {
             var order = new FormerCopy { Node = Me, Epoch = 2, Kind = FormerCopyKind.Replica, CoveredBy = Other };
             var facts = Facts(Record(Other, VolumeOriginKind.Restore) with { FormerCopies = [order, listed] });
-            return VolumeStepPlan.Next(facts with { HasReplica = true, Replica = Mark(epoch, CopyKind.Instant) }).Action;
+            return VolumeStepPlan.Next(facts with { HasReplica = true, Replica = Mark(epoch, CopyKind.Snapshot) }).Action;
         }
     }
 
@@ -174,19 +174,19 @@ public sealed class VolumeStepPlanTests
     {
         var role = Facts(Record(Other, VolumeOriginKind.Existing) with { Standbys = [Me] }).Role;
         var request = new VolumePeerRequest("data", "id", 3);
-        Assert.True(ReceivePlan.Admits(role, Other, request, Mark(3, CopyKind.Instant)));
-        Assert.False(ReceivePlan.Admits(role, Other, request, Mark(3, CopyKind.Ahead)));
-        Assert.False(ReceivePlan.Admits(role, new("third"), request, Mark(3, CopyKind.Instant)));
-        Assert.False(ReceivePlan.Admits(role, Other, request with { Epoch = 2 }, Mark(2, CopyKind.Instant)));
+        Assert.True(ReceivePlan.Admits(role, Other, request, Mark(3, CopyKind.Snapshot)));
+        Assert.False(ReceivePlan.Admits(role, Other, request, Mark(3, CopyKind.PreCopy)));
+        Assert.False(ReceivePlan.Admits(role, new("third"), request, Mark(3, CopyKind.Snapshot)));
+        Assert.False(ReceivePlan.Admits(role, Other, request with { Epoch = 2 }, Mark(2, CopyKind.Snapshot)));
     }
 
     [Fact]
     public void A_copy_replaces_a_replica_only_if_it_has_all_its_writes()
     {
-        var request = new VolumePeerRequest("data", "id", 3) { Ancestors = AncestryPlan.AncestorsAfter([], Mark(2, CopyKind.Instant)) };
-        Assert.True(AncestryPlan.Supersedes(request, Other, Mark(2, CopyKind.Instant)));
-        Assert.False(AncestryPlan.Supersedes(request, Other, Mark(2, CopyKind.Instant) with { Sequence = 6 }));
-        Assert.False(AncestryPlan.Supersedes(request, Other, Mark(1, CopyKind.Instant)));
+        var request = new VolumePeerRequest("data", "id", 3) { Ancestors = AncestryPlan.AncestorsAfter([], Mark(2, CopyKind.Snapshot)) };
+        Assert.True(AncestryPlan.Supersedes(request, Other, Mark(2, CopyKind.Snapshot)));
+        Assert.False(AncestryPlan.Supersedes(request, Other, Mark(2, CopyKind.Snapshot) with { Sequence = 6 }));
+        Assert.False(AncestryPlan.Supersedes(request, Other, Mark(1, CopyKind.Snapshot)));
     }
 
     [Theory]

@@ -16,7 +16,7 @@ public sealed class WireGuardPeersTests
     [Fact]
     public void A_host_behind_NAT_keeps_its_mappings_open_and_reaches_others_like_it_through_the_relay()
     {
-        var change = Compare(Table(Settled, Path(3, callsOut: true), Path(1), Path(2), Path(4, callsOut: true)), NewDevice);
+        var change = Compare(Table(Settled, Path(3, isBehindNat: true), Path(1), Path(2), Path(4, isBehindNat: true)), NewDevice);
         Assert.Equal(
             ["192.0.2.1:51820 241.0.0.1,241.0.0.4 20", "192.0.2.2:51820 241.0.0.2 20"],
             change.Set.Select(peer => $"{peer.Endpoint} {string.Join(',', peer.Addresses)} {peer.KeepaliveSeconds}"));
@@ -25,7 +25,7 @@ public sealed class WireGuardPeersTests
     [Fact]
     public void A_peer_behind_NAT_keeps_the_endpoint_from_which_it_has_called()
     {
-        var table = Table(Settled, Path(1), Path(3, callsOut: true));
+        var table = Table(Settled, Path(1), Path(3, isBehindNat: true));
         var added = Assert.Single(Compare(table, NewDevice).Set);
         Assert.Null(added.Endpoint);
         var called = added with { Endpoint = IPEndPoint.Parse("203.0.113.9:40000"), HasHandshake = true, KeepaliveSeconds = 0 };
@@ -65,10 +65,11 @@ public sealed class WireGuardPeersTests
         WireGuard = new(status) { Relay = "241.0.0.1" },
     };
 
-    private static TunnelPath Path(int node, bool callsOut = false) => new(
+    private static TunnelPath Path(int node, bool isBehindNat = false) => new(
         IPAddress.Parse($"192.0.2.{node}"), IPAddress.Parse($"192.0.2.{node}"))
     {
-        Inner = IPAddress.Parse($"241.0.0.{node}"), WireGuard = new($"241.0.0.{node}") { Current = new(1, Key(node)), CallsOut = callsOut },
+        Inner = IPAddress.Parse($"241.0.0.{node}"),
+        WireGuard = new($"241.0.0.{node}") { Current = new(1, Key(node)), CallsOut = isBehindNat },
     };
 
     private static string Key(int node) => Convert.ToBase64String(Enumerable.Repeat((byte)node, 32).ToArray());

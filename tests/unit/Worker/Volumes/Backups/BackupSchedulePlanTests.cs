@@ -6,7 +6,7 @@ namespace Orchestrator.Tests.Unit.Worker.Volumes.Backups;
 /// <summary>Times are minutes after noon.</summary>
 public sealed class BackupSchedulePlanTests
 {
-    private static readonly BackupStatus AtNoon = new() { Instant = At(0) };
+    private static readonly BackupStatus AtNoon = new() { SnapshotTime = At(0) };
 
     [Theory]
     [InlineData("@hourly", 59, false, false, 60)]
@@ -24,7 +24,8 @@ public sealed class BackupSchedulePlanTests
 
     [Fact]
     public void One_backup_makes_up_for_all_missed_times() =>
-        Assert.Equal(new BackupSchedulePlan(false, false, At(660)), Plan("@hourly", new() { Since = At(0), Instant = At(610) }, now: 611));
+        Assert.Equal(new BackupSchedulePlan(false, false, At(660)),
+            Plan("@hourly", new() { Since = At(0), SnapshotTime = At(610) }, now: 611));
 
     [Theory]
     [InlineData(1, true)]

@@ -43,7 +43,7 @@ internal static class CopyScenarios
     {
         using var copy = new CopyFixture();
         copy.Write("a", "0");
-        await copy.SendAsync(CopyKind.Instant);
+        await copy.SendAsync(CopyKind.Snapshot);
         copy.Write("a", "1");
         var sent = await copy.SendAsync(CopyKind.Final);
         var tree = CopyFixture.List(copy.Data);

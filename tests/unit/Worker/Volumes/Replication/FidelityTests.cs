@@ -7,8 +7,8 @@ namespace Orchestrator.Tests.Unit.Worker.Volumes.Replication;
 public sealed class FidelityTests
 {
     [Theory]
-    [InlineData(CopyKind.Ahead)]
-    [InlineData(CopyKind.Instant)]
+    [InlineData(CopyKind.PreCopy)]
+    [InlineData(CopyKind.Snapshot)]
     public async Task Every_kind_of_file_arrives_and_changes_as_it_was(CopyKind kind)
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "owners, devices and capabilities need root");
@@ -51,8 +51,8 @@ public sealed class FidelityTests
     }
 
     [Theory]
-    [InlineData(1ul, CopyKind.Ahead)]
-    [InlineData(2ul, CopyKind.Instant)]
+    [InlineData(1ul, CopyKind.PreCopy)]
+    [InlineData(2ul, CopyKind.Snapshot)]
     [InlineData(3ul, CopyKind.Final)]
     public Task A_replica_follows_random_changes(ulong seed, CopyKind kind) =>
         CopyScenarios.FollowRandomChangesAsync(seed, kind, rounds: 6, CopyFixture.List);
@@ -62,12 +62,12 @@ public sealed class FidelityTests
     {
         using var copy = new CopyFixture();
         copy.Change("for f in b m table; do head -c 1M /dev/urandom >$f; done");
-        await copy.SendAsync(CopyKind.Instant);
+        await copy.SendAsync(CopyKind.Snapshot);
         copy.Change("mv b c; mv m a; for f in a c table; do echo x | dd of=$f bs=1 seek=999999 conv=notrunc status=none; done");
-        Assert.InRange((await copy.SendAsync(CopyKind.Instant)).SentBytes, 3 * 4096, 4 * 4096);
+        Assert.InRange((await copy.SendAsync(CopyKind.Snapshot)).SentBytes, 3 * 4096, 4 * 4096);
         copy.AssertEqual();
         copy.Change("rm -r ../work");
-        Assert.InRange((await copy.SendAsync(CopyKind.Instant)).SentBytes, 1, 500);
+        Assert.InRange((await copy.SendAsync(CopyKind.Snapshot)).SentBytes, 1, 500);
     }
 
     [Theory]

@@ -12,7 +12,7 @@ public sealed class InterruptionTests
     {
         using var copy = new CopyFixture();
         copy.Write("file", "first");
-        await copy.SendAsync(CopyKind.Ahead);
+        await copy.SendAsync(CopyKind.PreCopy);
         CopyFixture.Bash(copy.Replica.Folder.Root, "for manifest in manifests/*; do : >$manifest.stamps; done");
         copy.Write("file", "second");
         await copy.SendAsync(CopyKind.Final);
@@ -20,8 +20,8 @@ public sealed class InterruptionTests
     }
 
     [Theory]
-    [InlineData(CopyKind.Ahead)]
-    [InlineData(CopyKind.Instant)]
+    [InlineData(CopyKind.PreCopy)]
+    [InlineData(CopyKind.Snapshot)]
     public async Task A_receiver_that_stops_at_any_step_has_the_former_or_the_new_tree_or_no_mark(CopyKind kind)
     {
         for (var (step, isDone) = (0, false); !isDone; step++)
@@ -36,7 +36,7 @@ public sealed class InterruptionTests
             isDone = await Record.ExceptionAsync(() => copy.SendAsync(kind)) is null;
             Assert.Equal(left >= 0, isDone);
             copy.Reopen();
-            if (copy.Replica.Mark is not null || kind == CopyKind.Instant)
+            if (copy.Replica.Mark is not null || kind == CopyKind.Snapshot)
                 Assert.Equal(copy.Replica.Mark == former ? formerTree : CopyFixture.List(copy.Data), CopyFixture.List(copy.Copy));
             Assert.Equal(CopyKind.Final, (await copy.SendAsync(CopyKind.Final)).Mark.Kind);
         }
@@ -52,7 +52,7 @@ public sealed class InterruptionTests
         copy.Write("a", "1");
         long? recorded = null;
         copy.OnFreeze = () => recorded = copy.Replica.Folder.Record.Bytes;
-        await copy.SendAsync(CopyKind.Instant);
+        await copy.SendAsync(CopyKind.Snapshot);
         Assert.Equal(1, recorded);
     }
 
@@ -62,11 +62,11 @@ public sealed class InterruptionTests
         using var copy = new CopyFixture();
         copy.Change("head -c 3M /dev/urandom >a");
         copy.CutAt = 5 << 19;
-        await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Ahead));
+        await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.PreCopy));
         copy.Reopen();
         Assert.Null(copy.Replica.Mark);
         copy.CutAt = null;
-        Assert.InRange((await copy.SendAsync(CopyKind.Ahead)).SentBytes, 1 << 19, 3 << 19);
+        Assert.InRange((await copy.SendAsync(CopyKind.PreCopy)).SentBytes, 1 << 19, 3 << 19);
         copy.AssertEqual();
     }
 
@@ -74,7 +74,7 @@ public sealed class InterruptionTests
     public async Task Another_volume_an_older_epoch_and_a_late_refusal_change_nothing()
     {
         using var copy = new CopyFixture();
-        var held = (await copy.SendAsync(CopyKind.Instant)).Mark;
+        var held = (await copy.SendAsync(CopyKind.Snapshot)).Mark;
         copy.Change("echo 1 >a");
         var asked = 0;
         copy.Admits = _ => ++asked == 1;
@@ -84,21 +84,21 @@ public sealed class InterruptionTests
         Assert.Equal((2, held), (asked, copy.Replica.Mark));
         Assert.Empty(FileTree.Names(copy.Copy));
         copy.Admits = _ => true;
-        await copy.SendAsync(new("v", 2, 0, CopyKind.Instant), CancellationToken.None);
+        await copy.SendAsync(new("v", 2, 0, CopyKind.Snapshot), CancellationToken.None);
         copy.AssertEqual();
     }
 
     [Theory]
-    [InlineData(CopyKind.Ahead)]
-    [InlineData(CopyKind.Instant)]
+    [InlineData(CopyKind.PreCopy)]
+    [InlineData(CopyKind.Snapshot)]
     public async Task A_copy_before_a_move_keeps_an_instant_and_repairs_a_damaged_block(CopyKind kind)
     {
         using var copy = new CopyFixture();
         copy.Change("seq 9999 >a");
-        await copy.SendAsync(CopyKind.Instant);
+        await copy.SendAsync(CopyKind.Snapshot);
         CopyFixture.Bash(copy.Copy, "echo x | dd of=a conv=notrunc status=none; touch -r ../../data/a a");
         var result = await copy.SendAsync(new("v", 1, 2, kind) { IsBeforeMove = true }, CancellationToken.None);
-        Assert.Equal((true, CopyKind.Instant), (result.IsRepaired, result.Mark.Kind));
+        Assert.Equal((true, CopyKind.Snapshot), (result.IsRepaired, result.Mark.Kind));
         copy.AssertEqual();
     }
 
@@ -107,7 +107,7 @@ public sealed class InterruptionTests
     {
         using var copy = new CopyFixture();
         copy.Change("mkdir d; echo 1 >d/a");
-        await copy.SendAsync(CopyKind.Ahead);
+        await copy.SendAsync(CopyKind.PreCopy);
         File.Delete($"{copy.Copy}/d/a");
         Assert.Contains("/d/a in", (await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Final))).Message);
         await copy.SendAsync(CopyKind.Final);

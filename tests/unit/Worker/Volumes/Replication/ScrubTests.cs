@@ -18,18 +18,18 @@ public sealed class ScrubTests
     {
         using var copy = new CopyFixture();
         copy.Change(Tree);
-        await copy.SendAsync(CopyKind.Instant);
+        await copy.SendAsync(CopyKind.Snapshot);
         Assert.Null(await copy.Replica.FindDamageAsync(CancellationToken.None));
         CopyFixture.Bash(copy.Copy, script);
 
         Assert.True(await copy.Replica.ScrubAsync(0, () => false, TimeProvider.System, CancellationToken.None));
         copy.OnFreeze = () => throw new IOException("the primary is lost");
-        await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Instant));
+        await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Snapshot));
         copy.Reopen();
         Assert.Equal(damage, await copy.Replica.FindDamageAsync(CancellationToken.None));
 
         copy.OnFreeze = null;
-        Assert.True((await copy.SendAsync(CopyKind.Instant)).IsRepaired);
+        Assert.True((await copy.SendAsync(CopyKind.Snapshot)).IsRepaired);
         copy.AssertEqual();
         Assert.Null(await copy.Replica.FindDamageAsync(CancellationToken.None));
     }
@@ -41,7 +41,7 @@ public sealed class ScrubTests
     {
         using var copy = new CopyFixture();
         copy.Change($"{Tree}; head -c 3000000 /dev/urandom >m");
-        await copy.SendAsync(CopyKind.Instant);
+        await copy.SendAsync(CopyKind.Snapshot);
         CopyFixture.Bash(copy.Copy, script);
         var (scrub, pauses) = (new ReplicaScrub(copy.Replica.Folder), 0);
 
@@ -50,7 +50,7 @@ public sealed class ScrubTests
             Assert.InRange(++pauses, 1, 30);
             copy.Write($"a{pauses}", "before the pause's path");
             copy.Write("d/a", new('x', 9000 - pauses));
-            Assert.False((await copy.SendAsync(CopyKind.Instant)).IsRepaired);
+            Assert.False((await copy.SendAsync(CopyKind.Snapshot)).IsRepaired);
         }
 
         Assert.InRange(pauses, 3, 30);
@@ -62,7 +62,7 @@ public sealed class ScrubTests
     {
         using var copy = new CopyFixture();
         copy.Change(Tree);
-        await copy.SendAsync(CopyKind.Instant);
+        await copy.SendAsync(CopyKind.Snapshot);
         CopyFixture.Bash(copy.Copy, "echo >>z");
 
         new ReplicaScrub(copy.Replica.Folder) { StatusLookahead = 10 }.Run(_ => true, CancellationToken.None);

@@ -21,7 +21,7 @@ public sealed class StagedVolumeTests : IDisposable
     public async Task Only_the_final_copy_replaces_the_files()
     {
         File.SetUnixFileMode(Path.Combine(root, "from"), UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        await CopyAsync(CopyKind.Ahead);
+        await CopyAsync(CopyKind.PreCopy);
         Assert.Equal([".orch-import", "old"], Names());
 
         Write("from/folder/new", "22");
@@ -35,7 +35,7 @@ public sealed class StagedVolumeTests : IDisposable
     [Fact]
     public async Task A_discarded_copy_leaves_the_volume_as_it_was()
     {
-        await CopyAsync(CopyKind.Ahead);
+        await CopyAsync(CopyKind.PreCopy);
 
         Target.Discard();
 
@@ -45,7 +45,7 @@ public sealed class StagedVolumeTests : IDisposable
     [Fact]
     public async Task A_part_of_a_copy_does_not_count_as_the_volumes_own_files()
     {
-        await CopyAsync(CopyKind.Ahead);
+        await CopyAsync(CopyKind.PreCopy);
         Assert.Throws<ReplicationException>(Target.RequireEmpty);
 
         Target.Clear();

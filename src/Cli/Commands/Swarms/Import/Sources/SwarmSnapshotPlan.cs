@@ -50,7 +50,7 @@ internal static class SwarmSnapshotPlan
             var name = service.Spec.Name;
             var converted = Convert(service, [.. tasks[service.Id]], networkNames, differences);
             services.Add(converted);
-            differences.AddRange(UnknownMembers.Find(json, ModelJson.TypeInfo<ServiceSpec>())
+            differences.AddRange(UnknownProperties.Find(json, ModelJson.TypeInfo<ServiceSpec>())
                 .Select(member => $"service {name}: orch has no {member.Where}, and leaves it out"));
             if (FindProblem(service, converted, tasks[service.Id]) is { } problem)
                 problems.Add($"service {name} {problem}");

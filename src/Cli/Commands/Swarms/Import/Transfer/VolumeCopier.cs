@@ -22,7 +22,7 @@ internal enum CopyDirection
 /// </summary>
 internal sealed class VolumeCopier(ImportSession session, IReadOnlyList<VolumeTransfer> volumes, CopyDirection direction)
 {
-    private const int MaxPassesAhead = 5;
+    private const int MaxPreCopyPasses = 5;
 
     /// <summary>After a pass that took longer, so much may have changed that another pass shortens the last one.</summary>
     private static readonly TimeSpan ShortPass = TimeSpan.FromSeconds(5), ProgressInterval = TimeSpan.FromSeconds(15);
@@ -75,13 +75,13 @@ internal sealed class VolumeCopier(ImportSession session, IReadOnlyList<VolumeTr
     }
 
     /// <summary>Copies while the writers run, until little is left for <see cref="CopyFinalAsync"/>.</summary>
-    internal async Task CopyAheadAsync(CancellationToken stop)
+    internal async Task PreCopyAsync(CancellationToken stop)
     {
         var former = TimeSpan.MaxValue;
-        for (var pass = 0; pass < MaxPassesAhead; pass++)
+        for (var pass = 0; pass < MaxPreCopyPasses; pass++)
         {
             var began = session.Time.GetTimestamp();
-            await CopyAsync(HelperOperation.SendAhead, pass == 0 ? "the data" : "the changes", stop);
+            await CopyAsync(HelperOperation.SendPreCopy, pass == 0 ? "the data" : "the changes", stop);
             var took = session.Time.GetElapsedTime(began);
             if (took < ShortPass || took > former / 2)
                 return;

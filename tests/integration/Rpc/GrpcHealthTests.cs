@@ -11,20 +11,20 @@ using Serving = Grpc.Health.V1.HealthCheckResponse.Types.ServingStatus;
 namespace Orchestrator.Tests.Integration.Rpc;
 
 /// <summary>gRPC's health service, asked by its own generated client.</summary>
-public sealed class MemberHealthTests
+public sealed class GrpcHealthTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_member_reports_that_it_serves_and_when_it_becomes_a_manager()
     {
-        var health = new MemberHealth();
+        var health = new GrpcHealth();
         await using var host = await StartAsync(health, new(new("w1"), NodeRole.Worker, "cluster"));
         using var channel = GrpcChannel.ForAddress($"http://{host.Address}");
         var client = new Health.HealthClient(channel);
 
         Assert.Equal(Serving.Serving, (await client.CheckAsync(new(), cancellationToken: Stop)).Status);
-        using var watch = client.Watch(new() { Service = MemberHealth.Manager }, cancellationToken: Stop);
+        using var watch = client.Watch(new() { Service = GrpcHealth.Manager }, cancellationToken: Stop);
         Assert.True(await watch.ResponseStream.MoveNext(Stop));
         Assert.Equal(Serving.NotServing, watch.ResponseStream.Current.Status);
         health.SetManagerStatus(serves: true);
@@ -58,7 +58,7 @@ public sealed class MemberHealthTests
         Assert.Equal(StatusCode.Unimplemented, refusal.StatusCode);
     }
 
-    private static Task<RpcHost> StartAsync(MemberHealth health, PeerIdentity? caller)
+    private static Task<RpcHost> StartAsync(GrpcHealth health, PeerIdentity? caller)
     {
         var server = new RpcServer(TimeProvider.System, NullLogger.Instance) { Local = () => caller };
         health.Map(server);

@@ -2,20 +2,20 @@ using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Daemon.Membership;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Users;
 
-namespace Orchestrator.Daemon.Api;
+namespace Orchestrator.Daemon.Users;
 
 /// <summary>
 /// Finds the user of each call, and ends the call's connection when that user is removed, is changed or expires. The leader confirms the
 /// state each time, so a manager that is cut off serves no user whom the others have removed.
 /// </summary>
-internal sealed class UserAuthenticator(NodeMembership membership, RequestDelegate next, TimeProvider time, ILogger log)
+/// <param name="requireCluster">Throws a <see cref="ClusterUnavailableException"/> if no manager runs here.</param>
+internal sealed class UserAuthenticator(Func<ICluster> requireCluster, RequestDelegate next, TimeProvider time, ILogger log)
 {
     internal static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
@@ -96,7 +96,7 @@ internal sealed class UserAuthenticator(NodeMembership membership, RequestDelega
     /// <exception cref="ClusterUnavailableException">This node is not a manager, or the cluster has no leader.</exception>
     private async Task<(ICluster Cluster, ClusterUser? User)> FindAsync(Credential credential, CancellationToken stop)
     {
-        var cluster = membership.Manager?.Cluster ?? throw new ClusterUnavailableException(membership.UnavailableReason);
+        var cluster = requireCluster();
         return (cluster, UserAccess.FindUser(await cluster.FreshAsync(stop), credential.Hash, credential.IsToken));
     }
 

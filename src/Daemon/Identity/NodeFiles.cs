@@ -8,14 +8,14 @@ using Orchestrator.Shared.Security;
 namespace Orchestrator.Daemon.Identity;
 
 /// <summary>A member's files: identity, credentials and, on a manager, the journal.</summary>
-internal sealed class MemberFiles
+internal sealed class NodeFiles
 {
     private readonly string dataRoot;
     private readonly string? server;
     private readonly ILogger log;
 
     /// <param name="server">The journal's server (<c>--journal</c>); null: the journal is in the data root.</param>
-    internal MemberFiles(string dataRoot, string? server, ILogger log)
+    internal NodeFiles(string dataRoot, string? server, ILogger log)
     {
         (this.dataRoot, this.server, this.log) = (dataRoot, server, log);
         Identity = new(dataRoot);

@@ -5,9 +5,9 @@ using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Tests.Unit.Manager.Users;
 
-public sealed class SpecMemberPolicyTests
+public sealed class SpecPropertyPolicyTests
 {
-    /// <summary>Can the new member lead to a host or to another stack? Give it its word in <see cref="SpecMemberPolicy"/>.</summary>
+    /// <summary>Can the new member lead to a host or to another stack? Give it its word in <see cref="SpecPropertyPolicy"/>.</summary>
     [Fact]
     public void Every_member_of_a_service_has_a_decision() => Assert.Empty(Undecided(typeof(ServiceSpec)).Distinct(StringComparer.Ordinal));
 
@@ -29,7 +29,7 @@ public sealed class SpecMemberPolicyTests
     private static IEnumerable<string> Undecided(Type type) => Members(type).SelectMany(member =>
     {
         var held = member.PropertyType is { IsGenericType: true, GenericTypeArguments: [var item] } ? item : member.PropertyType;
-        return SpecMemberPolicy.Find(type, member.Name) switch
+        return SpecPropertyPolicy.Find(type, member.Name) switch
         {
             null => [$"{type.Name}.{member.Name}"],
             "" or "?" when held.IsClass && held.Assembly == type.Assembly => Undecided(held),

@@ -6,7 +6,7 @@ using Orchestrator.Worker.Volumes.Replication.Sending;
 
 namespace Orchestrator.Tests.Unit.Worker.Volumes.Replication;
 
-public sealed class InstantTests
+public sealed class SnapshotCopyTests
 {
     /// <summary>A <see cref="Stall"/> may go on for a while after its freeze, but not for this long.</summary>
     private static readonly CopyLimits LongBackoff = new() { FreezeBackoff = TimeSpan.FromDays(1000) };
@@ -37,7 +37,7 @@ public sealed class InstantTests
         {
             for (var round = 0; round < 4; round++)
             {
-                await copy.SendAsync(CopyKind.Instant);
+                await copy.SendAsync(CopyKind.Snapshot);
                 await using var snapshot = await copy.Sender.SnapshotAsync(null, CancellationToken.None);
                 Assert.All(
                     [copy.Copy, snapshot.Folder], tree => Assert.Equal(File.ReadAllText($"{tree}/a"), File.ReadAllText($"{tree}/z")));
@@ -61,7 +61,7 @@ public sealed class InstantTests
         {
             view.Write(0, value);
             await Task.Delay(TimeSpan.FromMilliseconds(60), TimeProvider.System); // lets the ctime count as a proof
-            await copy.SendAsync(CopyKind.Instant);
+            await copy.SendAsync(CopyKind.Snapshot);
             Assert.Equal(value, File.ReadAllBytes($"{copy.Copy}/a")[0]);
         }
     }
@@ -84,9 +84,10 @@ public sealed class InstantTests
     public async Task Changes_beyond_the_spool_fail_the_copy_and_leave_the_instant()
     {
         using var copy = new CopyFixture(limits: CopyFixture.Patient with { MaxSpoolBytes = 100_000 });
-        var (held, thaws) = ((await copy.SendAsync(CopyKind.Instant)).Mark, 0);
+        var (held, thaws) = ((await copy.SendAsync(CopyKind.Snapshot)).Mark, 0);
         (copy.OnFreeze, copy.OnThaw) = (() => copy.Change("head -c 200K /dev/urandom >a"), () => thaws++);
-        Assert.Contains("changes faster", (await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Instant))).Message);
+        Assert.Contains("changes faster",
+            (await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Snapshot))).Message);
         Assert.Equal((held, 3), (copy.Replica.Mark, thaws));
     }
 
@@ -95,7 +96,7 @@ public sealed class InstantTests
     {
         var time = new FakeTimeProvider();
         using var copy = new CopyFixture(limits: new() { LargeTreeEntries = 1, MaxUnpreparedBytes = 100_000 }, time: time);
-        await copy.SendAsync(CopyKind.Instant);
+        await copy.SendAsync(CopyKind.Snapshot);
         Assert.Equal([false], await FreezesAfterAPassAsync("a", 1));
         time.Advance(TimeSpan.FromMinutes(3));
         Assert.Equal([true], await FreezesAfterAPassAsync("b", 1));
@@ -107,7 +108,7 @@ public sealed class InstantTests
             var freezes = new List<bool>();
             copy.OnFreeze = () => freezes.Add(File.Exists(copy.Replica.Folder.LogPath(0)));
             copy.Write(newFile, new('x', bytes));
-            await copy.SendAsync(CopyKind.Instant);
+            await copy.SendAsync(CopyKind.Snapshot);
             copy.AssertEqual();
             return freezes;
         }
@@ -133,7 +134,7 @@ public sealed class InstantTests
         copy.Write("a", "1");
         copy.OnFreeze = () => freezes++;
         for (var attempt = 0; attempt < 3; attempt++)
-            reasons.Add((await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Instant))).Message);
+            reasons.Add((await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Snapshot))).Message);
         Assert.Contains("would freeze", Assert.Single(reasons));
         Assert.Equal(0, freezes);
     }
@@ -143,13 +144,13 @@ public sealed class InstantTests
     {
         var time = new FakeTimeProvider();
         using var copy = new CopyFixture(limits: LongBackoff, time: time);
-        var held = (await copy.SendAsync(CopyKind.Instant)).Mark;
+        var held = (await copy.SendAsync(CopyKind.Snapshot)).Mark;
         copy.Write("a", "1");
         Assert.Throws<ReplicationException>(() => copy.Sender.Freeze.Run(Stall(time), LongBackoff.MaxFreeze, null, null, default));
-        await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Instant));
+        await Assert.ThrowsAsync<ReplicationException>(() => copy.SendAsync(CopyKind.Snapshot));
         Assert.Equal(held, copy.Replica.Mark);
-        Assert.Equal(CopyKind.Ahead, (await copy.SendAsync(CopyKind.Ahead)).Mark.Kind);
-        Assert.Equal(CopyKind.Ahead, copy.Replica.Mark?.Kind);
+        Assert.Equal(CopyKind.PreCopy, (await copy.SendAsync(CopyKind.PreCopy)).Mark.Kind);
+        Assert.Equal(CopyKind.PreCopy, copy.Replica.Mark?.Kind);
         copy.AssertEqual();
     }
 
@@ -160,7 +161,7 @@ public sealed class InstantTests
         var megabyte = new string('x', 1 << 20);
         copy.Write("log", megabyte + megabyte);
         copy.Progress = step => File.AppendAllText($"{copy.Data}/log", step.CopiedBytes > 0 ? megabyte + megabyte : "");
-        Assert.Equal(2 << 20, (await copy.SendAsync(CopyKind.Ahead)).TotalBytes);
+        Assert.Equal(2 << 20, (await copy.SendAsync(CopyKind.PreCopy)).TotalBytes);
         copy.Progress = null;
         await copy.SendAsync(CopyKind.Final);
         copy.AssertEqual();
@@ -173,10 +174,10 @@ public sealed class InstantTests
         copy.Change("head -c 3M /dev/urandom >a");
         using var cancel = new CancellationTokenSource();
         copy.Progress = _ => cancel.Cancel();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => copy.SendAsync(new("v", 1, 1, CopyKind.Ahead), cancel.Token));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => copy.SendAsync(new("v", 1, 1, CopyKind.PreCopy), cancel.Token));
         var (seen, began) = (new List<CopyProgress>(), TimeProvider.System.GetTimestamp());
         copy.Progress = seen.Add;
-        await copy.SendAsync(new("v", 1, 2, CopyKind.Ahead, BytesPerSecond: 10 << 20), CancellationToken.None);
+        await copy.SendAsync(new("v", 1, 2, CopyKind.PreCopy, BytesPerSecond: 10 << 20), CancellationToken.None);
         Assert.True(TimeProvider.System.GetElapsedTime(began) > TimeSpan.FromMilliseconds(150));
         Assert.Equal([0, 1 << 20, 2 << 20, 3 << 20], seen.Select(step => step.CopiedBytes).Distinct());
         Assert.All(seen, step => Assert.Equal(3 << 20, step.TotalBytes));

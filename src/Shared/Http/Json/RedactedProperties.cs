@@ -10,7 +10,7 @@ namespace Orchestrator.Shared.Http.Json;
 /// Hides confidential values in responses to viewers. It changes the JSON contracts, and goes by the names of members. So it also holds
 /// for a new route, and for a new type with such a member.
 /// </summary>
-public static class RedactedMembers
+public static class RedactedProperties
 {
     public const string Hidden = "(hidden)";
 

@@ -8,7 +8,7 @@ namespace Orchestrator.Shared.Http.Json;
 /// Finds the members of a body that the model does not have. A member with an empty value (null, false, 0, "", [] or {}) asks for nothing
 /// and is accepted: stock clients send many of them.
 /// </summary>
-public static class UnknownMembers
+public static class UnknownProperties
 {
     /// <summary>The Engine API's description of a cluster volume shows these members one level too deep.</summary>
     private const string BesideAccessMode = "put it beside AccessMode, not into it, as Docker's own clients do";
@@ -29,7 +29,7 @@ public static class UnknownMembers
     /// value only.</param>
     public static IReadOnlyList<Problem> FindLacking(JsonElement body, JsonTypeInfo type, params string[] tolerated) =>
         Find(body, type, (owner, where, name, value) =>
-        MemberRules.For(owner, ApiVersion.Newest).Named.TryGetValue(name, out var shown) && value.GetRawText() != shown
+        PropertyRules.For(owner, ApiVersion.Newest).Named.TryGetValue(name, out var shown) && value.GetRawText() != shown
             && !tolerated.Contains(where) && !tolerated.Contains($"{where}={value.GetRawText()}"));
 
     private static List<Problem> Find(JsonElement body, JsonTypeInfo type, Func<Type, string, string, JsonElement, bool> isRefused)

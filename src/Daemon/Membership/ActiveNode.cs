@@ -23,7 +23,7 @@ namespace Orchestrator.Daemon.Membership;
 /// <summary>
 /// The parts that run while this node is a member of a cluster. <see cref="SwarmNode"/> creates, changes and ends this object.
 /// </summary>
-internal sealed class SwarmMember : IAsyncDisposable
+internal sealed class ActiveNode : IAsyncDisposable
 {
     /// <summary>The time for which a leaving node tries to inform the managers.</summary>
     private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(10);
@@ -43,7 +43,7 @@ internal sealed class SwarmMember : IAsyncDisposable
     private ClusterListener? listener;
     private Task watching = Task.CompletedTask;
 
-    internal SwarmMember(SwarmParts parts, MemberFiles files, NodeIdentity identity, NodeCredentials credentials)
+    internal ActiveNode(SwarmParts parts, NodeFiles files, NodeIdentity identity, NodeCredentials credentials)
     {
         this.parts = parts;
         log = parts.Log;
@@ -67,7 +67,7 @@ internal sealed class SwarmMember : IAsyncDisposable
         roles = new(files, Identity, Manager, renewal, new(parts.Time, log) { Jitter = SwarmParts.Jitter });
     }
 
-    internal MemberIdentity Identity { get; }
+    internal IdentityHolder Identity { get; }
 
     internal CredentialHolder Credentials { get; }
 
@@ -113,10 +113,10 @@ internal sealed class SwarmMember : IAsyncDisposable
         var own = Identity.FollowAddresses();
         if (ClusterEndpoints.Parse(own.ListenAddr) is not IPEndPoint listen)
             throw new DaemonException($"this node's stored listen address '{own.ListenAddr}' is not a valid address");
-        var services = new MemberServices(parts, Manager, Managers, Registry, removed);
+        var services = new ClusterPortServices(parts, Manager, Managers, Registry, removed);
         DialBackRpc.Map(services.Rpc, (node, token) => DialBack.ConnectsAsync(Manager.Host, ProxyClient.Links, node, token));
         listener = await ClusterListener.StartAsync(listen, Credentials, services, parts.Time, parts.Logs, stop);
-        parts.Worker.Images.UseMembers(Managers.ToMember);
+        parts.Worker.Images.UseNodes(Managers.ToNode);
         parts.Worker.UseClusterPort(own.BoundAddr ?? own.Address, listen.Port);
         loops.Start("agent",
             token => parts.Worker.RunAgentAsync(
@@ -192,7 +192,7 @@ internal sealed class SwarmMember : IAsyncDisposable
         ready = false;
         await leaving.CancelAsync();
         await loops.DisposeAsync();
-        parts.Worker.Images.UseMembers(null);
+        parts.Worker.Images.UseNodes(null);
         stopped.TrySetResult();
         await watching;
         if (this.listener is { } listener)
@@ -283,5 +283,5 @@ internal sealed class SwarmMember : IAsyncDisposable
             failed.TrySetException(failure.InnerExceptions);
     }
 
-    private DialBack CreateDialBack() => new(Identity, Managers, parts.Worker.SetCallsOut, parts.Time);
+    private DialBack CreateDialBack() => new(Identity, Managers, parts.Worker.SetBehindNat, parts.Time);
 }

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Tests.Unit.Daemon.Membership;
 
-public sealed class MemberIdentityTests : IDisposable
+public sealed class IdentityHolderTests : IDisposable
 {
     private static readonly NodeIdentity First = new()
     {
@@ -22,7 +22,7 @@ public sealed class MemberIdentityTests : IDisposable
     [Fact]
     public void A_change_that_cannot_be_written_has_not_happened()
     {
-        var identity = new MemberIdentity(new NodeIdentityFile(root), First);
+        var identity = new IdentityHolder(new NodeIdentityFile(root), First);
         File.WriteAllText(Path.Combine(root, "swarm"), "in the way of the directory");
         Assert.ThrowsAny<IOException>(() => identity.Change(First with { Worker = true }));
         Assert.False(identity.Current.Worker);
@@ -32,7 +32,7 @@ public sealed class MemberIdentityTests : IDisposable
     public void The_managers_are_written_when_they_change_and_never_forgotten()
     {
         var file = new NodeIdentityFile(root);
-        var identity = new MemberIdentity(file, First);
+        var identity = new IdentityHolder(file, First);
         identity.KeepManagers([]);
         identity.KeepManagers([.. First.Managers]);
         Assert.Null(file.Read());
@@ -44,7 +44,7 @@ public sealed class MemberIdentityTests : IDisposable
     [Fact]
     public void The_intent_to_force_a_new_cluster_ends_in_memory_even_if_it_cannot_be_written()
     {
-        var identity = new MemberIdentity(new NodeIdentityFile(root), First with { ForceNewCluster = true });
+        var identity = new IdentityHolder(new NodeIdentityFile(root), First with { ForceNewCluster = true });
         File.WriteAllText(Path.Combine(root, "swarm"), "in the way of the directory");
         Assert.ThrowsAny<IOException>(identity.ClearForceNewCluster);
         Assert.False(identity.Current.ForceNewCluster);

@@ -9,7 +9,7 @@ namespace Orchestrator.Shared.Model.Json;
 /// Short commands use it because the serialiser first builds the contracts of all types that a response could contain, which takes up to a
 /// third of their time.
 /// </remarks>
-public static class JsonMembers
+public static class JsonProperties
 {
     /// <exception cref="JsonException">The text is not a list, or <paramref name="read"/> cannot convert a value.</exception>
     public static List<T> ReadList<T>(byte[] body, Func<JsonElement, T> read)

@@ -10,7 +10,7 @@ using Orchestrator.Shared.Model.Json;
 namespace Orchestrator.Tests.Unit.Shared.Http;
 
 /// <summary>Compares the members of every response and every body with the Engine API's own description.</summary>
-public sealed class SpecMembersTests
+public sealed class SpecPropertyTests
 {
     internal static readonly Dictionary<string, Type> Responses = new()
     {
@@ -159,7 +159,7 @@ public sealed class SpecMembersTests
         {
             if (type.Properties.FirstOrDefault(p => p.Name == name) is { } known)
                 Missing(ApiSpec.Read(member), type.Options.GetTypeInfo(known.PropertyType), $"{path}.{name}", problems, seen);
-            else if (!MemberRules.For(type.Type, ApiVersion.Newest).Named.ContainsKey(name))
+            else if (!PropertyRules.For(type.Type, ApiVersion.Newest).Named.ContainsKey(name))
                 problems.Add($"{type.Type.Name}.{name}");
         }
     }
@@ -183,7 +183,7 @@ public sealed class SpecMembersTests
             Compare(ApiSpec.Read(item), element, $"{path}[]", problems, seen);
         if (contract.Kind != JsonTypeInfoKind.Object)
             return;
-        var rules = MemberRules.For(type, ApiVersion.Newest).Named;
+        var rules = PropertyRules.For(type, ApiVersion.Newest).Named;
         foreach (var (name, member) in schema.Members)
         {
             var memberPath = $"{type.Name}.{name}";

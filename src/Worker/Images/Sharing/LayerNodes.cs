@@ -9,7 +9,7 @@ namespace Orchestrator.Worker.Images.Sharing;
 /// The members of the cluster that one pull gets layers from. They are called over few connections, which end with the pull.
 /// </summary>
 /// <param name="managers">The managers that are asked for images.</param>
-internal sealed class LayerMembers(ImmutableArray<RegistryEndpoint> managers, RegistryClientSettings host) : IDisposable
+internal sealed class LayerNodes(ImmutableArray<RegistryEndpoint> managers, RegistryClientSettings host) : IDisposable
 {
     private readonly ConcurrentDictionary<string, HttpClient> clients = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, RegistryEndpoint> endpoints = new(

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Protocol;
 namespace Orchestrator.Daemon.Identity;
 
 /// <summary>A member's identity, in memory and in its file.</summary>
-internal sealed class MemberIdentity(NodeIdentityFile file, NodeIdentity first)
+internal sealed class IdentityHolder(NodeIdentityFile file, NodeIdentity first)
 {
     private volatile NodeIdentity current = first;
 

@@ -7,7 +7,7 @@ namespace Orchestrator.Tests.Unit.Compatibility;
 /// The stored members of this tree, compared with the lists of the releases. Readers ignore members that they do not know, so without
 /// these tests a lost or a new member would change the state without a sign.
 /// </summary>
-public sealed class StoredMemberTests
+public sealed class StoredPropertyTests
 {
     private const string Replicated = "stored-replicated";
     private const string Local = "stored-local";
@@ -42,12 +42,12 @@ public sealed class StoredMemberTests
     {
         var release = ReleasedLists.Versions(Replicated)[^1];
         var released = Read(Replicated, release);
-        var named = ClusterCapabilities.All.Where(c => c.Release > release).SelectMany(c => c.StoredMembers).ToList();
+        var named = ClusterCapabilities.All.Where(c => c.Release > release).SelectMany(c => c.StoredProperties).ToList();
         AssertNone(
             from member in StoredTypes.Replicated
             where !released.ContainsKey(member.Path) && !named.Exists(name => Covers(name, member.Path))
             select $"{member.Path} is new since release {release}, whose managers would drop it: "
-                + "name it in the StoredMembers of a capability in ClusterCapabilities");
+                + "name it in the StoredProperties of a capability in ClusterCapabilities");
     }
 
     /// <summary>A name that covers a released member would also cover every member that is added below it.</summary>
@@ -59,7 +59,7 @@ public sealed class StoredMemberTests
         AssertNone(
             from capability in ClusterCapabilities.All
             where capability.Release > release
-            from name in capability.StoredMembers
+            from name in capability.StoredProperties
             let covered = StoredTypes.Replicated.FindAll(member => Covers(name, member.Path))
             where covered.Count == 0 || covered.Exists(member => released.ContainsKey(member.Path))
             select $"{capability.Name}: {name} names no stored member, or one that release {release} has");
@@ -86,10 +86,10 @@ public sealed class StoredMemberTests
         return ".[{(=".Any(next => $".{path}.".Contains($"{steps}{next}", StringComparison.Ordinal));
     }
 
-    private static List<StoredMember> GetCurrent(string list) => list == Replicated ? StoredTypes.Replicated : StoredTypes.Local;
+    private static List<StoredProperty> GetCurrent(string list) => list == Replicated ? StoredTypes.Replicated : StoredTypes.Local;
 
-    private static Dictionary<string, StoredMember> Read(string list, Version release) =>
-        ReleasedLists.Read(list, release).Select(StoredMember.Parse).ToDictionary(member => member.Path);
+    private static Dictionary<string, StoredProperty> Read(string list, Version release) =>
+        ReleasedLists.Read(list, release).Select(StoredProperty.Parse).ToDictionary(member => member.Path);
 
     private static void AssertNone(IEnumerable<string> problems)
     {

@@ -8,14 +8,14 @@ namespace Orchestrator.Shared.Protocol;
 /// gRPC's health service (grpc.health.v1) on a member's cluster port, for gRPC's standard tools. The service name "" reports whether this
 /// member responds, and <see cref="Manager"/> whether it is a manager.
 /// </summary>
-public sealed class MemberHealth
+public sealed class GrpcHealth
 {
     /// <summary>The name of a service that only managers have.</summary>
     public const string Manager = "orch.Control";
 
     private readonly HealthServiceImpl service = new();
 
-    public MemberHealth()
+    public GrpcHealth()
     {
         service.SetStatus("", HealthCheckResponse.Types.ServingStatus.Serving);
         SetManagerStatus(serves: false);
@@ -26,5 +26,5 @@ public sealed class MemberHealth
         service.SetStatus(
             Manager, serves ? HealthCheckResponse.Types.ServingStatus.Serving : HealthCheckResponse.Types.ServingStatus.NotServing);
 
-    public void Map(RpcServer server) => server.MapGenerated(binder => Health.BindService(binder, service), RpcAccess.Member);
+    public void Map(RpcServer server) => server.MapGenerated(binder => Health.BindService(binder, service), RpcAccess.Node);
 }

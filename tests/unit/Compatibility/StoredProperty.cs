@@ -11,9 +11,9 @@ namespace Orchestrator.Tests.Unit.Compatibility;
 /// </param>
 /// <param name="Type">Its JSON type. A type that contains itself is <c>like:PATH</c>. An enumeration's number has its name here.</param>
 /// <param name="IsRequired">Whether a reader refuses an object without it.</param>
-internal sealed record StoredMember(string Path, string Type, bool IsRequired = false)
+internal sealed record StoredProperty(string Path, string Type, bool IsRequired = false)
 {
-    internal static StoredMember Parse(string line) => line.Split(' ') switch
+    internal static StoredProperty Parse(string line) => line.Split(' ') switch
     {
         [var path, var type] => new(path, type),
         [var path, var type, "required"] => new(path, type, IsRequired: true),
@@ -21,14 +21,14 @@ internal sealed record StoredMember(string Path, string Type, bool IsRequired = 
     };
 
     /// <summary>Lists the members below the roots as the serialiser sees them, sorted by path.</summary>
-    internal static List<StoredMember> List(params (string Name, JsonTypeInfo Type)[] roots) =>
+    internal static List<StoredProperty> List(params (string Name, JsonTypeInfo Type)[] roots) =>
         [.. roots.SelectMany(root => Walk(root.Name, root.Type, [])).OrderBy(member => member.Path, StringComparer.Ordinal)];
 
     public override string ToString() => IsRequired ? $"{Path} {Type} required" : $"{Path} {Type}";
 
     /// <summary>The first member that it returns is the one at <paramref name="path"/>.</summary>
     /// <param name="ancestors">The object types on the way from the root, with their paths.</param>
-    private static IEnumerable<StoredMember> Walk(string path, JsonTypeInfo type, Dictionary<Type, string> ancestors)
+    private static IEnumerable<StoredProperty> Walk(string path, JsonTypeInfo type, Dictionary<Type, string> ancestors)
     {
         if (ancestors.TryGetValue(type.Type, out var ancestor))
             return [new(path, $"like:{ancestor}")];
@@ -41,7 +41,7 @@ internal sealed record StoredMember(string Path, string Type, bool IsRequired = 
         };
     }
 
-    private static IEnumerable<StoredMember> WalkObject(string path, JsonTypeInfo type, Dictionary<Type, string> ancestors)
+    private static IEnumerable<StoredProperty> WalkObject(string path, JsonTypeInfo type, Dictionary<Type, string> ancestors)
     {
         if (type.PolymorphismOptions is { } kinds)
         {
@@ -59,7 +59,7 @@ internal sealed record StoredMember(string Path, string Type, bool IsRequired = 
         });
     }
 
-    private static IEnumerable<StoredMember> WalkValue(string path, JsonConverter converter, JsonSerializerOptions options)
+    private static IEnumerable<StoredProperty> WalkValue(string path, JsonConverter converter, JsonSerializerOptions options)
     {
         var type = Unwrap(converter.Type!);
         var kind = JsonSamples.Kind(JsonSamples.Write(JsonSamples.Create(type), converter, options));

@@ -11,7 +11,7 @@ namespace Orchestrator.Manager.State.Users;
 /// <c>Name</c>: any value stays inside the container, or is about the service alone. <c>Name?</c>: <see cref="ServicePolicy"/> judges the
 /// value. <c>Name=GRANT</c>: any value needs the grant. <c>Name!</c>: only admins. A member that holds objects is decided by their line.
 /// </remarks>
-internal static class SpecMemberPolicy
+internal static class SpecPropertyPolicy
 {
     private const string Security = UserGrants.SecurityOptions;
 

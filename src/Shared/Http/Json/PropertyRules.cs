@@ -15,7 +15,7 @@ namespace Orchestrator.Shared.Http.Json;
 /// for clients of older versions. If the model has no member of that name, orch lacks it: responses hold the constant, and a request that
 /// gives it a value is refused. <c>?Name</c>: this one is left out when it is null, but false is written.
 /// </remarks>
-internal sealed class MemberRules
+internal sealed class PropertyRules
 {
     private static readonly Dictionary<Type, string> Lines = new()
     {
@@ -138,14 +138,14 @@ internal sealed class MemberRules
         [typeof(ServiceTaskStatus)] = "PortStatus={}",
     };
 
-    private static readonly MemberRules None = new("", default);
+    private static readonly PropertyRules None = new("", default);
 
     /// <summary>By member; null: left out.</summary>
     private readonly Dictionary<string, string?> named = new(StringComparer.OrdinalIgnoreCase);
 
     private readonly HashSet<string> nullable = new(StringComparer.OrdinalIgnoreCase);
 
-    private MemberRules(string line, ApiVersion version)
+    private PropertyRules(string line, ApiVersion version)
     {
         foreach (var word in line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))
         {
@@ -184,7 +184,7 @@ internal sealed class MemberRules
     internal IReadOnlySet<string> Nullable => nullable;
 
     /// <summary>The rules of a type, or of the type that it extends.</summary>
-    internal static MemberRules For(Type type, ApiVersion version)
+    internal static PropertyRules For(Type type, ApiVersion version)
     {
         for (Type? at = type; at is not null; at = at.BaseType)
         {

@@ -18,7 +18,7 @@ using Orchestrator.Worker.Images.Registry;
 namespace Orchestrator.Daemon.Membership;
 
 /// <summary>The gRPC services on a member's cluster port. A caller's certificate and the cluster's state decide what it may call.</summary>
-internal sealed class MemberServices
+internal sealed class ClusterPortServices
 {
     private readonly LocalManager manager;
     private readonly ManagerLinks managers;
@@ -26,7 +26,7 @@ internal sealed class MemberServices
     private readonly NodeRegistry registry;
     private readonly VolumeAgent volumes;
 
-    internal MemberServices(SwarmParts parts, LocalManager manager, ManagerLinks managers, NodeRegistry registry, RemovedNodes removed)
+    internal ClusterPortServices(SwarmParts parts, LocalManager manager, ManagerLinks managers, NodeRegistry registry, RemovedNodes removed)
     {
         (this.manager, this.managers, forwardingServer, this.registry) = (manager, managers, parts.ApiForwardingServer, registry);
         volumes = parts.Worker.OwnedVolumes;
