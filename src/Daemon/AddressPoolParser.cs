@@ -1,5 +1,6 @@
 using System.Globalization;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Daemon;
 
@@ -33,6 +34,6 @@ internal static class AddressPoolParser
 
         if (!AddressText.TryReadNetwork(range, out var prefix) || size < prefix.PrefixLength || prefix.BaseAddress.IsIPv6LinkLocal)
             return null;
-        return (range.Contains(':') ? size <= 125 && Worker.Network.Subnet.IsUsable(prefix) : size <= 29) ? new(range, size) : null;
+        return (range.Contains(':') ? size <= 125 && SubnetPlan.IsUsable(prefix) : size <= 29) ? new(range, size) : null;
     }
 }

@@ -7,6 +7,7 @@ using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Api;
 using Orchestrator.Worker.Network;
+using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Daemon.Settings;
 
@@ -196,7 +197,7 @@ public sealed record DefaultNetworkOptions
 
     /// <summary>Reads <c>ADDRESS/LENGTH</c> as a subnet with that address as its gateway.</summary>
     private static Subnet? Read(string text, bool isV6) =>
-        IpSubnet.FromHostAddress(text) is { } subnet && subnet.IsV6 == isV6 && Worker.Network.Subnet.IsUsable(subnet.ToIPNetwork())
+        IpSubnet.FromHostAddress(text) is { } subnet && subnet.IsV6 == isV6 && SubnetPlan.IsUsable(subnet.ToIPNetwork())
             ? new(subnet.ToIPNetwork(), InetAddress.ParseHost(text)!.Value.ToIPAddress())
             : null;
 }

@@ -30,9 +30,6 @@ public sealed record Subnet(IPNetwork Prefix, IPAddress Gateway)
     internal bool HasGateway => !InetAddress.From(Gateway).IsAny;
 
     internal IPAddress? NextHop => Router ?? (HasGateway ? Gateway : null);
-
-    /// <summary>Whether a network can have a range of this size and kind.</summary>
-    public static bool IsUsable(IPNetwork prefix) => Plan.SubnetPlan.Check(prefix) is null;
 }
 
 /// <summary>The settings of a network for its plugins.</summary>

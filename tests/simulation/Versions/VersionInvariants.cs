@@ -32,7 +32,7 @@ internal static class VersionInvariants
         Assert.All(state.StackHistories.Values, history => Assert.InRange(history.Revisions.Count, 1, ServiceHistory.MaxRevisions));
 
         // Exactly the versions of secrets that something can use are kept.
-        var members = state.StackHistories.Values.SelectMany(h => h.Revisions.SelectMany(r => h.MembersAt(r.Stamp.Number).Values)).ToList();
+        var members = state.StackHistories.Values.SelectMany(h => h.Revisions.SelectMany(r => h.ItemsAt(r.Stamp.Number).Values)).ToList();
         var needed = state.Services.Values.SelectMany(s => new[] { s.Spec, s.PreviousSpec })
             .Concat(state.ServiceHistories.Values.SelectMany(h => h.Revisions).Select(r => r.Spec))
             .Concat(members.Select(m => m.Service?.Spec)).Select(spec => spec?.TaskTemplate)

@@ -17,7 +17,7 @@ internal readonly record struct TakenRange(IPNetwork Prefix, string Owner)
 }
 
 /// <summary>Checks whether a network's ranges are free on this host, and chooses a range for a network without one.</summary>
-internal static class SubnetPlan
+public static class SubnetPlan
 {
     private const int WidestNetwork = 8;
     private const int MaxRanges = 256;
@@ -97,6 +97,9 @@ internal static class SubnetPlan
 
         return [.. disjoint.OrderBy(r => r.Prefix.PrefixLength).Take(MaxRanges).OrderBy(r => NumberOf(r.Prefix))];
     }
+
+    /// <summary>Whether a network can have a range of this size and kind.</summary>
+    public static bool IsUsable(IPNetwork prefix) => Check(prefix) is null;
 
     internal static bool Overlap(IPNetwork a, IPNetwork b) =>
         a.BaseAddress.AddressFamily == b.BaseAddress.AddressFamily && (a.Contains(b.BaseAddress) || b.Contains(a.BaseAddress));
