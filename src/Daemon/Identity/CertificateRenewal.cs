@@ -18,7 +18,7 @@ namespace Orchestrator.Daemon.Identity;
 internal sealed class CertificateRenewal(CredentialHolder box, NodeCredentialsFile file, ICertificates managers, LoopServices services)
     : IDisposable
 {
-    /// <summary>A timer can wait for at most 49 days. Waking up once a day costs nothing.</summary>
+    /// <summary>A timer does not notice that the clock was set.</summary>
     private static readonly TimeSpan MaxDelay = TimeSpan.FromDays(1);
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
@@ -30,7 +30,7 @@ internal sealed class CertificateRenewal(CredentialHolder box, NodeCredentialsFi
     private readonly Func<double> spread = services.Jitter;
     private readonly ILogger log = services.Log;
     private readonly Backoff retryBackoff = new() { First = TimeSpan.FromSeconds(1), Max = TimeSpan.FromMinutes(5) };
-    private readonly Mailbox<bool> wakeups = new(1, OverflowPolicy.DropNewest);
+    private readonly Wakeup wakeup = new();
     private readonly SemaphoreSlim renewalLock = new(1);
     private volatile string? roots;
     private volatile string? problem;
@@ -48,7 +48,7 @@ internal sealed class CertificateRenewal(CredentialHolder box, NodeCredentialsFi
     internal void SetRoots(string rootsPem)
     {
         roots = rootsPem;
-        wakeups.TrySend(true);
+        wakeup.Set();
     }
 
     internal async Task RunAsync(CancellationToken stop)
@@ -148,27 +148,8 @@ internal sealed class CertificateRenewal(CredentialHolder box, NodeCredentialsFi
     {
         file.Write(next);
         box.Replace(next);
-        wakeups.TrySend(true);
+        wakeup.Set();
     }
 
-    private async Task WaitAsync(TimeSpan delay, CancellationToken stop)
-    {
-        if (delay <= TimeSpan.Zero)
-            return;
-        using var awake = new CancellationTokenSource(delay < MaxDelay ? delay : MaxDelay, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(awake.Token, stop);
-        try
-        {
-            await wakeups.Reader.WaitToReadAsync(either.Token);
-        }
-        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
-        {
-            return; // the time has come
-        }
-
-        while (wakeups.Reader.TryRead(out _))
-        {
-            // The next iteration sees the effect of all messages so far.
-        }
-    }
+    private Task WaitAsync(TimeSpan delay, CancellationToken stop) => wakeup.WaitAsync(delay < MaxDelay ? delay : MaxDelay, time, stop);
 }

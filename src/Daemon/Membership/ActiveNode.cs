@@ -222,13 +222,12 @@ internal sealed class ActiveNode : IAsyncDisposable
 
     private async Task FollowRoleAsync(AsyncLock changeLock, CancellationToken stop)
     {
-        do
+        for (; ; await roles.WaitAsync(stop))
         {
             using var turn = await changeLock.AcquireAsync(stop);
             Identity.KeepManagers(Managers.Known);
             await roles.StepAsync(stop);
         }
-        while (await roles.WaitAsync(stop));
     }
 
     /// <summary>

@@ -21,7 +21,7 @@ internal sealed class NodeRegistry(SwarmParts parts, CredentialHolder credential
     /// <summary>The interval at which the port is retried and its certificate is checked.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(15);
 
-    private readonly AsyncSignal wakeup = new();
+    private readonly Wakeup wakeup = new();
     private volatile RegistryTable? table;
     private volatile RegistryServer? server;
     private volatile RegistryPort? port;
@@ -58,7 +58,7 @@ internal sealed class NodeRegistry(SwarmParts parts, CredentialHolder credential
     internal void SetTable(RegistryTable next)
     {
         table = next;
-        wakeup.NotifyAll();
+        wakeup.Set();
     }
 
     /// <summary>The reason why a node may not call this one's registry; null: it may.</summary>
@@ -78,7 +78,8 @@ internal sealed class NodeRegistry(SwarmParts parts, CredentialHolder credential
 
     internal async Task RunAsync(CancellationToken stop)
     {
-        await wakeup.UntilAsync(() => table, stop);
+        while (table is null)
+            await wakeup.WaitAsync(stop);
         using var others = new PeerRegistries(() => table, credentials, parts.Time);
         using var own = new RegistryServer(Images, new()
         {
@@ -122,13 +123,8 @@ internal sealed class NodeRegistry(SwarmParts parts, CredentialHolder credential
     {
         while (true)
         {
-            using var late = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            var changed = wakeup.NextAsync(late.Token);
             await outer.FollowAsync(table!, stop);
-            await Task.WhenAny(changed, Task.Delay(PollInterval, parts.Time, late.Token));
-            stop.ThrowIfCancellationRequested();
-            await late.CancelAsync();
-            await changed.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await wakeup.WaitAsync(PollInterval, parts.Time, stop);
         }
     }
 }

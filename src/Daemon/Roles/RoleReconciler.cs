@@ -18,7 +18,7 @@ internal sealed class RoleReconciler(
     private static readonly Backoff ResumeBackoff = new() { First = TimeSpan.FromSeconds(1), Max = TimeSpan.FromSeconds(20) };
 
     private readonly ILogger log = services.Log;
-    private readonly Mailbox<bool> wakeups = new(1, OverflowPolicy.DropNewest);
+    private readonly Wakeup wakeup = new();
     private NodeRole? wanted;
     private int resumeAttempts;
 
@@ -32,22 +32,16 @@ internal sealed class RoleReconciler(
     }
 
     /// <summary>Another step may be due.</summary>
-    internal void Wake() => wakeups.TrySend(true);
+    internal void Wake() => wakeup.Set();
 
-    /// <summary>Waits until another step may be due; false when there will be none.</summary>
-    internal async Task<bool> WaitAsync(CancellationToken stop)
+    /// <summary>Waits until another step may be due.</summary>
+    internal async Task WaitAsync(CancellationToken stop)
     {
         resumeAttempts = manager.Outage is null ? 0 : resumeAttempts + 1;
-        if (resumeAttempts > 0)
-            await Task.Delay(ResumeBackoff.Delay(resumeAttempts, services.Jitter()), services.Time, stop);
-        else if (!await wakeups.Reader.WaitToReadAsync(stop))
-            return false;
-        while (wakeups.Reader.TryRead(out _))
-        {
-            // The next step sees the effect of all messages so far.
-        }
-
-        return true;
+        await (resumeAttempts > 0
+            ? Task.Delay(ResumeBackoff.Delay(resumeAttempts, services.Jitter()), services.Time, stop)
+            : wakeup.WaitAsync(stop));
+        wakeup.Reset();
     }
 
     internal Task StepAsync(CancellationToken stop) => RoleStepPlan.Next(wanted, ReadState()) switch

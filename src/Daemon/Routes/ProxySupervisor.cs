@@ -31,7 +31,7 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
     private readonly Lock guard = new();
     private readonly PendingChanges pending = new();
     private readonly CanarySampler canaries = new();
-    private readonly Mailbox<bool> wake = new(1, OverflowPolicy.DropNewest);
+    private readonly Wakeup wakeup = new();
     private readonly CancellationTokenSource stopping = new();
     private volatile Task? running;
 
@@ -125,7 +125,7 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
     {
         lock (guard)
             running ??= RunAsync(stopping.Token);
-        wake.TrySend(true);
+        wakeup.Set();
     }
 
     private async Task RunAsync(CancellationToken stop)
@@ -134,7 +134,7 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
         await Task.Yield();
         while (true)
         {
-            wake.Reader.TryRead(out _);
+            wakeup.Reset();
             var (changes, isWanted, done) = pending.Take();
             var isDone = await work.TryAsync(
                 "running the proxy",
@@ -147,7 +147,7 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
             (failures, hasTable) = isDone ? (0, hasTable) : (failures + 1, false);
             await WaitAsync(
                 !isDone ? Restarts.Delay(failures, 0)
-                : !isWanted ? Timeout.InfiniteTimeSpan
+                : !isWanted ? null
                 : changes is not null || canaries.IsActive ? ShortStatusInterval : StatusInterval,
                 isDone ? process : null, stop);
         }
@@ -239,11 +239,11 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
     }
 
     /// <summary>Waits for changes, for the end of the process, or for the time.</summary>
-    private async Task WaitAsync(TimeSpan delay, ProxyProcess? watched, CancellationToken stop)
+    private async Task WaitAsync(TimeSpan? delay, ProxyProcess? watched, CancellationToken stop)
     {
-        using var timer = loop.Time.CreateTimer(_ => wake.TrySend(true), null, delay, Timeout.InfiniteTimeSpan);
-        var woken = wake.Reader.WaitToReadAsync(stop).AsTask();
-        if (watched is null || await Task.WhenAny(woken, watched.Ended) == woken)
-            await woken;
+        var woken = wakeup.WaitAsync(delay, loop.Time, stop);
+        if (watched is not null && await Task.WhenAny(woken, watched.Ended) != woken)
+            wakeup.Set();
+        await woken;
     }
 }

@@ -16,6 +16,9 @@ internal sealed class DispatchLoop(Cluster cluster, Func<bool> areReportsBehind,
 {
     private const int FeedsPerTurn = 64;
 
+    /// <summary>Configs are sent with the tasks that use them, so they need no turn.</summary>
+    private const StateParts Parts = StateParts.Members | StateParts.Work | StateParts.Secrets | StateParts.Certificates;
+
     private readonly DispatchState dispatch = new(log);
     private readonly Dictionary<Session, Subscriber> subscribers = [];
     private readonly Dictionary<NodeFeed, Subscriber> byFeed = [];
@@ -23,7 +26,7 @@ internal sealed class DispatchLoop(Cluster cluster, Func<bool> areReportsBehind,
 
     /// <summary>Work for the loop. It is bounded by the sessions: each has one request for messages, and one heartbeat at a time.</summary>
     private readonly ConcurrentQueue<Action> inbox = [];
-    private readonly Mailbox<bool> wake = new(1, OverflowPolicy.DropNewest);
+    private readonly Wakeup wakeup = new();
 
     /// <summary>The calls of <see cref="ConfirmProxiesAsync"/> that wait until the loop has read the newest state.</summary>
     private readonly List<TaskCompletionSource<IReadOnlyList<NodeId>>> confirmations = [];
@@ -81,23 +84,15 @@ internal sealed class DispatchLoop(Cluster cluster, Func<bool> areReportsBehind,
         dispatch.Close(subscriber.Feed);
     });
 
-    /// <summary>Wakes the loop for each new state. Configs are sent with the tasks that use them, so they need no turn.</summary>
-    internal async Task WatchStateAsync(CancellationToken stop)
-    {
-        const StateParts Parts = StateParts.Members | StateParts.Work | StateParts.Secrets | StateParts.Certificates;
-        for (var seen = cluster.Current; ; seen = await cluster.NewerThanAsync(seen, Parts, stop))
-            wake.TrySend(true);
-    }
-
     internal async Task RunAsync(CancellationToken stop)
     {
-        while (await wake.Reader.WaitToReadAsync(stop))
+        while (true)
         {
-            wake.Reader.TryRead(out _);
             // The inbox is read before the state: a first message from an older state would make the node remove the newest tasks.
             while (inbox.TryDequeue(out var work))
                 work();
-            foreach (var _ in dispatch.Advance(cluster.Current, Now))
+            var state = cluster.Current;
+            foreach (var _ in dispatch.Advance(state, Now))
             {
                 await Task.Yield();
                 stop.ThrowIfCancellationRequested();
@@ -110,15 +105,10 @@ internal sealed class DispatchLoop(Cluster cluster, Func<bool> areReportsBehind,
             for (; served < FeedsPerTurn && dispatch.Queue.Take(Now) is { } feed; served++)
                 Serve(byFeed[feed]);
             if (served == FeedsPerTurn)
-            {
-                wake.TrySend(true);
-                await Task.Yield();
-            }
-            else if ((dispatch.Queue.WakeAt is { } next && !(dispatch.WakeAt < next) ? next : dispatch.WakeAt) is { } due)
-            {
-                using var timer = time.CreateTimer(_ => wake.TrySend(true), null, (due - Now).RoundedUp(), Timeout.InfiniteTimeSpan);
-                await wake.Reader.WaitToReadAsync(stop);
-            }
+                wakeup.Set();
+            var due = dispatch.Queue.WakeAt is { } next && !(dispatch.WakeAt < next) ? next : dispatch.WakeAt;
+            using (cluster.WakeOnChange(state, Parts, wakeup))
+                await wakeup.WaitAsync(due - Now, time, stop);
         }
     }
 
@@ -161,7 +151,7 @@ internal sealed class DispatchLoop(Cluster cluster, Func<bool> areReportsBehind,
     private void Post(Action work)
     {
         inbox.Enqueue(work);
-        wake.TrySend(true);
+        wakeup.Set();
     }
 
     /// <summary>A session's feed, and the calls that wait for it.</summary>

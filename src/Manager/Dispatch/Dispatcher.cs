@@ -70,7 +70,7 @@ internal sealed class Dispatcher : IDispatcher
         Task[] loops =
         [
             reports.RunAsync(term.Token), registration.WriteAsync(term.Token), registration.FollowDescriptionsAsync(term.Token),
-            watch.RunAsync(term.Token), loop.WatchStateAsync(term.Token), loop.RunAsync(term.Token),
+            watch.RunAsync(term.Token), loop.RunAsync(term.Token),
             volumeReports.RunAsync(term.Token), leases.RunAsync(term.Token), canaries.RunAsync(term.Token),
             scaling.WatchStateAsync(term.Token), scaling.RunAsync(term.Token),
         ];

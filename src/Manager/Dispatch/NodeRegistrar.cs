@@ -16,14 +16,14 @@ namespace Orchestrator.Manager.Dispatch;
 /// </summary>
 internal sealed class NodeRegistrar(Cluster cluster, SessionTable sessions, TimeProvider time)
 {
-    private readonly Mailbox<bool> descriptionChanges = new(1, OverflowPolicy.DropNewest);
+    private readonly Wakeup descriptionChanges = new();
 
     private readonly BatchWriter<RegisterNode> writer = new(
         cluster, some => some is [var only] ? only : new Turn([.. some]) { At = some[^1].At },
         register => ModelJson.Write(register.Description).Length + register.Conditions.Sum(c => c.Message.Length), sessions.NotLeading);
 
     /// <summary>A node's description has changed.</summary>
-    internal void Changed() => descriptionChanges.TrySend(true);
+    internal void Changed() => descriptionChanges.Set();
 
     /// <summary>Writes the registrations of one term.</summary>
     internal Task WriteAsync(CancellationToken stop) => writer.RunAsync(stop);
@@ -31,9 +31,9 @@ internal sealed class NodeRegistrar(Cluster cluster, SessionTable sessions, Time
     /// <summary>Stores changed descriptions. Runs apart from the heartbeats, which must not wait for the log.</summary>
     internal async Task FollowDescriptionsAsync(CancellationToken stop)
     {
-        while (await descriptionChanges.Reader.WaitToReadAsync(stop))
+        while (true)
         {
-            descriptionChanges.Reader.TryRead(out _);
+            await descriptionChanges.WaitAsync(stop);
             await Task.WhenAll([.. sessions.TakeChangedDescriptions().Select(StoreAsync)]);
         }
 

@@ -16,7 +16,7 @@ internal sealed class VolumeLeases(ICluster cluster, TimeProvider time)
     /// <summary>A node that depends on the lease sends heartbeats at least this often, whatever the cluster's period.</summary>
     private static readonly TimeSpan MaxPeriod = VolumePredicates.Lease / 5;
 
-    private readonly Mailbox<bool> wanted = new(1, OverflowPolicy.DropNewest);
+    private readonly Wakeup wanted = new();
     private readonly Lock guard = new();
     private long? confirmedAt;
 
@@ -33,9 +33,9 @@ internal sealed class VolumeLeases(ICluster cluster, TimeProvider time)
     /// <summary>Confirms the state in the background, so that no heartbeat waits for the other managers.</summary>
     internal async Task RunAsync(CancellationToken stop)
     {
-        while (await wanted.Reader.WaitToReadAsync(stop))
+        while (true)
         {
-            wanted.Reader.TryRead(out _);
+            await wanted.WaitAsync(stop);
             try
             {
                 await ConfirmAsync(stop);
@@ -64,7 +64,7 @@ internal sealed class VolumeLeases(ICluster cluster, TimeProvider time)
         // A standby gets its first copy only after the primary has read of it in this session, so no failover can be under way.
         if (!volumes.Exists(volume => volume.Primary == node && volume.Standbys.Count > 0))
             return (VolumePredicates.Lease, volumes.Exists(volume => volume.Policy.Copies > 0) ? MaxPeriod : TimeSpan.MaxValue);
-        wanted.TrySend(true);
+        wanted.Set();
         var left = confirmed is { } since && state.Nodes.GetValueOrDefault(node) is { Status.State: not NodeState.Down }
             ? VolumePredicates.Lease - time.GetElapsedTime(since)
             : TimeSpan.Zero;

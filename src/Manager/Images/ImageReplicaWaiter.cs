@@ -2,6 +2,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 
@@ -33,10 +34,11 @@ internal sealed class ImageReplicaWaiter(Cluster cluster, NodeId self, INodeImag
             var record = new RecordImages { At = time.GetUtcNow(), Observations = found };
             if (found.Count > 0 && (await cluster.ProposeAsync(record, stop)).Refusal is { } refusal)
                 return [$"the images of this deploy may exist only on this node: {refusal.Message}"];
-            var (waiter, began) = (new StateWaiter(cluster, StateParts.Members | StateParts.Images, time), time.GetTimestamp());
+            var (wakeup, began) = (new Wakeup(), time.GetTimestamp());
             for (state = cluster.Current; Records().Any(IsPending) && time.GetElapsedTime(began) < Timeout;)
             {
-                await waiter.WaitAsync(state, LeaderCheckInterval, stop);
+                using (cluster.WakeOnChange(state, StateParts.Members | StateParts.Images, wakeup))
+                    await wakeup.WaitAsync(LeaderCheckInterval, time, stop);
                 state = await cluster.FreshAsync(stop);
             }
         }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Manager.State;
 
@@ -46,29 +47,29 @@ internal sealed class ChangeBroadcast
     }
 
     /// <summary>Completes with the first state that the waiter wants: at once if it is the present one.</summary>
-    /// <param name="wants">Called under a lock for each new state, so it has to be quick.</param>
-    /// <remarks>Each waiter has a completion source of its own: waiting for a shared one would go through the thread pool.</remarks>
     internal async Task<ClusterState> WantedAsync(Func<ClusterState> current, Func<ClusterState, bool> wants, CancellationToken stop)
     {
         while (true)
         {
             stop.ThrowIfCancellationRequested();
-            var waiter = new LinkedListNode<Waiter>(new(wants));
-            lock (guard)
-                waiters.AddLast(waiter);
-            try
-            {
-                var state = current(); // read after the waiter was added, so that no change is missed in between
-                if (wants(state))
-                    return state;
-                using var cancel = stop.UnsafeRegister(static (w, token) => ((Waiter)w!).TrySetCanceled(token), waiter.Value);
-                await waiter.Value.Task;
-            }
-            finally
-            {
-                Forget(waiter);
-            }
+            if (current() is var state && wants(state))
+                return state;
+            var wakeup = new Wakeup();
+            using (WakeOn(current, wants, wakeup))
+                await wakeup.WaitAsync(stop);
         }
+    }
+
+    /// <summary>Signals once, for the present state or for the first one that is wanted before the result is disposed.</summary>
+    /// <param name="wants">Called under a lock for each new state, so it has to be quick.</param>
+    internal IDisposable WakeOn(Func<ClusterState> current, Func<ClusterState, bool> wants, Wakeup wakeup)
+    {
+        var waiter = new Waiter(this, wants, wakeup);
+        lock (guard)
+            waiter.Node = waiters.AddLast(waiter);
+        if (wants(current())) // read after the waiter was added, so that no change is missed in between
+            wakeup.Set();
+        return waiter;
     }
 
     /// <summary>Changes count from this call on, not from the first read.</summary>
@@ -134,16 +135,20 @@ internal sealed class ChangeBroadcast
             if (!waiter.Value.Wants(state))
                 continue;
             waiters.Remove(waiter);
-            waiter.Value.TrySetResult();
+            waiter.Value.Wakeup.Set();
         }
     }
 
     /// <param name="MissedSince">If set, the changes since this state were not buffered.</param>
     private readonly record struct Delivery(ClusterState State, ImmutableArray<ObjectChange> Changes, ClusterState? MissedSince = null);
 
-    private sealed class Waiter(Func<ClusterState, bool> wants) : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
+    private sealed class Waiter(ChangeBroadcast owner, Func<ClusterState, bool> wants, Wakeup wakeup) : IDisposable
     {
-        internal Func<ClusterState, bool> Wants { get; } = wants;
+        internal Func<ClusterState, bool> Wants => wants;
+        internal Wakeup Wakeup => wakeup;
+        internal LinkedListNode<Waiter>? Node { get; set; }
+
+        public void Dispose() => owner.Forget(Node!);
     }
 
     /// <summary>Used under the broadcast's lock.</summary>

@@ -7,6 +7,7 @@ using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 
@@ -218,6 +219,10 @@ internal sealed class Cluster : ICluster, IStateMachine
     /// </summary>
     internal Task<ClusterState> NewerThanAsync(ClusterState seen, StateParts parts, CancellationToken stop) =>
         broadcast.WantedAsync(() => current, state => state.Differs(seen, parts), stop);
+
+    /// <summary>Signals if one of the parts differs from <paramref name="seen"/>, now or before the result is disposed.</summary>
+    internal IDisposable WakeOnChange(ClusterState seen, StateParts parts, Wakeup wakeup) =>
+        broadcast.WakeOn(() => current, state => state.Differs(seen, parts), wakeup);
 
     public void Apply(ulong index, ReadOnlyMemory<byte> entry)
     {

@@ -65,6 +65,48 @@ public sealed class AsyncSignal
         }
     }
 
+    public Task UntilAsync(Func<bool> condition, CancellationToken stop) => UntilAsync(() => condition() ? condition : null, stop);
+
+    /// <summary>Returns when the condition holds or the time has passed; false if only the time has.</summary>
+    /// <param name="timeout">Null: none.</param>
+    public async Task<bool> UntilAsync(Func<bool> condition, TimeSpan? timeout, TimeProvider time, CancellationToken stop)
+    {
+        var (isLate, holds) = (false, false);
+        await using var timer = time.CreateTimer(_ =>
+        {
+            Volatile.Write(ref isLate, true);
+            NotifyAll();
+        }, null, timeout?.Clamp().RoundedUp() ?? Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        await UntilAsync(() => (holds = condition()) || Volatile.Read(ref isLate), stop);
+        return holds;
+    }
+
+    /// <summary>Runs a job to its end, but cancels it when the condition no longer holds. A failure after that is ignored.</summary>
+    public async Task RunWhileAsync(Func<bool> condition, Func<CancellationToken, Task> job, CancellationToken stop)
+    {
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var watching = WatchAsync();
+        try
+        {
+            await job(ends.Token);
+        }
+        catch (Exception e) when (ends.IsCancellationRequested && !LoopWork.EndsProcess(e))
+        {
+            stop.ThrowIfCancellationRequested();
+        }
+        finally
+        {
+            ends.Cancel();
+            await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        }
+
+        async Task WatchAsync()
+        {
+            await UntilAsync(() => !condition(), ends.Token);
+            ends.Cancel();
+        }
+    }
+
     private void Forget(TaskCompletionSource waiter)
     {
         lock (guard)

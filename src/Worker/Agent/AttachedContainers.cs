@@ -27,7 +27,7 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
-    private readonly Mailbox<bool> changes = new(1, OverflowPolicy.DropNewest);
+    private readonly Wakeup changes = new();
     private readonly Lock guard = new();
     private readonly List<PendingAttachment> pendingAttachments = [];
     private readonly AsyncSignal membershipChanged = new();
@@ -87,7 +87,7 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
     /// <summary>Receives the containers whose addresses the managers refuse.</summary>
     internal NodeConditions? Conditions { get; init; }
 
-    public void Changed() => changes.TrySend(true);
+    public void Changed() => changes.Set();
 
     /// <summary>Sends the list after each change until cancelled: when the node leaves the cluster or the daemon stops.</summary>
     internal async Task RunAsync(IDispatcher dispatcher, NodeId node, CancellationToken stop)
@@ -95,12 +95,9 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
         UpdateMembership(_ => new(dispatcher, node, Session: null, Sequence: 0, time.GetTimestamp()));
         try
         {
-            while (await changes.Reader.WaitToReadAsync(stop))
+            while (true)
             {
-                while (changes.Reader.TryRead(out _))
-                {
-                }
-
+                await changes.WaitAsync(stop);
                 if (!await ReportAsync(stop))
                     await Task.Delay(RetryDelay, time, stop);
             }
@@ -174,37 +171,19 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
     /// </summary>
     private async Task<Membership?> SessionAsync(CancellationToken stop)
     {
-        if (member is not { Session: null } lost || SessionTimeout - time.GetElapsedTime(lost.Since) is not { Ticks: > 0 } left)
-            return member;
-        using var limit = new CancellationTokenSource(left, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
-        try
-        {
-            return await membershipChanged.UntilAsync(() => member is { Session: not null } now ? now : null, either.Token);
-        }
-        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
-        {
-            return member;
-        }
+        if (member is { Session: null } lost && SessionTimeout - time.GetElapsedTime(lost.Since) is { Ticks: > 0 } left)
+            await membershipChanged.UntilAsync(() => member is { Session: not null }, left, time, stop);
+        return member;
     }
 
     /// <summary>Completes when this host has applied that message. The first message of a newer session includes everything.</summary>
     private async Task WaitUntilAppliedAsync(string network, string session, ulong sequence, CancellationToken stop)
     {
-        using var limit = new CancellationTokenSource(NetworkTimeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
-        try
-        {
-            await membershipChanged.UntilAsync(
-                () => member is not { } now ? throw Unreachable(network, Ended)
-                    : now.Session is { } current && now.Sequence >= (current == session ? sequence : 1) ? now
-                    : null,
-                either.Token);
-        }
-        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
-        {
+        if (!await membershipChanged.UntilAsync(IsApplied, NetworkTimeout, time, stop))
             throw Unreachable(network, "a manager assigned an address but did not send the network's endpoints in time");
-        }
+
+        bool IsApplied() => (member ?? throw Unreachable(network, Ended)) is { Session: { } current } now
+            && now.Sequence >= (current == session ? sequence : 1);
     }
 
     private void UpdateMembership(Func<Membership?, Membership?> step)

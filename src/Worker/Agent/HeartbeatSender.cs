@@ -16,9 +16,8 @@ internal sealed class HeartbeatSender(
     private static readonly TimeSpan FirstPeriod = TimeSpan.FromSeconds(1);
 
     private readonly Lock guard = new();
-    private readonly AsyncSignal signal = new();
+    private readonly Wakeup wakeup = new();
     private ulong inForce;
-    private bool isDue;
 
     internal required LoadReporter Load { get; init; }
 
@@ -55,10 +54,10 @@ internal sealed class HeartbeatSender(
         {
             while (true)
             {
-                await DueAsync(period, session.Token);
+                await wakeup.WaitAsync(period, time, session.Token);
                 ulong endpoints;
                 lock (guard)
-                    (endpoints, isDue) = (inForce, false);
+                    endpoints = inForce;
                 var (now, current, sent) = (describer.Current, conditions.Current, time.GetUtcNow());
                 var heartbeat = new HeartbeatRequest
                 {
@@ -89,24 +88,5 @@ internal sealed class HeartbeatSender(
         }
     }
 
-    internal void SendNow()
-    {
-        lock (guard)
-            isDue = true;
-        signal.NotifyAll();
-    }
-
-    /// <summary>The timer sets the signal: a cancellation would cost an idle node an exception for each heartbeat.</summary>
-    private async Task DueAsync(TimeSpan period, CancellationToken stop)
-    {
-        var next = signal.NextAsync(stop);
-        using var over =
-            time.CreateTimer(static state => ((AsyncSignal)state!).NotifyAll(), signal, period.Clamp(), Timeout.InfiniteTimeSpan);
-        bool due;
-        lock (guard)
-            due = isDue;
-        if (due)
-            signal.NotifyAll();
-        await next;
-    }
+    internal void SendNow() => wakeup.Set();
 }

@@ -79,7 +79,7 @@ internal sealed class LoadReporter(AgentOptions options, TimeProvider time, ILog
 
     private async Task SampleAsync(CancellationToken stop)
     {
-        await changed.UntilAsync(() => IsActive ? this : null, stop);
+        await changed.UntilAsync(() => IsActive, stop);
         try
         {
             for (List<LoadReading> readings = []; IsActive; await Task.Delay(LoadReport.Interval, time, stop))
@@ -114,7 +114,7 @@ internal sealed class LoadReporter(AgentOptions options, TimeProvider time, ILog
 
     private async Task ReportHeldAsync(CancellationToken stop)
     {
-        await changed.UntilAsync(() => routes.IsEmpty ? null : this, stop);
+        await changed.UntilAsync(() => !routes.IsEmpty, stop);
         if (await options.Proxy!.WaitForHeldRequestsAsync(stop) is not { Count: > 0 } held)
             return;
         Action? sendNow;

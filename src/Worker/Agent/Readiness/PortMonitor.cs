@@ -79,9 +79,9 @@ internal static class PortMonitor
             }
 
             var unchanged = services.Time.GetElapsedTime(began);
-            var delay = known.Mismatch is null
+            TimeSpan? delay = known.Mismatch is null
                 && !(isAsked && ReadinessPlan.LacksRoutePort(task.RoutePorts, ReadinessPlan.Read(known.Listens)))
-                ? Timeout.InfiniteTimeSpan
+                ? null
                 : TimeSpan.FromTicks(Math.Clamp(unchanged.Ticks / 8, MinScanDelay.Ticks, MaxScanDelay.Ticks));
             await services.Targets.WaitForChangeAsync(
                 () => !services.Targets.For(service).SequenceEqual(targets) || current().RoutePorts != task.RoutePorts,

@@ -34,17 +34,6 @@ internal sealed class TargetPorts
     }
 
     /// <summary>Waits until the ports differ from those that the caller knows, or until the time is over.</summary>
-    internal async Task WaitForChangeAsync(Func<bool> differ, TimeSpan timeout, TimeProvider time, CancellationToken stop)
-    {
-        using var late = new CancellationTokenSource(timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
-        try
-        {
-            await changed.UntilAsync(() => differ() ? this : null, either.Token);
-        }
-        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
-        {
-            // The time is over.
-        }
-    }
+    internal Task WaitForChangeAsync(Func<bool> differ, TimeSpan? timeout, TimeProvider time, CancellationToken stop) =>
+        changed.UntilAsync(differ, timeout, time, stop);
 }

@@ -33,21 +33,7 @@ internal sealed class BackendAddresses(TimeProvider time)
     {
         if (!addresses.Any(now.Contains))
             return false;
-        using var limit = new CancellationTokenSource(timeout, time);
-        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
-        try
-        {
-            while (true)
-            {
-                var next = changed.NextAsync(ends.Token);
-                if (!addresses.Any(now.Contains))
-                    ends.Cancel();
-                await next;
-            }
-        }
-        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
-        {
-            return true; // none does any more, or no manager could be reached to remove the task from the table
-        }
+        await changed.UntilAsync(() => !addresses.Any(now.Contains), timeout, time, stop);
+        return true; // none does any more, or no manager could be reached to remove the task from the table
     }
 }

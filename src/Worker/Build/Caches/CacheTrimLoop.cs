@@ -8,19 +8,19 @@ internal sealed class CacheTrimLoop(TimeProvider time)
     /// <summary>Measuring the cache walks the folders of cache mounts, so a series of builds is measured once.</summary>
     private static readonly TimeSpan Delay = TimeSpan.FromMinutes(1);
 
-    private readonly Mailbox<bool> changes = new(1, OverflowPolicy.DropNewest);
+    private readonly Wakeup changes = new();
 
     /// <summary>The cache may have grown, or its limits have changed.</summary>
-    internal void Wake() => changes.TrySend(true);
+    internal void Wake() => changes.Set();
 
     internal Task RunAsync(LoopWork work, Func<Task> trim, CancellationToken stop)
     {
         Wake();
         return work.ForeverAsync("removing old entries", async () =>
         {
-            await changes.Reader.WaitToReadAsync(stop);
+            await changes.WaitAsync(stop);
             await Task.Delay(Delay, time, stop);
-            changes.Reader.TryRead(out _);
+            changes.Reset();
             await trim();
         }, stop);
     }

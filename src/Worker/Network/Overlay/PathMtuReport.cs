@@ -24,7 +24,7 @@ internal sealed class PathMtuReport
     {
         while (true)
         {
-            await signal.UntilAsync(() => Value != known ? this : null, stop);
+            await signal.UntilAsync(() => Value != known, stop);
             known = Value;
             changed();
         }

@@ -70,10 +70,10 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
     }
 
     internal Task RunAsync(CancellationToken stop) => new LoopWork("host firewall", time, log).ForeverAsync(
-        "checking the host's firewall", async () => await Changed.WaitAsync(await CheckAsync(stop), time, stop), stop);
+        "checking the host's firewall", async () => await Changed.Wakeup.WaitAsync(await CheckAsync(stop), time, stop), stop);
 
-    /// <summary>Repairs and reports. Returns the time after which to check again without a signal.</summary>
-    internal async Task<TimeSpan> CheckAsync(CancellationToken stop)
+    /// <summary>Repairs and reports. Returns the time after which to check again without a signal; null: never.</summary>
+    internal async Task<TimeSpan?> CheckAsync(CancellationToken stop)
     {
         var repair = Changed.Repair;
         try
@@ -143,7 +143,7 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
         return refusal is null ? failure : $"firewalld: {refusal}";
     }
 
-    private TimeSpan Report(ImmutableArray<BlockedTraffic> blocked, string? failure)
+    private TimeSpan? Report(ImmutableArray<BlockedTraffic> blocked, string? failure)
     {
         if (failure is not null && failure != lastFailure)
             log.FirewallNotChanged(failure);
@@ -154,7 +154,7 @@ internal sealed class FirewallMonitor(HostKernel kernel, NetworkOptions options,
         options.Conditions.SetAll(
             ConditionTypes.FirewallBlocks,
             confirmed.Select(one => (one.Subject, $"the host's firewall drops {one.What}; to mend it: {one.Command}")));
-        return confirmed.Count < blocked.Length ? ConfirmDelay : blocked.IsEmpty && failure is null ? Timeout.InfiniteTimeSpan : RetryDelay;
+        return confirmed.Count < blocked.Length ? ConfirmDelay : blocked.IsEmpty && failure is null ? null : RetryDelay;
     }
 
     /// <summary>A socket stays in the network namespace of the thread that has opened it.</summary>

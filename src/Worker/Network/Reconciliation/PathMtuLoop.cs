@@ -25,10 +25,9 @@ internal sealed class PathMtuLoop(HostKernel kernel, TimeProvider time, ILogger 
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(10);
 
     private readonly long began = time.GetTimestamp();
-    private readonly AsyncSignal signal = new();
+    private readonly Wakeup wakeup = new();
     private Dictionary<IPAddress, PathSearch> searches = [];
     private TunnelTable known = TunnelTable.None;
-    private volatile bool hasNewPaths = true;
 
     internal PathMtuReport Report { get; } = new();
 
@@ -40,18 +39,14 @@ internal sealed class PathMtuLoop(HostKernel kernel, TimeProvider time, ILogger 
         if (table.Path == known.Path && Equals(table.Local, known.Local) && table.Peers.SequenceEqual(known.Peers)
             && table.Paths.SequenceEqual(known.Paths))
             return;
-        (known, hasNewPaths) = (table, true);
-        signal.NotifyAll();
+        known = table;
+        wakeup.Set();
     }
 
     internal Task RunAsync(CancellationToken stop) => new LoopWork("network", time, log).ForeverAsync("measuring path MTUs", async () =>
     {
-        if (await MeasureAsync(stop) is not { } pause)
-            return;
-        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        await Task.WhenAny(Task.Delay(pause, time, ends.Token), signal.UntilAsync(() => hasNewPaths ? this : null, ends.Token));
-        await ends.CancelAsync();
-        stop.ThrowIfCancellationRequested();
+        if (await MeasureAsync(stop) is { } pause)
+            await wakeup.WaitAsync(pause, time, stop);
     }, stop);
 
     /// <summary>Runs one round of probes. Returns the time to wait if none was due.</summary>
@@ -73,12 +68,12 @@ internal sealed class PathMtuLoop(HostKernel kernel, TimeProvider time, ILogger 
 
     private (PathProbe? Probe, List<IPAddress> Peers, TimeSpan Pause) BeginRound()
     {
-        hasNewPaths = false;
+        wakeup.Reset();
         var table = kernel.Tunnels.Table;
         if (table.Local is not { } local || table.Peers.IsEmpty)
         {
             (searches, Report.Value) = ([], null);
-            return (null, [], Timeout.InfiniteTimeSpan);
+            return (null, [], TimeSpan.MaxValue);
         }
 
         var paths = new PeerPathPlan(table);

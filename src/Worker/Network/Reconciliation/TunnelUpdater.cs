@@ -37,14 +37,9 @@ internal sealed class TunnelUpdater(HostKernel kernel, Action<TunnelTable> apply
     /// <summary>Reports the adopted links before the agent describes the node: its peers would drop a key that is missing.</summary>
     internal void Recovered() => Reconcile();
 
-    internal Task RunAsync(CancellationToken stop) => new LoopWork("network", time, log).ForeverAsync("reconciling WireGuard", async () =>
-    {
-        using var turn = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var changed = kernel.WireGuard.Changed.NextAsync(turn.Token);
-        await Task.WhenAny(changed, Task.Delay(await kernel.Thread.RunAsync(Reconcile), time, turn.Token));
-        await turn.CancelAsync();
-        stop.ThrowIfCancellationRequested();
-    }, stop);
+    internal Task RunAsync(CancellationToken stop) => new LoopWork("network", time, log).ForeverAsync(
+        "reconciling WireGuard",
+        async () => await kernel.WireGuard.Changed.WaitAsync(await kernel.Thread.RunAsync(Reconcile), time, stop), stop);
 
     /// <summary>Returns the time until the next call.</summary>
     private TimeSpan Reconcile()
@@ -61,6 +56,6 @@ internal sealed class TunnelUpdater(HostKernel kernel, Action<TunnelTable> apply
         waitingSince = links.AwaitsHandshake ? waitingSince ?? time.GetTimestamp() : null;
         var isOverdue = waitingSince is { } since && time.GetElapsedTime(since) > HandshakeTimeout;
         links.ReportAwaited(isOverdue);
-        return links.IsIdle ? Timeout.InfiniteTimeSpan : links.AwaitsHandshake && !isOverdue ? HandshakePollInterval : Interval;
+        return links.IsIdle ? TimeSpan.MaxValue : links.AwaitsHandshake && !isOverdue ? HandshakePollInterval : Interval;
     }
 }

@@ -27,7 +27,7 @@ internal sealed class WireGuardLinks(LinkNames names, WireGuardKernel kernel, st
     internal WireGuardReport Report { get; } = new(conditions);
 
     /// <summary>Signalled when the links should be reconciled before the usual time.</summary>
-    internal AsyncSignal Changed { get; } = new();
+    internal Wakeup Changed { get; } = new();
 
     internal bool IsIdle => table.WireGuard is null && !isCleanUpDue;
 
@@ -63,7 +63,7 @@ internal sealed class WireGuardLinks(LinkNames names, WireGuardKernel kernel, st
         if (isSame)
             return false;
         Reconcile();
-        Changed.NotifyAll();
+        Changed.Set();
         return true;
     }
 
@@ -136,7 +136,7 @@ internal sealed class WireGuardLinks(LinkNames names, WireGuardKernel kernel, st
         if (areRulesDamaged)
             kernel.InvalidateRules();
         if (!IsIdle)
-            Changed.NotifyAll();
+            Changed.Set();
     }
 
     /// <summary>Removes everything, also what an earlier daemon has made.</summary>

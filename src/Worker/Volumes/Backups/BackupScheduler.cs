@@ -31,8 +31,8 @@ public sealed class BackupScheduler(BackupStatus status, Action<BackupStatus> re
         {
             while (true)
             {
-                using var turn = CancellationTokenSource.CreateLinkedTokenSource(stop);
-                var (next, wanted, before) = (changed.NextAsync(turn.Token), order(), current);
+                stop.ThrowIfCancellationRequested();
+                var (wanted, before) = (order(), current);
                 if (running is { Result.IsCompleted: true } ended)
                 {
                     running = null;
@@ -47,11 +47,13 @@ public sealed class BackupScheduler(BackupStatus status, Action<BackupStatus> re
                 if (current != before)
                     report(current);
                 if (plan.IsDue && running is null)
+                {
                     running = (StartAsync(backUp, stop), wanted.Request);
-                var sleep = plan.WakeAt - now is not { } left ? Timeout.InfiniteTimeSpan : left < MaxSleep ? left.RoundedUp() : MaxSleep;
-                await Task.WhenAny(next, Task.Delay(sleep, time, turn.Token), running?.Result ?? next);
-                await turn.CancelAsync();
-                stop.ThrowIfCancellationRequested();
+                    running.Value.Result.GetAwaiter().OnCompleted(changed.NotifyAll);
+                }
+
+                var sleep = plan.WakeAt - now > MaxSleep ? MaxSleep : plan.WakeAt - now;
+                await changed.UntilAsync(() => running is { Result.IsCompleted: true } || order() != wanted, sleep, time, stop);
             }
         }
         finally
