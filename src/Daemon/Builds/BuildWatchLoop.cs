@@ -31,9 +31,6 @@ internal sealed class BuildWatchLoop(
     /// <summary>The timeout for a Git server to name a branch's commit.</summary>
     private static readonly TimeSpan GitTimeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>The polls and builds in progress, by config.</summary>
-    private readonly Dictionary<string, Task> busy = new(StringComparer.Ordinal);
-
     /// <summary>The tags being built. A push and a deploy go by the tag, so two builds must not share one.</summary>
     private ImmutableHashSet<string> building = [];
 
@@ -41,30 +38,22 @@ internal sealed class BuildWatchLoop(
 
     internal async Task RunAsync(CancellationToken stop)
     {
-        try
-        {
-            while (true)
-            {
-                Begin(stop);
-                await Task.Delay(Pause, time, stop);
-            }
-        }
-        finally
-        {
-            await Task.WhenAll(busy.Values);
-        }
+        await using var polls = new KeyedWorkers<string>(stop);
+        for (; ; await Task.Delay(Pause, time, stop))
+            Begin(polls);
     }
 
     /// <summary>Starts a poll of each branch that is not being built, and returns these polls.</summary>
-    internal List<Task> Begin(CancellationToken stop)
+    /// <param name="polls">The polls and builds in progress, by config.</param>
+    internal List<Task> Begin(KeyedWorkers<string> polls)
     {
-        foreach (var ended in busy.Where(entry => entry.Value.IsCompleted).ToList())
-            busy.Remove(ended.Key);
         var (state, begun) = (cluster.Current, new List<Task>());
-        foreach (var config in state.Configs.Values.Where(c => !busy.ContainsKey(c.Id)))
+        foreach (var config in state.Configs.Values.Where(c => !polls.IsRunning(c.Id)))
         {
-            if (BuildWatch.FromConfig(config.Spec) is { } watch && BuildOwnerPlan.IsOwn(watch, managers(), state.Nodes))
-                begun.Add(busy[config.Id] = work.TryAsync($"config {config.Spec.Name}", () => PollAsync(config, watch, stop), stop));
+            if (BuildWatch.FromConfig(config.Spec) is not { } watch || !BuildOwnerPlan.IsOwn(watch, managers(), state.Nodes))
+                continue;
+            var operation = $"config {config.Spec.Name}";
+            begun.Add(polls.Start(config.Id, stop => work.TryAsync(operation, () => PollAsync(config, watch, stop), stop)));
         }
 
         return begun;

@@ -21,7 +21,7 @@ internal sealed class NodeAgent(
 {
     private readonly TimeProvider time = loop.Time;
     private readonly ILogger log = loop.Log;
-    private readonly Dictionary<TaskId, (TaskRunner Runner, Task Loop)> runners = [];
+    private readonly Dictionary<TaskId, TaskRunner> runners = [];
     private readonly StatusReporter reporter = new(dispatcher, options, loop.Time, loop.Log);
     private readonly LoopWork work = new("agent", loop.Time, loop.Log);
     private readonly ConcurrentQueue<TaskRunner> ended = [];
@@ -30,9 +30,8 @@ internal sealed class NodeAgent(
     private readonly ConditionReporter conditions = new(options.Conditions, loop.Time);
     private readonly LoadReporter load = new(options, loop.Time, loop.Log);
     private readonly TableAddresses backends = new();
-    private EndpointTable? endpoints;
-    private OverlayTable? tunnels;
-    private Task repairing = Task.CompletedTask;
+    private readonly TableApplier<EndpointTable> endpoints = new("applying endpoints", executor.ApplyEndpointsAsync, loop);
+    private readonly TableApplier<OverlayTable> tunnels = new("setting up the tunnels to other nodes", executor.ApplyOverlayAsync, loop);
     private ImmutableHashSet<string> served = [];
     private ImmutableHashSet<string> named = [];
     private bool isAlone = true;
@@ -44,22 +43,25 @@ internal sealed class NodeAgent(
         using var slots = new SemaphoreSlim(options.MaxParallel);
         var unreadable = options.Unreadable ?? new CorruptRecordStore(CorruptRecordStore.FolderOf(options.RecordsRoot ?? ""), log);
         var records = new TaskRecords(options.RecordsRoot, unreadable, work);
-        var services = new TaskRunnerServices(executor, reporter, records, inUse, () => endpoints, options, slots, time, log)
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        await using var workers = new KeyedWorkers<object>(ends.Token);
+        var services = new TaskRunnerServices(executor, reporter, records, inUse, () => endpoints.Newest, options, slots, time, log)
         {
             Work = work,
             Routes = new(options, work, time),
+            Workers = workers,
         };
-        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var reporting = work.UntilDoneAsync("reporting tasks", () => reporter.RunAsync(ends.Token), ends.Token);
-        var offering = work.UntilDoneAsync("watching the host's address ranges", () => describer.WatchAsync(ends.Token), ends.Token);
-        var sampling = load.RunAsync(ends.Token);
-        var unpublishing = options.ClusterVolumes is not { } csi ? Task.CompletedTask
-            : work.UntilDoneAsync("releasing cluster volumes", () => csi.RunAsync(dispatcher, options.Node, ends.Token), ends.Token);
-        var attaching = attached is null ? Task.CompletedTask
-            : work.UntilDoneAsync("attaching containers to the cluster's networks",
-                () => attached.RunAsync(dispatcher, options.Node, ends.Token), ends.Token);
-        var owning = options.Volumes is not var (volumes, connect) ? Task.CompletedTask
-            : volumes.RunAsync(dispatcher, options.Node, connect, ends.Token);
+        Start("reporting tasks", reporter.RunAsync);
+        Start("watching the host's address ranges", describer.WatchAsync);
+        Start("sampling the load", load.RunAsync);
+        Start("repairing endpoints", endpoints.RunAsync);
+        Start("repairing tunnels", tunnels.RunAsync);
+        if (options.ClusterVolumes is { } csi)
+            Start("releasing cluster volumes", token => csi.RunAsync(dispatcher, options.Node, token));
+        if (attached is not null)
+            Start("attaching containers to the cluster's networks", token => attached.RunAsync(dispatcher, options.Node, token));
+        if (options.Volumes is var (volumes, connect))
+            Start("running volumes", token => volumes.RunAsync(dispatcher, options.Node, connect, token));
         try
         {
             var found = records.Load();
@@ -72,12 +74,13 @@ internal sealed class NodeAgent(
         finally
         {
             ends.Cancel();
-            var running = runners.Values.Select(r => r.Loop);
-            await Task.WhenAll(
-                    [reporting, offering, sampling, unpublishing, attaching, owning, repairing, services.Routes.Settled, .. running])
+            await Task.WhenAll(workers.DisposeAsync().AsTask(), services.Routes.Settled)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             conditions.Clear();
         }
+
+        void Start(string name, Func<CancellationToken, Task> run) =>
+            workers.Start(name, token => work.UntilDoneAsync(name, () => run(token), token));
     }
 
     private async Task HoldSessionsAsync(TaskRunnerServices services, CancellationToken stop)
@@ -180,7 +183,7 @@ internal sealed class NodeAgent(
     {
         while (ended.TryDequeue(out var gone))
         {
-            if (runners.TryGetValue(gone.Id, out var entry) && entry.Runner == gone)
+            if (runners.TryGetValue(gone.Id, out var entry) && entry == gone)
                 runners.Remove(gone.Id);
             await reporter.ForgetAsync(gone.Id, stop);
         }
@@ -199,10 +202,8 @@ internal sealed class NodeAgent(
 
         if (assignments.Overlay is { } overlay)
         {
-            tunnels = overlay;
-            if (!await work.TryAsync("setting up the tunnels to other nodes", () => executor.ApplyOverlayAsync(overlay, stop), stop))
-                Repair("setting up the tunnels to other nodes",
-                    () => tunnels == overlay ? executor.ApplyOverlayAsync(overlay, stop) : Task.CompletedTask, stop);
+            if (!await tunnels.TryApplyAsync(overlay, stop))
+                tunnels.Repair(static () => Task.CompletedTask);
             isAlone = overlay.Peers.Count == 0;
         }
 
@@ -210,11 +211,10 @@ internal sealed class NodeAgent(
             await work.TryAsync("making networks", () => executor.EnsureNetworksAsync(networks, stop), stop);
 
         var applying = Task.FromResult(true);
-        if (assignments.Endpoints is { } table && (endpoints is null || table.Version >= endpoints.Version))
+        if (assignments.Endpoints is { } table && table.Version >= (endpoints.Newest?.Version ?? 0))
         {
             // Started before the tasks of the same message, so that no container is created with an older table.
-            applying = work.TryAsync("applying endpoints", () => executor.ApplyEndpointsAsync(table, stop), stop);
-            endpoints = table;
+            applying = endpoints.TryApplyAsync(table, stop);
             services.Targets.Set(table);
         }
 
@@ -224,19 +224,18 @@ internal sealed class NodeAgent(
         var isAwaited = assignments.NeedsConfirmation ?? !isAlone;
         var isApplied = await applying;
         services.Routes.Apply(assignments, stop); // after the endpoints, which may free the proxy's ports
-        if (!isApplied)
-            Repair("applying endpoints", async () =>
+        if (!isApplied || (assignments is { Endpoints: null, Proxy: not null } && endpoints.IsRepairing))
+            endpoints.Repair(async () =>
             {
-                await executor.ApplyEndpointsAsync(endpoints!, stop);
                 await services.Routes.Settled;
-                heartbeats.InForce(assignments.Sequence, isAwaited);
-            }, stop);
-        else if (assignments.Endpoints is not null || (assignments.Proxy is not null && repairing.IsCompleted))
+                heartbeats.InForce(assignments.Sequence, awaited: true); // also for the messages whose repair this one has replaced
+            });
+        else if (assignments.Endpoints is not null || assignments.Proxy is not null)
             services.Routes.WhenSettled(() => heartbeats.InForce(assignments.Sequence, isAwaited));
         if (assignments.Endpoints is not null)
-            backends.Follow(endpoints!);
+            backends.Follow(endpoints.Newest!);
         // A task got its last connections through this table or, if other nodes had to apply its removal first, through an earlier one.
-        var here = runners.Values.SelectMany(r => r.Runner.Addresses).ToList();
+        var here = runners.Values.SelectMany(r => r.Addresses).ToList();
         served = backends.All.Union(served.Intersect(here));
         named = backends.InDns.Union(named.Intersect(here));
         inUse.Set(backends.All.Union(here.Where(services.Routes.LeadsTo)), named);
@@ -245,7 +244,7 @@ internal sealed class NodeAgent(
             if (runners.TryGetValue(task.Task.Id, out var known))
             {
                 var hadConnections = task.RoutePorts is not null
-                    || known.Runner.Addresses.Any(a => served.Contains(a) && !backends.All.Contains(a));
+                    || known.Addresses.Any(a => served.Contains(a) && !backends.All.Contains(a));
                 await DispatchTaskAsync(task, hadConnections ? TaskArrival.NeedsDrain : TaskArrival.Assigned, services, stop);
             }
             else if (!task.Task.Status.State.IsTerminal())
@@ -258,19 +257,13 @@ internal sealed class NodeAgent(
         foreach (var id in removed.Distinct().ToList())
         {
             if (runners.TryGetValue(id, out var known))
-                await known.Runner.RemoveAsync(stop);
+                await known.RemoveAsync(stop);
         }
 
         if (assignments.Complete)
             await work.TryAsync("removing strays", () => executor.RemoveStraysAsync(runners.Keys.ToHashSet(), stop), stop);
         await work.TryAsync("removing networks", () => executor.PruneNetworksAsync(stop), stop);
     }
-
-    /// <summary>
-    /// Repeats a step that failed: ports, names and tunnels must end up as the managers want them, even if no further message comes.
-    /// </summary>
-    private void Repair(string operation, Func<Task> apply, CancellationToken stop) =>
-        repairing = Task.WhenAll(repairing, work.UntilDoneAsync(operation, apply, stop));
 
     /// <summary>Passes the task to its runner. A task that this node cannot handle is rejected with the reason.</summary>
     private async Task DispatchTaskAsync(TaskAssignment task, TaskArrival how, TaskRunnerServices services, CancellationToken stop)
@@ -281,7 +274,7 @@ internal sealed class NodeAgent(
             executor.HoldVolumes(task);
             if (runners.TryGetValue(task.Task.Id, out var known))
             {
-                await known.Runner.AssignAsync(task, how == TaskArrival.NeedsDrain, stop);
+                await known.AssignAsync(task, how == TaskArrival.NeedsDrain, stop);
                 return;
             }
 
@@ -289,7 +282,8 @@ internal sealed class NodeAgent(
                 return;
             var runner = new TaskRunner(services, task);
             options.Volumes?.Agent.Writers.Add(task);
-            runners[runner.Id] = (runner, RunToEndAsync(runner, how == TaskArrival.FromRecord, stop));
+            runners[runner.Id] = runner;
+            _ = services.Workers.Start(runner, ends => RunToEndAsync(runner, how == TaskArrival.FromRecord, ends));
         }, stop, failure => refused = new($"this node cannot accept the task: {failure.Message}", failure));
         if (refused is not null)
             await reporter.EnqueueAsync(task.Task.Id, TaskOutcome.Failure(TaskState.Assigned, refused, time.GetUtcNow()), stop);

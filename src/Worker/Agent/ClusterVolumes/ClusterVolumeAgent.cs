@@ -48,26 +48,13 @@ internal sealed class ClusterVolumeAgent(CsiMounts mounts, Func<ServiceTask, boo
     /// <summary>Releases volumes until cancelled, each by itself, so that a plugin that hangs delays only its own.</summary>
     internal async Task RunAsync(IDispatcher dispatcher, NodeId node, CancellationToken stop)
     {
-        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var releases = new Dictionary<(string Volume, ulong Publication), Task>();
-        try
+        await using var releases = new KeyedWorkers<Release>(stop);
+        while (true)
         {
-            while (true)
-            {
-                var next = changed.NextAsync(stop);
-                var due = DueReleases().ToHashSet();
-                foreach (var done in releases.Where(one => one.Value.IsCompleted && !due.Contains(one.Key)).Select(one => one.Key).ToList())
-                    releases.Remove(done);
-                foreach (var key in due.Where(key => releases.GetValueOrDefault(key) is not { IsCompleted: false }).ToList())
-                    releases[key] = ReleaseAsync(key.Volume, key.Publication, dispatcher, node, ends.Token);
-                await next;
-            }
-        }
-        finally
-        {
-            ends.Cancel();
-            await Task.WhenAll(releases.Values)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            var next = changed.NextAsync(stop);
+            foreach (var due in DueReleases().ToList())
+                _ = releases.Start(due, ends => ReleaseAsync(due.Volume, due.Publication, dispatcher, node, ends));
+            await next;
         }
     }
 
@@ -104,12 +91,12 @@ internal sealed class ClusterVolumeAgent(CsiMounts mounts, Func<ServiceTask, boo
     }
 
     /// <summary>The publications that the leader asks this node to end, and those of mounts that the leader no longer knows.</summary>
-    private IEnumerable<(string Volume, ulong Publication)> DueReleases() => assigned is not { } now ? [] : mounts.All.Values
+    private IEnumerable<Release> DueReleases() => assigned is not { } now ? [] : mounts.All.Values
         .Where(mount => now.Volumes.GetValueOrDefault(mount.Id) is not { Status.State: PublishState.Published } kept
             || kept.Publication != mount.Publication)
-        .Select(mount => (mount.Id, mount.Publication))
+        .Select(mount => new Release(mount.Id, mount.Publication))
         .Concat(now.Volumes.Values.Where(one => one.Status?.State == PublishState.PendingNodeUnpublish)
-            .Select(one => (one.Volume.Id, one.Publication)));
+            .Select(one => new Release(one.Volume.Id, one.Publication)));
 
     private async Task ReleaseAsync(string volume, ulong publication, IDispatcher dispatcher, NodeId node, CancellationToken stop)
     {
@@ -153,6 +140,8 @@ internal sealed class ClusterVolumeAgent(CsiMounts mounts, Func<ServiceTask, boo
                 stop)
             : Task.CompletedTask;
     }
+
+    private sealed record Release(string Volume, ulong Publication);
 
     /// <param name="Volumes">By their ids.</param>
     private sealed record AssignedVolumes(string Session, Dictionary<string, ClusterVolumeAssignment> Volumes);

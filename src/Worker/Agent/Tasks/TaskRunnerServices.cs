@@ -17,4 +17,7 @@ internal sealed record TaskRunnerServices(
     internal required ProxyUpdates Routes { get; init; }
 
     internal TargetPorts Targets { get; } = new();
+
+    /// <summary>The agent's loops, among them one for each runner.</summary>
+    internal required KeyedWorkers<object> Workers { get; init; }
 }

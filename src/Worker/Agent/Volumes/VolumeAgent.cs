@@ -20,7 +20,7 @@ public sealed class VolumeAgent
 
     private readonly VolumeServices services;
     private readonly Lock guard = new();
-    private readonly AsyncSignal assigned = new();
+    private readonly Wakeup assigned = new();
     private volatile ImmutableSortedDictionary<string, VolumeRunner> runners =
         ImmutableSortedDictionary.Create<string, VolumeRunner>(StringComparer.Ordinal);
 
@@ -68,24 +68,17 @@ public sealed class VolumeAgent
     /// <summary>Runs the volumes' loops until cancelled, also while the node has no session.</summary>
     internal async Task RunAsync(IDispatcher dispatcher, NodeId node, VolumePeerConnect connect, CancellationToken stop)
     {
-        var loops = new Dictionary<VolumeRunner, Task>();
         services.RepositoryLock = new(dispatcher, node, services.Time);
-        var reporting = services.Reporter.RunAsync(dispatcher, node, services.Work, stop);
-        try
+        await using var loops = new KeyedWorkers<object>(stop);
+        _ = loops.Start(services.Reporter, ends => services.Reporter.RunAsync(dispatcher, node, services.Work, ends));
+        for (; ; await assigned.WaitAsync(stop))
         {
-            while (true)
+            // Under the lock, so that a runner that has just been removed is not started again.
+            lock (guard)
             {
-                await assigned.UntilAsync(() => runners.Values.Any(runner => !loops.ContainsKey(runner)), stop);
-                foreach (var (ended, _) in loops.Where(loop => loop.Value.IsCompleted).ToList())
-                    loops.Remove(ended);
-                foreach (var runner in runners.Values.Where(runner => !loops.ContainsKey(runner)))
-                    loops[runner] = RunToEndAsync(runner, connect, stop);
+                foreach (var runner in runners.Values)
+                    _ = loops.Start(runner, ends => RunToEndAsync(runner, connect, ends));
             }
-        }
-        finally
-        {
-            await Task.WhenAll([reporting, .. loops.Values])
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
     }
 
@@ -208,7 +201,7 @@ public sealed class VolumeAgent
                 runners[name].Context.Newest = null;
         }
 
-        assigned.NotifyAll();
+        assigned.Set();
         services.Admissions.NotifyAll();
     }
 

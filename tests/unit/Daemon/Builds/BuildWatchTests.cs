@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Daemon.Builds;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Doubles;
 using Orchestrator.Tests.Unit.Manager;
@@ -84,18 +85,20 @@ public sealed class BuildWatchTests
     [InlineData("a b c", 3)]
     public async Task A_build_that_hangs_allows_two_more_with_other_tags(string tags, int builds)
     {
-        using var stop = new CancellationTokenSource();
+        await using var polls = new KeyedWorkers<string>(default);
         var loop = Loop(1);
-        var first = Assert.Single(loop.Begin(stop.Token));
+        _ = Assert.Single(loop.Begin(polls));
         foreach (var tag in tags.Split(' '))
             cluster.Do(new CreateConfig(tag, (Watch with { Name = $"other-{tag}", Tag = tag }).ToConfig()) { At = Scene.Start });
-        var others = loop.Begin(stop.Token);
+        loop.Begin(polls);
         Assert.Equal(builds, begun.Count);
-        await stop.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll([first, .. others]));
     }
 
-    private Task TurnAsync(int node) => Task.WhenAll(Loop(node).Begin(default));
+    private async Task TurnAsync(int node)
+    {
+        await using var polls = new KeyedWorkers<string>(default);
+        await Task.WhenAll(Loop(node).Begin(polls));
+    }
 
     private BuildWatchLoop Loop(int node) => new(
         cluster, () => new(Scene.NodeOf(node).Id, leader, []),
