@@ -7,6 +7,8 @@ using Orchestrator.Manager.Alerts;
 using Orchestrator.Manager.Certificates;
 using Orchestrator.Manager.Csi;
 using Orchestrator.Manager.Dispatch;
+using Orchestrator.Manager.Dispatch.Autoscaling;
+using Orchestrator.Manager.Dispatch.Routes;
 using Orchestrator.Manager.Encryption;
 using Orchestrator.Manager.Gossip;
 using Orchestrator.Manager.Images;
@@ -41,6 +43,7 @@ public sealed class ManagerHost : IAsyncDisposable
     private readonly RaftNode raft;
     private readonly Cluster cluster;
     private readonly LoopWork work;
+    private readonly LeaderContext leading;
     private readonly Dispatcher dispatcher;
     private readonly ControlLoop control;
     private readonly ClusterVolumeLoop? clusterVolumes;
@@ -113,34 +116,38 @@ public sealed class ManagerHost : IAsyncDisposable
         cluster.ProposeThrough(raft);
         cluster.ForwardThrough(forwarding);
         cluster.GuardBy((state, command) => command is UpdateNode or LeaveNode ? RolePlan.Refuse(state, managers.View, command) : null);
-        dispatcher = new(
-            cluster, new(LeaderAddress, ids, () => Fraction(options.Random)), options.Time, options.Logs.CreateLogger<Dispatcher>());
-        control = new(cluster, options.Time, ids, options.Logs.CreateLogger<ControlLoop>()) { BeforeSleep = options.BeforeSleep };
-        if (options.Csi is { } csi)
-            clusterVolumes = new(cluster, csi, new(options.Time, options.Logs.CreateLogger<ClusterVolumeLoop>()));
-        images = options.Images is { } connect ? new(cluster, node => connect(cluster.Current, node), options.Time) : null;
+        leading = new(cluster, options.Time, log);
+        LeaderContext For<T>() => leading with { Log = options.Logs.CreateLogger<T>() };
+        var canaries = new CanaryMonitor(For<Dispatcher>());
+        var autoscale = new AutoscaleLoop(For<Dispatcher>(), () => dispatcher!.Sessions.Period);
+        dispatcher = new(cluster, new(LeaderAddress, ids, () => Fraction(options.Random)), options.Time, For<Dispatcher>().Log);
+        dispatcher.HeartbeatReceived += canaries.Add;
+        dispatcher.HeartbeatReceived += autoscale.Add;
+        control = new(For<ControlLoop>(), ids) { BeforeSleep = options.BeforeSleep };
+        clusterVolumes = options.Csi is { } csi ? new(For<ClusterVolumeLoop>(), csi) : null;
+        images = options.Images is { } connect ? new(For<ImageReplicaLoop>(), node => connect(cluster.Current, node)) : null;
         var (webhooks, alertLog) = (new WebhookSender(options.Time), options.Logs.CreateLogger<AlertLoop>());
-        deliveries = new(cluster, webhooks, options.Time, alertLog);
+        deliveries = new(For<AlertLoop>(), webhooks);
         leaderLoss = new(cluster, () => managers.View, webhooks, options.Time, alertLog);
         leaderLoops = new(
             raft,
             [
                 ("control plane", control.RunAsync),
                 ("dispatcher", dispatcher.RunAsync),
+                ("autoscaling", autoscale.RunAsync),
+                ("canaries", canaries.RunAsync),
                 ("cluster volumes", stop => clusterVolumes?.RunAsync(stop) ?? Task.Delay(Timeout.InfiniteTimeSpan, options.Time, stop)),
                 ("copies of images", stop => images?.RunAsync(stop) ?? Task.Delay(Timeout.InfiniteTimeSpan, options.Time, stop)),
                 ("parts of commands", stop => cluster.DiscardAbandonedPartsAsync(options.Time, stop)),
                 ("alerts", new AlertLoop(cluster, () => managers.View, options.Time).RunAsync),
                 ("notifications", deliveries.RunAsync),
-                ("encryption between nodes", new WireGuardLoop(cluster, options.Time).RunAsync),
-                ("rebalancing", new RebalanceLoop(cluster, options.Time, ids).RunAsync),
-                ("roles", new RoleLoop(cluster, managers, options.Time, log).RunAsync),
-                ("certificates of routes", new CertificateLoop(
-                    cluster, new(), dispatcher.ConfirmProxiesAsync, options.Time, options.Logs.CreateLogger<CertificateLoop>()).RunAsync),
-                ("rotation of the CA",
-                    new RotationLoop(cluster, options.Random, options.Time, options.Logs.CreateLogger<RotationLoop>()).RunAsync),
+                ("encryption between nodes", new WireGuardLoop(For<WireGuardLoop>()).RunAsync),
+                ("rebalancing", new RebalanceLoop(For<RebalanceLoop>(), ids).RunAsync),
+                ("roles", new RoleLoop(leading, managers).RunAsync),
+                ("certificates of routes", new CertificateLoop(For<CertificateLoop>(), new(), dispatcher.ConfirmProxiesAsync).RunAsync),
+                ("rotation of the CA", new RotationLoop(For<RotationLoop>(), options.Random).RunAsync),
             ],
-            options.Time, options.Logs.CreateLogger<LeaderLoops>());
+            options.Time, For<LeaderLoops>().Log) { TermLog = For<LeaderLoops>().Log };
     }
 
     public ICluster Cluster => cluster;
@@ -149,6 +156,14 @@ public sealed class ManagerHost : IAsyncDisposable
 
     /// <summary>Completes when the swarm's settings or its nodes may differ from those of the given state.</summary>
     public Task MembersChangedAsync(ClusterState seen, CancellationToken stop) => cluster.NewerThanAsync(seen, StateParts.Members, stop);
+
+    /// <summary>Signals if the settings, nodes or secrets differ from <paramref name="seen"/> before the result is disposed.</summary>
+    public IDisposable WakeOnSettings(ClusterState seen, Wakeup wakeup) =>
+        cluster.WakeOnChange(seen, StateParts.Members | StateParts.Secrets, wakeup);
+
+    /// <summary>Runs a loop of the daemon in each term in which this manager leads.</summary>
+    public Task WhileLeadingAsync(string name, Func<CancellationToken, Task> run, CancellationToken stop) =>
+        new LeaderLoops(raft, [(name, run)], options.Time, log).RunAsync(stop);
 
     /// <summary>The members of the Raft group.</summary>
     public IManagers Managers => managers;
@@ -194,7 +209,7 @@ public sealed class ManagerHost : IAsyncDisposable
             yield return ("log", string.Create(CultureInfo.InvariantCulture, $"{faults} entries of the swarm's log could not be applied since this manager started: see the manager's log for the reasons"));
         foreach (var problem in control.Problems)
             yield return ("control plane", problem);
-        foreach (var problem in (clusterVolumes?.Problems() ?? []).Concat(images?.Problems() ?? []))
+        foreach (var problem in leading.Problems().Concat(clusterVolumes?.Problems() ?? []).Concat(images?.Problems() ?? []))
             yield return problem;
         if (gossip?.Failure is { } reason)
             yield return ("gossip", $"this manager cannot see which other managers are there. The swarm works without that, and it is tried again: {reason}");

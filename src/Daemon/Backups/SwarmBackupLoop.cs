@@ -17,24 +17,31 @@ internal sealed class SwarmBackupLoop(ManagerHost manager, SwarmRepository repos
 {
     internal const string Subject = "repository";
 
-    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
-
-    private long requestedBackups;
+    private readonly Wakeup wakeup = new();
+    private ulong requestedBackups;
 
     /// <summary>After a backup on request, starts the schedule over, which drops its failure and cancels a running attempt.</summary>
-    internal void NoteRequestedBackup() => Interlocked.Increment(ref requestedBackups);
+    internal void NoteRequestedBackup()
+    {
+        Interlocked.Increment(ref requestedBackups);
+        wakeup.Set();
+    }
 
+    /// <summary>Runs for one term. Other settings start the schedule over.</summary>
     internal async Task RunAsync(TimeProvider time, ILogger log, CancellationToken stop)
     {
+        await using var schedule = new KeyedWorkers<BackupOrder>(stop);
+        var work = new LoopWork("swarm backups", time, log) { RetryBackoff = new() };
         while (true)
         {
             var state = manager.Cluster.Current;
-            if (state.Swarm?.Spec.Backup is null)
-                await manager.MembersChangedAsync(state, stop);
-            else if (FindOrder(state) is { } order)
-                await LeadAsync(state, order, time, log, stop);
-            else
-                await Task.Delay(PollInterval, time, stop);
+            await schedule.KeepOnlyAsync(FindOrder(state) is { } wanted ? [wanted] : [], async (order, ends) =>
+            {
+                await work.ForeverAsync("scheduling", () => ScheduleAsync(state, order, time, work, ends), ends);
+                conditions.Set(ConditionTypes.BackupFailing, Subject, null);
+            });
+            using (manager.WakeOnSettings(state, wakeup))
+                await wakeup.WaitAsync(stop);
         }
     }
 
@@ -45,40 +52,16 @@ internal sealed class SwarmBackupLoop(ManagerHost manager, SwarmRepository repos
         _ => null,
     };
 
-    /// <summary>Null: this manager makes no backups.</summary>
+    /// <summary>Null: the swarm has no backups.</summary>
     private BackupOrder? FindOrder(ClusterState state)
     {
-        var view = manager.Managers.View;
-        if (view.Leader != view.Self || state.Swarm?.Spec.Backup is not { } policy)
+        if (state.Swarm?.Spec.Backup is not { } policy)
             return null;
         var settings = BackupSecrets.Digest(policy, state.SecretData(policy.Password), state.SecretData(policy.Env));
-        return new(policy.Schedule, Request: 0, settings);
+        return new(policy.Schedule, Interlocked.Read(ref requestedBackups), settings);
     }
 
-    /// <summary>Returns when the leadership or the settings have changed, or after a backup on request.</summary>
-    private async Task LeadAsync(ClusterState state, BackupOrder order, TimeProvider time, ILogger log, CancellationToken stop)
-    {
-        using var term = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var requested = Interlocked.Read(ref requestedBackups);
-        var scheduling = ScheduleAsync(state, order, time, log, term.Token);
-        try
-        {
-            while (!scheduling.IsCompleted && FindOrder(manager.Cluster.Current) == order
-                && Interlocked.Read(ref requestedBackups) == requested)
-                await Task.Delay(PollInterval, time, stop);
-        }
-        finally
-        {
-            await term.CancelAsync();
-            await scheduling.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            conditions.Set(ConditionTypes.BackupFailing, Subject, null);
-        }
-
-        if (scheduling.IsFaulted)
-            await scheduling;
-    }
-
-    private async Task ScheduleAsync(ClusterState state, BackupOrder order, TimeProvider time, ILogger log, CancellationToken stop)
+    private async Task ScheduleAsync(ClusterState state, BackupOrder order, TimeProvider time, LoopWork work, CancellationToken stop)
     {
         var known = new BackupStatus();
         try
@@ -93,7 +76,7 @@ internal sealed class SwarmBackupLoop(ManagerHost manager, SwarmRepository repos
         // Without a snapshot, the schedule has been due all along, so a first backup that fails is tried again.
         known = known with { Since = DateTimeOffset.UnixEpoch };
         var first = order with { Request = known.SnapshotTime is null ? 1u : 0 };
-        await new BackupScheduler(known, Report, time, new("swarm backups", time, log)).RunAsync(() => first, new(), BackUpAsync, stop);
+        await new BackupScheduler(known, Report, time, work).RunAsync(() => first, new(), BackUpAsync, stop);
 
         void Report(BackupStatus status) => conditions.Set(
             ConditionTypes.BackupFailing, Subject,

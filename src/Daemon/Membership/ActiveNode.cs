@@ -259,7 +259,8 @@ internal sealed class ActiveNode : IAsyncDisposable
         var backups = Backups = new SwarmBackupLoop(
             manager, new(new(parts.Options.DataRoot, parts.Time), parts.Time), new(manager.Dispatcher, own.NodeId, parts.Time),
             parts.Worker.Conditions);
-        WithManager("swarm backups", stop => backups.RunAsync(parts.Time, log, stop));
+        WithManager("swarm backups",
+            stop => manager.WhileLeadingAsync("swarm backups", term => backups.RunAsync(parts.Time, log, term), stop));
         WithManager("users' port", new UserPort(manager, own, parts).RunAsync);
         WithManager("watched branches", WatchedBuild.Loop(manager, parts).RunAsync);
         loops.Start("manager", async stop =>

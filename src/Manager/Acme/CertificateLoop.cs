@@ -1,31 +1,19 @@
-using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Acme;
 
 /// <summary>Gets and renews the certificates of routes while this manager leads. Without routes it only waits for a change.</summary>
-internal sealed class CertificateLoop(Cluster cluster, AcmeServices services, ConfirmProxies confirm, TimeProvider time, ILogger log)
+internal sealed class CertificateLoop(LeaderContext leader, AcmeServices services, ConfirmProxies confirm)
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
-
-    private readonly StateWaiter waiter =
-        new(cluster, StateParts.Members | StateParts.Services | StateParts.Secrets | StateParts.Certificates, time);
+    private const StateParts Parts = StateParts.Members | StateParts.Services | StateParts.Secrets | StateParts.Certificates;
 
     internal async Task RunAsync(CancellationToken stop)
     {
         while (true)
         {
-            stop.ThrowIfCancellationRequested();
-            var state = cluster.Current;
-            try
-            {
-                await (HasWork(state) ? ReconcileAsync(state, stop) : waiter.WaitAsync(state, null, stop));
-            }
-            catch (ClusterUnavailableException)
-            {
-                await Task.Delay(RetryDelay, time, stop); // this manager does not lead at the moment
-            }
+            var state = leader.Cluster.Current;
+            await (HasWork(state) ? ReconcileAsync(state, stop) : leader.Cluster.NewerThanAsync(state, Parts, stop));
         }
     }
 
@@ -37,23 +25,19 @@ internal sealed class CertificateLoop(Cluster cluster, AcmeServices services, Co
     {
         var config = first.Swarm!.Spec.Acme;
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        using var runner = new StepRunner(config, services, confirm, time, log);
-        var reconciler = new CertificateReconciler(runner, time.GetUtcNow(), log);
+        using var runner = new StepRunner(config, services, confirm, leader.Time, leader.Log);
+        var loop = new LeaderLoop("the certificates of routes", Parts, leader);
+        var reconciler = new CertificateReconciler(runner, leader.Time.GetUtcNow(), loop.Wakeup, leader.Log);
         try
         {
-            while (cluster.Current is var state && HasWork(state) && state.Swarm!.Spec.Acme == config)
+            await loop.RunAsync((state, now) =>
             {
-                stop.ThrowIfCancellationRequested();
-                var turn = reconciler.Turn(state, time.GetUtcNow(), ending.Token);
-                foreach (var command in turn.Commands)
-                {
-                    if ((await cluster.ProposeAsLeaderAsync(command, stop)).Refusal is { } refusal)
-                        throw new InvalidOperationException($"the certificates were not stored: {refusal.Message}");
-                }
-
-                if (turn.Commands.Count == 0)
-                    await WaitAsync(state, turn.WakeAt - time.GetUtcNow(), reconciler.Running, stop);
-            }
+                if (!HasWork(state) || state.Swarm!.Spec.Acme != config)
+                    return null;
+                var hostTime = leader.Time.GetUtcNow(); // the leader's clock may be ahead of the authority's
+                var turn = reconciler.Turn(state, hostTime, ending.Token);
+                return turn with { WakeAt = turn.WakeAt + (now - hostTime) };
+            }, stop);
         }
         finally
         {
@@ -61,21 +45,5 @@ internal sealed class CertificateLoop(Cluster cluster, AcmeServices services, Co
             await Task.WhenAll(reconciler.Running)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
-    }
-
-    /// <summary>Waits for a change of the state, the end of a step or the timeout.</summary>
-    private async Task WaitAsync(ClusterState seen, TimeSpan? timeout, IEnumerable<Task> steps, CancellationToken stop)
-    {
-        if (timeout <= TimeSpan.Zero)
-        {
-            await Task.Yield();
-            return;
-        }
-
-        using var awake = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var change = waiter.WaitAsync(seen, timeout, awake.Token);
-        await Task.WhenAny([change, .. steps]);
-        awake.Cancel();
-        await change.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
 }

@@ -3,6 +3,7 @@ using Orchestrator.Manager.Acme.Protocol;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.RouteCertificates;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Acme;
@@ -13,7 +14,8 @@ namespace Orchestrator.Manager.Acme;
 /// always acts on what a majority has stored.
 /// </remarks>
 /// <param name="since">The time at which this leader began to look after the certificates.</param>
-internal sealed class CertificateReconciler(StepRunner runner, DateTimeOffset since, ILogger log)
+/// <param name="wakeup">Set when a step has ended.</param>
+internal sealed class CertificateReconciler(StepRunner runner, DateTimeOffset since, Wakeup wakeup, ILogger log)
 {
     /// <summary>The names that a turn plans, and that it takes from each step's queue.</summary>
     internal const int MaxPlansPerTurn = 128;
@@ -145,7 +147,7 @@ internal sealed class CertificateReconciler(StepRunner runner, DateTimeOffset si
         else if (RetryPlan.RetryAt(state, account.Failure, null, now) is var retryAt && retryAt > now)
             return retryAt;
         else
-            registration = runner.RegisterAsync(account, AccountPlan.Email(config), stop);
+            wakeup.SetAfter(registration = runner.RegisterAsync(account, AccountPlan.Email(config), stop));
         return null;
     }
 
@@ -208,6 +210,7 @@ internal sealed class CertificateReconciler(StepRunner runner, DateTimeOffset si
 
         var record = state.SiteCertificates.GetValueOrDefault(host) ?? new() { Host = host };
         running[host] = new(step, record, state.Index, runner.RunAsync(step, state, new(record, ScheduleOf(host)), stop));
+        wakeup.SetAfter(running[host].Result);
         return true;
     }
 

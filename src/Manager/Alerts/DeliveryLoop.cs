@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Webhooks;
@@ -13,79 +12,59 @@ namespace Orchestrator.Manager.Alerts;
 /// Delivers the stored notifications while this manager leads. Each receiver gets them in order, and none waits for another. A delivery
 /// is confirmed in the log afterwards, so a leader that is lost in between causes a repetition and never a gap.
 /// </summary>
-internal sealed class DeliveryLoop(Cluster cluster, WebhookSender sender, TimeProvider time, ILogger log)
+internal sealed class DeliveryLoop(LeaderContext leader, WebhookSender sender)
 {
     /// <summary>Slack takes one message a second.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<string, string> failures = new(StringComparer.Ordinal);
-    private readonly LoopWork work = new("notifications", time, log);
+    private readonly LoopWork work = new("notifications", leader.Time, leader.Log);
 
     /// <summary>The messages of the node's conditions, by receiver.</summary>
     internal IEnumerable<(string Subject, string Message)> Failures => failures.Select(failure => (failure.Key, failure.Value));
 
     internal async Task RunAsync(CancellationToken stop)
     {
-        var running = new Dictionary<WebhookReceiver, (CancellationTokenSource Ending, Task Run)>();
-        try
-        {
-            while (true)
-            {
-                var state = cluster.Current;
-                var wanted = AlertLoop.IsOn(state) ? state.Swarm!.Spec.Notifications!.Receivers : [];
-                await EndAsync([.. running.Keys.Except(wanted)]);
-                foreach (var receiver in wanted.Where(receiver => !running.ContainsKey(receiver)))
-                {
-                    var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
-                    var run = work.ForeverAsync($"notifying {receiver.Host}", () => DeliverNextAsync(receiver, ending.Token), ending.Token);
-                    running[receiver] = (ending, run);
-                }
-
-                await cluster.NewerThanAsync(state, StateParts.Members, stop);
-            }
-        }
-        finally
-        {
-            await EndAsync([.. running.Keys]);
-        }
-
-        async Task EndAsync(List<WebhookReceiver> receivers)
-        {
-            foreach (var receiver in receivers)
-            {
-                running.Remove(receiver, out var loop);
-                using var ending = loop.Ending;
-                ending.Cancel();
-                await loop.Run.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-                failures.TryRemove(receiver.Id, out _);
-            }
-        }
+        await using var workers = new KeyedWorkers<WebhookReceiver>(stop);
+        for (var state = leader.Cluster.Current; ; state = await leader.Cluster.NewerThanAsync(state, StateParts.Members, stop))
+            await workers.KeepOnlyAsync(AlertLoop.IsOn(state) ? state.Swarm!.Spec.Notifications!.Receivers : [], DeliverAsync);
     }
 
-    private async Task DeliverNextAsync(WebhookReceiver receiver, CancellationToken stop)
+    private async Task DeliverAsync(WebhookReceiver receiver, CancellationToken stop)
     {
-        var (state, id) = (cluster.Current, receiver.Id);
-        if (state.Notifications.Values.FirstOrDefault(stored => stored.IsFor(id)) is not { } next)
+        var loop = new LeaderLoop($"the notifications to {receiver.Host}", StateParts.Notifications, leader);
+        var (id, sent, sentAt) = (receiver.Id, default(ulong?), 0L);
+        await work.ForeverAsync($"notifying {receiver.Host}", () => loop.RunStepsAsync(StepAsync, stop), stop);
+        failures.TryRemove(id, out _);
+
+        async ValueTask<Decision?> StepAsync(ClusterState state, DateTimeOffset now)
         {
-            await cluster.NewerThanAsync(state, StateParts.Notifications, stop);
-            return;
+            if (state.Notifications.Values.FirstOrDefault(stored => stored.IsFor(id)) is not { } next)
+                return Decision.Nothing;
+            if (next.Number != sent) // otherwise only its confirmation has failed
+            {
+                if (sent is not null && Pause - leader.Time.GetElapsedTime(sentAt) is { Ticks: > 0 } left)
+                    return new([], now + left);
+                await SendAsync(WebhookMessage.Create(state, next.Number.ToString(CultureInfo.InvariantCulture), next));
+                (sent, sentAt) = (next.Number, leader.Time.GetTimestamp());
+            }
+
+            return new([new ConfirmNotification(next.Number, id) { At = leader.Time.GetUtcNow() }]);
         }
 
-        var message = WebhookMessage.Create(state, next.Number.ToString(CultureInfo.InvariantCulture), next);
-        if (await sender.SendAsync(receiver, message, int.MaxValue, failure => Report(failure, "it is tried again"), stop) is { } refusal)
-            Report(refusal, "that notification is dropped");
-        else
-            failures.TryRemove(id, out _);
-        await work.UntilDoneAsync(
-            "confirming a notification",
-            () => cluster.ProposeAsLeaderAsync(new ConfirmNotification(next.Number, id) { At = time.GetUtcNow() }, stop), stop);
-        await Task.Delay(Pause, time, stop);
+        async Task SendAsync(WebhookMessage message)
+        {
+            if (await sender.SendAsync(receiver, message, int.MaxValue, failed => Report(failed, "it is tried again"), stop) is { } refusal)
+                Report(refusal, "that notification is dropped");
+            else
+                failures.TryRemove(id, out _);
+        }
 
         void Report(WebhookFailure failure, string consequence)
         {
             var text = $"the receiver of alerts at {receiver.Host} has not taken a notification, because {failure.Reason}; {consequence}";
             if (failures.GetValueOrDefault(id) != text)
-                log.NotDelivered(receiver.Host, failure.Reason);
+                leader.Log.NotDelivered(receiver.Host, failure.Reason);
             failures[id] = text;
         }
     }

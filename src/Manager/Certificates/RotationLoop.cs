@@ -1,51 +1,25 @@
-using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 
 namespace Orchestrator.Manager.Certificates;
 
 /// <summary>Completes a CA rotation when every node uses a certificate from the new root. Runs while this manager leads.</summary>
-internal sealed class RotationLoop(Cluster cluster, RandomFill random, TimeProvider time, ILogger log)
+internal sealed class RotationLoop(LeaderContext leader, RandomFill random)
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
-
-    internal async Task RunAsync(CancellationToken stop)
+    internal Task RunAsync(CancellationToken stop)
     {
-        var reported = -1;
         RotationPlan? plan = null;
-        while (true)
+        return new LeaderLoop("the rotation of the CA", StateParts.Members, leader).RunAsync((state, _) =>
         {
-            var state = cluster.Current;
-            try
-            {
-                plan = RotationPlan.Build(state, plan);
-                if (plan is not null)
-                {
-                    if (plan.Waiting.IsEmpty)
-                    {
-                        await FinishAsync(state.Security!, stop);
-                        reported = -1;
-                    }
-                    else if (plan.Waiting.Count != reported)
-                    {
-                        reported = plan.Waiting.Count;
-                        log.RotationWaits(reported, state.Nodes.Count, string.Join(", ", plan.Waiting.Take(10)));
-                    }
-                }
-            }
-            catch (ClusterUnavailableException)
-            {
-                await Task.Delay(RetryDelay, time, stop); // this manager does not lead at the moment
-            }
-
-            await cluster.NewerThanAsync(state, StateParts.Members, stop);
-        }
-    }
-
-    private async Task FinishAsync(ClusterSecurity security, CancellationToken stop)
-    {
-        var outcome = await cluster.ProposeAsLeaderAsync(RotationPlan.Finish(security, Secrets(), time.GetUtcNow()), stop);
-        if (outcome.Refusal is null)
-            log.Rotated();
+            (var before, plan) = (plan, RotationPlan.Build(state, plan));
+            if (plan is { Waiting.IsEmpty: true })
+                return new([RotationPlan.Finish(state.Security!, Secrets(), leader.Time.GetUtcNow())]);
+            if (plan is null && before is { Waiting.IsEmpty: true })
+                leader.Log.Rotated();
+            else if (plan is not null && plan.Waiting.Count != before?.Waiting.Count)
+                leader.Log.RotationWaits(plan.Waiting.Count, state.Nodes.Count, string.Join(", ", plan.Waiting.Take(10)));
+            return Decision.Nothing;
+        }, stop);
     }
 
     private byte[] Secrets()

@@ -12,111 +12,58 @@ namespace Orchestrator.Manager.Csi;
 /// Carries out the plan of one cluster volume until nothing is left to do. It makes one call at a time, as the CSI specification demands,
 /// and changes no publication during a call.
 /// </summary>
-internal sealed class ClusterVolumeReconciler(string id, Cluster cluster, ICsiController controller, LoopServices loop)
+internal sealed class ClusterVolumeReconciler(string id, LeaderContext leader, ICsiController controller)
 {
     private static readonly Backoff Retry = new() { First = TimeSpan.FromMilliseconds(500), Max = TimeSpan.FromSeconds(30) };
 
-    private readonly Lock guard = new();
-    private readonly AsyncSignal signal = new();
     private readonly Dictionary<ControllerCall, (int Count, DateTimeOffset RetryAt)> failures = [];
-    private bool isChanged;
-    private bool hasEnded;
 
-    /// <summary>Has the volume planned again; false if this reconciler has ended.</summary>
-    internal bool TryWake()
-    {
-        lock (guard)
+    private DateTimeOffset Now => leader.Cluster.Clock.Now(leader.Time);
+
+    /// <param name="wakeup">Set when the volume has to be planned again.</param>
+    internal Task RunAsync(Wakeup wakeup, CancellationToken stop) =>
+        new LeaderLoop($"cluster volume {id}", StateParts.None, leader) { Wakeup = wakeup }.RunStepsAsync(async (state, now) =>
         {
-            if (hasEnded)
-                return false;
-            isChanged = true;
-        }
-
-        signal.NotifyAll();
-        return true;
-    }
-
-    internal Task RunAsync(CancellationToken stop) =>
-        new LoopWork("cluster volumes", loop.Time, loop.Log).UntilDoneAsync($"reconciling volume {id}", () => ReconcileAsync(stop), stop);
-
-    private async Task ReconcileAsync(CancellationToken stop)
-    {
-        while (true)
-        {
-            stop.ThrowIfCancellationRequested();
-            lock (guard)
-                isChanged = false;
-            var (state, now) = (cluster.Current, cluster.Clock.Now(loop.Time));
-            var volume = state.ClusterVolumes.GetValueOrDefault(id);
-            if (volume is not null && ClusterVolumePlan.Steps(state, volume, now) is [_, ..] steps)
-            {
-                await WriteAsync(new Turn(steps) { At = now }, stop);
-                continue;
-            }
-
-            var calls = volume is null ? [] : ClusterVolumePlan.Calls(volume);
+            if (!state.ClusterVolumes.TryGetValue(id, out var volume))
+                return null;
+            if (ClusterVolumePlan.Steps(state, volume, now) is [_, ..] steps)
+                return new([new Turn(steps) { At = now }]);
+            var calls = ClusterVolumePlan.Calls(volume);
             foreach (var done in failures.Keys.Except(calls).ToList())
                 failures.Remove(done);
             if (calls.Count == 0)
-            {
-                lock (guard)
-                    hasEnded = !isChanged;
-                if (hasEnded)
-                    return;
-                continue;
-            }
-
+                return null;
             var next = calls.MinBy(call => failures.GetValueOrDefault(call).RetryAt);
-            var delay = failures.TryGetValue(next, out var failed) ? failed.RetryAt - now : TimeSpan.Zero;
-            await (delay > TimeSpan.Zero ? WaitAsync(delay, stop) : CallAsync(next, stop));
-        }
-    }
+            if (failures.TryGetValue(next, out var failed) && failed.RetryAt > now)
+                return new([], failed.RetryAt);
+            return await CallAsync(next, stop) is { } result ? new([result with { At = Now }]) : new([], now);
+        }, stop);
 
-    private async Task WaitAsync(TimeSpan delay, CancellationToken stop)
-    {
-        var woken = signal.NextAsync(stop);
-        using var timer = loop.Time.CreateTimer(static s => ((AsyncSignal)s!).NotifyAll(), signal, delay, Timeout.InfiniteTimeSpan);
-        bool isDue;
-        lock (guard)
-            isDue = isChanged;
-        if (isDue)
-            signal.NotifyAll();
-        await woken;
-    }
-
-    private async Task CallAsync(ControllerCall call, CancellationToken stop)
+    /// <summary>Returns the command that records the call's result, without its time; null if there is nothing new.</summary>
+    private async Task<Command?> CallAsync(ControllerCall call, CancellationToken stop)
     {
         // A manager that has lost the leadership without knowing it could attach a volume that the new leader has moved.
-        var state = await cluster.FreshAsync(stop);
+        var state = await leader.Cluster.FreshAsync(stop);
         if (!state.ClusterVolumes.TryGetValue(id, out var volume) || !ClusterVolumePlan.Calls(volume).Contains(call))
-            return;
+            return null;
         var publication = call.Method is ControllerMethod.Publish or ControllerMethod.Unpublish ? volume.PublicationOn(call.Node) : null;
-        Command result;
         try
         {
-            result = await InvokeAsync(call.Method, ClusterVolumeRules.ForPlugin(state, volume), publication, stop);
-            loop.Log.ControllerCalled(call.Method, volume.Name);
+            var result = await InvokeAsync(call.Method, ClusterVolumeRules.ForPlugin(state, volume), publication, stop);
+            leader.Log.ControllerCalled(call.Method, volume.Name);
+            return result;
         }
         catch (CsiException failure)
         {
             var count = failures.GetValueOrDefault(call).Count + 1;
-            failures[call] = (count, cluster.Clock.Now(loop.Time) + Retry.Delay(count, loop.Jitter()));
+            failures[call] = (count, Now + Retry.Delay(count, 0));
             if (failure.Message == (publication is null ? volume.Error : publication.Error))
-                return;
-            loop.Log.ControllerFailed(call.Method, volume.Name, failure.Message);
-            result = publication is null
+                return null;
+            leader.Log.ControllerFailed(call.Method, volume.Name, failure.Message);
+            return publication is null
                 ? new RecordClusterVolume(id, null, failure.Message) { At = default }
                 : Advance(publication, publication.State) with { Error = failure.Message };
         }
-
-        await WriteAsync(result with { At = cluster.Clock.Now(loop.Time) }, stop);
-    }
-
-    /// <summary>Only a fault of Apply refuses these commands. The exception makes the loop back off, instead of filling the log.</summary>
-    private async Task WriteAsync(Command command, CancellationToken stop)
-    {
-        if ((await cluster.ProposeAsLeaderAsync(command, stop)).Refusal is { } refusal)
-            throw new InvalidOperationException(refusal.Message);
     }
 
     /// <summary>Returns the command that records the call's success, without its time.</summary>

@@ -24,10 +24,4 @@ internal static partial class DispatchLog
     [LoggerMessage(5, LogLevel.Warning,
         "Task {Task} is stopped although node {Node} may still send clients to it: the node has not confirmed that it no longer does")]
     public static partial void StoppedUnconfirmed(this ILogger log, TaskId task, NodeId node);
-
-    [LoggerMessage(7, LogLevel.Warning, "A canary's failure could not be stored, and is tried again with its next requests: {Reason}")]
-    public static partial void VerdictNotStored(this ILogger log, string reason);
-
-    [LoggerMessage(8, LogLevel.Warning, "The count of an autoscaled service could not be stored, and is planned again: {Reason}")]
-    public static partial void CountNotStored(this ILogger log, string reason);
 }

@@ -1,7 +1,5 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
-using Orchestrator.Manager.Dispatch.Autoscaling;
-using Orchestrator.Manager.Dispatch.Routes;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
@@ -31,14 +29,10 @@ internal sealed class Dispatcher : IDispatcher
     private readonly VolumeReportWriter volumeReports;
     private readonly VolumeLeases leases;
     private readonly HeartbeatMonitor watch;
-    private readonly CanaryMonitor canaries;
     private readonly RepositoryLease repositoryLock = new();
 
     /// <summary>The loop of the present term, or of the last one. It is set before the term's first session opens.</summary>
     private volatile DispatchLoop? dispatch;
-
-    /// <inheritdoc cref="dispatch"/>
-    private volatile AutoscaleLoop? autoscale;
 
     internal Dispatcher(Cluster cluster, DispatcherOptions options, TimeProvider time, ILogger log)
     {
@@ -52,8 +46,10 @@ internal sealed class Dispatcher : IDispatcher
         volumeReports = new(cluster, sessions.NotLeading, time);
         leases = new(cluster, time);
         watch = new(cluster, sessions, time, log);
-        canaries = new(cluster, time, log);
     }
+
+    /// <summary>Gets each heartbeat of a valid session, on the caller's thread.</summary>
+    internal event Action<HeartbeatRequest>? HeartbeatReceived;
 
     /// <summary>The sessions of the nodes.</summary>
     internal SessionTable Sessions => sessions;
@@ -65,14 +61,11 @@ internal sealed class Dispatcher : IDispatcher
     {
         using var term = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var loop = dispatch = new(cluster, () => reports.IsBehind, time, log);
-        var scaling = autoscale = new(cluster, () => sessions.Period, time, log);
         sessions.Begin(term.Token);
         Task[] loops =
         [
             reports.RunAsync(term.Token), registration.WriteAsync(term.Token), registration.FollowDescriptionsAsync(term.Token),
-            watch.RunAsync(term.Token), loop.RunAsync(term.Token),
-            volumeReports.RunAsync(term.Token), leases.RunAsync(term.Token), canaries.RunAsync(term.Token),
-            scaling.WatchStateAsync(term.Token), scaling.RunAsync(term.Token),
+            watch.RunAsync(term.Token), loop.RunAsync(term.Token), volumeReports.RunAsync(term.Token), leases.RunAsync(term.Token),
         ];
         try
         {
@@ -145,9 +138,7 @@ internal sealed class Dispatcher : IDispatcher
         var session = sessions.Get(request.NodeId, request.SessionId);
         if (session.Confirm(request.Endpoints))
             dispatch!.Confirm(session, request.Endpoints);
-        canaries.Add(request.Canaries ?? []);
-        if (request.Load is { } load)
-            autoscale!.Add(request.NodeId, load);
+        HeartbeatReceived?.Invoke(request);
         var (lease, maxPeriod) = leases.Grant(request.NodeId);
         var delay = Heartbeats.NextDelay(sessions.Now, maxPeriod < period ? maxPeriod : period, options.Jitter());
         return Task.FromResult(new HeartbeatReply

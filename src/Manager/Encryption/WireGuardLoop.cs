@@ -4,22 +4,16 @@ using Orchestrator.Manager.State.Commands;
 namespace Orchestrator.Manager.Encryption;
 
 /// <summary>The leader's loop that carries out the <see cref="WireGuardPlan"/>.</summary>
-internal sealed class WireGuardLoop(Cluster cluster, TimeProvider time)
+internal sealed class WireGuardLoop(LeaderContext leader)
 {
-    internal async Task RunAsync(CancellationToken stop)
+    internal Task RunAsync(CancellationToken stop) =>
+        new LeaderLoop("encryption between nodes", StateParts.Members, leader).RunAsync(Plan, stop);
+
+    private static Decision Plan(ClusterState state, DateTimeOffset now)
     {
-        var waiter = new StateWaiter(cluster, StateParts.Members, time);
-        while (true)
-        {
-            stop.ThrowIfCancellationRequested();
-            var (state, now) = (cluster.Current, cluster.Clock.Now(time));
-            var (next, wakeAt) = state.Swarm is { Spec.WireGuard: not null } swarm
-                ? WireGuardPlan.Plan(swarm, state.Nodes.Values, now)
-                : default;
-            if (next is not null)
-                await cluster.ProposeAsync(new AdvanceWireGuard(next) { At = now }, stop);
-            else
-                await waiter.WaitAsync(state, wakeAt - now, stop);
-        }
+        if (state.Swarm is not { Spec.WireGuard: not null } swarm)
+            return Decision.Nothing;
+        var (next, wakeAt) = WireGuardPlan.Plan(swarm, state.Nodes.Values, now);
+        return new(next is null ? [] : [new AdvanceWireGuard(next) { At = now }], wakeAt);
     }
 }

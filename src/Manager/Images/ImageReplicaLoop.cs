@@ -8,76 +8,61 @@ using Orchestrator.Shared.Rpc;
 namespace Orchestrator.Manager.Images;
 
 /// <summary>Carries out the <see cref="ImageWork"/> while this manager leads. Calls of nodes run in the background.</summary>
-internal sealed class ImageReplicaLoop(Cluster cluster, Func<NodeId, INodeImages> nodes, TimeProvider time)
+internal sealed class ImageReplicaLoop(LeaderContext leader, Func<NodeId, INodeImages> nodes)
 {
     private const int MaxProblems = 10;
     private const StateParts Parts = StateParts.Members | StateParts.Services | StateParts.Images;
 
     private volatile bool isRunning;
 
-    private DateTimeOffset Now => cluster.Clock.Now(time);
+    private DateTimeOffset Now => leader.Cluster.Clock.Now(leader.Time);
 
     /// <summary>The problems of images, which the leader reports as its own. A copy in progress is not a problem.</summary>
     internal IEnumerable<(string Subject, string Message)> Problems() =>
-        isRunning ? ImageProblems.List(cluster.Current).Take(MaxProblems) : [];
+        isRunning ? ImageProblems.List(leader.Cluster.Current).Take(MaxProblems) : [];
 
     internal async Task RunAsync(CancellationToken stop)
     {
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var (work, calls) = (new ImageWork(), new List<Task<Action<ImageWork>>>());
+        var (loop, work) = (new LeaderLoop("the copies of images", Parts, leader), new ImageWork());
+
+        // Each call returns the step that records its result, so that only the loop changes the work.
+        var calls = new List<Task<Action<ImageWork>>>();
+        RecordImages? command = null;
         isRunning = true;
         try
         {
-            while (true)
-            {
-                stop.ThrowIfCancellationRequested();
-                await TurnAsync(work, calls, ends.Token);
-            }
+            await loop.RunAsync(Plan, stop);
         }
         finally
         {
             isRunning = false;
             ends.Cancel();
-            await EndedAsync(Task.WhenAll(calls));
+            await Task.WhenAll(calls.Cast<Task>())
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
-    }
 
-    /// <param name="calls">Each returns the step that records its result, so that only the loop changes the work.</param>
-    private async Task TurnAsync(ImageWork work, List<Task<Action<ImageWork>>> calls, CancellationToken stop)
-    {
-        var state = cluster.Current;
-        if (state.Swarm is null || !ImageReplicaPlan.IsInForce(state))
+        Decision Plan(ClusterState state, DateTimeOffset now)
         {
-            await cluster.NewerThanAsync(state, StateParts.Members, stop);
-            return;
+            if (state.Swarm is null || !ImageReplicaPlan.IsInForce(state))
+                return Decision.Nothing;
+            if (command is not null && loop.HasFailed)
+                work = new(); // the results in that command are lost, so the nodes are asked again
+            work.Follow(state, now);
+            foreach (var call in calls.FindAll(call => call.IsCompleted))
+            {
+                calls.Remove(call);
+                call.GetAwaiter().GetResult()(work);
+            }
+
+            if ((command = work.TakeCommand(now)) is not null)
+                return new([command]);
+            var begun = work.StartChecks().ConvertAll(check => CheckAsync(check.Node, check.Request, ends.Token));
+            begun.AddRange(work.StartFetches(now).Select(fetch => FetchAsync(fetch.Node, fetch.Request, ends.Token)));
+            begun.ForEach(loop.Wakeup.SetAfter);
+            calls.AddRange(begun);
+            return new((command = work.TakeCommand(now)) is null ? [] : [command], work.WakeAt);
         }
-
-        work.Follow(state, Now);
-        foreach (var call in calls.FindAll(call => call.IsCompleted))
-        {
-            calls.Remove(call);
-            (await call)(work);
-        }
-
-        if (await WriteAsync(work.TakeCommand(Now), stop))
-            return;
-        calls.AddRange(work.StartChecks().Select(check => CheckAsync(check.Node, check.Request, stop)));
-        calls.AddRange(work.StartFetches(Now).Select(fetch => FetchAsync(fetch.Node, fetch.Request, stop)));
-        if (await WriteAsync(work.TakeCommand(Now), stop))
-            return;
-
-        using var awake = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var changed = new StateWaiter(cluster, Parts, time).WaitAsync(state, work.WakeAt - Now, awake.Token);
-        await Task.WhenAny(calls.Append(changed));
-        awake.Cancel();
-        await EndedAsync(changed);
-    }
-
-    private async Task<bool> WriteAsync(RecordImages? command, CancellationToken stop)
-    {
-        if (command is not null && (await cluster.ProposeAsync(command, stop)).Refusal is { } refusal)
-            throw new InvalidOperationException($"the locations of images were not recorded: {refusal.Message}");
-        return command is not null;
     }
 
     private async Task<Action<ImageWork>> CheckAsync(NodeId node, ImageCheckRequest request, CancellationToken stop)
@@ -107,7 +92,4 @@ internal sealed class ImageReplicaLoop(Cluster cluster, Func<NodeId, INodeImages
 
         return work => work.EndFetch(result, Now);
     }
-
-    private static async Task EndedAsync(Task cancelled) =>
-        await cancelled.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
 }

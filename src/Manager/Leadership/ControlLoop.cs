@@ -1,7 +1,5 @@
-using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Manager.Leadership;
 
@@ -9,27 +7,12 @@ namespace Orchestrator.Manager.Leadership;
 /// Runs the control plane while this manager leads. Each turn reads the state once, plans the keys that have changed, and proposes. With no
 /// key left, the loop sleeps until the state changes or a time has come.
 /// </summary>
-internal sealed class ControlLoop
+internal sealed class ControlLoop(LeaderContext leader, IdSource ids)
 {
-    /// <summary>The pause after a proposal that was not accepted: leadership is about to change or to be confirmed.</summary>
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
-
     /// <summary>The longest sleep while a job waits for its schedule: a timer does not notice that the clock was set.</summary>
     internal static readonly TimeSpan ClockCheck = TimeSpan.FromSeconds(10);
 
-    private readonly Cluster cluster;
-    private readonly TimeProvider time;
-    private readonly IdSource ids;
-    private readonly ILogger log;
-    private readonly LoopWork work;
-    private readonly Quarantine quarantine;
-
-    internal ControlLoop(Cluster cluster, TimeProvider time, IdSource ids, ILogger log)
-    {
-        (this.cluster, this.time, this.ids, this.log) = (cluster, time, ids, log);
-        work = new("control plane", time, log);
-        quarantine = new(work);
-    }
+    private readonly Quarantine quarantine = new(new("control plane", leader.Time, leader.Log));
 
     /// <summary>Gets the state, the time and the time to wake before the loop sleeps. The simulation runs the full pass here.</summary>
     internal Action<ClusterState, DateTimeOffset, DateTimeOffset?>? BeforeSleep { get; init; }
@@ -40,55 +23,32 @@ internal sealed class ControlLoop
     internal async Task RunAsync(CancellationToken stop)
     {
         // Secrets and configs need no plan of their own: they exist before the services that use them.
-        var waiter = new StateWaiter(cluster, StateParts.Members | StateParts.Work | StateParts.Images, time);
-        var queue = new WorkQueue();
-        var leadsSince = cluster.Clock.BeginTerm(cluster.Current, time);
+        var loop = new LeaderLoop("the control plane", StateParts.Members | StateParts.Work | StateParts.Images, leader);
+        var (queue, clock) = (new WorkQueue(), leader.Cluster.Clock);
+        var leadsSince = clock.BeginTerm(leader.Cluster.Current, leader.Time);
         var before = leadsSince;
         try
         {
-            while (true)
+            await loop.RunAsync((current, _) =>
             {
-                stop.ThrowIfCancellationRequested();
-                var (current, (now, lead)) = (cluster.Current, cluster.Clock.Read(time));
+                var (now, lead) = clock.Read(leader.Time);
 
                 // The leader's clock goes back only after it was far ahead. Periods then begin again, as with a new leader.
                 (leadsSince, before) = (now < before ? now : leadsSince, now);
                 var state = current with { LeadsSince = leadsSince, ClockLead = lead };
                 var decision = ControlTurn.Plan(queue, state, now, ids, quarantine);
                 if (decision.Commands.Count > 0)
-                {
-                    await ProposeAsync(new Turn(decision.Commands) { At = now }, stop);
-                }
-                else if (queue.HasWork)
-                {
-                    await Task.Yield(); // a pass over a million slots must not keep its thread from Raft and the sessions
-                }
+                    return new([new Turn(decision.Commands) { At = now }]);
+                if (queue.HasWork)
+                    loop.Wakeup.Set(); // a pass over a million slots must not keep its thread from Raft and the sessions
                 else
-                {
                     BeforeSleep?.Invoke(state, now, decision.WakeAt);
-                    var sleep = decision.WakeAt - now;
-                    await waiter.WaitAsync(state, queue.WaitsForHostTime && sleep > ClockCheck ? ClockCheck : sleep, stop);
-                }
-            }
+                return queue.WaitsForHostTime && decision.WakeAt > now + ClockCheck ? new([], now + ClockCheck) : decision;
+            }, stop);
         }
         finally
         {
             quarantine.Clear();
-        }
-    }
-
-    private async Task ProposeAsync(Turn turn, CancellationToken stop)
-    {
-        try
-        {
-            if ((await cluster.ProposeAsync(turn, stop)).Refusal is { } refusal)
-                work.ReportFailure("writing a turn", new InvalidOperationException(refusal.Message));
-            await work.BackOffAsync(stop);
-        }
-        catch (ClusterUnavailableException failure)
-        {
-            log.TurnNotTaken(failure.Message);
-            await Task.Delay(RetryDelay, time, stop);
         }
     }
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Manager.Raft;
 using Orchestrator.Shared.Hosting;
 
@@ -10,6 +11,9 @@ internal sealed class LeaderLoops(
     IProposer proposer, IReadOnlyList<(string Name, Func<CancellationToken, Task> Run)> loops, TimeProvider time, ILogger log)
 {
     private readonly LoopWork loopWork = new("leader", time, log);
+
+    /// <summary>Gets the begin and the end of each term. A manager logs them once, however many sets of loops it runs.</summary>
+    internal ILogger TermLog { get; init; } = NullLogger.Instance;
 
     internal async Task RunAsync(CancellationToken stop)
     {
@@ -33,13 +37,13 @@ internal sealed class LeaderLoops(
                     var status = statuses.Current;
                     if (status.IsLeader && term is null)
                     {
-                        log.Leads(status.Term);
+                        TermLog.Leads(status.Term);
                         term = CancellationTokenSource.CreateLinkedTokenSource(stop);
                         work = RunTermAsync(term.Token);
                     }
                     else if (!status.IsLeader && term is not null)
                     {
-                        log.LeadsNoMore(status.Term);
+                        TermLog.LeadsNoMore(status.Term);
                         await EndAsync(term, work);
                         term = null;
                     }

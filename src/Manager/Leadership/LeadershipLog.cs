@@ -9,7 +9,4 @@ internal static partial class LeadershipLog
 
     [LoggerMessage(2, LogLevel.Warning, "This manager no longer leads (term {Term})")]
     public static partial void LeadsNoMore(this ILogger log, ulong term);
-
-    [LoggerMessage(3, LogLevel.Warning, "The control plane's changes could not be written and are planned again: {Reason}")]
-    public static partial void TurnNotTaken(this ILogger log, string reason);
 }

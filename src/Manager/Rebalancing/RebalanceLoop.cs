@@ -9,25 +9,20 @@ namespace Orchestrator.Manager.Rebalancing;
 /// Its plan reads all services, so it has a loop of its own, which only changes of nodes and of the settings wake. The control loop carries
 /// out the moves.
 /// </summary>
-internal sealed class RebalanceLoop(Cluster cluster, TimeProvider time, IdSource ids)
+internal sealed class RebalanceLoop(LeaderContext leader, IdSource ids)
 {
-    internal async Task RunAsync(CancellationToken stop)
+    internal Task RunAsync(CancellationToken stop)
     {
-        var waiter = new StateWaiter(cluster, StateParts.Members, time);
         RebalanceTimer? timer = null;
         var returns = new ReturnTimer();
-        while (true)
+        return new LeaderLoop("rebalancing", StateParts.Members, leader).RunAsync((state, now) =>
         {
-            stop.ThrowIfCancellationRequested();
-            var state = cluster.Current;
             timer = state.Swarm?.Spec.Orchestration.Rebalance == RebalanceMode.Auto ? timer ?? new() : null;
-            var now = cluster.Clock.Now(time);
 
             // If an operator's rebalancing comes first, this one is refused, and the timer plans again.
-            if ((returns.Step(state, now, ids) is [_, ..] back ? back : timer?.Step(state, now, ids)) is [_, ..] moves)
-                await cluster.ProposeAsync(new BeginRebalance(ids.Next(), moves, IsAutomatic: true) { At = now }, stop);
-            else
-                await waiter.WaitAsync(state, Decision.Earlier(timer?.Next, returns.Next) - now, stop);
-        }
+            return (returns.Step(state, now, ids) is [_, ..] back ? back : timer?.Step(state, now, ids)) is [_, ..] moves
+                ? new([new BeginRebalance(ids.Next(), moves, IsAutomatic: true) { At = now }])
+                : new([], Decision.Earlier(timer?.Next, returns.Next));
+        }, stop);
     }
 }

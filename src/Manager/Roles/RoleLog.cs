@@ -13,9 +13,6 @@ internal static partial class RoleLog
     [LoggerMessage(3, LogLevel.Warning, "A change of role has to wait: {Reason}")]
     public static partial void RoleWaits(this ILogger log, string reason);
 
-    [LoggerMessage(4, LogLevel.Warning, "A change of role failed and will be tried again: {Reason}")]
-    public static partial void RoleChangeFailed(this ILogger log, string reason);
-
     [LoggerMessage(5, LogLevel.Information, "Admitted manager {Node} to the Raft group")]
     public static partial void Admitted(this ILogger log, string node);
 

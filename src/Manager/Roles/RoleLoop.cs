@@ -1,59 +1,43 @@
 using System.Collections.Immutable;
-using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 
 namespace Orchestrator.Manager.Roles;
 
 /// <summary>Puts requested changes of roles into effect while this manager leads.</summary>
-internal sealed class RoleLoop(Cluster cluster, IManagers managers, TimeProvider time, ILogger log)
+internal sealed class RoleLoop(LeaderContext leader, IManagers managers)
 {
-    /// <summary>
-    /// The interval at which the Raft members are checked while the state does not change, and the delay after a failure.
-    /// </summary>
+    /// <summary>Raft's members can change while the state does not, so they are checked at this interval.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
-    internal async Task RunAsync(CancellationToken stop)
+    internal Task RunAsync(CancellationToken stop)
     {
-        var waiter = new StateWaiter(cluster, StateParts.Members, time);
+        var loop = new LeaderLoop("roles", StateParts.Members, leader);
         var reported = ImmutableArray<string>.Empty;
-        while (true)
+        return loop.RunStepsAsync(async (state, now) =>
         {
-            stop.ThrowIfCancellationRequested();
-            var state = cluster.Current;
-            var view = managers.View;
-            var decision = state.Swarm is null ? new([], null, []) : RolePlan.Plan(state, view, time.GetUtcNow());
+            var (view, at) = (managers.View, leader.Time.GetUtcNow());
+            var decision = state.Swarm is null ? new([], null, []) : RolePlan.Plan(state, view, at);
             foreach (var wait in decision.Waits.Except(reported))
-                log.RoleWaits(wait);
+                leader.Log.RoleWaits(wait);
             reported = decision.Waits;
-            try
+            if (!decision.Commands.IsEmpty)
+                return new([new Turn(decision.Commands) { At = at }]);
+            if (decision.Remove is { } leaves)
             {
-                if (!decision.Commands.IsEmpty)
-                    await WriteAsync(decision.Commands, stop);
-                else if (decision.Remove is { } leaves)
-                    await RemoveAsync(leaves, stop);
-                else // Raft's members can change while the state does not
-                    await waiter.WaitAsync(state, view.Members.Length > 1 || !reported.IsEmpty ? Period : null, stop);
+                await RemoveAsync(leaves, stop);
+                loop.Wakeup.Set();
             }
-            catch (Exception failure) when (failure is ClusterUnavailableException or ManagersException)
-            {
-                log.RoleChangeFailed(failure.Message);
-                await Task.Delay(Period, time, stop);
-            }
-        }
-    }
 
-    private async Task WriteAsync(ImmutableArray<Command> commands, CancellationToken stop)
-    {
-        if ((await cluster.ProposeAsync(new Turn(commands) { At = time.GetUtcNow() }, stop)).Refusal is { IsFault: true } refusal)
-            throw new ManagersException(refusal.Message);
+            return new([], view.Members.Length > 1 || !reported.IsEmpty ? now + Period : null);
+        }, stop);
     }
 
     private async Task RemoveAsync(ManagerMember member, CancellationToken stop)
     {
         var name = member.Node?.Value ?? $"{member.Key.Value:x}";
-        log.Removing(name);
+        leader.Log.Removing(name);
         await managers.RemoveAsync(member.Key, stop);
-        log.Removed(name);
+        leader.Log.Removed(name);
     }
 }

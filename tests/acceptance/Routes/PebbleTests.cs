@@ -101,7 +101,7 @@ public sealed class PebbleTests : IAsyncDisposable
             RunHook = new DnsHooks(hooks.Path, Time).RunAsync,
         };
         using var term = new CancellationTokenSource();
-        var loop = new CertificateLoop(cluster, services, ConfirmAsync, Time, log).RunAsync(term.Token);
+        var loop = new CertificateLoop(new(cluster, Time, log), services, ConfirmAsync).RunAsync(term.Token);
         try
         {
             await Shell.EventuallyAsync(

@@ -137,7 +137,7 @@ internal sealed class AcmeLab
             Resolve = (_, _) => Task.FromResult(Array.ConvertAll(Addresses(), IPAddress.Parse)),
             RunHook = RunHookAsync,
         };
-        var loop = new CertificateLoop(cluster, outside, ConfirmAsync, world.Time, Log);
+        var loop = new CertificateLoop(new(cluster, world.Time, Log), outside, ConfirmAsync);
         var loops = new LeaderLoops(seat, [("certificates", RunAsync)], world.Time, NullLogger.Instance);
         world.Post(_ => _ = loops.RunAsync(CancellationToken.None), null);
 

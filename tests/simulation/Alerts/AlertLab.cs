@@ -85,7 +85,7 @@ internal sealed class AlertLab
         var seat = log.Join(new((ulong)number), cluster);
         cluster.ProposeThrough(seat);
         var sender = new WebhookSender(world.Time) { Connect = () => new Handler(this) };
-        var deliveries = new DeliveryLoop(cluster, sender, world.Time, NullLogger.Instance);
+        var deliveries = new DeliveryLoop(new(cluster, world.Time, NullLogger.Instance), sender);
         managers.Add((seat, deliveries));
         var alerts = new AlertLoop(cluster, () => View(number), world.Time);
         var loops = new LeaderLoops(

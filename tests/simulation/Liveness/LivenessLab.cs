@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Manager.Dispatch;
+using Orchestrator.Manager.Dispatch.Autoscaling;
+using Orchestrator.Manager.Dispatch.Routes;
 using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
@@ -202,8 +204,17 @@ internal sealed class LivenessLab
         var replica = log.Join(new(MemberNumber.For(Id(number), null).Value), cluster);
         cluster.ProposeThrough(replica);
         var dispatcher = new Dispatcher(cluster, new(() => AddressOf(replica), ids, Jitter), world.Time, NullLogger.Instance);
-        var loops = new LeaderLoops(replica, [("control plane", new ControlLoop(cluster, world.Time, ids, NullLogger.Instance).RunAsync),
-            ("dispatcher", dispatcher.RunAsync)], world.Time, NullLogger.Instance);
+        var leader = new LeaderContext(cluster, world.Time, NullLogger.Instance);
+        var (canaries, autoscale) = (new CanaryMonitor(leader), new AutoscaleLoop(leader, () => dispatcher.Sessions.Period));
+        dispatcher.HeartbeatReceived += canaries.Add;
+        dispatcher.HeartbeatReceived += autoscale.Add;
+        var loops = new LeaderLoops(
+            replica,
+            [
+                ("control plane", new ControlLoop(leader, ids).RunAsync), ("dispatcher", dispatcher.RunAsync),
+                ("autoscaling", autoscale.RunAsync), ("canaries", canaries.RunAsync),
+            ],
+            world.Time, NullLogger.Instance);
         world.Post(_ => _ = loops.RunAsync(CancellationToken.None), null);
         return (replica, dispatcher);
     }

@@ -1,72 +1,52 @@
-using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Autoscaling;
 
-/// <summary>The loop of one term that takes the nodes' samples from the heartbeats, and writes the decisions into the log.</summary>
+/// <summary>The loop that takes the nodes' samples from the heartbeats, and writes the decisions into the log.</summary>
 /// <param name="period">The time between two heartbeats of a node.</param>
-internal sealed class AutoscaleLoop(Cluster cluster, Func<TimeSpan> period, TimeProvider time, ILogger log)
+internal sealed class AutoscaleLoop(LeaderContext leader, Func<TimeSpan> period)
 {
     /// <summary>The control loop acts on each decision, so a large batch would hold up other writes.</summary>
     private const int MaxCommandsPerEntry = 200;
 
     /// <summary>A node's next report replaces one that is dropped.</summary>
-    private readonly Mailbox<(NodeId Node, LoadReport Load)> reports = new(1 << 12, OverflowPolicy.DropOldest);
-    private readonly Mailbox<bool> wake = new(1, OverflowPolicy.DropNewest);
-    private readonly AutoscaleQueue queue = new();
+    private readonly Mailbox<HeartbeatRequest> reports = new(1 << 12, OverflowPolicy.DropOldest);
+    private readonly LeaderLoop loop = new("autoscaling", StateParts.Services, leader);
 
     private SampleTiming Timing => new(
-        LoadReport.Window + LoadReport.Interval + LoadReport.MinReportDelay(Heartbeats.Spread(cluster.Current.Nodes.Count)),
+        LoadReport.Window + LoadReport.Interval + LoadReport.MinReportDelay(Heartbeats.Spread(leader.Cluster.Current.Nodes.Count)),
         LoadReport.Window + (period() * Heartbeats.MaxMissed));
 
-    internal void Add(NodeId node, LoadReport load)
+    internal void Add(HeartbeatRequest heartbeat)
     {
-        reports.TrySend((node, load));
-        wake.TrySend(true);
+        if (heartbeat.Load is not null && reports.TrySend(heartbeat))
+            loop.Wakeup.Set();
     }
 
-    internal async Task WatchStateAsync(CancellationToken stop)
+    internal Task RunAsync(CancellationToken stop)
     {
-        var known = ClusterState.Empty.ServiceIndex.Autoscaled;
-        for (var seen = cluster.Current; ; seen = await cluster.NewerThanAsync(seen, StateParts.Services, stop))
+        var (queue, work) = (new AutoscaleQueue(), new LoopWork("autoscaling", leader.Time, leader.Log));
+        while (reports.Reader.TryRead(out _))
         {
-            if (seen.ServiceIndex.Autoscaled != known)
-                wake.TrySend(true);
-            known = seen.ServiceIndex.Autoscaled;
+            // It is from an earlier term.
         }
-    }
 
-    internal async Task RunAsync(CancellationToken stop)
-    {
-        var work = new LoopWork("autoscaling", time, log);
-        using var timer = time.CreateTimer(_ => wake.TrySend(true), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        while (await wake.Reader.WaitToReadAsync(stop))
+        return loop.RunAsync((state, now) =>
         {
-            wake.Reader.TryRead(out _);
-            await work.TryAsync("deciding on replicas", () => TurnAsync(stop), stop);
-            if (queue.WakeAt is { } next)
-                timer.Change((next - cluster.Clock.Now(time)).Clamp().RoundedUp(), Timeout.InfiniteTimeSpan);
-        }
-    }
+            Command[] turns = [];
+            work.Try("deciding on replicas", () =>
+            {
+                for (var left = reports.Reader.Count; left > 0 && reports.Reader.TryRead(out var report); left--)
+                    queue.Add(state, report.NodeId, report.Load!, now);
 
-    private async Task TurnAsync(CancellationToken stop)
-    {
-        var (state, now) = (cluster.Current, cluster.Clock.Now(time));
-        for (var left = reports.Reader.Count; left > 0 && reports.Reader.TryRead(out var report); left--)
-            queue.Add(state, report.Node, report.Load, now);
-        try
-        {
-            foreach (var some in queue.Plan(state, now, Timing).Chunk(MaxCommandsPerEntry))
-                await Batch.ProposeAsync<SetAutoscaleStatus>(cluster, [.. some], steps => new Turn([.. steps]) { At = now }, stop);
-        }
-        catch (ClusterUnavailableException failure)
-        {
-            log.CountNotStored(failure.Message);
-        }
+                // After a failure each command goes alone, so that a faulty one fails no other.
+                var entries = queue.Plan(state, now, Timing).Chunk(loop.HasFailed ? 1 : MaxCommandsPerEntry);
+                turns = [.. entries.Select(steps => new Turn(steps) { At = now })];
+            });
+            return new(turns, queue.WakeAt);
+        }, stop);
     }
 }

@@ -1,36 +1,38 @@
-using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Routes;
 
 /// <summary>The loop that takes the canaries' samples from the heartbeats, and writes the verdicts into the log.</summary>
-internal sealed class CanaryMonitor(Cluster cluster, TimeProvider time, ILogger log)
+internal sealed class CanaryMonitor(LeaderContext leader)
 {
-    /// <summary>A dropped sample only delays a verdict.</summary>
+    /// <summary>A dropped sample only delays a verdict, and so does a verdict that is not stored.</summary>
     private readonly Mailbox<CanarySample> samples = new(1 << 14, OverflowPolicy.DropNewest);
+    private readonly LeaderLoop loop = new("canaries", StateParts.None, leader);
 
-    internal void Add(IReadOnlyList<CanarySample> some)
+    internal void Add(HeartbeatRequest heartbeat)
     {
-        foreach (var sample in some)
+        foreach (var sample in heartbeat.Canaries ?? [])
+        {
             samples.TrySend(sample);
+            loop.Wakeup.Set();
+        }
     }
 
-    internal async Task RunAsync(CancellationToken stop)
+    internal Task RunAsync(CancellationToken stop)
     {
         var tally = new CanaryTally();
-        while (await samples.Reader.WaitToReadAsync(stop))
+        return loop.RunAsync((state, _) =>
         {
-            try
+            while (samples.Reader.TryRead(out var sample))
             {
-                if (samples.Reader.TryRead(out var sample) && tally.Add(cluster.Current, sample, time.GetUtcNow()) is { } verdict)
-                    await cluster.ProposeAsync(verdict, stop);
+                if (tally.Add(state, sample, leader.Time.GetUtcNow()) is { } verdict)
+                    return new([verdict]);
             }
-            catch (ClusterUnavailableException failure)
-            {
-                log.VerdictNotStored(failure.Message);
-            }
-        }
+
+            return Decision.Nothing;
+        }, stop);
     }
 }

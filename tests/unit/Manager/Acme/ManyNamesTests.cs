@@ -24,7 +24,8 @@ public sealed class ManyNamesTests
         foreach (var id in scene.State.Services.Keys)
             scene.Do(new RemoveService(id) { At = scene.Now });
         using var runner = Runner();
-        var turn = new CertificateReconciler(runner, scene.Now, NullLogger.Instance).Turn(scene.State, scene.Now, CancellationToken.None);
+        var turn = new CertificateReconciler(runner, scene.Now, new(), NullLogger.Instance)
+            .Turn(scene.State, scene.Now, CancellationToken.None);
         var edit = Assert.IsType<EditCertificates>(Assert.Single(turn.Commands));
         Assert.Equal(CertificateReconciler.MaxPlansPerTurn, edit.Certificates.Count);
     }
@@ -42,7 +43,7 @@ public sealed class ManyNamesTests
     {
         var scene = WithCertificates(names);
         using var runner = Runner();
-        var reconciler = new CertificateReconciler(runner, scene.Now, NullLogger.Instance);
+        var reconciler = new CertificateReconciler(runner, scene.Now, new(), NullLogger.Instance);
         while (reconciler.Turn(scene.State, scene.Now, CancellationToken.None) is var turn && turn.WakeAt <= scene.Now)
             Assert.Empty(turn.Commands);
         var sent = scene.State;
