@@ -28,18 +28,17 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
     internal async Task<DaemonConnection> DialAsync(CancellationToken stop)
     {
         var ownCertificate = to is { Pin: null, IsPlain: false } ? Own() : null;
-        using var timeout = new CancellationTokenSource(ConnectTimeout, time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
+        using var deadline = new Deadline(ConnectTimeout, time, stop);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         SslStream? tls = null;
         try
         {
-            await socket.ConnectAsync(to.Host, to.Port, both.Token);
+            await socket.ConnectAsync(to.Host, to.Port, deadline.Token);
             TcpKeepAlive.ForClients.Apply(socket);
             if (to.IsPlain)
                 return new DaemonConnection(socket, new NetworkStream(socket, ownsSocket: true));
             tls = new SslStream(new NetworkStream(socket, ownsSocket: true), leaveInnerStreamOpen: false);
-            await tls.AuthenticateAsClientAsync(Options(ownCertificate), both.Token);
+            await tls.AuthenticateAsClientAsync(Options(ownCertificate), deadline.Token);
             return new DaemonConnection(socket, new HalfCloseTlsStream(tls));
         }
         catch (Exception failure)

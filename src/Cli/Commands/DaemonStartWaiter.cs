@@ -1,4 +1,5 @@
 using Orchestrator.Cli.Client;
+using Orchestrator.Shared.Hosting;
 using Polly;
 
 namespace Orchestrator.Cli.Commands;
@@ -25,11 +26,10 @@ internal sealed class DaemonStartWaiter(string name, Func<bool> isAlive, string 
             })
             .Build();
         // A daemon that starts accepts connections before it answers on them.
-        using var timeout = new CancellationTokenSource(Timeout, time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
+        using var deadline = new Deadline(Timeout, time, stop);
         try
         {
-            await untilReady.ExecuteAsync(async token => await client.SendAsync(HttpMethod.Get, "/_ping", token), both.Token);
+            await untilReady.ExecuteAsync(async token => await client.SendAsync(HttpMethod.Get, "/_ping", token), deadline.Token);
         }
         catch (Exception e) when (e is EngineUnreachableException || (e is OperationCanceledException && !stop.IsCancellationRequested))
         {

@@ -1,5 +1,6 @@
 using Orchestrator.Daemon.Membership;
 using Orchestrator.Daemon.Registry;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
@@ -20,12 +21,11 @@ internal sealed class RegistryNodesApi(NodeMembership membership, TimeProvider t
 
     private async Task<RegistryNodeStatus> AskAsync(NodeRegistry own, RegistryNode node, CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(Timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        using var deadline = new Deadline(Timeout, time, stop);
         var name = node.Hosts.Count > 0 ? node.Hosts[0] : node.Id.Value;
         try
         {
-            return await own.StatusAsync(node, either.Token) with { Hostname = name };
+            return await own.StatusAsync(node, deadline.Token) with { Hostname = name };
         }
         catch (Exception silent) when (silent is IOException or OperationCanceledException && !stop.IsCancellationRequested)
         {

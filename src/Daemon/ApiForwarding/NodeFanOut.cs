@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Daemon.ApiForwarding;
@@ -21,11 +22,10 @@ internal sealed class NodeFanOut(TimeSpan timeout, TimeProvider time)
             if (node.Status.State == NodeState.Down)
                 return failed(node, "the node is down");
             await slots.WaitAsync(stop);
-            using var late = new CancellationTokenSource(timeout, time);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+            using var deadline = new Deadline(timeout, time, stop);
             try
             {
-                return await ask(node, either.Token);
+                return await ask(node, deadline.Token);
             }
             catch (Exception failure) when (failure is NodeUnreachableException or JsonException)
             {

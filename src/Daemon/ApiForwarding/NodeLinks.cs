@@ -33,11 +33,10 @@ internal sealed class NodeLinks(CredentialHolder credentials, TimeProvider time)
     /// <summary>The same at a given address.</summary>
     internal async Task<HalfCloseTlsStream> EngineAsync(ClusterState state, NodeId node, string? address, CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(ConnectTimeout, time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stop);
+        using var deadline = new Deadline(ConnectTimeout, time, stop);
         try
         {
-            return new((SslStream)await To(address, node, MutualTls.Http11)(both.Token));
+            return new((SslStream)await To(address, node, MutualTls.Http11)(deadline.Token));
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

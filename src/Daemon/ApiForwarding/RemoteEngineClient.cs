@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 
@@ -73,14 +74,13 @@ internal sealed class RemoteEngineClient(NodeLinks links)
         ClusterState state, NodeId self, string exec, TimeSpan timeout, TimeProvider time, CancellationToken stop)
     {
         var nodes = NodeLookup.WithContainers(state).Where(n => n != self).ToList();
-        using var late = new CancellationTokenSource(timeout, time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stop);
-        var asked = nodes.ConvertAll(node => HasAsync(state, node, exec, both.Token));
+        using var deadline = new Deadline(timeout, time, stop);
+        var asked = nodes.ConvertAll(node => HasAsync(state, node, exec, deadline.Token));
         NodeId? found = null;
         await foreach (var response in Task.WhenEach(asked))
         {
             if (found is null && (found = await response) is not null)
-                await both.CancelAsync();
+                await deadline.CancelAsync();
         }
 
         stop.ThrowIfCancellationRequested();

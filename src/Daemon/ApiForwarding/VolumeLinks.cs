@@ -3,6 +3,7 @@ using System.Security.Authentication;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http.Hijacking;
 using Orchestrator.Shared.Rpc;
 
@@ -27,11 +28,10 @@ internal static class VolumeLinks
     /// <exception cref="IOException">The node does not respond, refuses, or is not the expected one.</exception>
     internal static async Task<Stream> ConnectAsync(RpcConnect connect, TimeProvider time, CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(ConnectTimeout, time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stop);
+        using var deadline = new Deadline(ConnectTimeout, time, stop);
         try
         {
-            return await UpgradeAsync(await connect(both.Token), both.Token);
+            return await UpgradeAsync(await connect(deadline.Token), deadline.Token);
         }
         catch (OperationCanceledException e) when (!stop.IsCancellationRequested)
         {

@@ -61,11 +61,10 @@ internal sealed class BuildWatchLoop(
 
     private async Task<(string? Head, string Problem)> HeadAsync(BuildWatch watch, CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(GitTimeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        using var deadline = new Deadline(GitTimeout, time, stop);
         try
         {
-            return (await branches.HeadAsync(watch.Source, either.Token), "");
+            return (await branches.HeadAsync(watch.Source, deadline.Token), "");
         }
         catch (ImageException failure)
         {

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Daemon.Host;
@@ -33,9 +34,8 @@ internal static class ServiceWatchdog
         {
             do
             {
-                using var late = new CancellationTokenSource(interval, time);
-                using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
-                var problem = await probe(limit.Token);
+                using var deadline = new Deadline(interval, time, stop);
+                var problem = await probe(deadline.Token);
                 if (problem is null)
                     notify();
                 else if (!stop.IsCancellationRequested)

@@ -118,11 +118,10 @@ internal sealed class CertificateRenewal(CredentialHolder box, NodeCredentialsFi
     /// </summary>
     private async Task<IssueReply> AskAsync(SigningRequest request, CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(Timeout, time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stop);
+        using var deadline = new Deadline(Timeout, time, stop);
         try
         {
-            return await managers.RenewAsync(new() { Csr = request.Der }, box.Current.Self, both.Token);
+            return await managers.RenewAsync(new() { Csr = request.Der }, box.Current.Self, deadline.Token);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

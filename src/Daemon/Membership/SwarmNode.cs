@@ -193,11 +193,10 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
             throw;
         }
 
-        using var timeout = new CancellationTokenSource(JoinTimeout, parts.Time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop);
+        using var deadline = new Deadline(JoinTimeout, parts.Time, stop);
         try
         {
-            await member.JoinedAsync(both.Token);
+            await member.JoinedAsync(deadline.Token);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Daemon.Joining;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
@@ -30,11 +31,10 @@ internal static class WorkerReconnect
         var named = SwarmJoinPlan.ReadRemotes(request, out var problems).Select(r => new ManagerPeer { Address = r.Text }).ToList();
         if (problems.Count > 0)
             throw new ApiException(400, string.Join("; ", problems), problems);
-        using var late = new CancellationTokenSource(timeout, time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stop);
+        using var deadline = new Deadline(timeout, time, stop);
         try
         {
-            await member.FindManagersAsync([.. named, .. former.ExceptBy(named.Select(n => n.Address), f => f.Address)], both.Token);
+            await member.FindManagersAsync([.. named, .. former.ExceptBy(named.Select(n => n.Address), f => f.Address)], deadline.Token);
         }
         catch (OperationCanceledException)
         {

@@ -5,6 +5,7 @@ using Orchestrator.Daemon.Routes;
 using Orchestrator.Daemon.Settings;
 using Orchestrator.Linux;
 using Orchestrator.Proxy;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Containers;
@@ -90,13 +91,12 @@ public sealed class InstanceTeardown(InstanceRoots roots, TeardownExtent extent)
     /// <summary>The proxy closes its ports and finishes its requests while the tunnels still exist. It keeps its table.</summary>
     private async Task DrainProxyAsync(CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(ProxyTimeout, TimeProvider.System);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        using var deadline = new Deadline(ProxyTimeout, TimeProvider.System, stop);
         try
         {
-            var status = await new ProxyClient(ProxyLauncher.FolderIn(roots.Data), TimeProvider.System).StatusAsync(either.Token);
+            var status = await new ProxyClient(ProxyLauncher.FolderIn(roots.Data), TimeProvider.System).StatusAsync(deadline.Token);
             using var proxy = status is not null && HostTeardown.IsProxy(roots.Data, status.Pid) ? PidFd.Find(status.Pid) : null;
-            await EndAsync(proxy, Signals.Terminate, either.Token);
+            await EndAsync(proxy, Signals.Terminate, deadline.Token);
         }
         catch (Exception failure) when (failure is IOException or OperationCanceledException && !stop.IsCancellationRequested)
         {

@@ -149,11 +149,10 @@ internal sealed class LocalManager(
     internal async Task WaitForNodeReadyAsync(CancellationToken stop)
     {
         var cluster = host!.Cluster;
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(2), parts.Time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop);
+        using var deadline = new Deadline(TimeSpan.FromSeconds(2), parts.Time, stop);
         try
         {
-            var changes = cluster.WatchAsync(both.Token);
+            var changes = cluster.WatchAsync(deadline.Token);
             if (IsReady(cluster.Current))
                 return;
             await foreach (var change in changes)
@@ -162,7 +161,7 @@ internal sealed class LocalManager(
                     return;
             }
         }
-        catch (OperationCanceledException) when (timeout.IsCancellationRequested && !stop.IsCancellationRequested)
+        catch (OperationCanceledException) when (deadline.HasPassed)
         {
             // The cluster exists all the same, and "node ls" shows the node's state.
         }

@@ -54,15 +54,14 @@ internal sealed class ClusterAccessLog(
     private async Task<List<AccessLogEntry>> ReadPastAsync(LogPosition log, CancellationToken stop)
     {
         var entries = new List<AccessLogEntry>();
-        using var late = new CancellationTokenSource(PastTimeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        using var deadline = new Deadline(PastTimeout, time, stop);
         try
         {
             await CopyAsync(log, log.Next with { Follow = false }, entry =>
             {
                 entries.Add(entry);
                 return Task.CompletedTask;
-            }, either.Token);
+            }, deadline.Token);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

@@ -67,11 +67,10 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
     {
         if (running is null)
             return null;
-        using var late = new CancellationTokenSource(StatusInterval, loop.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        using var deadline = new Deadline(StatusInterval, loop.Time, stop);
         try
         {
-            return await call(either.Token);
+            return await call(deadline.Token);
         }
         catch (Exception failure) when (failure is IOException or OperationCanceledException && !stop.IsCancellationRequested)
         {
@@ -155,11 +154,10 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
 
     private async Task WithTimeoutAsync(Func<CancellationToken, Task> step, CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(ResponseTimeout, loop.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        using var deadline = new Deadline(ResponseTimeout, loop.Time, stop);
         try
         {
-            await step(either.Token);
+            await step(deadline.Token);
         }
         catch (ProxyNotRunningException)
         {

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Manager.State;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Rules;
@@ -30,12 +31,11 @@ internal sealed class ProbeClient(NetworkProbeRunner local, ProbedCluster? clust
         if (cluster.State.Nodes.GetValueOrDefault(id) is { } known && !ClusterCapabilities.NetworkProbes.IsSupportedBy(known))
             return new(
                 null, $"it runs orch {ClusterCapability.GetRelease(known)}, and probes need {ClusterCapabilities.NetworkProbes.Release}");
-        using var late = new CancellationTokenSource(Timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        using var deadline = new Deadline(Timeout, time, stop);
         try
         {
             return Read(probe, await cluster.Engine.AskAsync(
-                cluster.State, id, HttpMethod.Post, NetworkProbe.Route, ModelJson.Write(probe), either.Token));
+                cluster.State, id, HttpMethod.Post, NetworkProbe.Route, ModelJson.Write(probe), deadline.Token));
         }
         catch (NodeUnreachableException silent)
         {

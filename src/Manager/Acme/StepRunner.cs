@@ -159,12 +159,11 @@ internal sealed class StepRunner(AcmeConfig? config, AcmeServices services, Conf
 
     private async Task<AddressFinding> ResolveAsync(ClusterState state, string host, CancellationToken stop)
     {
-        using var deadline = new CancellationTokenSource(ResolveTimeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, deadline.Token);
+        using var deadline = new Deadline(ResolveTimeout, time, stop);
         try
         {
             // The system's resolver cannot be interrupted.
-            return HostAddressPlan.Judge(state, host, await services.Resolve(host, either.Token).WaitAsync(either.Token));
+            return HostAddressPlan.Judge(state, host, await services.Resolve(host, deadline.Token).WaitAsync(deadline.Token));
         }
         catch (Exception failure) when (failure is SocketException or OperationCanceledException && !stop.IsCancellationRequested)
         {

@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Engine;
@@ -119,11 +120,10 @@ public sealed class ClusterVolumeApi(ISwarmNode node, TimeProvider time) : IClus
     private async Task<ClusterState> WaitAsync(string id, Func<StoredClusterVolume?, bool> isDone, CancellationToken stop)
     {
         var cluster = access.Manager.Cluster;
-        using var timeout = new CancellationTokenSource(PluginTimeout, time);
-        using var ends = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop);
+        using var deadline = new Deadline(PluginTimeout, time, stop);
         try
         {
-            var changes = cluster.WatchAsync(ends.Token);
+            var changes = cluster.WatchAsync(deadline.Token);
             if (cluster.Current is var current && isDone(current.ClusterVolumes.GetValueOrDefault(id)))
                 return current;
             await foreach (var change in changes)
@@ -138,7 +138,7 @@ public sealed class ClusterVolumeApi(ISwarmNode node, TimeProvider time) : IClus
         }
         finally
         {
-            await ends.CancelAsync();
+            await deadline.CancelAsync();
         }
 
         return cluster.Current;

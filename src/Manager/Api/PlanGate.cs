@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 
 namespace Orchestrator.Manager.Api;
@@ -13,11 +14,10 @@ internal sealed class PlanGate(TimeProvider time)
 
     internal async Task<T> RunAsync<T>(Func<Task<T>> plan, CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(QueueTimeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        using var deadline = new Deadline(QueueTimeout, time, stop);
         try
         {
-            await running.Writer.WriteAsync(true, either.Token);
+            await running.Writer.WriteAsync(true, deadline.Token);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

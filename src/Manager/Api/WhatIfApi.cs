@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.WhatIf;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 
@@ -44,11 +45,10 @@ internal sealed class WhatIfApi(ClusterAccess access, PlanGate gate, TimeProvide
         var scenario = WhatIfQuery.Parse(request, state, access.Now);
         var report = await gate.RunAsync(async () =>
         {
-            using var late = new CancellationTokenSource(ScenarioTimeout, time);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(request.Stop, late.Token);
+            using var deadline = new Deadline(ScenarioTimeout, time, request.Stop);
             try
             {
-                return await WhatIfRun.PredictAsync(Copy(state), scenario, managers, either.Token);
+                return await WhatIfRun.PredictAsync(Copy(state), scenario, managers, deadline.Token);
             }
             catch (OperationCanceledException) when (!request.Stop.IsCancellationRequested)
             {

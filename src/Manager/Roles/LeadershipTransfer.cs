@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.State;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
@@ -25,8 +26,7 @@ public sealed class LeadershipTransfer(NodeId self, IManagers managers, ControlC
     /// <exception cref="RpcException">It did not succeed in time; the detail says why.</exception>
     public async Task LeaveAsync(TimeSpan timeout, CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(timeout, time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stop);
+        using var deadline = new Deadline(timeout, time, stop);
         Announce();
         var why = $"the managers did not answer within {timeout.TotalSeconds:0} seconds";
         try
@@ -39,7 +39,7 @@ public sealed class LeadershipTransfer(NodeId self, IManagers managers, ControlC
                     await leader.CallAsync((control, limit) => control.LeaveAsync(new() { NodeId = self }, limit), timeout, token);
                 },
                 failure => why = failure.Message,
-                both.Token);
+                deadline.Token);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

@@ -1,4 +1,5 @@
 using System.Net;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Alerts;
 using Polly;
@@ -59,13 +60,12 @@ internal sealed class WebhookSender(TimeProvider time)
 
     internal async Task<WebhookFailure?> SendOnceAsync(WebhookReceiver receiver, WebhookMessage message, CancellationToken stop)
     {
-        using var deadline = new CancellationTokenSource(Timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, deadline.Token);
+        using var deadline = new Deadline(Timeout, time, stop);
         using var http = new HttpMessageInvoker(Connect());
         using var request = WebhookRequests.Build(receiver, message);
         try
         {
-            using var response = await http.SendAsync(request, either.Token);
+            using var response = await http.SendAsync(request, deadline.Token);
             return response.IsSuccessStatusCode ? null : Explain(response);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)

@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http.Hijacking;
 using Orchestrator.Shared.Security;
 
@@ -58,18 +59,17 @@ public static class TlsEndpoint
     private static async Task<bool> HandshakeAsync(
         Func<CancellationToken, Task> handshake, ConnectionContext connection, TimeProvider time, ILogger log)
     {
-        using var timeout = new CancellationTokenSource(Timeout, time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, connection.ConnectionClosed);
+        using var deadline = new Deadline(Timeout, time, connection.ConnectionClosed);
         try
         {
-            await handshake(both.Token);
+            await handshake(deadline.Token);
             return true;
         }
         catch (Exception failure) when (failure is AuthenticationException or IOException or OperationCanceledException
             or InvalidOperationException)
         {
             log.HandshakeFailed(connection.RemoteEndPoint?.ToString() ?? "",
-                timeout.IsCancellationRequested ? "it took too long" : (failure.InnerException ?? failure).Message);
+                deadline.HasPassed ? "it took too long" : (failure.InnerException ?? failure).Message);
             return false;
         }
     }

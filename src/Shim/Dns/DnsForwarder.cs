@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Network;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shim.Ports;
 
 namespace Orchestrator.Shim.Dns;
@@ -27,13 +28,12 @@ internal sealed class DnsForwarder(HostSockets host, ContainerSockets containers
         ReadOnlyMemory<byte>? failure = null;
         foreach (var server in UpstreamPlan.Plan(listen, usual.Servers))
         {
-            using var timeout = new CancellationTokenSource(QueryTimeout, time);
-            using var both = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop);
+            using var deadline = new Deadline(QueryTimeout, time, stop);
             try
             {
                 var response = transport == SocketType.Stream
-                    ? await AskStreamAsync(server, request, both.Token)
-                    : await AskDatagramAsync(server, request, query, both.Token);
+                    ? await AskStreamAsync(server, request, deadline.Token)
+                    : await AskDatagramAsync(server, request, query, deadline.Token);
                 if (!DnsCodec.IsResponseTo(response.Span, request.Span, query))
                     continue;
                 if (!DnsCodec.IsFailure(response.Span))

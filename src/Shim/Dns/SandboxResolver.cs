@@ -171,11 +171,10 @@ internal sealed class SandboxResolver : IAsyncDisposable
         {
             while (true)
             {
-                using var timeout = new CancellationTokenSource(StreamTimeout, time);
-                using var both = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop.Token);
-                await stream.ReadExactlyAsync(length, both.Token);
+                using var deadline = new Deadline(StreamTimeout, time, stop.Token);
+                await stream.ReadExactlyAsync(length, deadline.Token);
                 var request = new byte[BinaryPrimitives.ReadUInt16BigEndian(length)];
-                await stream.ReadExactlyAsync(request, both.Token);
+                await stream.ReadExactlyAsync(request, deadline.Token);
                 var count = RespondOnStream(request, response.AsSpan(2));
                 if (count is null)
                 {
@@ -187,7 +186,7 @@ internal sealed class SandboxResolver : IAsyncDisposable
                 if (count == 0)
                     return;
                 BinaryPrimitives.WriteUInt16BigEndian(response, (ushort)count.Value);
-                await stream.WriteAsync(response.AsMemory(0, count.Value + 2), both.Token);
+                await stream.WriteAsync(response.AsMemory(0, count.Value + 2), deadline.Token);
             }
         }
         catch (Exception error) when (error is IOException or OperationCanceledException or ObjectDisposedException)

@@ -144,13 +144,12 @@ internal sealed class StatusReporter(IDispatcher dispatcher, AgentOptions option
         Drain();
         if (!condition())
             return;
-        using var over = new CancellationTokenSource(delay, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, over.Token);
+        using var deadline = new Deadline(delay, time, stop);
         try
         {
             do
                 Drain();
-            while (condition() && await inbox.Reader.WaitToReadAsync(either.Token));
+            while (condition() && await inbox.Reader.WaitToReadAsync(deadline.Token));
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Images;
@@ -41,11 +42,10 @@ internal sealed class SourceCheck(Registries registries, TimeProvider time)
             return KeepReason.NoRegistry;
         if (refused.ContainsKey(source))
             return KeepReason.RegistryUnreachable;
-        using var late = new CancellationTokenSource(Timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        using var deadline = new Deadline(Timeout, time, stop);
         try
         {
-            await registries.DemandAvailableAsync(name, managers, either.Token);
+            await registries.DemandAvailableAsync(name, managers, deadline.Token);
             return null;
         }
         catch (ImageException denied) when (denied.Fault == ImageFault.Denied)

@@ -4,6 +4,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
 using Orchestrator.Shared.Streams;
@@ -97,8 +98,7 @@ internal sealed class PluginCaller : IDisposable
         PluginMethod<TRequest, TResponse> method, TRequest request, TimeSpan limit, CancellationToken stop)
         where TResponse : class
     {
-        using var late = new CancellationTokenSource(limit, time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        using var deadline = new Deadline(limit, time, stop);
         var body = request is NoRequest ? [] : JsonSerializer.SerializeToUtf8Bytes(request, method.Request);
         using var message = new HttpRequestMessage(HttpMethod.Post, "/" + method.Name)
         {
@@ -106,8 +106,8 @@ internal sealed class PluginCaller : IDisposable
         };
         try
         {
-            using var response = await http.SendAsync(message, both.Token);
-            var reply = await response.Content.ReadAsByteArrayAsync(both.Token);
+            using var response = await http.SendAsync(message, deadline.Token);
+            var reply = await response.Content.ReadAsByteArrayAsync(deadline.Token);
             if (response.StatusCode != HttpStatusCode.OK)
             {
                 throw new PluginException(

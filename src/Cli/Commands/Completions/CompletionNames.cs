@@ -2,6 +2,7 @@ using System.Text.Json;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Contexts;
 using Orchestrator.Cli.Commands.Volumes;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Completions;
@@ -15,8 +16,7 @@ internal static class CompletionNames
 
     internal static async Task<IReadOnlyList<string>> FetchAsync(Invocation call, string noun, CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(Timeout, call.Shell.Time);
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        using var deadline = new Deadline(Timeout, call.Shell.Time, stop);
         try
         {
             return noun.Split('|', '[', '=', ':')[0] switch

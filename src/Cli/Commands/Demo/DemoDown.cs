@@ -4,6 +4,7 @@ using Orchestrator.Cli.Commands.Stacks;
 using Orchestrator.Cli.Commands.Systems;
 using Orchestrator.Daemon.Offline;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Cli.Commands.Demo;
 
@@ -44,22 +45,21 @@ internal static class DemoDown
     /// </summary>
     private static async Task LeaveAsync(Invocation call, CancellationToken stop)
     {
-        using var timeout = new CancellationTokenSource(Grace, call.Shell.Time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
+        using var deadline = new Deadline(Grace, call.Shell.Time, stop);
         try
         {
-            foreach (var change in await StackCommands.RemoveAsync(call, "hello", both.Token))
+            foreach (var change in await StackCommands.RemoveAsync(call, "hello", deadline.Token))
                 await call.Shell.Out.WriteLineAsync($"Removing {change.Kind} {change.Name}");
-            await call.Shell.Out.FlushAsync(both.Token);
-            await StackCommands.WaitUntilGoneAsync(call, "hello", both.Token);
-            await call.Client.SendAsync(HttpMethod.Post, "/swarm/leave?force=1", both.Token);
+            await call.Shell.Out.FlushAsync(deadline.Token);
+            await StackCommands.WaitUntilGoneAsync(call, "hello", deadline.Token);
+            await call.Client.SendAsync(HttpMethod.Post, "/swarm/leave?force=1", deadline.Token);
         }
         catch (EngineException e)
         {
             // There is no cluster, or it is broken. The teardown does not need it.
             await call.Shell.Error.WriteLineAsync($"the daemon could not leave the swarm: {e.Message}");
         }
-        catch (OperationCanceledException) when (timeout.IsCancellationRequested && !stop.IsCancellationRequested)
+        catch (OperationCanceledException) when (deadline.HasPassed)
         {
             await call.Shell.Error.WriteLineAsync($"the stack did not stop within {Grace.TotalSeconds:F0} s and is removed by force");
         }

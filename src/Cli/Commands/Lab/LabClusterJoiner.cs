@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json;
 using Orchestrator.Cli.Client;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Lab;
@@ -42,12 +43,11 @@ internal sealed class LabClusterJoiner(LabPaths paths, LabState state, Shell she
     {
         foreach (var host in state.Hosts.Where(h => h.Daemon?.IsAlive == true).OrderByDescending(h => h.Manager))
         {
-            using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(2), time);
-            using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
+            using var deadline = new Deadline(TimeSpan.FromSeconds(2), time, stop);
             using var client = new EngineClient(new EngineAddress(paths.Socket(host.Name), "lab"));
             try
             {
-                var nodes = await client.GetAsync<IReadOnlyList<Node>>("/nodes", both.Token);
+                var nodes = await client.GetAsync<IReadOnlyList<Node>>("/nodes", deadline.Token);
                 return nodes.Where(n => n.Description is not null).GroupBy(n => n.Description!.Hostname, StringComparer.Ordinal)
                     .ToDictionary(
                         n => n.Key, n => n.OrderByDescending(o => o.Status.State == NodeState.Ready).First(), StringComparer.Ordinal);

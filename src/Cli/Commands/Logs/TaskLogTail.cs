@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Cli.Client;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Logs;
@@ -16,8 +17,7 @@ internal static class TaskLogTail
     /// <summary>If the log cannot be read, the last line says why.</summary>
     internal static async Task<IReadOnlyList<string>> ReadAsync(Invocation call, ServiceTask task, CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(Timeout, call.Shell.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        using var deadline = new Deadline(Timeout, call.Shell.Time, stop);
         var lines = new List<string>();
         var path = EngineClient.Query($"/tasks/{task.Id}/logs", ("stdout", "1"), ("stderr", "1"), ("tail", $"{MaxLines}"));
         try
@@ -27,12 +27,12 @@ internal static class TaskLogTail
                 var line = Encoding.UTF8.GetString(bytes.Span).TrimEnd();
                 lines.Add(line.Length > MaxLineLength ? line[..MaxLineLength] + "…" : line);
                 return Task.CompletedTask;
-            }, either.Token);
+            }, deadline.Token);
         }
         catch (Exception e) when (!stop.IsCancellationRequested
             && e is EngineException or EngineUnreachableException or IOException or InvalidDataException or OperationCanceledException)
         {
-            lines.Add($"(the log cannot be read: {(late.IsCancellationRequested ? "its node does not respond" : e.Message)})");
+            lines.Add($"(the log cannot be read: {(deadline.HasPassed ? "its node does not respond" : e.Message)})");
         }
 
         return lines;

@@ -60,18 +60,19 @@ internal sealed class ExportLoop(OtlpSettings settings, Func<CancellationToken, 
 
     private async Task<ExportOutcome> ReportAsync(CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(settings.Timeout, time);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        using var deadline = new Deadline(settings.Timeout, time, stop);
         try
         {
-            using var request = Request(await read(limit.Token));
-            using var response = await http.SendAsync(request, limit.Token);
-            var body = response.Content.Headers.ContentType?.MediaType == Protobuf ? await StartAsync(response.Content, limit.Token) : [];
+            using var request = Request(await read(deadline.Token));
+            using var response = await http.SendAsync(request, deadline.Token);
+            var body = response.Content.Headers.ContentType?.MediaType == Protobuf
+                ? await StartAsync(response.Content, deadline.Token)
+                : [];
             var retry = response.Headers.RetryAfter;
             return ExportOutcome.FromResponse(
                 (int)response.StatusCode, body, response.Headers.Location, retry?.Delta ?? retry?.Date - time.GetUtcNow());
         }
-        catch (OperationCanceledException) when (late.IsCancellationRequested && !stop.IsCancellationRequested)
+        catch (OperationCanceledException) when (deadline.HasPassed)
         {
             return new($"it did not answer within {settings.Timeout.TotalSeconds} s");
         }

@@ -46,13 +46,12 @@ internal sealed class AcmeTransport(HttpMessageHandler handler, TimeProvider tim
         request.Headers.UserAgent.Add(new("orch", Release.Version));
         if (jws is not null)
             request.Content = new ByteArrayContent(jws) { Headers = { ContentType = new("application/jose+json") } };
-        using var deadline = new CancellationTokenSource(Timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, deadline.Token);
+        using var deadline = new Deadline(Timeout, time, stop);
         try
         {
-            using var response = await http.SendAsync(request, either.Token);
+            using var response = await http.SendAsync(request, deadline.Token);
             var headers = response.Headers;
-            return new(url, (int)response.StatusCode, await ReadAsync(response.Content, url, either.Token))
+            return new(url, (int)response.StatusCode, await ReadAsync(response.Content, url, deadline.Token))
             {
                 Location = headers.Location is { } location ? Resolve(url, location) : null,
                 Nonce = headers.TryGetValues("Replay-Nonce", out var nonces) ? nonces.FirstOrDefault() : null,

@@ -77,8 +77,7 @@ internal sealed class LeaderForwarder(Cluster cluster, PeerId self, IProposer lo
     /// do.</exception>
     internal async Task FreshAsync(CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(ReadTimeout, time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        using var deadline = new Deadline(ReadTimeout, time, stop);
         try
         {
             await WithLeaderAsync(
@@ -87,9 +86,9 @@ internal sealed class LeaderForwarder(Cluster cluster, PeerId self, IProposer lo
                     await log.ReadIndexAsync(attempt);
                     return true;
                 },
-                () => false, both.Token);
+                () => false, deadline.Token);
         }
-        catch (OperationCanceledException) when (late.IsCancellationRequested && !stop.IsCancellationRequested)
+        catch (OperationCanceledException) when (deadline.HasPassed)
         {
             throw new ClusterUnavailableException(lead.Leader is null ? NoLeader : Silent);
         }

@@ -63,12 +63,11 @@ internal sealed class ProxyUpdates(AgentOptions options, LoopWork work, TimeProv
             return;
 
         // A WebSocket or a stream may never end by itself.
-        using var late = new CancellationTokenSource(options.BusyDrainTimeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        using var deadline = new Deadline(options.BusyDrainTimeout, time, stop);
         try
         {
             foreach (var address in removed)
-                await work.TryAsync("waiting for the proxy's requests", () => proxy.DrainAsync(address, either.Token), either.Token);
+                await work.TryAsync("waiting for the proxy's requests", () => proxy.DrainAsync(address, deadline.Token), deadline.Token);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

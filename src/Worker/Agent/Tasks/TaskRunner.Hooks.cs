@@ -113,13 +113,12 @@ internal sealed partial class TaskRunner
 
     private async Task PreStopAsync(TimeSpan timeout, CancellationToken stop)
     {
-        using var over = new CancellationTokenSource(timeout.Clamp(), services.Time);
-        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop, over.Token);
+        using var deadline = new Deadline(timeout.Clamp(), services.Time, stop);
         foreach (var hook in Hooks.PreStop)
         {
             try
             {
-                if (await services.Executor.RunHookAsync(assignment, hook, ends.Token) is not { } end)
+                if (await services.Executor.RunHookAsync(assignment, hook, deadline.Token) is not { } end)
                     return;
                 if (end.ExitCode != 0)
                     services.Log.HookFailed(Id, TaskContainerPlan.NameOf(assignment.Task), TaskHookPlan.Failure("pre_stop", hook, end));

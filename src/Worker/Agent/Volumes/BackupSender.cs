@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
@@ -75,11 +76,10 @@ internal sealed class BackupSender(ActiveVolume volume, bool beganEmpty)
 
     private async Task RunHookAsync(IReadOnlyList<string> command, CancellationToken stop)
     {
-        using var late = new CancellationTokenSource(HookTimeout, services.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        using var deadline = new Deadline(HookTimeout, services.Time, stop);
         try
         {
-            var end = await volume.ExecAsync(command, either.Token)
+            var end = await volume.ExecAsync(command, deadline.Token)
                 ?? throw new ResticException("the 'before' hook needs a running task: see \"orch service ps\"");
             if (end.ExitCode != 0)
                 throw new ResticException(TaskHookPlan.Failure("the 'before'", new LifecycleHook { Command = command }, end));

@@ -147,10 +147,9 @@ public sealed class VolumeAgent
     internal async Task LeaveAsync(CancellationToken stop)
     {
         Assign([]);
-        using var late = new CancellationTokenSource(LeaveTimeout, services.Time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        using var deadline = new Deadline(LeaveTimeout, services.Time, stop);
         await Task.WhenAll(runners.Values.Select(
-            runner => RunToEndAsync(runner, (_, _, _) => throw new IOException("this node has left its cluster"), both.Token)));
+            runner => RunToEndAsync(runner, (_, _, _) => throw new IOException("this node has left its cluster"), deadline.Token)));
     }
 
     private async Task RespondAsync(NodeId caller, Stream stream, CancellationToken stop)

@@ -114,9 +114,8 @@ internal sealed class VolumeLease(VolumeContext volume) : IDisposable
     {
         var rest = (current.Until - services.BootTime()) / 0.9;
         var request = new VolumePeerRequest(volume.Name, role.Record.Id, role.Record.Epoch) { Lease = rest > Duration ? rest : Duration };
-        using var late = new CancellationTokenSource(Duration.Clamp(), services.Time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
-        var granted = await VolumePeers.CallAsync(connect, role, standby, request, both.Token);
+        using var deadline = new Deadline(Duration.Clamp(), services.Time, stop);
+        var granted = await VolumePeers.CallAsync(connect, role, standby, request, deadline.Token);
         await granted.DisposeAsync();
     }
 

@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Net.Sockets;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Worker.Containers.Forwarding;
@@ -149,11 +150,10 @@ internal sealed class LogConnection(LogAddress address, LogTls? tls, TimeProvide
     {
         if (limit is not { } timeout)
             return await work(stop);
-        using var late = new CancellationTokenSource(timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        using var deadline = new Deadline(timeout, time, stop);
         try
         {
-            return await work(either.Token);
+            return await work(deadline.Token);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

@@ -20,17 +20,16 @@ internal sealed class ProbeRunner(IRuntime runtime, TimeProvider time)
         var start = time.GetUtcNow();
         var output = new ProbeOutput();
         int code;
-        using var limit = new CancellationTokenSource(timeout.Clamp(), time);
-        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
+        using var deadline = new Deadline(timeout.Clamp(), time, stop);
         try
         {
             var launch = new ExecLaunch { ExecId = Guid.NewGuid().ToString("N"), Process = process, Stdout = true, Stderr = true };
-            await using var session = await runtime.ExecAsync(container, launch, ends.Token);
-            using var reads = CancellationTokenSource.CreateLinkedTokenSource(ends.Token);
+            await using var session = await runtime.ExecAsync(container, launch, deadline.Token);
+            using var reads = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token);
             var reading = Task.WhenAll(output.ReadAsync(session.Output, reads.Token), output.ReadAsync(session.Error, reads.Token));
             try
             {
-                code = (await session.Ended.WaitAsync(ends.Token)).ExitCode;
+                code = (await session.Ended.WaitAsync(deadline.Token)).ExitCode;
                 reads.CancelAfter(OutputGrace);
             }
             catch (OperationCanceledException)
@@ -40,7 +39,7 @@ internal sealed class ProbeRunner(IRuntime runtime, TimeProvider time)
             }
             finally
             {
-                if (ends.IsCancellationRequested)
+                if (deadline.IsCancellationRequested)
                     await reads.CancelAsync();
                 await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
@@ -162,11 +163,10 @@ internal sealed class Registries(ImageStorage content, RegistryClientSettings at
     {
         if (content.Find(reference) is { } found && (found.Id == reference || found.Id == Digests.Sha256 + reference))
             return null; // the name is the image's ID, which needs no digest
-        using var late = new CancellationTokenSource(PinTimeout, host.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+        using var deadline = new Deadline(PinTimeout, host.Time, stop);
         try
         {
-            return new((await DescribeAsync(reference, credentials, either.Token)).Manifest.Digest);
+            return new((await DescribeAsync(reference, credentials, deadline.Token)).Manifest.Digest);
         }
         catch (Exception e) when (e is ImageException or OperationCanceledException && !stop.IsCancellationRequested)
         {

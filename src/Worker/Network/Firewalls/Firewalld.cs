@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Hosting;
 using Tmds.DBus.Protocol;
 
 namespace Orchestrator.Worker.Network.Firewalls;
@@ -31,9 +32,8 @@ internal sealed class Firewalld : IDisposable
     internal static async Task<string?> UseAsync(string? address, Func<Firewalld, Task> work, TimeProvider time, CancellationToken stop)
     {
         using var firewalld = new Firewalld(new DBusConnection(address ?? DBusAddress.System ?? "unix:path=/run/dbus/system_bus_socket"));
-        using var timeout = new CancellationTokenSource(Timeout, time);
-        using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
-        await using var abort = ends.Token.Register(firewalld.Dispose); // calls take no token, and fail when their connection closes
+        using var deadline = new Deadline(Timeout, time, stop);
+        await using var abort = deadline.Token.Register(firewalld.Dispose); // calls take no token, and fail when their connection closes
         try
         {
             await firewalld.bus.ConnectAsync();
@@ -43,7 +43,7 @@ internal sealed class Firewalld : IDisposable
         catch (Exception error) when (error is DBusExceptionBase or ObjectDisposedException)
         {
             stop.ThrowIfCancellationRequested();
-            return timeout.IsCancellationRequested ? $"no answer within {Timeout.TotalSeconds:0} s" : error.Message;
+            return deadline.HasPassed ? $"no answer within {Timeout.TotalSeconds:0} s" : error.Message;
         }
     }
 

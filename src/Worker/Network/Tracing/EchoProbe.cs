@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Network.Plan;
 
@@ -65,14 +66,13 @@ internal sealed class EchoProbe(Socket socket, TimeProvider time)
         var reply = new byte[128];
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
-            using var late = new CancellationTokenSource(timeout, time);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+            using var deadline = new Deadline(timeout, time, stop);
             try
             {
                 var start = time.GetTimestamp();
-                await socket.SendAsync(request.AsMemory(), either.Token);
+                await socket.SendAsync(request.AsMemory(), deadline.Token);
                 for (var length = 0; !IsReply(reply.AsSpan(0, length), request);)
-                    length = await socket.ReceiveAsync(reply.AsMemory(), either.Token);
+                    length = await socket.ReceiveAsync(reply.AsMemory(), deadline.Token);
                 return time.GetElapsedTime(start);
             }
             catch (Exception lost) when (lost is SocketException { SocketErrorCode: SocketError.MessageSize }

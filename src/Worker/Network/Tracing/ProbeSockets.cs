@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Worker.Network.Tracing;
@@ -57,10 +58,9 @@ internal sealed class ProbeSockets(NamespaceThread thread, string? path, TimePro
         try
         {
             using var socket = await OpenAsync(target.AddressFamily, type, protocol);
-            using var late = new CancellationTokenSource(Timeout, time);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
+            using var deadline = new Deadline(Timeout, time, stop);
             var start = time.GetTimestamp();
-            await exchange(socket, either.Token);
+            await exchange(socket, deadline.Token);
             return new(AttemptOutcome.Connected, time.GetElapsedTime(start).TotalMilliseconds);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)

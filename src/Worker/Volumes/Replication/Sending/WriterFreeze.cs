@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Worker.Volumes.Replication.Tracking;
 
@@ -42,12 +43,11 @@ internal sealed class WriterFreeze(Func<CancellationToken, Task<IAsyncDisposable
     /// <summary>Runs work without a freeze. If it comes near the limit, freezes are suspended as if one had reached that.</summary>
     internal void Try(Action<CancellationToken> work, CancellationToken cancel)
     {
-        using var timeout = new CancellationTokenSource(limits.MaxFreeze * TrialShare, time);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
+        using var deadline = new Deadline(limits.MaxFreeze * TrialShare, time, cancel);
         try
         {
-            work(stop.Token);
-            stop.Token.ThrowIfCancellationRequested();
+            work(deadline.Token);
+            deadline.Token.ThrowIfCancellationRequested();
             overrun = null;
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)

@@ -2,6 +2,7 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Cli.Commands.Swarms.Import.Plans;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 
@@ -23,12 +24,11 @@ internal sealed class ImageCopier(ImportSession session, ImportLogins logins)
     {
         if (image.Pinned is null)
             return image;
-        using var timeout = new CancellationTokenSource(RegistryTimeout, session.Time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
+        using var deadline = new Deadline(RegistryTimeout, session.Time, stop);
         try
         {
             await session.Orch.GetAsync<Shared.Model.Engine.DistributionReply>(
-                $"/distribution/{EngineClient.Name(image.Pinned)}/json", both.Token, await logins.ForAsync(image.Pinned, stop));
+                $"/distribution/{EngineClient.Name(image.Pinned)}/json", deadline.Token, await logins.ForAsync(image.Pinned, stop));
             return image with { IsInRegistry = true };
         }
         catch (Exception e) when (e is EngineException || (e is OperationCanceledException && !stop.IsCancellationRequested))
