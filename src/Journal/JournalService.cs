@@ -11,7 +11,7 @@ internal sealed class JournalService(TimeProvider time) : IAsyncDisposable
     /// <summary>A message is sent when it has this many bytes of entries.</summary>
     private const int PartBytes = 1 << 20;
 
-    private readonly SemaphoreSlim turn = new(1);
+    private readonly SemaphoreSlim requestLock = new(1);
     private MySqlServer? server;
     private StoredJournal? journal;
 
@@ -35,7 +35,7 @@ internal sealed class JournalService(TimeProvider time) : IAsyncDisposable
         await CloseAsync();
         if (server is not null)
             await server.DisposeAsync();
-        turn.Dispose();
+        requestLock.Dispose();
     }
 
     private StoredJournal Opened => journal ?? throw new RpcException(RpcStatus.Aborted, "the journal is not open");
@@ -65,7 +65,7 @@ internal sealed class JournalService(TimeProvider time) : IAsyncDisposable
 
     private async Task<T> InTurnAsync<T>(Func<Task<T>> work)
     {
-        await turn.WaitAsync();
+        await requestLock.WaitAsync();
         try
         {
             return await work();
@@ -77,7 +77,7 @@ internal sealed class JournalService(TimeProvider time) : IAsyncDisposable
         }
         finally
         {
-            turn.Release();
+            requestLock.Release();
         }
     }
 

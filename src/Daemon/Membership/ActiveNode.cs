@@ -224,7 +224,7 @@ internal sealed class ActiveNode : IAsyncDisposable
     {
         for (; ; await roles.WaitAsync(stop))
         {
-            using var turn = await changeLock.AcquireAsync(stop);
+            using var heldLock = await changeLock.AcquireAsync(stop);
             Identity.KeepManagers(Managers.Known);
             await roles.StepAsync(stop);
         }

@@ -99,7 +99,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
 
     public async Task<NodeId> InitAsync(SwarmInitRequest request, CancellationToken stop)
     {
-        using var turn = await changeLock.AcquireAsync(stop);
+        using var heldLock = await changeLock.AcquireAsync(stop);
         if (membership.Damage is not null)
             throw AlreadyMember;
         if (membership.Node is { } former)
@@ -134,7 +134,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
 
     public async Task<SwarmRestoreReply> RestoreAsync(SwarmRestoreRequest request, CancellationToken stop)
     {
-        using var turn = await changeLock.AcquireAsync(stop);
+        using var heldLock = await changeLock.AcquireAsync(stop);
         if (membership.Node is not null || membership.Damage is not null)
             throw AlreadyMember;
         var (header, backup) = await BackupFile.ReadAsync(request.Backup, new(request.Passphrase, request.Key), stop);
@@ -158,7 +158,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
     /// </remarks>
     public async Task JoinAsync(SwarmJoinRequest request, CancellationToken stop)
     {
-        using var turn = await changeLock.AcquireAsync(stop);
+        using var heldLock = await changeLock.AcquireAsync(stop);
         if (membership.Node is { } present && WorkerReconnect.IsRequested(present, request))
         {
             await WorkerReconnect.ReconnectAsync(present, request, JoinTimeout, parts.Time, stop);
@@ -218,7 +218,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
 
     public async Task UnlockAsync(string key, CancellationToken stop)
     {
-        using var turn = await changeLock.AcquireAsync(stop);
+        using var heldLock = await changeLock.AcquireAsync(stop);
         if (membership.Node is not { Ready: true } member)
             throw new ApiException(409, "This node is not part of a swarm.");
         if (!member.Manager.Locked)
@@ -242,7 +242,7 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
     /// </remarks>
     public async Task LeaveAsync(bool force, CancellationToken stop)
     {
-        using var turn = await changeLock.AcquireAsync(stop);
+        using var heldLock = await changeLock.AcquireAsync(stop);
         if (membership.Damage is { } damage)
         {
             if (!force)

@@ -38,7 +38,7 @@ public enum HelperOperation
 /// </summary>
 public static class ImportHelper
 {
-    private static readonly TimeSpan TurnTimeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LockTimeout = TimeSpan.FromMinutes(1);
 
     /// <param name="scratch">A folder that lasts as long as the container.</param>
     public static async Task RunAsync(
@@ -50,7 +50,7 @@ public static class ImportHelper
 
         // The program of a copy whose connection broke may still run when the client tries again.
         var lockFile = Path.Combine(scratch, $".{Path.GetFileName(folder)}.lock");
-        await using var turn = await FileLock.WaitAsync(lockFile, TurnTimeout, time, stop);
+        await using var heldLock = await FileLock.WaitAsync(lockFile, LockTimeout, time, stop);
         switch (operation)
         {
             case HelperOperation.Wait:

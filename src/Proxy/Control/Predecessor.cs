@@ -12,7 +12,7 @@ internal sealed class Predecessor(ControlConnection connection, TimeProvider tim
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    private readonly SemaphoreSlim turn = new(1);
+    private readonly SemaphoreSlim callLock = new(1);
     private bool hasEnded;
 
     /// <summary>Asks the running proxy for its table and its sockets. It accepts no change until the commit. Null: none runs.</summary>
@@ -44,7 +44,7 @@ internal sealed class Predecessor(ControlConnection connection, TimeProvider tim
     /// <summary>Null: the predecessor has ended, or it hangs and is given up.</summary>
     internal async Task<ControlReply?> CallAsync(ControlRequest request)
     {
-        await turn.WaitAsync();
+        await callLock.WaitAsync();
         using var timeout = new CancellationTokenSource(CallTimeout, time);
         try
         {
@@ -59,7 +59,7 @@ internal sealed class Predecessor(ControlConnection connection, TimeProvider tim
         }
         finally
         {
-            turn.Release();
+            callLock.Release();
         }
     }
 
@@ -75,7 +75,7 @@ internal sealed class Predecessor(ControlConnection connection, TimeProvider tim
     public void Dispose()
     {
         connection.Dispose();
-        turn.Dispose();
+        callLock.Dispose();
     }
 
     /// <summary>Null: the proxy has just ended.</summary>

@@ -25,7 +25,7 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
 
     private static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly SemaphoreSlim turn = new(1);
+    private readonly SemaphoreSlim changeLock = new(1);
     private readonly SemaphoreSlim syncing = new(1);
     private readonly CancellationTokenSource erased = new();
     private readonly TaskCompletionSource<RetireReason> retired = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -86,7 +86,7 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
 
     internal async Task<ControlReply> ExecuteAsync(ControlRequest request, ControlConnection connection, bool isSuccessor)
     {
-        await turn.WaitAsync();
+        await changeLock.WaitAsync();
         try
         {
             if (Retired.IsCompleted && !isSuccessor)
@@ -107,7 +107,7 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
         }
         finally
         {
-            turn.Release();
+            changeLock.Release();
         }
     }
 
@@ -129,7 +129,7 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
     /// <summary>Gives a successor the table and the sockets, and retires when it serves. Returns false if this proxy goes on.</summary>
     internal async Task<bool> HandOverAsync(ControlConnection successor, CancellationToken stop)
     {
-        await turn.WaitAsync(stop);
+        await changeLock.WaitAsync(stop);
         using var timeout = new CancellationTokenSource(CommitTimeout, parts.Clock.Time);
         try
         {
@@ -151,21 +151,21 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
         }
         finally
         {
-            turn.Release();
+            changeLock.Release();
         }
     }
 
     /// <summary>Closes the listening sockets, and keeps the table for the next start.</summary>
     internal async Task StopAsync()
     {
-        await turn.WaitAsync();
+        await changeLock.WaitAsync();
         try
         {
             await RetireAsync(RetireReason.Stopped);
         }
         finally
         {
-            turn.Release();
+            changeLock.Release();
         }
     }
 
@@ -174,7 +174,7 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
         Predecessor?.Dispose();
         parts.Table.Backends.Clear();
         files.Dispose();
-        turn.Dispose();
+        changeLock.Dispose();
         syncing.Dispose();
         erased.Dispose();
     }

@@ -17,9 +17,9 @@ internal sealed class BackendBalancer(ServiceId serviceId)
     private volatile Members members = new([], [], [], null);
     private TaskCompletionSource? wakeUp;
     private long outageBegan = Available;
-    private uint splitTurn;
-    private uint stableTurn;
-    private uint canaryTurn;
+    private uint nextSplit;
+    private uint nextStable;
+    private uint nextCanary;
     private int requests;
     private int waiting;
     private long arrivals;
@@ -140,12 +140,12 @@ internal sealed class BackendBalancer(ServiceId serviceId)
             return kept;
 
         // Of every 100 requests exactly the weight goes to the canaries, evenly spread. Each group stands in for the other.
-        var isCanary = canaries.Length > 0 && (long)(Interlocked.Increment(ref splitTurn) % 100) * weight % 100 < weight;
-        var chosen = isCanary ? Rotate(canaries, ref canaryTurn) ?? Rotate(stable, ref stableTurn)
-            : Rotate(stable, ref stableTurn) ?? Rotate(canaries, ref canaryTurn);
+        var isCanary = canaries.Length > 0 && (long)(Interlocked.Increment(ref nextSplit) % 100) * weight % 100 < weight;
+        var chosen = isCanary ? Rotate(canaries, ref nextCanary) ?? Rotate(stable, ref nextStable)
+            : Rotate(stable, ref nextStable) ?? Rotate(canaries, ref nextCanary);
         for (var i = 0; chosen is null && i < all.Length; i++)
         {
-            var target = all[(stableTurn + i) % all.Length].FindTarget(route);
+            var target = all[(nextStable + i) % all.Length].FindTarget(route);
             if (target is not null && !failed.Contains(target) && target.Health.TryUseAsLastResort(now))
                 chosen = target;
         }
@@ -153,9 +153,9 @@ internal sealed class BackendBalancer(ServiceId serviceId)
         return chosen;
 
         // Round robin, but the next backend is taken if it has fewer requests in flight. So a task that hangs collects few of them.
-        BackendTarget? Rotate(TaskBackend[] group, ref uint turn)
+        BackendTarget? Rotate(TaskBackend[] group, ref uint counter)
         {
-            var first = group.Length > 1 ? Interlocked.Increment(ref turn) : 0;
+            var first = group.Length > 1 ? Interlocked.Increment(ref counter) : 0;
             for (var i = 0; i < group.Length; i++)
             {
                 var backend = group[(first + i) % group.Length];

@@ -18,7 +18,7 @@ internal sealed class DnsShimService : IShimService, IAsyncDisposable
     private const int HighestPort = 60999;
     private const int PortAttempts = 16;
 
-    private readonly SemaphoreSlim turn = new(1, 1);
+    private readonly SemaphoreSlim changeLock = new(1, 1);
     private readonly ContainerSockets containers = new();
     private readonly Dictionary<string, SandboxResolver> resolvers = new(StringComparer.Ordinal);
     private readonly HostSockets host;
@@ -40,7 +40,7 @@ internal sealed class DnsShimService : IShimService, IAsyncDisposable
     public async Task HandleAsync(
         string operation, ReadOnlyMemory<byte> request, Func<ReadOnlyMemory<byte>, ValueTask> reply, CancellationToken stop)
     {
-        await turn.WaitAsync(stop);
+        await changeLock.WaitAsync(stop);
         try
         {
             switch (operation)
@@ -75,7 +75,7 @@ internal sealed class DnsShimService : IShimService, IAsyncDisposable
         }
         finally
         {
-            turn.Release();
+            changeLock.Release();
         }
     }
 
@@ -85,7 +85,7 @@ internal sealed class DnsShimService : IShimService, IAsyncDisposable
             await ForgetAsync(id);
         containers.Dispose();
         host.Dispose();
-        turn.Dispose();
+        changeLock.Dispose();
     }
 
     private async Task<int> ListenAsync(DnsListen listen)

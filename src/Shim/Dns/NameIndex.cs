@@ -75,11 +75,11 @@ internal sealed class NameIndex
     }
 
     /// <summary>Rotates the addresses, so that clients that use the first one are spread over all.</summary>
-    internal static IPAddress[] Rotate(ImmutableArray<IPAddress> addresses, uint turn)
+    internal static IPAddress[] Rotate(ImmutableArray<IPAddress> addresses, uint next)
     {
         var rotated = new IPAddress[addresses.Length];
         for (var i = 0; i < rotated.Length; i++)
-            rotated[i] = addresses[(int)((turn + (uint)i) % (uint)rotated.Length)];
+            rotated[i] = addresses[(int)((next + (uint)i) % (uint)rotated.Length)];
         return rotated;
     }
 

@@ -30,8 +30,8 @@ internal sealed class SandboxResolver : IAsyncDisposable
     private readonly LoopWork background;
     private readonly Task running;
     private volatile DnsListen listen;
-    private uint turn;
-    private uint turn6;
+    private uint next4;
+    private uint next6;
 
     internal SandboxResolver(
         DnsListen listen, ResolverSockets sockets, Func<NameIndex> names, DnsForwarder forwarder, LoopServices services)
@@ -72,7 +72,7 @@ internal sealed class SandboxResolver : IAsyncDisposable
             var asked = addresses.RemoveAll(address => type != DnsCodec.TypeAny && type != DnsCodec.Record(address).Type);
 
             // Clients ask for both families in turn, which would skip every second address with one counter.
-            var next = type == DnsCodec.TypeAaaa ? Interlocked.Increment(ref turn6) : Interlocked.Increment(ref turn);
+            var next = type == DnsCodec.TypeAaaa ? Interlocked.Increment(ref next6) : Interlocked.Increment(ref next4);
             return DnsCodec.WriteAddresses(request, query, NameIndex.Rotate(asked, next), limit, response);
         }
 

@@ -20,7 +20,7 @@ internal sealed class PortShimService(string? hostNetnsPath, TimeProvider time, 
 {
     private const int ChooseAttempts = 32;
 
-    private readonly SemaphoreSlim turn = new(1, 1);
+    private readonly SemaphoreSlim changeLock = new(1, 1);
     private readonly HostSockets host = new(hostNetnsPath);
     private readonly Dictionary<string, Dictionary<HeldPort, PortHolder>> held = new(StringComparer.Ordinal);
     private ILookup<HeldPort, RelayedPort> relays = Array.Empty<RelayedPort>().ToLookup(relay => relay.From);
@@ -30,7 +30,7 @@ internal sealed class PortShimService(string? hostNetnsPath, TimeProvider time, 
     public async Task HandleAsync(
         string operation, ReadOnlyMemory<byte> request, Func<ReadOnlyMemory<byte>, ValueTask> reply, CancellationToken stop)
     {
-        await turn.WaitAsync(stop);
+        await changeLock.WaitAsync(stop);
         try
         {
             switch (operation)
@@ -54,7 +54,7 @@ internal sealed class PortShimService(string? hostNetnsPath, TimeProvider time, 
         }
         finally
         {
-            turn.Release();
+            changeLock.Release();
         }
     }
 
@@ -63,7 +63,7 @@ internal sealed class PortShimService(string? hostNetnsPath, TimeProvider time, 
         foreach (var owner in held.Keys.ToList())
             await ReleaseAsync(new PortRelease(owner, null));
         host.Dispose();
-        turn.Dispose();
+        changeLock.Dispose();
     }
 
     private async Task<PortHeld> HoldAsync(PortHold hold)

@@ -13,7 +13,7 @@ internal sealed class TcpRelay(Socket listener, HostSockets host, Func<IPEndPoin
     /// <summary>Clients on other hosts must not use up the descriptors of the shim, which also holds the containers' output.</summary>
     private const int MaxConnections = 4096;
 
-    private uint turn;
+    private uint next;
 
     internal async Task RunAsync(LoopWork work, CancellationToken stop)
     {
@@ -24,7 +24,7 @@ internal sealed class TcpRelay(Socket listener, HostSockets host, Func<IPEndPoin
             open.RemoveAll(carrying => carrying.IsCompleted);
             if (open.Count < MaxConnections && destinations() is [_, ..] all)
             {
-                open.Add(CarryAsync(client, all[turn++ % (uint)all.Length], stop));
+                open.Add(CarryAsync(client, all[next++ % (uint)all.Length], stop));
                 return;
             }
 

@@ -16,7 +16,7 @@ internal sealed class UdpRelay(Socket listener, HostSockets host, Func<IPEndPoin
     private readonly Dictionary<EndPoint, (Socket Socket, Task Replies)> clients = [];
     private readonly Queue<EndPoint> order = new();
     private readonly EndPoint own = listener.LocalEndPoint!;
-    private uint turn;
+    private uint next;
 
     internal async Task RunAsync(LoopWork work, CancellationToken stop)
     {
@@ -39,7 +39,7 @@ internal sealed class UdpRelay(Socket listener, HostSockets host, Func<IPEndPoin
         var isKnown = clients.TryGetValue(client, out var known);
         if (isKnown && Array.Exists(all, destination => destination.Equals(known.Socket.RemoteEndPoint)))
             return known.Socket;
-        var chosen = all[turn++ % (uint)all.Length];
+        var chosen = all[next++ % (uint)all.Length];
         var socket = await host.CreateAsync(chosen.AddressFamily, SocketType.Dgram);
         try
         {

@@ -140,8 +140,8 @@ internal sealed class CsiMounts(CsiPlugins plugins, CsiMountRecords records, Fun
 
     private async Task LockedAsync(string volume, Func<Task> work, CancellationToken stop)
     {
-        var turn = locks.GetOrAdd(volume, static _ => new(1));
-        await turn.WaitAsync(stop);
+        var volumeLock = locks.GetOrAdd(volume, static _ => new(1));
+        await volumeLock.WaitAsync(stop);
         try
         {
             await work();
@@ -152,7 +152,7 @@ internal sealed class CsiMounts(CsiPlugins plugins, CsiMountRecords records, Fun
         }
         finally
         {
-            turn.Release();
+            volumeLock.Release();
         }
     }
 }

@@ -54,10 +54,10 @@ internal sealed class PullBackoff(TimeProvider time, Func<double> jitter)
                 var current = request();
                 if (source.IsHere(current.Image))
                     return;
-                var (turn, failure) = Decide(current);
-                if (turn == Decision.Fail || (turn == Decision.Wait && hasWaited && failure != reported))
+                var (decision, failure) = Decide(current);
+                if (decision == Decision.Fail || (decision == Decision.Wait && hasWaited && failure != reported))
                     throw new PullFailedException(failure!, null);
-                if (turn == Decision.Ask)
+                if (decision == Decision.Ask)
                 {
                     await AskAsync(current, async () =>
                     {
@@ -68,7 +68,7 @@ internal sealed class PullBackoff(TimeProvider time, Func<double> jitter)
                     return;
                 }
 
-                if (turn == Decision.Wait)
+                if (decision == Decision.Wait)
                 {
                     if (failure != reported)
                         await report(reported = failure);

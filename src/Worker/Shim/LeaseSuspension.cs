@@ -13,7 +13,7 @@ namespace Orchestrator.Worker.Shim;
 /// <param name="send">Gives a lease to the shim, and returns the one in force.</param>
 internal sealed class LeaseSuspension(string path, Func<ContainerLease, Task<ContainerLease?>> send) : IDisposable
 {
-    private readonly SemaphoreSlim turn = new(1, 1);
+    private readonly SemaphoreSlim changeLock = new(1, 1);
     private readonly Dictionary<string, ContainerLease> leases = new(StringComparer.Ordinal);
 
     /// <summary>The promise that is in force; null: the shim has the leases. Only the caller that suspends and resumes reads it.</summary>
@@ -51,18 +51,18 @@ internal sealed class LeaseSuspension(string path, Func<ContainerLease, Task<Con
         return true;
     });
 
-    public void Dispose() => turn.Dispose();
+    public void Dispose() => changeLock.Dispose();
 
     private async Task<T> InTurnAsync<T>(Func<Task<T>> step)
     {
-        await turn.WaitAsync(CancellationToken.None);
+        await changeLock.WaitAsync(CancellationToken.None);
         try
         {
             return await step();
         }
         finally
         {
-            turn.Release();
+            changeLock.Release();
         }
     }
 }

@@ -354,10 +354,10 @@ public sealed partial class VolumeStore(VolumeStoreOptions options)
             if (!entries.TryGetValue(name, out entry!))
                 entries.Add(name, entry = new VolumeEntry(FolderOf(name)));
             entry.Pending++;
-            return entry.Enqueue(Turn, options.Scheduler).WaitAsync(stop);
+            return entry.Enqueue(RunAsync, options.Scheduler).WaitAsync(stop);
         }
 
-        async Task<T> Turn()
+        async Task<T> RunAsync()
         {
             try
             {

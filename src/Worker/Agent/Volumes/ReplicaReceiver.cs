@@ -16,11 +16,11 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
     private long calls;
     private int waitingCalls;
 
-    /// <summary>A copy waits for the <see cref="Turn"/>.</summary>
+    /// <summary>A copy waits for the <see cref="Lock"/>.</summary>
     internal bool IsCallWaiting => Volatile.Read(ref waitingCalls) > 0;
 
     /// <summary>Held for every use of the replica and of the staged data.</summary>
-    internal AsyncLock Turn { get; } = new();
+    internal AsyncLock Lock { get; } = new();
 
     /// <summary>The rest of the last lease. It no longer grows after the node has ceased to be a standby.</summary>
     internal TimeSpan Granted
@@ -64,7 +64,7 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
         volume.Changed.NotifyAll();
         return volume.Changed.RunWhileAsync(() => Interlocked.Read(ref calls) == call && Refusal(caller, request) is null, async ends =>
         {
-            var turn = await WaitForTurnAsync(ends);
+            var heldLock = await AcquireLockAsync(ends);
             try
             {
                 if (await PrepareAsync(request, ends) is { } refusal)
@@ -78,13 +78,13 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
             }
             finally
             {
-                turn.Dispose();
+                heldLock.Dispose();
                 volume.Wake();
             }
         }, stop);
     }
 
-    /// <summary>Makes a local volume of the replica. The caller has the <see cref="Turn"/>.</summary>
+    /// <summary>Makes a local volume of the replica. The caller has the <see cref="Lock"/>.</summary>
     internal async Task KeepReplicaAsync()
     {
         var (mark, role) = (volume.Folder.Replica.Mark, volume.Newest);
@@ -96,12 +96,12 @@ internal sealed class ReplicaReceiver(VolumeContext volume)
         services.Log.CopyKept(volume.Name, await services.Store.KeepCopyAsync(volume.Folder.Staging, kept, copy));
     }
 
-    private async Task<IDisposable> WaitForTurnAsync(CancellationToken stop)
+    private async Task<IDisposable> AcquireLockAsync(CancellationToken stop)
     {
         Interlocked.Increment(ref waitingCalls);
         try
         {
-            return await Turn.AcquireAsync(stop);
+            return await Lock.AcquireAsync(stop);
         }
         finally
         {

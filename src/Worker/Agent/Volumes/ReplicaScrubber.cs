@@ -49,7 +49,7 @@ internal sealed class ReplicaScrubber(VolumeContext volume, ReplicaReceiver rece
     {
         for (var isDone = false; !isDone;)
         {
-            var turn = await receiver.Turn.AcquireAsync(stop);
+            var heldLock = await receiver.Lock.AcquireAsync(stop);
             try
             {
                 isDone = !volume.Folder.HasReplica
@@ -57,7 +57,7 @@ internal sealed class ReplicaScrubber(VolumeContext volume, ReplicaReceiver rece
             }
             finally
             {
-                turn.Dispose();
+                heldLock.Dispose();
                 volume.Wake();
             }
         }

@@ -12,7 +12,7 @@ internal static class ReplicaSeed
     /// <summary>The new primary may call before this node has retired its data.</summary>
     private static readonly TimeSpan RetireTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>The caller has the receiver's turn.</summary>
+    /// <summary>The caller has the receiver's lock.</summary>
     internal static async Task RunAsync(VolumeContext volume, VolumePeerRequest request, CancellationToken stop)
     {
         var (services, replica) = (volume.Services, volume.Folder.Replica);

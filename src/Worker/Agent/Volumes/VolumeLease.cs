@@ -17,7 +17,7 @@ internal sealed class VolumeLease(VolumeContext volume) : IDisposable
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly VolumeServices services = volume.Services;
-    private readonly SemaphoreSlim turn = new(1, 1);
+    private readonly SemaphoreSlim changeLock = new(1, 1);
     private volatile InForce current = new("", TimeSpan.Zero, TimeSpan.Zero);
     private volatile string? problem;
 
@@ -59,7 +59,7 @@ internal sealed class VolumeLease(VolumeContext volume) : IDisposable
 
     internal async Task EndAsync()
     {
-        await turn.WaitAsync(CancellationToken.None);
+        await changeLock.WaitAsync(CancellationToken.None);
         try
         {
             await SetAsync(new(volume.Name, "", [], Until: null));
@@ -68,11 +68,11 @@ internal sealed class VolumeLease(VolumeContext volume) : IDisposable
         }
         finally
         {
-            turn.Release();
+            changeLock.Release();
         }
     }
 
-    public void Dispose() => turn.Dispose();
+    public void Dispose() => changeLock.Dispose();
 
     private static string TermOf(VolumeRole role) => $"{role.Record.Id}/{role.Record.Epoch}";
 
@@ -122,7 +122,7 @@ internal sealed class VolumeLease(VolumeContext volume) : IDisposable
     /// <param name="granted">Called while no other extension is under way.</param>
     private async Task ExtendAsync(VolumeRole role, Func<TimeSpan> granted)
     {
-        await turn.WaitAsync(CancellationToken.None);
+        await changeLock.WaitAsync(CancellationToken.None);
         try
         {
             // In this order: a leader that has passed the epoch on sends the new record before it grants this node another lease.
@@ -141,7 +141,7 @@ internal sealed class VolumeLease(VolumeContext volume) : IDisposable
         }
         finally
         {
-            turn.Release();
+            changeLock.Release();
         }
     }
 

@@ -140,13 +140,15 @@ internal sealed class VolumeRunner : IVolumeGuard, IDisposable
             await EndJobsAsync();
 
         // A copy that the record no longer allows ends by itself. One that it allows is not held up.
-        var turn = role is { IsStandby: true } or { IsTarget: true } ? Receiver.Turn.TryAcquire() : await Receiver.Turn.AcquireAsync(stop);
+        var heldLock = role is { IsStandby: true } or { IsTarget: true }
+            ? Receiver.Lock.TryAcquire()
+            : await Receiver.Lock.AcquireAsync(stop);
         var (facts, step) = ((VolumeFacts?)null, new VolumeStep(VolumeStepKind.Retry));
         try
         {
             facts = await steps.ObserveAsync(role, stop);
             step = VolumeStepPlan.Next(facts);
-            if (turn is not null && step.Action is not (VolumeStepKind.KillContainers or VolumeStepKind.StoreRecord))
+            if (heldLock is not null && step.Action is not (VolumeStepKind.KillContainers or VolumeStepKind.StoreRecord))
                 step = VolumeStepPlan.Next(facts = services.Groups.WithFailoverCopies(volume, steps.WithReplica(facts)));
             await FollowJobsAsync(facts, connect, stop);
             if (facts is { IsActive: true, IsStored: true } || step.Action is VolumeStepKind.None or VolumeStepKind.Wait)
@@ -164,7 +166,7 @@ internal sealed class VolumeRunner : IVolumeGuard, IDisposable
         }
         finally
         {
-            turn?.Dispose();
+            heldLock?.Dispose();
             services.Admissions.NotifyAll();
         }
     }

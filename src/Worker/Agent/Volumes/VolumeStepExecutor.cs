@@ -23,7 +23,7 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
         CannotFreeze = lease.Problem is not null,
     };
 
-    /// <summary>The caller has the receiver's turn.</summary>
+    /// <summary>The caller has the receiver's lock.</summary>
     internal VolumeFacts WithReplica(VolumeFacts facts) => facts with
     {
         Replica = folder.HasReplica ? folder.Replica.Mark : null, HasReplica = folder.HasReplica,

@@ -27,12 +27,12 @@ internal sealed class CacheMounts(string root, TimeProvider time)
             below, mount.Id.Length > 0
                 ? mount.Id
                 : mount.Target, mount.Source, string.Create(CultureInfo.InvariantCulture, $"{mount.Uid}:{mount.Gid}:{mount.Mode}"));
-        SemaphoreSlim? turn = null;
+        SemaphoreSlim? cacheLock = null;
         if (mount.Sharing == CacheSharing.Locked)
         {
             lock (gate)
-                turn = locks.TryGetValue(key, out var known) ? known : locks[key] = new(1);
-            await turn.WaitAsync(stop);
+                cacheLock = locks.TryGetValue(key, out var known) ? known : locks[key] = new(1);
+            await cacheLock.WaitAsync(stop);
         }
         lock (gate)
         {
@@ -40,7 +40,7 @@ internal sealed class CacheMounts(string root, TimeProvider time)
             for (var i = 2; mount.Sharing == CacheSharing.Private && users.ContainsKey(own); i++)
                 own = $"{key}-{i}";
             users[own] = users.GetValueOrDefault(own) + 1;
-            return new(this, own, Prepare(own, mount), turn);
+            return new(this, own, Prepare(own, mount), cacheLock);
         }
     }
 
@@ -92,7 +92,7 @@ internal sealed class CacheMounts(string root, TimeProvider time)
     }
 
     /// <summary>A cache that a step uses.</summary>
-    internal sealed class Lease(CacheMounts owner, string key, string path, SemaphoreSlim? turn) : IDisposable
+    internal sealed class Lease(CacheMounts owner, string key, string path, SemaphoreSlim? cacheLock) : IDisposable
     {
         internal string Path { get; } = path;
 
@@ -103,7 +103,7 @@ internal sealed class CacheMounts(string root, TimeProvider time)
                 if (--owner.users[key] == 0)
                     owner.users.Remove(key);
             }
-            turn?.Release();
+            cacheLock?.Release();
         }
     }
 }

@@ -54,8 +54,8 @@ internal sealed record VirtualRulesPlan(
     /// Rotates the backends, so that each container begins with another one: many containers that send one request each must not all use
     /// the first.
     /// </summary>
-    internal static IReadOnlyList<IPAddress> Rotate(ImmutableArray<IPAddress> backends, int turn) =>
-        [.. backends.Select((_, i) => backends[(int)(((uint)turn + (uint)i) % (uint)backends.Length)])];
+    internal static IReadOnlyList<IPAddress> Rotate(ImmutableArray<IPAddress> backends, int next) =>
+        [.. backends.Select((_, i) => backends[(int)(((uint)next + (uint)i) % (uint)backends.Length)])];
 
     private static readonly EqualityBy<VirtualAddress> Comparer = new(static (a, b) =>
         ReferenceEquals(a, b) || (a.Address.Equals(b.Address) && a.Backends.SequenceEqual(b.Backends)));

@@ -13,7 +13,7 @@ public sealed class VolumeSender
     private readonly SourceVolume volume;
 
     /// <summary>Full while a snapshot exists.</summary>
-    private readonly Channel<bool> snapshotTurn = Channel.CreateBounded<bool>(1);
+    private readonly Channel<bool> snapshotLock = Channel.CreateBounded<bool>(1);
 
     /// <param name="work">The sender's own folder, on the file system of the data. It may be deleted while the sender is idle.</param>
     internal VolumeSender(string data, string work, WriterFreeze freeze, TimeProvider time, CopyLimits limits) =>
@@ -42,17 +42,17 @@ public sealed class VolumeSender
     /// <param name="shared">Null: the sender's own freeze.</param>
     public async Task<VolumeSnapshot> SnapshotAsync(SharedFreeze? shared, CancellationToken cancel)
     {
-        await snapshotTurn.Writer.WriteAsync(true, cancel);
+        await snapshotLock.Writer.WriteAsync(true, cancel);
         try
         {
             var data = Path.Combine(SnapshotFolder, "data");
             if (await BlockingWork.Start(() => ClonedSnapshot.TryCreate(volume, data, shared, cancel), cancel) is { } instant)
                 return new(data, instant, keepsInodes: false, () => BlockingWork.Start(DeleteClones, CancellationToken.None));
-            return new(data, await CopyLocallyAsync(shared, cancel), keepsInodes: true, () => snapshotTurn.Reader.ReadAsync().AsTask());
+            return new(data, await CopyLocallyAsync(shared, cancel), keepsInodes: true, () => snapshotLock.Reader.ReadAsync().AsTask());
         }
         catch (Exception e)
         {
-            snapshotTurn.Reader.TryRead(out _);
+            snapshotLock.Reader.TryRead(out _);
             if (e is not ReplicationException && ReplicationException.CanExplain(e))
                 throw ReplicationException.Explain(e, volume.Work);
             throw;
@@ -68,7 +68,7 @@ public sealed class VolumeSender
         }
         finally
         {
-            snapshotTurn.Reader.TryRead(out _);
+            snapshotLock.Reader.TryRead(out _);
         }
     }
 

@@ -9,17 +9,17 @@ internal static class Concurrent
     /// <summary>Ends when all calls have ended, also after a failure, so that no call outlives the cleanup.</summary>
     internal static async Task<IReadOnlyList<TResult>> MapAsync<T, TResult>(IEnumerable<T> items, Func<T, Task<TResult>> call)
     {
-        using var turns = new SemaphoreSlim(MaxCalls);
+        using var slots = new SemaphoreSlim(MaxCalls);
         return await Task.WhenAll(items.Select(item => Task.Run(async () =>
         {
-            await turns.WaitAsync(CancellationToken.None);
+            await slots.WaitAsync(CancellationToken.None);
             try
             {
                 return await call(item);
             }
             finally
             {
-                turns.Release();
+                slots.Release();
             }
         })));
     }
