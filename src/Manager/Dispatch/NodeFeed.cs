@@ -99,19 +99,18 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
         var (endpoints, overlay) = (parts & (FeedParts.Networks | FeedParts.Peers | FeedParts.Rows)) == FeedParts.None
             ? default
             : tables.Update(parts, pools ?? []);
-        var volumes = parts.HasFlag(FeedParts.Volumes) && acceptsDifferences ? TakeVolumes(state) : null;
-        var published = parts.HasFlag(FeedParts.ClusterVolumes) ? TakeClusterVolumes(state) : null;
         var message = new Assignments
         {
             SessionId = session, Sequence = Sequence + 1, Complete = isFirst, Tasks = assigned, RemovedTasks = removed,
             Secrets = plan.Secrets, Configs = plan.Configs, Logins = plan.Logins, RemovedPayloads = plan.Removed,
             Networks = isFirst || !ReferenceEquals(networks, tables.Networks) ? tables.Networks : null,
-            EndpointChanges = endpoints, OverlayChanges = overlay, Volumes = volumes, ClusterVolumes = published,
+            EndpointChanges = endpoints, OverlayChanges = overlay,
+            Volumes = parts.HasFlag(FeedParts.Volumes) && acceptsDifferences ? TakeVolumes(state) : null,
+            ClusterVolumes = parts.HasFlag(FeedParts.ClusterVolumes) ? TakeClusterVolumes(state) : null,
         };
         message = proxy.AddChanges(message, parts, pools ?? []);
         (parts, tasks, pools) = (FeedParts.None, null, null);
-        var isEmpty = plan.IsEmpty && volumes is null && published is null && !ChangesProxy(message)
-            && message is { Tasks.Count: 0, RemovedTasks.Count: 0, Networks: null, EndpointChanges: null, OverlayChanges: null };
+        var isEmpty = plan.IsEmpty && assigned.Count + removed.Count == 0 && !TableCodec.All.Any(table => table.IsIn(message));
         var messages = (cluster.AddChanges(message) ?? (isEmpty ? null : message)) is { } due ? Split(due, state) : [];
         Sequence += (ulong)messages.Count;
         IsReady &= messages.Count == 0;

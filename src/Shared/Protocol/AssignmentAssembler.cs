@@ -1,5 +1,3 @@
-using Orchestrator.Shared.Model;
-
 namespace Orchestrator.Shared.Protocol;
 
 /// <summary>
@@ -8,64 +6,21 @@ namespace Orchestrator.Shared.Protocol;
 /// </summary>
 public sealed class AssignmentAssembler
 {
+    private readonly TableCodec[] tables = TableCodec.CreateAll();
     private List<TaskAssignment>? tasks;
-    private List<VolumeAssignment>? volumes;
-    private EndpointTable? endpoints;
-    private OverlayTable? overlay;
-    private RegistryTable? registry;
-    private ProxyChangeSet? proxy;
-    private Dictionary<ServiceId, IReadOnlyList<RouteBackend>>? backends;
 
     /// <summary>A table that a partial message changes is also changed by the last part, which alone carries it on.</summary>
     public Assignments Assemble(Assignments message)
     {
-        endpoints = message.EndpointChanges?.ApplyTo(endpoints) ?? endpoints;
-        overlay = message.OverlayChanges?.ApplyTo(overlay) ?? overlay;
-        registry = message.RegistryChanges?.ApplyTo(registry) ?? registry;
-        AddToProxy(message);
-        var plain = message with
-        {
-            EndpointChanges = null, OverlayChanges = null, RegistryChanges = null, Proxy = null, BackendChanges = [],
-        };
+        foreach (var table in tables)
+            message = table.Assemble(message);
         if (message.Partial)
         {
             (tasks ??= []).AddRange(message.Tasks);
-            if (message.Volumes is { } some)
-                (volumes ??= []).AddRange(some);
-            return plain with { Tasks = [], Volumes = null };
+            return message with { Tasks = [] };
         }
 
         (var earlier, tasks) = (tasks, null);
-        (var earlierVolumes, volumes) = (volumes, null);
-        (var proxyChanges, proxy) = (proxy, null);
-        return plain with
-        {
-            Proxy = proxyChanges?.ToChanges(),
-            Tasks = earlier is null ? message.Tasks : [.. earlier, .. message.Tasks],
-            Volumes = earlierVolumes is null ? message.Volumes : [.. earlierVolumes, .. message.Volumes ?? []],
-            Endpoints = message.EndpointChanges is null ? message.Endpoints : endpoints,
-            Overlay = message.OverlayChanges is null ? message.Overlay : overlay,
-            Registry = message.RegistryChanges is null ? message.Registry : registry,
-        };
-    }
-
-    private void AddToProxy(Assignments message)
-    {
-        if (message.Proxy is { } changes)
-            (proxy ??= new()).Add(changes);
-        if (message.Proxy is { Complete: true })
-            backends = null;
-        if (message.BackendChanges.Count > 0)
-            (proxy ??= new()).Add(new() { Backends = [.. message.BackendChanges.Select(Apply)] });
-    }
-
-    private RouteBackends Apply(BackendChanges changes)
-    {
-        (backends ??= []).Remove(changes.ServiceId, out var before);
-        var now = SortedLists.Union(
-            SortedLists.Except(before ?? [], changes.Removed, TableOrder.Backends), changes.Added, TableOrder.Backends);
-        if (now.Count > 0)
-            backends[changes.ServiceId] = now;
-        return new() { ServiceId = changes.ServiceId, Backends = now, CanaryWeight = changes.CanaryWeight };
+        return earlier is null ? message : message with { Tasks = [.. earlier, .. message.Tasks] };
     }
 }

@@ -40,21 +40,16 @@ internal static class AssignmentBacklog
     }
 
     /// <summary>Merges the tasks, networks and tables of two messages that are not partial. A task may then be listed twice.</summary>
-    internal static Assignments Merge(Assignments earlier, Assignments later) => later with
-    {
-        Complete = earlier.Complete || later.Complete,
-        Tasks = later.Complete ? later.Tasks : [.. earlier.Tasks, .. later.Tasks],
-        RemovedTasks = [.. earlier.RemovedTasks, .. later.RemovedTasks],
-        Networks = later.Networks ?? earlier.Networks,
-        Volumes = later.Complete ? later.Volumes : later.Volumes ?? earlier.Volumes,
-        Overlay = later.Overlay ?? earlier.Overlay,
-        ClusterVolumes = later.ClusterVolumes ?? (later.Complete ? null : earlier.ClusterVolumes),
-        Endpoints = later.Endpoints is null || earlier.Endpoints?.Version > later.Endpoints.Version ? earlier.Endpoints : later.Endpoints,
-        Proxy = later.Complete ? later.Proxy : ProxyChangeSet.Merge(earlier.Proxy, later.Proxy),
-        NeedsConfirmation = earlier is { Endpoints: null, Proxy: null } ? later.NeedsConfirmation
-            : later is { Endpoints: null, Proxy: null } ? earlier.NeedsConfirmation
-            : earlier.NeedsConfirmation | later.NeedsConfirmation,
-    };
+    internal static Assignments Merge(Assignments earlier, Assignments later) =>
+        TableCodec.All.Aggregate(later, (merged, table) => table.Merge(earlier, merged)) with
+        {
+            Complete = earlier.Complete || later.Complete,
+            Tasks = later.Complete ? later.Tasks : [.. earlier.Tasks, .. later.Tasks],
+            RemovedTasks = [.. earlier.RemovedTasks, .. later.RemovedTasks],
+            NeedsConfirmation = earlier is { Endpoints: null, Proxy: null } ? later.NeedsConfirmation
+                : later is { Endpoints: null, Proxy: null } ? earlier.NeedsConfirmation
+                : earlier.NeedsConfirmation | later.NeedsConfirmation,
+        };
 
     private static async Task ReadAheadAsync(IAsyncEnumerable<Assignments> messages, ChannelWriter<Assignments> to, CancellationToken stop)
     {

@@ -15,6 +15,10 @@ public sealed partial class LockTests
         Assert.Empty(sources.Where(f => LockInFinally().IsMatch(File.ReadAllText(f))).Select(Path.GetFileName));
     }
 
+    [Fact]
+    public void A_loop_is_woken_by_a_Wakeup_and_not_by_a_mailbox_of_flags() => Assert.Empty(
+        Checkout.Sources().Where(f => File.ReadAllText(f).Contains("Mailbox<bool>", StringComparison.Ordinal)).Select(Path.GetFileName));
+
     [GeneratedRegex(@"\bfinally\s*\{\s*lock \(", RegexOptions.CultureInvariant)]
     private static partial Regex LockInFinally();
 }

@@ -16,7 +16,7 @@ public sealed class MessageSplitterTests
         var session = StoreLargeService(acceptsDifferences: true);
         var message = session.Next()!;
         Assert.Equal((true, 13), (message.Complete, message.Tasks.Count));
-        Assert.All(session.Parts, part => Assert.InRange(ModelJson.Write(part).Length, 0, LabelBytes + MessageSplitter.MaxBytes));
+        Assert.All(session.Parts, part => Assert.InRange(ModelJson.Write(part).Length, 0, LabelBytes + MessageParts.MaxBytes));
     }
 
     [Fact]

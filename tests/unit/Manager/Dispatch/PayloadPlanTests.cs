@@ -64,7 +64,7 @@ public sealed class PayloadPlanTests
         Assert.All(messages.SkipLast(1), m => Assert.Equal((true, false, 0), (m.Partial, m.Complete, m.Tasks.Count)));
         Assert.Equal((false, true, 1), (messages[^1].Partial, messages[^1].Complete, messages[^1].Tasks.Count));
         Assert.Equal(40, messages.SelectMany(m => m.Secrets).Select(s => s.Id).Distinct().Count());
-        Assert.All(messages, m => Assert.InRange(m.Secrets.Sum(s => s.Data.Length), 0, MessageSplitter.MaxBytes));
+        Assert.All(messages, m => Assert.InRange(m.Secrets.Sum(s => s.Data.Length), 0, MessageParts.MaxBytes));
     }
 
     [Fact]
