@@ -1,3 +1,4 @@
+using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model.Csi;
 
@@ -27,6 +28,3 @@ internal sealed record ComposeVolume
     /// <summary>The values of <c>x-orch</c>, by the labels that they become. Secrets are named by their keys.</summary>
     public IReadOnlyDictionary<string, ComposeSetting> Settings { get; init; } = new Dictionary<string, ComposeSetting>();
 }
-
-/// <summary>One value of a volume's <c>x-orch</c>.</summary>
-internal sealed record ComposeSetting(string Text, SourceLocation At);

@@ -120,7 +120,7 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         var warnings = Warnings(spec);
         spec = OmittedSettings.Merge(access.State, spec, OmittedSettings.AreKnownTo(request) ? null : service.Spec, warnings);
         if (service.AutoscaleStatus is not null && spec.Mode.Replicated != service.Spec.Mode.Replicated
-            && AutoscaleLabels.Effective(spec with { Orch = spec.Orch ?? service.Spec.Orch }) is not null)
+            && AutoscaleOptions.Effective(spec with { Orch = spec.Orch ?? service.Spec.Orch }) is not null)
             warnings.Add($"service {service.Spec.Name} is autoscaled, so the number of replicas in its spec has no effect");
         var credentials = Credentials(request, spec, warnings)
             ?? (isFromPrevious ? login?.PreviousFor(spec.TaskTemplate)?.Credentials : null);

@@ -58,7 +58,7 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
 
     /// <summary>See <see cref="TaskAssignment.IsSampled"/>.</summary>
     internal static bool IsSampled(Service? service) =>
-        service?.AutoscaleStatus is not null && AutoscaleLabels.Effective(service.Spec) is { MeasuresTasks: true };
+        service?.AutoscaleStatus is not null && AutoscaleOptions.Effective(service.Spec) is { MeasuresTasks: true };
 
     internal void SetReady()
     {

@@ -142,7 +142,7 @@ internal static class KeyPlan
         || before.JobStatus?.JobIteration != after.JobStatus?.JobIteration || UpdatePhase(before) != UpdatePhase(after)
         || RunPhase(before) != RunPhase(after)
         || KeptAddresses.AreStable(before.Spec) != KeptAddresses.AreStable(after.Spec)
-        || before.UpdatesPaused != after.UpdatesPaused || CanaryLabels.Effective(before.Spec) != CanaryLabels.Effective(after.Spec);
+        || before.UpdatesPaused != after.UpdatesPaused || CanaryOptions.Effective(before.Spec) != CanaryOptions.Effective(after.Spec);
 
     /// <summary>The part of a job's runs that its slots read.</summary>
     private static (int? Running, ulong? FirstKept)? RunPhase(Service service) =>

@@ -104,7 +104,7 @@ internal sealed class ServiceOrchestrator(WorkQueue queue, DateTimeOffset now, I
     /// <summary>Runs end and start before the schedule is read, so that a run that has finished is no overlap.</summary>
     private IReadOnlyList<Command> PlanRuns(ServiceContext context, ServiceWork work)
     {
-        var schedule = ScheduleLabels.Effective(context.Service.Spec);
+        var schedule = ScheduleOptions.Effective(context.Service.Spec);
         var runs = JobRunPlan.Plan(context, work.Job, schedule);
         queue.AddAt(runs.WakeAt, new ServiceKey(work.Id));
         if (runs.Commands.Count > 0 || schedule is null)

@@ -42,7 +42,7 @@ internal static class DependencyConditions
     /// count: it can take long, and some tasks run.
     /// </summary>
     private static bool IsBeingUpdated(Service other, ServiceTasks tasks) => other.UpdateStatus is not { IsPaused: true }
-        && !CanaryLabels.AwaitsPromotion(other)
+        && !CanaryOptions.AwaitsPromotion(other)
         && (tasks.Templates.Any(t => t.Tasks.Unfinished > 0 && !ReferenceEquals(t.Template, other.Spec.TaskTemplate))
             || (other.UpdateStatus is { IsInProgress: true } && tasks.Counts.Starting > 0));
 

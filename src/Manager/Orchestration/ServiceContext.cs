@@ -61,7 +61,7 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
 
     /// <summary>The canary that limits the update, also before its first status is written; null without a canary.</summary>
     internal CanaryConfig? Canary { get; } = service.UpdateStatus is null or { State: UpdateState.Updating, IsPromoted: false }
-        ? CanaryLabels.Effective(service.Spec)
+        ? CanaryOptions.Effective(service.Spec)
         : null;
 
     /// <summary>The update takes no further slot, after a failure or on request.</summary>

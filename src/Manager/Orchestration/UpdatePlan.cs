@@ -74,7 +74,7 @@ internal static class UpdatePlan
         State = context.IsPaused ? UpdateState.Paused : UpdateState.Updating,
         StartedAt = context.Now,
         Message = context.IsPaused ? $"update paused {OnRequest(context)}" : "update in progress",
-        IsPromoted = context.Service.UpdateStatus is not null && CanaryLabels.Effective(context.Service.Spec) is not null,
+        IsPromoted = context.Service.UpdateStatus is not null && CanaryOptions.Effective(context.Service.Spec) is not null,
     };
 
     /// <summary>A slot without a node makes no canary, because its new task may not run either.</summary>

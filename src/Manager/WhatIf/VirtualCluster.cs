@@ -93,7 +93,7 @@ internal sealed class VirtualCluster
             var spec = job.Spec with
             {
                 Orch = job.Spec.Orch is { } own ? own with { Schedule = null } : null,
-                Labels = WhatIfScenario.LabelsWithout(job.Spec, ScheduleLabels.Prefix),
+                Labels = WhatIfScenario.LabelsWithout(job.Spec, ScheduleOptions.Table.Prefix),
             };
             services = services.SetItem(job.Id, job with { Spec = spec });
         }

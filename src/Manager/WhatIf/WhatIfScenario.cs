@@ -46,7 +46,7 @@ internal sealed record WhatIfScenario
         {
             Mode = new() { Replicated = new() { Replicas = replicas } },
             Orch = service.Spec.Orch is { } own ? own with { Autoscale = null } : null,
-            Labels = LabelsWithout(service.Spec, AutoscaleLabels.Prefix),
+            Labels = LabelsWithout(service.Spec, AutoscaleOptions.Table.Prefix),
         };
         return new(service.Id, service.Version.Index, spec) { At = now };
     }

@@ -13,13 +13,13 @@ public sealed record ServiceExtension
 {
     public IReadOnlyList<ServiceDependency> DependsOn { get; init => field = value ?? []; } = [];
 
-    /// <summary>Labels can say the same: read it through <see cref="Rules.CanaryLabels.Effective"/>.</summary>
+    /// <summary>Labels can say the same: read it through <see cref="Rules.CanaryOptions.Effective"/>.</summary>
     public CanaryConfig? Canary { get; init; }
 
-    /// <summary>Labels can say the same: read it through <see cref="Rules.ScheduleLabels.Effective"/>.</summary>
+    /// <summary>Labels can say the same: read it through <see cref="Rules.ScheduleOptions.Effective"/>.</summary>
     public JobSchedule? Schedule { get; init; }
 
-    /// <summary>Labels can say the same: read it through <see cref="Rules.AutoscaleLabels.Effective"/>.</summary>
+    /// <summary>Labels can say the same: read it through <see cref="Rules.AutoscaleOptions.Effective"/>.</summary>
     public AutoscaleConfig? Autoscale { get; init; }
 
     /// <summary>Each slot keeps its addresses. A label can say the same: read it through <see cref="Rules.KeptAddresses"/>.</summary>

@@ -1,12 +1,26 @@
+using System.Text.RegularExpressions;
+using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Model.Volumes;
+
 namespace Orchestrator.Tests.Unit.Manual;
 
 /// <summary>
 /// The reference of stack files. The keys, their values and the reasons of refusals are the parser's (<see cref="StackKeyProbe"/>). The
-/// meanings are in <c>stack-keys.txt</c>, which must describe exactly the keys that work.
+/// meanings are in <c>stack-keys.txt</c> and in the <see cref="Tables"/>, which together must describe exactly the keys that work.
 /// </summary>
 internal static class StackKeyPage
 {
     private const string MeaningsFile = "tests/unit/Manual/stack-keys.txt";
+
+    /// <summary>The rows of the tables of settings, by the path of their section.</summary>
+    internal static readonly Dictionary<string, SettingKey[]> Tables = new(StringComparer.Ordinal)
+    {
+        ["services.NAME.x-orch"] = [.. AutoscaleOptions.Table.Keys, .. CanaryOptions.Table.Keys, .. ScheduleOptions.Table.Keys],
+        ["services.NAME.x-orch.routes[]"] = [.. RouteKeys.Table.Keys.Where(key => key.Meaning is not null)],
+        ["volumes.NAME.x-orch"] = [.. VolumeKeys.Table.Keys],
+    };
 
     /// <summary>Mappings that have the same keys, and the meanings of these in the file's order.</summary>
     private sealed record Section(string[] Paths, List<(string Key, string Meaning)> Rows);
@@ -61,10 +75,15 @@ internal static class StackKeyPage
 
         return section.Rows.Count == 0 ? "" : $"## {(first.Length == 0 ? "Top level" : Markdown.CodeList(section.Paths))}\n\n"
             + Markdown.Table(["key", "value", "meaning"], section.Rows.Select(row =>
-                new[] { $"`{row.Key}`", Value(StackKeyProbe.Form(StackKeyProbe.Join(first, row.Key))), row.Meaning }))
+                new[] { $"`{row.Key}`", Value(Form(StackKeyProbe.Join(first, row.Key))), row.Meaning }))
             + (ignored.Count > 0 ? $"Ignored with a warning: {Markdown.CodeList(ignored)}.\n\n" : "")
             + Markdown.Table(["refused key", "error"], refused);
     }
+
+    private static string Form(string path) =>
+        Tables.SelectMany(table => table.Value.Where(key => $"{table.Key}.{key.Name}" == path)).FirstOrDefault() is { } row
+            ? Regex.Replace(row.Syntax.Expected, "^an? ", "", RegexOptions.None, Regex.InfiniteMatchTimeout)
+            : StackKeyProbe.Form(path);
 
     private static string Value(string form) => form switch
     {
@@ -84,6 +103,17 @@ internal static class StackKeyPage
                 sections[^1].Rows.Add((key, meaning));
             else
                 throw new InvalidDataException($"{MeaningsFile}: '{line}' is not KEY: MEANING");
+        }
+
+        foreach (var (path, keys) in Tables)
+        {
+            var at = sections.FindIndex(section => section.Paths[0] == path);
+            foreach (var mapping in keys.GroupBy(key => key.Parent, StringComparer.Ordinal))
+            {
+                if (mapping.Key.Length > 0)
+                    sections.Insert(++at, new([$"{path}.{mapping.Key}"], []));
+                sections[at].Rows.AddRange(mapping.Select(key => (key.Leaf, key.Meaning!)));
+            }
         }
 
         return sections;

@@ -16,10 +16,11 @@ namespace Orchestrator.Tests.Unit.Manual;
 /// <remarks>In a path such as <c>services.NAME.ports[].target</c>, <c>[]</c> is an item of a list. The top level is "".</remarks>
 internal static partial class StackKeyProbe
 {
-    /// <summary>Every key that the parser knows is a string literal of one of these assemblies.</summary>
+    /// <summary>Every key that the parser knows is a string literal of one of these assemblies, or has a row in a table.</summary>
     private static readonly string[] Candidates =
     [
         .. Literals(typeof(ComposeReader).Assembly).Union(Literals(typeof(Problem).Assembly), StringComparer.Ordinal)
+            .Union(StackKeyPage.Tables.Values.SelectMany(keys => keys).Select(key => key.Leaf), StringComparer.Ordinal)
             .Where(literal => KeyName().IsMatch(literal)).Order(StringComparer.Ordinal),
     ];
 

@@ -40,7 +40,7 @@ internal sealed class ServiceText
             Line($" Max Concurrent:\t{job.MaxConcurrent ?? 1}\n Total Completions:\t{job.TotalCompletions ?? job.MaxConcurrent ?? 1}");
         if (service.JobStatus is { LastExecution.Ticks: > 0 } run)
             Line(string.Create(CultureInfo.InvariantCulture, $"JobStatus:\n Last Execution:\t{run.LastExecution:yyyy-MM-dd HH:mm:ss} UTC"));
-        Schedule(ScheduleLabels.Effective(spec), service.ScheduleStatus);
+        Schedule(ScheduleOptions.Effective(spec), service.ScheduleStatus);
         if (spec.Mode.Replicated is not null)
             Line($" Replicas:\t{ReplicaCount.For(service)}");
         foreach (var line in AutoscaleText.Details(service, now))
@@ -70,11 +70,7 @@ internal sealed class ServiceText
         Rollout("UpdateConfig:", "Update", spec.UpdateConfig);
         Rollout("RollbackConfig:", "Rollback", spec.RollbackConfig);
         if (spec.Orch?.Canary is { } canary)
-            Line($"Canary:\n Replicas:\t{canary.Replicas}" + (canary.For.Ticks > 0 ? $"\n For:\t\t{Humanized.Span(canary.For)}" : ""));
-        if (spec.Orch?.Canary?.Weight is { } weight)
-            Line($" Weight:\t{weight}%");
-        if (spec.Orch?.Canary?.MaxErrorShare is { } share)
-            Line($" Max errors:\t{Percentage.Format(share)}");
+            Block("Canary:", Settings(CanaryOptions.Table.List(canary)));
         Container(spec.TaskTemplate.ContainerSpec ?? new ContainerSpec());
         if (spec.TaskTemplate.LogDriver is { Name.Length: > 0 } log)
         {
@@ -101,16 +97,20 @@ internal sealed class ServiceText
         Health(" Readiness:", spec.TaskTemplate.ContainerSpec?.Orch?.Readiness);
     }
 
+    /// <summary>One line for each key of a setting: <c>canary.max_errors</c> is "Max errors".</summary>
+    internal static IEnumerable<string> Settings(IEnumerable<KeyValuePair<string, string>> pairs) =>
+        from pair in pairs
+        let key = pair.Key.Split('.')[^1].Replace('_', ' ')
+        select $" {(key == "cpu" ? "CPU" : char.ToUpperInvariant(key[0]) + key[1..])}:{(key.Length < 6 ? "\t\t" : "\t")}{pair.Value}";
+
     private void Schedule(JobSchedule? schedule, ScheduleStatus? status)
     {
         if (schedule is not null)
         {
             Line($"Schedule:\t{schedule.Cron}\n Zone:\t\t{schedule.Zone ?? "UTC"}\n Overlap:\t{schedule.Overlap.ToWireName()}");
-            if (schedule.Deadline > TimeSpan.Zero)
-                Line($" Deadline:\t{Humanized.Span(schedule.Deadline)}");
-            if (schedule.Timeout > TimeSpan.Zero)
-                Line($" Timeout:\t{Humanized.Span(schedule.Timeout)}");
-            Line($" History:\t{schedule.History ?? JobSchedule.DefaultHistory}");
+            var rest = schedule with { Zone = null, Overlap = default, History = schedule.History ?? JobSchedule.DefaultHistory };
+            foreach (var line in Settings(ScheduleOptions.Table.List(rest).Skip(1)))
+                Line(line);
         }
 
         if (status?.Problem is { } problem)

@@ -66,7 +66,7 @@ internal static class Convergence
             return ForRuns(service, runs);
         var update = service.UpdateStatus;
         // Only an operator ends these two, so the wait is over.
-        if ((service.UpdatesPaused && update is { IsPaused: true }) || CanaryLabels.AwaitsPromotion(service))
+        if ((service.UpdatesPaused && update is { IsPaused: true }) || CanaryOptions.AwaitsPromotion(service))
             return new(name, ConvergenceState.Running, update?.Message ?? "", null, false);
         if (update is { IsPaused: true, State: { } paused })
             return new(name, ConvergenceState.Failed, update.Message ?? paused.ToWireName(),
@@ -134,7 +134,7 @@ internal static class Convergence
     {
         { } text when runs.Problem is not null => new(job.Spec.Name, ConvergenceState.Failed, text, $"{job.Spec.Name}: {text}", false),
         { } text => new(job.Spec.Name, ConvergenceState.Running, text, null, false),
-        null when ScheduleLabels.Effective(job.Spec) is null =>
+        null when ScheduleOptions.Effective(job.Spec) is null =>
             new(job.Spec.Name, ConvergenceState.Running, "runs on request", null, false),
         null => new(job.Spec.Name, ConvergenceState.Waiting, "scheduling", null, false),
     };
@@ -147,7 +147,7 @@ internal static class Convergence
     /// <summary>The replicas that autoscaling has added and no node can take. They are its problem, and not that of a deploy.</summary>
     private static ulong UnplacedExtras(Service service, IReadOnlyList<ServiceTask> tasks)
     {
-        if (service.AutoscaleStatus is not { } status || AutoscaleLabels.Effective(service.Spec) is not { } config)
+        if (service.AutoscaleStatus is not { } status || AutoscaleOptions.Effective(service.Spec) is not { } config)
             return 0;
         var unplaced = tasks.Count(t => t is { DesiredState: <= TaskState.Running, Status: { State: TaskState.Pending, Err.Length: > 0 } });
         return Math.Min((ulong)unplaced, status.Replicas - Math.Min(status.Replicas, config.Clamp(1)));

@@ -1,3 +1,4 @@
+using Orchestrator.Cli.Commands.Inspection;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
@@ -34,8 +35,8 @@ internal static class AutoscaleText
             Cooldown = config.Cooldown ?? AutoscaleConfig.DefaultCooldown,
             Warmup = config.MeasuresTasks ? config.Warmup ?? AutoscaleConfig.DefaultWarmup : config.Warmup,
         };
-        foreach (var (key, value) in AutoscaleOptions.List(filled))
-            yield return $" {(key == "cpu" ? "CPU" : char.ToUpperInvariant(key[0]) + key[1..])}:{(key.Length < 6 ? "\t\t" : "\t")}{value}";
+        foreach (var line in ServiceText.Settings(AutoscaleOptions.Table.List(filled)))
+            yield return line;
         if (service.AutoscaleStatus!.Problem is { } problem)
             yield return $" Problem:\t{problem}";
         foreach (var decision in service.AutoscaleStatus.Decisions.Reverse())
@@ -43,7 +44,7 @@ internal static class AutoscaleText
     }
 
     private static AutoscaleConfig? Find(Service service) =>
-        service.AutoscaleStatus is null ? null : AutoscaleLabels.Effective(service.Spec);
+        service.AutoscaleStatus is null ? null : AutoscaleOptions.Effective(service.Spec);
 
     private static string Describe(AutoscaleDecision decision, DateTimeOffset now) =>
         $"from {decision.From} to {decision.To} {Humanized.Ago(decision.At, now).ToLowerInvariant()}: {decision.Reason}";

@@ -34,11 +34,12 @@ internal sealed class ServiceFlags(string add)
         "--restart-window", "Window used to evaluate the restart policy (ns|us|ms|s|m|h)", "duration");
     private readonly RolloutFlags update = new("update", "pause", "continue", "rollback");
     private readonly RolloutFlags rollback = new("rollback", "pause", "continue");
-    private readonly CanaryFlags canary = new();
+    private readonly SettingFlags<CanaryConfig> canary = new(CanaryOptions.Table, off: "0");
     private readonly HealthFlags health = new();
     private readonly MemberFlags members = new();
-    private readonly ScheduleFlags schedule = new();
-    private readonly AutoscaleFlags autoscale = new();
+    private readonly SettingFlags<JobSchedule> schedule = new(ScheduleOptions.Table, off: "none");
+    private readonly SettingFlags<AutoscaleConfig> autoscale =
+        new(AutoscaleOptions.Table, offSwitch: Flags.Switch("--no-autoscale", "End autoscaling, and keep the present number of replicas"));
     private readonly HostFlags hostOptions = new(add);
     private readonly Option<string?> user = Flags.Text("--user", "Username or UID (format: <name|uid>[:<group|gid>])", "string", "-u");
     private readonly Option<string?> workdir = Flags.Text("--workdir", "Working directory inside the container", "string", "-w");
@@ -158,10 +159,9 @@ internal sealed class ServiceFlags(string add)
             },
             UpdateConfig = update.Apply(call, spec.UpdateConfig),
             RollbackConfig = rollback.Apply(call, spec.RollbackConfig),
-            Orch = canary.Apply(call, spec.Orch),
             EndpointSpec = Endpoint(call, spec.EndpointSpec),
         });
-        return autoscale.Apply(call, schedule.Apply(call, spec));
+        return autoscale.Apply(call, schedule.Apply(call, canary.Apply(call, spec)));
     }
 
     internal bool StatesReplicas(Invocation call) => call.Has(replicas);

@@ -85,7 +85,7 @@ internal sealed class RecoveredFile(StackSpec spec, string stack, Func<string, s
         if (volumeKeys.TryGetValue(name, out var key))
             return key;
         volumeKeys[name] = key = FreeVolumeKey(isOwn ? Key(name) : name);
-        var extension = RecoveredVolume.Extension(mount, this);
+        var extension = RecoveredSettings.Volume(mount, this);
         var volume = !isOwn ? External(key, name) : new YamlMap()
             .Add("name", name == $"{stack}_{key}" ? null : name)
             .Add("driver", options!.DriverConfig?.Name is "local" ? null : options.DriverConfig?.Name)

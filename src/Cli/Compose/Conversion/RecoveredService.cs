@@ -59,28 +59,11 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
             .Add("labels", RecoveredFile.Own(container.Labels))
             .Add("deploy", Deploy())
             .Add("x-orch", new YamlMap()
-                .Add("routes", YamlMap.List((service.Orch?.Routes ?? []).Select(r => RecoveredRoute.Write(r, file))))
-                .Add("canary", Canary()).Add("readiness", Health(own.Readiness))
-                .Add("schedule", Schedule()).Add("autoscale", Autoscale())
+                .Add("routes", YamlMap.List((service.Orch?.Routes ?? []).Select(r => RecoveredSettings.Route(r, file))))
+                .Add(CanaryOptions.Table, service, file).Add("readiness", Health(own.Readiness))
+                .Add(ScheduleOptions.Table, service, file).Add(AutoscaleOptions.Table, service, file)
                 .Add("addresses", service.Orch?.StableAddresses == true ? KeptAddresses.Stable : null));
     }
-
-    private YamlMap Autoscale() => service.Orch?.Autoscale is not { } config ? new() : AutoscaleOptions.List(config).Aggregate(
-        new YamlMap(), (map, option) => map.Add(option.Key, option.Key switch
-        {
-            "min" => YamlMap.Number(config.Min ?? 1),
-            "max" => YamlMap.Number(config.Max),
-            _ => YamlMap.Text(option.Value),
-        }));
-
-    private YamlMap Canary() => service.Orch?.Canary is not { } canary ? new() : new YamlMap()
-        .Add("replicas", canary.Replicas).AddSet("for", canary.For).Add("weight", canary.Weight is { } weight ? $"{weight}%" : null)
-        .Add("max_errors", canary.MaxErrorShare is { } share ? Percentage.Format(share) : null);
-
-    private YamlMap Schedule() => service.Orch?.Schedule is not { } schedule ? new() : new YamlMap()
-        .Add("cron", schedule.Cron).Add("zone", schedule.Zone)
-        .Add("overlap", schedule.Overlap == RunOverlap.Skip ? null : schedule.Overlap.ToWireName())
-        .AddSet("deadline", schedule.Deadline).AddSet("timeout", schedule.Timeout).Add("history", schedule.History ?? 0);
 
     /// <summary>The image as the file named it, unless the service was given another one since.</summary>
     private string Image()

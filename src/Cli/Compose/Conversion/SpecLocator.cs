@@ -1,6 +1,8 @@
 using Orchestrator.Cli.Compose.Parsing.Services;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Cli.Compose.Conversion;
 
@@ -65,15 +67,8 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
         ("EndpointSpec.Mode", ["deploy.endpoint_mode"]),
         ("EndpointSpec.Ports", ["ports"]),
         ("Orch.DependsOn", ["depends_on"]),
-        ("Orch.Canary", ["x-orch.canary"]),
         ("Orch.Routes", ["x-orch.routes", "deploy.labels", "labels"]),
-        ("Orch.Schedule.Cron", ["x-orch.schedule.cron", "x-orch.schedule"]),
-        ("Orch.Schedule.Zone", ["x-orch.schedule.zone"]),
-        ("Orch.Schedule.Deadline", ["x-orch.schedule.deadline"]),
-        ("Orch.Schedule.Timeout", ["x-orch.schedule.timeout"]),
-        ("Orch.Schedule.History", ["x-orch.schedule.history"]),
-        ("Orch.Schedule", ["x-orch.schedule"]),
-        ("Orch.Autoscale", ["x-orch.autoscale"]),
+        .. Locate(CanaryOptions.Table.Keys), .. Locate(ScheduleOptions.Table.Keys), .. Locate(AutoscaleOptions.Table.Keys),
         ("Orch.StableAddresses", ["x-orch.addresses"]),
         ("Labels", ["deploy.labels"]),
     ];
@@ -148,6 +143,13 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
 
         return null;
     }
+
+    /// <param name="keys">A setting's mapping, and then its keys.</param>
+    private static IEnumerable<(string Member, string[] Keys)> Locate(IReadOnlyList<SettingKey> keys) =>
+    [
+        .. keys.Skip(1).Select(key => ($"Orch.{keys[0].Property}.{key.Property}", new[] { $"x-orch.{key.Name}", $"x-orch.{key.Parent}" })),
+        ($"Orch.{keys[0].Property}", [$"x-orch.{keys[0].Name}"]),
+    ];
 
     /// <summary>The rest of the second path after the first; null if the second is not inside the first.</summary>
     private static string? Below(string path, string fullPath) =>

@@ -1,6 +1,4 @@
 using Orchestrator.Cli.Compose.Parsing.Services;
-using Orchestrator.Cli.Compose.Values;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Compose.Parsing;
@@ -18,8 +16,13 @@ internal static class ExtensionParser
     {
         if (body.Map(Key) is not { } map)
             return service;
-        service = service with { Canary = map.Map("canary") is { } canary ? Canary(canary) : null, Routes = RouteParser.Read(map) };
-        service = WithMemberSettings(map, service) with { Schedule = ScheduleParser.Read(map), Autoscale = AutoscaleParser.Read(map) };
+        service = WithMemberSettings(map, service) with
+        {
+            Routes = RouteParser.Read(map),
+            Canary = SettingParser.Read(map, CanaryOptions.Table),
+            Schedule = SettingParser.Read(map, ScheduleOptions.Table),
+            Autoscale = SettingParser.Read(map, AutoscaleOptions.Table),
+        };
         map.Close();
         return service;
     }
@@ -31,19 +34,4 @@ internal static class ExtensionParser
             ? service.Container with { Orch = (service.Container.Orch ?? new()) with { Readiness = readiness } }
             : service.Container,
     };
-
-    private static CanaryConfig Canary(MapReader map)
-    {
-        var canary = new CanaryConfig
-        {
-            Replicas = map.Count("replicas") ?? 1,
-            For = map.Duration("for") ?? TimeSpan.Zero,
-            Weight = map.Parse("weight", Percentages.ParseInteger),
-            MaxErrorShare = map.Parse("max_errors", Percentages.ParseShare),
-        };
-        if (canary.Replicas == 0)
-            map.Problems.Add(map.Take("replicas")!.At, $"{map.Subject}.replicas must be at least 1: without a canary, leave the key out");
-        map.Close();
-        return canary;
-    }
 }

@@ -18,7 +18,7 @@ internal static class RouteFileChecks
             foreach (var route in service.Routes)
             {
                 // The value is not repeated: it may be a password itself.
-                foreach (var (option, secret) in route.Secrets.Where(use => !secrets.Contains(use.Secret)))
+                foreach (var (option, secret) in RouteText.Secrets(route.Route).Where(use => !secrets.Contains(use.Value)))
                 {
                     if (route.LocationOf(option) is var at && !problems.Has(at))
                         problems.Add(at, $"{subject}.{option} must name an entry of the top-level 'secrets'{problems.Suggest(secret, secrets)}");

@@ -48,11 +48,8 @@ internal static class VolumeChecks
     {
         foreach (var volume in mounted)
         {
-            foreach (var (label, setting) in volume.Settings.Where(s => !problems.Has(s.Value.At)))
-            {
-                var subject = VolumeExtensionParser.Subject(volume.Key, label);
-                problems.Add(setting.At, $"{subject} is for local volumes, and this is a cluster volume: its CSI plugin keeps its data");
-            }
+            foreach (var (_, subject, _, at) in volume.Settings.Values.Where(setting => !problems.Has(setting.At)))
+                problems.Add(at, $"{subject} is for local volumes, and this is a cluster volume: its CSI plugin keeps its data");
         }
 
         foreach (var volume in file.Volumes.Where(v => v.ClusterSpec is not null).Except(mounted))
@@ -63,14 +60,13 @@ internal static class VolumeChecks
     {
         foreach (var (label, setting) in volume.Settings.Where(s => !problems.Has(s.Value.At)))
         {
-            var subject = VolumeExtensionParser.Subject(volume.Key, label);
             if (volume.Labels.ContainsKey(label))
-                problems.Add(setting.At, $"{subject} is also set by the label {label}: remove the label");
+                problems.Add(setting.At, $"{setting.Subject} is also set by the label {label}: remove the label");
 
             // The value is not repeated: it may be the password itself.
             if (VolumeLabels.NamesSecret(label) && !secrets.Contains(setting.Text))
                 problems.Add(setting.At,
-                    $"{subject} must name an entry of the top-level 'secrets'{problems.Suggest(setting.Text, secrets)}");
+                    $"{setting.Subject} must name an entry of the top-level 'secrets'{problems.Suggest(setting.Text, secrets)}");
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Globalization;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Compose.Values;
 
@@ -53,6 +54,10 @@ internal static class GoDurations
         var ticks = (long)(nanoseconds / TimeSpan.NanosecondsPerTick);
         return TimeSpan.FromTicks(negative ? -ticks : ticks);
     }
+
+    /// <summary>A text that only this parser reads becomes one for <see cref="GoDuration"/>. Any other stays as it is.</summary>
+    internal static string Normalize(string text) =>
+        GoDuration.Parse(text) is null && Parse(text) is { Error: null, Value: { Ticks: >= 0 } time } ? GoDuration.Format(time) : text;
 
     private static Parsed<TimeSpan> Wrong(string text) =>
         Parsed<TimeSpan>.Not($"'{text}' is not a duration: write it as in 10s, 1m30s or 500ms");

@@ -88,7 +88,7 @@ internal sealed class AutoscaleQueue
 
             var entry = entries[id] = entries.GetValueOrDefault(id) ?? new(id);
             if (!ReferenceEquals(before?.Spec, service.Spec))
-                entry.Config = AutoscaleLabels.Effective(service.Spec);
+                entry.Config = AutoscaleOptions.Effective(service.Spec);
             due.Set(entry, NextTick(now));
         }
 

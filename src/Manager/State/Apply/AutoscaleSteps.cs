@@ -12,7 +12,7 @@ internal static class AutoscaleSteps
     internal static void Set(Draft draft, SetAutoscaleStatus command)
     {
         if (ServiceSteps.Current(draft, command.Id, command.SpecVersion) is not { AutoscaleStatus: { } status } service
-            || AutoscaleLabels.Effective(service.Spec) is not { } config)
+            || AutoscaleOptions.Effective(service.Spec) is not { } config)
             return;
         var next = Scale(status, config.Clamp(command.Replicas), command.Reason, command.At) with { Problem = command.Problem };
         draft.Put(StoredKinds.Services, service with { AutoscaleStatus = next });
@@ -21,7 +21,7 @@ internal static class AutoscaleSteps
     /// <summary>The status of a service that is about to be stored, perhaps with another spec.</summary>
     internal static AutoscaleStatus? Follow(Draft draft, Service service)
     {
-        if (!draft.Has(ClusterCapabilities.Autoscaling) || AutoscaleLabels.Effective(service.Spec) is null)
+        if (!draft.Has(ClusterCapabilities.Autoscaling) || AutoscaleOptions.Effective(service.Spec) is null)
             return null;
         var replicas = ReplicaCount.After(draft.Services.GetValueOrDefault(service.Id), service.Spec);
         return service.AutoscaleStatus is { } status

@@ -18,7 +18,7 @@ internal static class ScheduleSteps
         var schedule = ScheduleOf(draft, spec);
         if (schedule is null && (service.ScheduleStatus is null || !hasSameTasks))
             return null;
-        var (status, old) = (service.ScheduleStatus ?? Adopt(service), ScheduleLabels.Effective(service.Spec));
+        var (status, old) = (service.ScheduleStatus ?? Adopt(service), ScheduleOptions.Effective(service.Spec));
         var hasSameTimes = old?.Cron == schedule?.Cron && old?.Zone == schedule?.Zone;
         return Trim(hasSameTimes ? status : status with { Next = null, Problem = null }, spec);
     }
@@ -67,7 +67,7 @@ internal static class ScheduleSteps
     }
 
     private static JobSchedule? ScheduleOf(Draft draft, ServiceSpec spec) =>
-        spec.Mode.IsJob && draft.Has(ClusterCapabilities.Schedules) ? ScheduleLabels.Effective(spec) : null;
+        spec.Mode.IsJob && draft.Has(ClusterCapabilities.Schedules) ? ScheduleOptions.Effective(spec) : null;
 
     /// <summary>The run that the job's deploy has started becomes its first. The leader records the result, also if that is old.</summary>
     private static ScheduleStatus Adopt(Service service) => service.JobStatus is not { } job ? new() : new()
@@ -79,7 +79,7 @@ internal static class ScheduleSteps
     {
         null => draft.Tasks.IndexFor(service.Id).Counts.Unfinished > 0 ? "the run of its deploy has not ended" : null,
         { Queued: { } queued } => ScheduleText.Describe(queued),
-        { Running: { } running } when ScheduleLabels.Effective(service.Spec) is null or { Overlap: RunOverlap.Skip } =>
+        { Running: { } running } when ScheduleOptions.Effective(service.Spec) is null or { Overlap: RunOverlap.Skip } =>
             ScheduleText.Describe(running),
         _ => null,
     };
@@ -100,7 +100,7 @@ internal static class ScheduleSteps
     /// <summary>The runs that had tasks and those that had none each get the length of the history. An open run does not count.</summary>
     private static ScheduleStatus Trim(ScheduleStatus status, ServiceSpec spec)
     {
-        var length = Math.Max(1, ScheduleLabels.Effective(spec)?.History ?? JobSchedule.DefaultHistory);
+        var length = Math.Max(1, ScheduleOptions.Effective(spec)?.History ?? JobSchedule.DefaultHistory);
         if (status.Runs.Count <= length)
             return status;
         var dropped = status.Runs.Where(run => run.HasEnded).GroupBy(run => run.StartedAt is null)

@@ -68,7 +68,7 @@ internal static class UpdateSteps
         var isUnproven = status.IsPaused
             ? tasks.Serving == 0 || tasks.Failed > tasks.Serving
                 || templates.Any(t => t.Tasks.Serving > 0 && ReferenceEquals(t.Template, previous.TaskTemplate))
-            : spec.UpdateConfig?.FailureAction == "rollback" || (!status.IsPromoted && CanaryLabels.Effective(service.Spec) is not null);
+            : spec.UpdateConfig?.FailureAction == "rollback" || (!status.IsPromoted && CanaryOptions.Effective(service.Spec) is not null);
 
         // An update for a dependency's restart, or for a node that is back, is of a version that served before it.
         return isUnproven && !(tasks.Serving > 0 && draft.Tasks.OfService(service.Id)
@@ -82,7 +82,7 @@ internal static class UpdateSteps
     /// </summary>
     internal static UpdateStatus? Continue(Service service, ServiceSpec spec) =>
         service.UpdatesPaused || service.Spec.Mode != spec.Mode
-            || AutoscaleLabels.Effective(service.Spec) != AutoscaleLabels.Effective(spec)
+            || AutoscaleOptions.Effective(service.Spec) != AutoscaleOptions.Effective(spec)
             ? service.UpdateStatus
             : Resume(service.UpdateStatus);
 
@@ -111,7 +111,7 @@ internal static class UpdateSteps
     {
         _ when service.Spec.Mode.IsJob => "is a job, which has no updates: when it changes, the whole job runs again",
         (UpdateAction.Resume, not { IsPaused: true }) when !service.UpdatesPaused => "is not paused",
-        (UpdateAction.Promote, _) when CanaryLabels.Effective(service.Spec) is null => "has no canary",
+        (UpdateAction.Promote, _) when CanaryOptions.Effective(service.Spec) is null => "has no canary",
         (UpdateAction.Promote, { IsPaused: true }) => "has a paused update: resume it first",
         (UpdateAction.Promote, not { State: UpdateState.Updating }) => "has no update in progress",
         _ => null,

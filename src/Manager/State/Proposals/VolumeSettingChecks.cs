@@ -43,7 +43,7 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
         [
             .. from service in state.ServiceIndex.ByName.Values
                from mount in WithSettings(service.Spec)
-               where SecretsOf(mount).Contains(name, StringComparer.Ordinal)
+               where VolumeMounts.Settings(mount).Any(label => label.Value == name && VolumeLabels.NamesSecret(label.Key))
                select new Problem("", $"secret '{name}' is in use by the backups of volume {mount.Source} in service {service.Spec.Name}"),
         ];
     }
@@ -82,7 +82,4 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
 
     private static bool IsSame(Mount a, Mount b) =>
         a.Source == b.Source && VolumeMounts.Settings(a).SequenceEqual(VolumeMounts.Settings(b));
-
-    private static IEnumerable<string?> SecretsOf(Mount mount) =>
-        VolumeMounts.Policy(mount).Backup is { } backup ? [backup.Password, backup.Env] : [];
 }

@@ -52,8 +52,7 @@ internal static class RouteChecks
     }
 
     private static IEnumerable<string> MissingSecrets(ClusterState state, HttpRoute route) =>
-        new (string Key, string? Name)[] { ("certificate", route.Certificate), ("key", route.Key), ("basic_auth", route.BasicAuth?.Secret) }
-            .Where(use => use.Name is { } name && state.SecretNamed(name) is null).Select(use => use.Key);
+        RouteText.Secrets(route).Where(use => state.SecretNamed(use.Value) is null).Select(use => use.Key);
 
     /// <summary>Switching Traefik's labels on is not refused for one service that cannot be reached: its routes show the problem.</summary>
     private static IEnumerable<RouteConflict> OfNetworks(ClusterState before, ClusterState after) =>

@@ -55,7 +55,7 @@ internal static class RouteTargets
     /// <summary>The canary of the service's update if its requests are weighted or judged; otherwise null.</summary>
     internal static CanaryConfig? CanaryOf(ClusterState state, Service service) =>
         service.UpdateStatus is { State: UpdateState.Updating or UpdateState.Paused, IsPromoted: false }
-        && CanaryLabels.Effective(service.Spec) is { } canary && (canary.Weight is not null || canary.MaxErrorShare is not null)
+        && CanaryOptions.Effective(service.Spec) is { } canary && (canary.Weight is not null || canary.MaxErrorShare is not null)
         && state.Tasks.IndexFor(service.Id).Templates
             .Any(t => t.Tasks.Serving > 0 && !ReferenceEquals(t.Template, service.Spec.TaskTemplate))
             ? canary

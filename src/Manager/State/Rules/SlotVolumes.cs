@@ -45,7 +45,7 @@ internal static class SlotVolumes
 
     /// <summary>An autoscaled service is judged by its maximum, so that its load does not change the owner of a volume.</summary>
     internal static bool IsSingle(Service service) =>
-        service.AutoscaleStatus is null ? ServiceIndex.SlotsOf(service) <= 1 : AutoscaleLabels.Effective(service.Spec)?.Max <= 1;
+        service.AutoscaleStatus is null ? ServiceIndex.SlotsOf(service) <= 1 : AutoscaleOptions.Effective(service.Spec)?.Max <= 1;
 
     /// <summary>The options with which any node creates the volume: those of the mount, with their templates filled in.</summary>
     internal static VolumeOptions? Options(Service service, int slot, Mount mount) => mount.VolumeOptions is not { } options ? null : new()

@@ -32,7 +32,7 @@ internal sealed record RoutedService(
         service is not null && found.Routes.Count + found.Withheld.Count > 0
             ? new(service.Id, service.Spec.Name, found.Routes, found.Withheld, found.Problems)
             {
-                Autoscale = AutoscaleLabels.Effective(service.Spec),
+                Autoscale = AutoscaleOptions.Effective(service.Spec),
             }
             : null;
 
@@ -42,8 +42,7 @@ internal sealed record RoutedService(
         : null;
 
     /// <summary>The names of the secrets that a route needs.</summary>
-    internal static IEnumerable<string> SecretsOf(HttpRoute route) =>
-        new[] { route.Certificate, route.Key, route.BasicAuth?.Secret }.OfType<string>();
+    internal static IEnumerable<string> SecretsOf(HttpRoute route) => RouteText.Secrets(route).Select(use => use.Value);
 
     internal bool HasSameContent(RoutedService other) =>
         Problems.SequenceEqual(other.Problems, StringComparer.Ordinal) && Json().AsSpan().SequenceEqual(other.Json());

@@ -2,6 +2,8 @@ using System.Collections;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.State.Users;
@@ -28,9 +30,9 @@ internal static class SpecPropertyPolicy
         [typeof(NetworkAttachmentConfig)] = "Target? Aliases? DriverOpts?",
         [typeof(ServiceExtension)] = "DependsOn Canary Schedule Autoscale StableAddresses Routes",
         [typeof(ServiceDependency)] = "Service? Condition Restart Optional",
-        [typeof(CanaryConfig)] = "Replicas For Weight MaxErrorShare",
-        [typeof(JobSchedule)] = "Cron Zone Overlap Deadline Timeout History",
-        [typeof(AutoscaleConfig)] = "Min Max Cpu Memory MemoryBytes Requests Cooldown Warmup",
+        [typeof(CanaryConfig)] = Properties(CanaryOptions.Table.Keys),
+        [typeof(JobSchedule)] = Properties(ScheduleOptions.Table.Keys),
+        [typeof(AutoscaleConfig)] = Properties(AutoscaleOptions.Table.Keys) + " MemoryBytes",
         [typeof(HttpRoute)] =
             "Host? Path Match Port Protocol Schemes Certificate? Key? Redirect StripPrefixes RequestHeaders ResponseHeaders BasicAuth "
             + "Allow MaxBody RateLimit StickyCookie",
@@ -111,6 +113,9 @@ internal static class SpecPropertyPolicy
                 yield return problem;
         }
     }
+
+    /// <summary>For settings about the service alone. The keys of routes can name other objects, so each needs a decision.</summary>
+    private static string Properties(IEnumerable<SettingKey> keys) => string.Join(' ', keys.Skip(1).Select(key => key.Property));
 
     private static bool IsUnset(object value) => value is false or "" or 0 or 0L or 0U or 0UL
         || (value is IEnumerable items and not string && !items.Cast<object?>().Any());

@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Orchestrator.Shared.Model.Formats;
 
-/// <summary>Reads durations in Go's form, such as <c>1h30m5s</c>, <c>250ms</c> or <c>0</c>.</summary>
+/// <summary>Reads and writes durations in Go's form, such as <c>1h30m5s</c>, <c>250ms</c> or <c>0</c>.</summary>
 public static class GoDuration
 {
     private static readonly SearchValues<char> NumberDigits = SearchValues.Create("0123456789.");
@@ -42,5 +42,16 @@ public static class GoDuration
         }
 
         return total <= MaxTicks ? new TimeSpan((long)total) : null;
+    }
+
+    /// <summary>As Go prints it: <c>1m30s</c>, <c>1.5s</c>, <c>200ms</c>.</summary>
+    public static string Format(TimeSpan span)
+    {
+        if (span < TimeSpan.FromSeconds(1))
+            return span == TimeSpan.Zero ? "0s" : string.Create(CultureInfo.InvariantCulture, $"{span.TotalMilliseconds:0.######}ms");
+        var seconds = string.Create(CultureInfo.InvariantCulture, $"{span.TotalSeconds % 60:0.#######}s");
+        return span < TimeSpan.FromMinutes(1) ? seconds
+            : span < TimeSpan.FromHours(1) ? $"{(int)span.TotalMinutes}m{seconds}"
+            : $"{(int)span.TotalHours}h{span.Minutes}m{seconds}";
     }
 }

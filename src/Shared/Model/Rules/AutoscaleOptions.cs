@@ -1,67 +1,73 @@
-using System.Diagnostics;
 using System.Globalization;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Model.Validation;
+using Key = Orchestrator.Shared.Model.Settings.SettingKey<Orchestrator.Shared.Model.AutoscaleConfig>;
 
 namespace Orchestrator.Shared.Model.Rules;
 
-/// <summary>The options of autoscaling as text. Stack files, labels and flags spell them in the same way.</summary>
+/// <summary>The keys of <c>x-orch.autoscale</c>.</summary>
 public static class AutoscaleOptions
 {
-    public static IReadOnlyList<string> Keys { get; } = ["min", "max", "cpu", "memory", "requests", "cooldown", "warmup"];
+    private static readonly TimeSpan MaxTime = TimeSpan.FromHours(24);
 
-    /// <summary>Null if the text is not a value of the option.</summary>
-    /// <param name="key">One of <see cref="Keys"/>.</param>
-    public static AutoscaleConfig? Set(AutoscaleConfig config, string key, string text) => key switch
+    // The sign is needed, because "cpu: 1" could mean one CPU.
+    private static readonly SettingSyntax<int?> Percent = new(
+        SettingShape.Text, "a whole percentage from 1% to 100%",
+        text => text.EndsWith('%') && Percentage.ParseInteger(text) is > 0 and var percent ? percent : null, n => $"{n}%")
     {
-        "min" => Count(text) is { } min ? config with { Min = (ulong)min } : null,
-        "max" => Count(text) is > 0 and var max ? config with { Max = (ulong)max } : null,
-        "cpu" => Percent(text) is { } cpu ? config with { Cpu = cpu } : null,
-        "memory" when text.EndsWith('%') => Percent(text) is { } memory ? config with { Memory = memory, MemoryBytes = null } : null,
-
-        // A number without a unit could be meant as a percentage.
-        "memory" => text is [.., > '9'] && ByteSize.Parse(text, "a size", out _) is > 0 and var bytes
-            ? config with { Memory = null, MemoryBytes = bytes }
-            : null,
-        "requests" => Count(text is [.. var number, '/', 's'] ? number : text) is > 0 and var rate ? config with { Requests = rate } : null,
-        "cooldown" => GoDuration.Parse(text) is { } cooldown ? config with { Cooldown = cooldown } : null,
-        "warmup" => GoDuration.Parse(text) is { } warmup ? config with { Warmup = warmup } : null,
-        _ => throw new UnreachableException(),
+        Placeholder = "percent",
     };
 
-    /// <summary>The rest of the message, after the option's name, for a text that <see cref="Set"/> has refused.</summary>
-    public static string DescribeInvalid(string key, string text) => "must be " + key switch
-    {
-        "min" => "a whole number from 0",
-        "max" => "a whole number from 1",
-        "cpu" => "a whole percentage from 1% to 100%, such as 70%",
-        "memory" => "a whole percentage from 1% to 100% or a size, such as 80% or 512m",
-        "requests" => "a whole number of requests a second for each replica, such as 100/s",
-        _ => "a duration such as 30s or 5m",
-    } + $", not '{text}'";
+    private static readonly SettingSyntax<string?> Memory = SettingSyntax.Text("a whole percentage from 1% to 100% or a size, such as 512m")
+        with { Parse = text => Percent.IsValid(text) || ParseSize(text) is not null ? text : null };
 
-    /// <summary>The options that are set, in the form that <see cref="Set"/> reads.</summary>
-    public static IEnumerable<KeyValuePair<string, string>> List(AutoscaleConfig config)
+    private static readonly SettingSyntax<int?> Rate = new(
+        SettingShape.Text, "a whole number of requests a second, such as 100/s",
+        text => ParsePositive(text is [.. var number, '/', 's'] ? number : text), n => $"{n}/s") { Placeholder = "rate" };
+
+    public static ServiceSetting<AutoscaleConfig> Table { get; } = new(
+    [
+        Key.Mapping("autoscale", "[the replicas follow the load](../autoscaling.md)"),
+        Key.Create("autoscale.min", SettingSyntax.Count(0), c => Saturate(c.Min), (c, v) => c with { Min = (ulong?)v },
+            "the least number of replicas; 1 by default. With 0, a routed service stops while it has no requests."),
+        Key.Create("autoscale.max", SettingSyntax.Count(1, (int)ServiceSpecValidation.MaxTasks) with { Parse = ParsePositive },
+            c => Saturate(c.Max), (c, v) => c with { Max = (ulong)(v ?? 0) }, "the greatest number of replicas") with { IsRequired = true },
+        Key.Create("autoscale.cpu", Percent, c => c.Cpu, (c, v) => c with { Cpu = v },
+            "the CPU for each replica, such as `70%` of its reservation, else of its limit, else of one CPU") with { IsRemovable = true },
+        Key.Create("autoscale.memory", Memory, c => c.MemoryBytes is { } bytes ? ByteSize.Format(bytes) : c.Memory?.ToString(@"0\%"),
+            (c, v) => c with { Memory = Percent.Parse(v ?? ""), MemoryBytes = ParseSize(v) },
+            "the memory for each replica: a size, or a share of its reservation, else of its limit") with { IsRemovable = true },
+        Key.Create("autoscale.requests", Rate, c => c.Requests, (c, v) => c with { Requests = v },
+            "the requests a second for each replica through the service's routes") with { IsRemovable = true },
+        Key.Create("autoscale.cooldown", Time(1), c => c.Cooldown, (c, v) => c with { Cooldown = v },
+            "the time for which the load must be lower before replicas are removed; 2 minutes by default"),
+        Key.Create("autoscale.warmup", Time(0), c => c.Warmup, (c, v) => c with { Warmup = v },
+            "the time in which a new task's CPU and memory cannot add replicas; 15 seconds by default"),
+    ])
     {
-        string?[] texts =
-        [
-            Text(config.Min, ""), Text(config.Max, ""), Text(config.Cpu, "%"),
-            config.MemoryBytes is { } bytes ? ByteSize.Format(bytes) : Text(config.Memory, "%"), Text(config.Requests, "/s"),
-            config.Cooldown is { } cooldown ? Format(cooldown) : null, config.Warmup is { } warmup ? Format(warmup) : null,
-        ];
-        return Keys.Zip(texts).Where(pair => pair.Second is not null).Select(pair => KeyValuePair.Create(pair.First, pair.Second!));
-    }
+        Noun = "autoscaling", Blank = new(), Strict = ["min", "cpu", "memory", "requests", "cooldown", "warmup"],
+        Own = orch => orch?.Autoscale, WithOwn = (orch, config) => orch with { Autoscale = config },
+    };
+
+    /// <summary>Null if the service is not autoscaled.</summary>
+    public static AutoscaleConfig? Effective(ServiceSpec spec) =>
+        spec.Mode is { IsGlobal: false, IsJob: false } ? Table.Effective(spec) : null;
 
     /// <summary>In whole minutes if that is exact, and otherwise in seconds.</summary>
     public static string Format(TimeSpan time) => time.Ticks > 0 && time.Ticks % TimeSpan.TicksPerMinute == 0
         ? string.Create(CultureInfo.InvariantCulture, $"{time.TotalMinutes:0}m")
         : string.Create(CultureInfo.InvariantCulture, $"{time.TotalSeconds:0.#######}s");
 
-    private static string? Text(decimal? number, string unit) =>
-        number is { } value ? value.ToString(CultureInfo.InvariantCulture) + unit : null;
+    private static SettingSyntax<TimeSpan?> Time(int minSeconds) =>
+        SettingSyntax.Duration($"a duration from {minSeconds}s to 24h", time => time?.TotalSeconds >= minSeconds && time <= MaxTime)
+            with { Format = time => Format(time!.Value) };
 
-    private static int? Count(string text) =>
-        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? count : null;
+    private static int? Saturate(ulong? count) => count is { } value ? int.CreateSaturating(value) : null;
 
-    /// <summary>The sign is needed, because <c>cpu: 1</c> could mean one CPU.</summary>
-    private static int? Percent(string text) => text.EndsWith('%') && Percentage.ParseInteger(text) is > 0 and var percent ? percent : null;
+    private static int? ParsePositive(string text) => SettingSyntax.ParseCount(text) is > 0 and var count ? count : null;
+
+    /// <summary>A number without a unit could be meant as a percentage.</summary>
+    private static long? ParseSize(string? text) =>
+        text is [.., > '9'] && ByteSize.Parse(text, "a size", out _) is > 0 and var n ? n : null;
 }

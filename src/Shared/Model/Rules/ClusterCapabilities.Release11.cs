@@ -138,14 +138,14 @@ public static partial class ClusterCapabilities
 
     public static ClusterCapability Canaries { get; } = Add(new("a canary", Release11, Managers)
     {
-        IsUsedBy = spec => CanaryLabels.Effective(spec) is not null,
+        IsUsedBy = spec => CanaryOptions.Effective(spec) is not null,
         StoredProperties = ["Orch.Canary", "CanarySince", "IsPromoted"],
     });
 
     /// <summary>An older manager takes the labels of a schedule for plain ones, and runs the job at its deploy.</summary>
     public static ClusterCapability Schedules { get; } = Add(new("a scheduled or requested run of a job", Release11, Managers)
     {
-        IsUsedBy = spec => ScheduleLabels.Effective(spec) is not null,
+        IsUsedBy = spec => ScheduleOptions.Effective(spec) is not null,
         StoredProperties =
         [
             "Orch.Schedule", "Service.ScheduleStatus", "Task.Run", "(kind=job-run)", "(kind=schedule-advance)", "(kind=run-start)",
@@ -156,7 +156,7 @@ public static partial class ClusterCapabilities
     /// <summary>An older manager takes the labels of autoscaling for plain ones, and counts the replicas of the spec.</summary>
     public static ClusterCapability Autoscaling { get; } = Add(new("autoscaling", Release11, Managers)
     {
-        IsUsedBy = spec => AutoscaleLabels.Effective(spec) is not null,
+        IsUsedBy = spec => AutoscaleOptions.Effective(spec) is not null,
         StoredProperties = ["Orch.Autoscale", "Service.AutoscaleStatus", "(kind=service-autoscale)"],
     });
 

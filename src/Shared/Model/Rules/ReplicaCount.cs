@@ -8,7 +8,7 @@ public static class ReplicaCount
     /// <summary>The count with a new spec. An autoscaled service keeps the one that it has, as far as the new range allows.</summary>
     /// <param name="stored">Null for a new service.</param>
     public static ulong After(Service? stored, ServiceSpec spec) =>
-        AutoscaleLabels.Effective(spec)?.Clamp(stored is null ? Stated(spec) : For(stored)) ?? Stated(spec);
+        AutoscaleOptions.Effective(spec)?.Clamp(stored is null ? Stated(spec) : For(stored)) ?? Stated(spec);
 
     private static ulong Stated(ServiceSpec spec) => spec.Mode.Replicated?.Replicas ?? 1;
 }

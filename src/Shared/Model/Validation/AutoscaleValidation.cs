@@ -7,67 +7,26 @@ namespace Orchestrator.Shared.Model.Validation;
 /// <summary>Checks a service's autoscaling, in its own setting and in its labels.</summary>
 internal static class AutoscaleValidation
 {
-    private const string Setting = "Orch.Autoscale";
-    private const string Labels = "Labels";
-
-    private static readonly TimeSpan MinCooldown = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan MaxTime = TimeSpan.FromHours(24);
-
     internal static void Check(ProblemCollector found, ServiceSpec spec)
     {
-        CheckLabels(found, spec.Labels);
-        var (own, labelled) = (spec.Orch?.Autoscale, AutoscaleLabels.Parse(spec.Labels));
-        if ((own ?? labelled) is not { } config)
+        found.Add(AutoscaleOptions.Table.Check(spec));
+        if (AutoscaleOptions.Table.Effective(spec) is not { } config)
             return;
-        var where = own is null ? Labels : Setting;
-        found.When(
-            labelled is not null && labelled != config, where,
-            $"the labels {AutoscaleLabels.Prefix}.* differ from the service's own autoscaling: use only one of the two");
+        var where = AutoscaleOptions.Table.Locate(spec);
         if (spec.Mode.IsJob)
             found.Add(where, "a job cannot be autoscaled: its tasks run until they complete");
         else if (spec.Mode.IsGlobal)
             found.Add(where, "a global service cannot be autoscaled: it has one task on each node");
         else
-            found.Add(OfValues(config).Concat(OfMeasures(config, spec)).Concat(OfData(config, spec)).Select(m => new Problem(where, m)));
-    }
-
-    private static void CheckLabels(ProblemCollector found, IReadOnlyDictionary<string, string> labels)
-    {
-        var isUsed = false;
-        foreach (var (label, value) in labels.Where(label => AutoscaleLabels.IsLabel(label.Key)))
-        {
-            isUsed = true;
-            if (AutoscaleOptions.Keys.FirstOrDefault(key => label == $"{AutoscaleLabels.Prefix}.{key}") is not { } option)
-                found.Add(Labels, $"label '{label}' is unknown: use {AutoscaleLabels.Prefix}.{string.Join(", .", AutoscaleOptions.Keys)}");
-            else if (AutoscaleOptions.Set(new(), option, value ?? "") is null)
-                found.Add(Labels, $"label '{label}' {AutoscaleOptions.DescribeInvalid(option, value ?? "")}");
-        }
-
-        found.When(
-            isUsed && labels.GetValueOrDefault(AutoscaleLabels.Prefix + ".max") is null, Labels,
-            $"autoscaling needs the label '{AutoscaleLabels.Prefix}.max'");
-    }
-
-    private static IEnumerable<string> OfValues(AutoscaleConfig config)
-    {
-        if (config.Max is 0 or > ServiceSpecValidation.MaxTasks)
-            yield return $"autoscaling needs a max from 1 to {ServiceSpecValidation.MaxTasks}";
-        else if (config.Min > config.Max)
-            yield return $"autoscaling's min {config.Min} is above its max {config.Max}";
-        if (config.Cpu is < 1 or > 100)
-            yield return "autoscaling's cpu must be from 1% to 100%";
-        if (config is { Memory: < 1 or > 100 } or { MemoryBytes: < 1 } or { Memory: not null, MemoryBytes: not null })
-            yield return "autoscaling's memory must be either from 1% to 100%, or a size above 0";
-        if (config.Requests < 1)
-            yield return "autoscaling's requests must be at least 1 a second";
-        if (config.Cooldown < MinCooldown || config.Cooldown > MaxTime)
-            yield return "autoscaling's cooldown must be from 1s to 24h";
-        if (config.Warmup < TimeSpan.Zero || config.Warmup > MaxTime)
-            yield return "autoscaling's warmup must be from 0s to 24h";
+            found.Add(OfMeasures(config, spec).Concat(OfData(config, spec)).Select(m => new Problem(where, m)));
     }
 
     private static IEnumerable<string> OfMeasures(AutoscaleConfig config, ServiceSpec spec)
     {
+        if (config.Max > 0 && config.Min > config.Max)
+            yield return $"autoscaling's min {config.Min} is above its max {config.Max}";
+        if (config is { Memory: not null, MemoryBytes: not null })
+            yield return "autoscaling's memory must be either a percentage or a size";
         if (config is { MeasuresTasks: false, Requests: null } && config.Max > Math.Max(1, config.Min ?? 1))
             yield return "autoscaling needs a measure: cpu, memory or requests";
         var hasSize = spec.TaskTemplate.Resources is { Reservations.MemoryBytes: > 0 } or { Limits.MemoryBytes: > 0 };

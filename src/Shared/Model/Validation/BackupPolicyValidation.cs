@@ -11,7 +11,7 @@ public static class BackupPolicyValidation
     private const int MaxKept = 100_000;
 
     /// <summary>The keys of <see cref="VolumeBackupPolicy.Keep"/>.</summary>
-    public static IReadOnlyList<string> Periods { get; } = ["last", "hourly", "daily", "weekly", "monthly", "yearly"];
+    private static readonly string[] Periods = [.. VolumeKeys.Table.Keys.Where(key => key.Parent == "backup.keep").Select(key => key.Leaf)];
 
     /// <summary>
     /// Each problem names its key below <c>backup</c>, such as <c>to</c> or <c>keep.daily</c>. That is also its label after

@@ -16,6 +16,8 @@ public static class RouteValidation
 
     internal static readonly string TooLong = $"the routes of a service have at most {MaxTotalLength} characters in all their options";
 
+    internal static readonly string TooManyHeaders = $"a route sets at most {MaxHeaders} headers in each direction";
+
     private static readonly TimeSpan MaxRatePeriod = TimeSpan.FromDays(1);
 
     // RFC 9110, section 5.6.2.
@@ -45,8 +47,8 @@ public static class RouteValidation
         Redirect(found, route);
         foreach (var prefix in Limited(found, "strip_prefix", route.StripPrefixes))
             Path(found, "strip_prefix", prefix);
-        Headers(found, RouteOptions.RequestHeaders, route.RequestHeaders);
-        Headers(found, RouteOptions.ResponseHeaders, route.ResponseHeaders);
+        Headers(found, "request_headers", route.RequestHeaders);
+        Headers(found, "response_headers", route.ResponseHeaders);
         BasicAuth(found, route.BasicAuth);
         Addresses(found, "allow", route.Allow);
         found.When(route.MaxBody < 1, "max_body", "the largest body must be at least 1 byte: leave it out for no limit");
@@ -146,14 +148,9 @@ public static class RouteValidation
             target == route.Host || (url is { IsDefaultPort: true } && url.Host == route.Host && route.Path is null
                 && (route.Schemes != RouteSchemes.Http || url.Scheme == "http")),
             "redirect", $"the route would redirect {route.Host} to itself");
-        (string Key, bool IsSet)[] forwarding =
-        [
-            ("port", route.Port is not null), ("protocol", route.Protocol != BackendProtocol.Http),
-            ("strip_prefix", route.StripPrefixes.Count > 0), (RouteOptions.RequestHeaders, route.RequestHeaders.Count > 0),
-            ("max_body", route.MaxBody is not null), ("sticky", route.StickyCookie is not null),
-        ];
-        foreach (var (key, isSet) in forwarding)
-            found.When(isSet, key, $"a route that redirects forwards nothing, so '{key}' has no effect: remove it");
+        string[] forwarding = ["port", "protocol", "strip_prefix", "request_headers", "max_body", "sticky"];
+        foreach (var key in forwarding.Intersect(RouteText.Options(route).Select(o => o.Key.Split('.')[0]), StringComparer.Ordinal))
+            found.Add(key, $"a route that redirects forwards nothing, so '{key}' has no effect: remove it");
     }
 
     private static bool Matches(HttpRoute route, string path) => route.Path is not { } own || own == path
@@ -161,7 +158,7 @@ public static class RouteValidation
 
     private static void Headers(ProblemCollector found, string key, IReadOnlyDictionary<string, string> headers)
     {
-        found.When(headers.Count > MaxHeaders, key, $"a route sets at most {MaxHeaders} headers in each direction");
+        found.When(headers.Count > MaxHeaders, key, TooManyHeaders);
         var seen = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var (name, value) in headers.OrderBy(header => header.Key, StringComparer.Ordinal).Take(MaxHeaders))
         {

@@ -43,10 +43,5 @@ internal static class ServiceRouteValidation
     }
 
     /// <summary>The member of <see cref="HttpRoute"/> that an option sets.</summary>
-    private static string Member(string option) => option.Split('.')[0] switch
-    {
-        "strip_prefix" => nameof(HttpRoute.StripPrefixes),
-        "sticky" => nameof(HttpRoute.StickyCookie),
-        var key => string.Concat(key.Split('_').Select(word => char.ToUpperInvariant(word[0]) + word[1..])),
-    };
+    private static string Member(string option) => RouteKeys.Table.Keys.First(key => key.Name == option.Split('.')[0]).Property;
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -10,20 +9,6 @@ namespace Orchestrator.Shared.Model.Validation;
 /// </summary>
 public static class VolumeLabelValidation
 {
-    private const int MaxCopies = 5;
-
-    private static readonly TimeSpan MinEvery = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan MaxEvery = TimeSpan.FromDays(7);
-
-    private static readonly string[] Families =
-        [VolumeLabels.Data, VolumeLabels.Copies, VolumeLabels.Every, VolumeLabels.Failover, VolumeLabels.Backup];
-
-    private static readonly string[] Known =
-    [
-        VolumeLabels.Data, VolumeLabels.Copies, VolumeLabels.Every, VolumeLabels.BackupTo, VolumeLabels.BackupSchedule,
-        VolumeLabels.BackupPassword, VolumeLabels.BackupEnv, VolumeLabels.BackupBefore, VolumeLabels.Failover, VolumeLabels.FailoverMaxAge,
-    ];
-
     /// <summary>Each problem names its label, which may be one that is missing.</summary>
     public static IReadOnlyList<Problem> Check(IReadOnlyDictionary<string, string> labels)
     {
@@ -44,25 +29,15 @@ public static class VolumeLabelValidation
         return found.Problems;
     }
 
-    private static string? CheckValue(string label, string value) => label switch
+    private static string? CheckValue(string label, string value)
     {
-        VolumeLabels.Data => value is "follow" or "local" ? null : $"expected follow or local, not '{value}'",
-        VolumeLabels.Copies => int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count <= MaxCopies
-            ? null
-            : $"expected a whole number from 0 to {MaxCopies}, not '{value}'",
-        VolumeLabels.Every => GoDuration.Parse(value) is { } every && every >= MinEvery && every <= MaxEvery
-            ? null
-            : $"expected a duration from {MinEvery.Seconds}s to {MaxEvery.Days * 24}h, such as 10s or 5m, not '{value}'",
-        VolumeLabels.Failover => value == FailoverPolicy.Manual ? null : $"expected manual, or the setting max_age, not '{value}'",
-        VolumeLabels.FailoverMaxAge => GoDuration.Parse(value) is null ? $"expected a duration, such as 10m or 2h, not '{value}'" : null,
-        VolumeLabels.BackupBefore when string.IsNullOrWhiteSpace(value) || value == "[]" => "the command is empty",
-        VolumeLabels.BackupBefore when value.Contains("{{", StringComparison.Ordinal) => "the command cannot contain a template",
-        _ when Known.Contains(label, StringComparer.Ordinal) || label.StartsWith(VolumeLabels.BackupKeepPrefix, StringComparison.Ordinal) =>
-            null,
-        _ when Array.Exists(Families, family => label == family || label.StartsWith(family + ".", StringComparison.Ordinal)) =>
-            $"unknown setting: use {string.Join(", ", Known)} or {VolumeLabels.BackupKeepPrefix}PERIOD",
-        _ => null,
-    };
+        if (VolumeLabels.Find(label) is { Syntax: var syntax })
+            return syntax.IsValid(value) ? syntax.Check(label, value) : $"expected {syntax.Expected}, not '{value}'";
+        var keys = VolumeKeys.Table.Keys;
+        var isReserved = keys.Any(key => $"{label}.".StartsWith($"{VolumeLabels.Prefix}{key.Name}.", StringComparison.Ordinal));
+        var known = keys.Select(key => VolumeLabels.Prefix + key.Name).Where(name => VolumeLabels.Find(name) is not null);
+        return isReserved ? $"unknown setting: use {string.Join(", ", known)}" : null;
+    }
 
     private static void CheckFailover(ProblemCollector found, IReadOnlyDictionary<string, string> labels)
     {

@@ -1,12 +1,11 @@
-using System.Globalization;
 using System.Text.Json;
-using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Shared.Model.Volumes;
 
 /// <summary>
-/// A <see cref="VolumePolicy"/> as the labels of a volume in a mount. Every client can set labels, so they are its only stored form.
+/// The <see cref="VolumeKeys"/> as the labels of a volume in a mount. Every client can set labels, so they are their only stored form.
 /// </summary>
 public static class VolumeLabels
 {
@@ -19,40 +18,28 @@ public static class VolumeLabels
     public const string Backup = "orch.backup";
     public const string BackupPrefix = Backup + ".";
     public const string BackupTo = BackupPrefix + "to";
-    public const string BackupSchedule = BackupPrefix + "schedule";
-    public const string BackupKeepPrefix = BackupPrefix + "keep.";
     public const string BackupPassword = BackupPrefix + "password";
-    public const string BackupEnv = BackupPrefix + "env";
 
-    /// <summary>A command line for <c>/bin/sh -c</c>, or a JSON array.</summary>
-    public const string BackupBefore = BackupPrefix + "before";
-
-    public static bool IsPolicy(string label) =>
-        label is Data or Copies or Every || IsFailover(label) || label.StartsWith(BackupPrefix, StringComparison.Ordinal);
+    public static bool IsPolicy(string label) => label.StartsWith(BackupPrefix, StringComparison.Ordinal) || Find(label) is not null;
 
     /// <summary>Release 0.11.0 takes these settings for plain labels.</summary>
     public static bool IsFailover(string label) => label is Failover or FailoverMaxAge;
 
-    public static bool NamesSecret(string label) => label is BackupPassword or BackupEnv;
+    public static bool NamesSecret(string label) => Find(label) is { NamesSecret: true };
 
-    /// <summary>Apply depends on the result. An invalid label counts as absent: the validation of a spec refuses it.</summary>
-    public static VolumePolicy Parse(IReadOnlyDictionary<string, string> labels) => new()
+    /// <summary>An invalid label counts as absent: the validation of a spec refuses it.</summary>
+    public static VolumePolicy Parse(IReadOnlyDictionary<string, string> labels)
     {
-        Data = labels.GetValueOrDefault(Data) switch { "follow" => VolumeDataMode.Follow, "local" => VolumeDataMode.Local, _ => null },
-        Copies = int.TryParse(labels.GetValueOrDefault(Copies), NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? count : 0,
-        Every = GoDuration.Parse(labels.GetValueOrDefault(Every, "0")) is { Ticks: > 0 } every ? every : TimeSpan.Zero,
-        Backup = !labels.TryGetValue(BackupTo, out var to) || !labels.TryGetValue(BackupPassword, out var password) ? null : new()
-        {
-            To = to, Password = password, Schedule = labels.GetValueOrDefault(BackupSchedule), Env = labels.GetValueOrDefault(BackupEnv),
-            Before = labels.TryGetValue(BackupBefore, out var command) ? ParseCommand(command) : [],
-            Keep = new SortedDictionary<string, string>(
-                labels.Where(label => label.Key.StartsWith(BackupKeepPrefix, StringComparison.Ordinal))
-                    .ToDictionary(label => label.Key[BackupKeepPrefix.Length..], label => label.Value, StringComparer.Ordinal),
-                StringComparer.Ordinal),
-        },
-    };
+        var policy = new VolumePolicy();
+        foreach (var (label, text) in labels)
+            policy = Find(label)?.Set!(policy, label[Prefix.Length..], text) ?? policy;
+        return policy.Backup is null || (labels.ContainsKey(BackupTo) && labels.ContainsKey(BackupPassword))
+            ? policy
+            : policy with { Backup = null };
+    }
 
-    private static IReadOnlyList<string> ParseCommand(string command)
+    /// <param name="command">A command line for <c>/bin/sh -c</c>, or a JSON array.</param>
+    public static IReadOnlyList<string> ParseCommand(string command)
     {
         try
         {
@@ -63,4 +50,7 @@ public static class VolumeLabels
             return ["/bin/sh", "-c", command];
         }
     }
+
+    internal static SettingKey<VolumePolicy>? Find(string label) =>
+        label.StartsWith(Prefix, StringComparison.Ordinal) ? VolumeKeys.Table.Find(label[Prefix.Length..]) : null;
 }

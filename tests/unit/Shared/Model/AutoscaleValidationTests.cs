@@ -10,13 +10,13 @@ public sealed class AutoscaleValidationTests
     [InlineData("min=5 max=3 cpu=70%", "autoscaling's min 5 is above its max 3")]
     [InlineData("cpu=70%", "autoscaling needs the label 'orch.autoscale.max'")]
     [InlineData("max=3", "autoscaling needs a measure")]
-    [InlineData("max=100001 cpu=70%", "autoscaling needs a max from 1 to 100000")]
+    [InlineData("max=100001 cpu=70%", "label 'orch.autoscale.max' must be a whole number from 1 to 100000")]
     [InlineData("max=3 cpu=1", "label 'orch.autoscale.cpu' must be a whole percentage")]
     [InlineData("max=3 memory=80", "label 'orch.autoscale.memory' must be a whole percentage from 1% to 100% or a size")]
     [InlineData("max=3 memory=80%", "autoscaling's memory is a share of the memory reservation or limit")]
     [InlineData("max=3 requests=10", "autoscaling by requests needs a route")]
     [InlineData("min=0 max=1", "autoscaling's min 0 needs a route")]
-    [InlineData("max=3 cpu=70% cooldown=0", "autoscaling's cooldown must be from 1s")]
+    [InlineData("max=3 cpu=70% cooldown=0", "label 'orch.autoscale.cooldown' must be a duration from 1s")]
     [InlineData("max=3 cpu=70% mem=1g", "label 'orch.autoscale.mem' is unknown")]
     public void Labels_that_cannot_work_are_refused_with_the_reason(string labels, string reason) => Refused(Labelled(labels), reason);
 
@@ -24,8 +24,8 @@ public sealed class AutoscaleValidationTests
     public void The_options_are_read_as_they_are_listed()
     {
         const string Text = "min=0 max=20 cpu=70% memory=512m requests=100/s cooldown=5m warmup=1.5s";
-        var config = AutoscaleLabels.Effective(Labelled(Text))!;
-        Assert.Equal(Text, string.Join(' ', AutoscaleOptions.List(config).Select(option => $"{option.Key}={option.Value}")));
+        var config = AutoscaleOptions.Effective(Labelled(Text))!;
+        Assert.Equal(Text, string.Join(' ', AutoscaleOptions.Table.List(config).Select(o => $"{o.Key.Split('.')[1]}={o.Value}")));
     }
 
     [Fact]

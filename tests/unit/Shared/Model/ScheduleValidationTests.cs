@@ -16,7 +16,7 @@ public sealed class ScheduleValidationTests
     [InlineData("orch.schedule=@every_second", "at most once a minute")]
     [InlineData("orch.schedule=@every 1s", "expected five fields")]
     [InlineData("orch.schedule=", "expected five fields")]
-    [InlineData("orch.schedule.zone=UTC", "needs the label orch.schedule")]
+    [InlineData("orch.schedule.zone=UTC", "needs the label 'orch.schedule'")]
     [InlineData("orch.schedule=@daily,orch.schedule.cron=@hourly", "set one of them")]
     [InlineData("orch.schedule=@daily,orch.schedule.zone=Europe/Berln", "unknown time zone")]
     [InlineData("orch.schedule=@daily,orch.schedule.zone=europe/berlin", "unknown time zone")]

@@ -5,19 +5,12 @@ using Orchestrator.Shared.Model.Routes;
 namespace Orchestrator.Cli.Compose.Parsing.Services;
 
 /// <summary>Parses one item of <c>x-orch.routes</c> into <see cref="RouteOptions"/>, and checks it with the manager's own rules.</summary>
-internal sealed class RouteParser
+internal static class RouteParser
 {
     internal const string Key = "routes";
 
-    private readonly List<KeyValuePair<string, string>> options = [];
-    private readonly Dictionary<string, SourceLocation> locations = new(StringComparer.Ordinal);
-
-    private RouteParser()
-    {
-    }
-
     internal static IReadOnlyList<ComposeRoute> Read(MapReader extension) =>
-        [.. extension.Items(Key).Select(item => new RouteParser().Read(extension, item)).OfType<ComposeRoute>()];
+        [.. extension.Items(Key).Select(item => Read(extension, item)).OfType<ComposeRoute>()];
 
     /// <summary>The host and path of an item as it is written; null if it has no host.</summary>
     internal static string? Address(ComposeNode item) => item switch
@@ -27,12 +20,20 @@ internal sealed class RouteParser
         _ => null,
     };
 
-    private ComposeRoute? Read(MapReader extension, ComposeNode item)
+    private static ComposeRoute? Read(MapReader extension, ComposeNode item)
     {
+        var options = new List<KeyValuePair<string, string>>();
+        var locations = new Dictionary<string, SourceLocation>(StringComparer.Ordinal);
         MapReader? map = null;
         if (item is MappingNode body)
         {
-            ReadOptions(map = extension.Nested(body, Key));
+            foreach (var setting in SettingParser.Read(map = extension.Nested(body, Key), RouteKeys.Table.Keys))
+            {
+                options.Add(new(setting.Key, setting.Text));
+                locations[setting.Key] = setting.At;
+            }
+
+            map.Close();
         }
         else if (item is ScalarNode { IsNull: false, IsBoolean: false } text)
         {
@@ -54,79 +55,5 @@ internal sealed class RouteParser
         }
 
         return route;
-    }
-
-    private void ReadOptions(MapReader map)
-    {
-        foreach (var key in (string[])["host", "path", "match", "protocol", "certificate", "key", "redirect", "max_body"])
-            Add(key, map, key, map.TextOrNumber(key));
-        Add("port", map, "port", map.NumberOrText("port"));
-        foreach (var key in (string[])["tls", "sticky", "strip_prefix"])
-            ReadFlagOrText(map, key);
-        foreach (var key in (string[])[RouteOptions.RequestHeaders, RouteOptions.ResponseHeaders])
-        {
-            foreach (var header in map.Pairs(key))
-                Add($"{key}.{header.Name}", header.Value ?? "", header.At);
-        }
-
-        ReadTextOrMap(map, "basic_auth", "secret", "realm");
-        ReadTextOrMap(map, "rate_limit", "rate", "burst");
-        foreach (var range in map.ScalarOrScalars("allow"))
-            Add("allow", range.Text, map.Take("allow")!.At);
-
-        // Elsewhere an unset variable leaves its key out. Here that would open the route to everybody.
-        foreach (var key in (string[])["basic_auth", "allow"])
-        {
-            if (map.LocationOf(key) is { } at && !locations.ContainsKey(key) && !map.IsRefused(key))
-                map.Problems.Add(at, $"{map.Subject}.{key} is empty: give it a value, or remove it to serve all clients");
-        }
-
-        map.Close();
-    }
-
-    private void ReadFlagOrText(MapReader map, string key)
-    {
-        if (map.Take(key) is ScalarNode scalar)
-        {
-            Add(key, MapReader.Boolean(scalar.Text) is null ? scalar.Text : map.Flag(key) == true ? "true" : "false", scalar.At);
-        }
-        else if (key == "strip_prefix")
-        {
-            foreach (var prefix in map.ScalarOrScalars(key))
-                Add(key, prefix.Text, map.Take(key)!.At);
-        }
-        else if (map.Take(key) is { } other)
-        {
-            map.Wrong(other, key, "true, false or a word");
-        }
-    }
-
-    /// <summary>The short form is the value of <paramref name="main"/>.</summary>
-    private void ReadTextOrMap(MapReader map, string key, string main, string other)
-    {
-        if (map.Take(key) is not MappingNode)
-        {
-            Add(key, map, key, map.TextOrNumber(key));
-            return;
-        }
-
-        var inner = map.Map(key)!;
-        Add(key, inner, main, inner.TextOrNumber(main));
-        Add($"{key}.{other}", inner, other, other == "burst" ? inner.NumberOrText(other) : inner.TextOrNumber(other));
-        inner.Close();
-        if (inner.Lacks(main) && !map.IsRefused(key))
-            map.Problems.Add(inner.At, $"{inner.Subject} needs the key '{main}'");
-    }
-
-    private void Add(string option, MapReader map, string key, string? value)
-    {
-        if (value is not null)
-            Add(option, value, map.Take(key)!.At);
-    }
-
-    private void Add(string option, string value, SourceLocation at)
-    {
-        options.Add(new(option, value));
-        locations[option] = at;
     }
 }

@@ -163,7 +163,7 @@ internal sealed class TraefikRouter
             case var name when name.StartsWith("loadbalancer.sticky", StringComparison.Ordinal):
                 if (name.Split('.') is [_, _, _, not ("secure" or "httponly" or "name"), ..])
                     problems.Ignore(label);
-                return route with { StickyCookie = route.StickyCookie ?? RouteOptions.DefaultStickyCookie };
+                return route with { StickyCookie = route.StickyCookie ?? RouteKeys.DefaultStickyCookie };
             case "loadbalancer.server.port" or "loadbalancer.server.scheme":
                 MissingService = (label.Key, $"'{label.Value}' is not a {label.Name.Split('.')[^1]} of a task");
                 return route;

@@ -40,7 +40,7 @@ public sealed class RouteLabelTests
     [Fact]
     public void Labels_set_a_canary_s_weight_and_share_of_errors() => Assert.Equal(
         new() { Replicas = 1, Weight = 10, MaxErrorShare = 0.025 },
-        CanaryLabels.Effective(RoutedSpecs.Labelled("orch.canary.weight=10", "orch.canary.max_errors=2.5%")));
+        CanaryOptions.Effective(RoutedSpecs.Labelled("orch.canary.weight=10", "orch.canary.max_errors=2.5%")));
 
     [Theory]
     [InlineData("""[{"Host":"A.test"}]""", "Orch.Routes.0.Host")]

@@ -1,0 +1,80 @@
+using Orchestrator.Shared.Model.Settings;
+using Key = Orchestrator.Shared.Model.Settings.SettingKey<Orchestrator.Shared.Model.Volumes.VolumePolicy>;
+
+namespace Orchestrator.Shared.Model.Volumes;
+
+/// <summary>The keys of a volume's <c>x-orch</c>. They are stored as <see cref="VolumeLabels"/>, so no row lists a value.</summary>
+public static class VolumeKeys
+{
+    private const int MaxCopies = 5;
+
+    private static readonly TimeSpan MaxEvery = TimeSpan.FromDays(7);
+
+    private static readonly SettingSyntax<string?> Text = SettingSyntax.Text();
+
+    private static readonly SettingSyntax<TimeSpan?> Every = SettingSyntax.Duration(
+        $"a duration from 1s to {MaxEvery.TotalHours}h, such as 10s or 5m", time => time?.TotalSeconds >= 1 && time <= MaxEvery);
+
+    private static readonly SettingSyntax<string?> Failover = SettingSyntax.Text("manual, or the setting max_age") with
+    {
+        Shape = SettingShape.TextOrMapping, IsInRange = text => text == FailoverPolicy.Manual,
+    };
+
+    private static readonly SettingSyntax<string?> Command = SettingSyntax.Text("a string or a list of strings") with
+    {
+        Shape = SettingShape.Command,
+        Explain = (_, text) => string.IsNullOrWhiteSpace(text) || text == "[]" ? "the command is empty"
+            : text.Contains("{{", StringComparison.Ordinal) ? "the command cannot contain a template"
+            : null,
+    };
+
+    public static SettingTable<VolumePolicy> Table { get; } = new(
+    [
+        Key.Create("data", SettingSyntax.Choice(StringComparison.Ordinal, "local", "follow"), null,
+            (p, v) => p with { Data = (VolumeDataMode?)v },
+            "`follow`: the data moves with its task. `local`: a task may start elsewhere without it. The default is the cluster's."),
+        Key.Create("copies", SettingSyntax.Count(0, MaxCopies), null, (p, v) => p with { Copies = v ?? 0 },
+            "the number of [standby copies](../volumes.md#standby-copies) on other nodes"),
+        Key.Create("every", Every, null, (p, v) => p with { Every = v ?? default }, "the time between two standby copies; `1m` by default"),
+
+        // The policy of release 0.11.0 lacks these two, so FailoverPolicy reads their labels.
+        Key.Create("failover", Failover, null, (p, _) => p, "`manual`, or the [bound on an automatic failover](../volumes.md#failover)"),
+        Key.Create("failover.max_age", SettingSyntax.Duration("a duration, such as 10m or 2h", _ => true), null, (p, _) => p,
+            "the age of the oldest copy that takes over by itself; three times `every` and 30 s by default"),
+
+        // BackupPolicyValidation checks these values, also for restores and for the swarm's own backups.
+        Key.Mapping("backup", "[backups with restic](../volume-backups.md)"),
+        Backup("to", Text, (b, v) => b with { To = v }, "the repository: `/DIRECTORY`, `sftp:USER@HOST:/PATH` or `s3:https://HOST/BUCKET`"),
+        Backup("schedule", Text, (b, v) => b with { Schedule = v }, "five cron fields in UTC, or a name such as `@daily`"),
+        Backup("password", Text, (b, v) => b with { Password = v }, "the top-level secret with the repository's password")
+            with { NamesSecret = true },
+        Backup("env", Text, (b, v) => b with { Env = v }, "the top-level secret with the login at the storage, as lines `NAME=VALUE`")
+            with { NamesSecret = true },
+        Backup("before", Command, (b, v) => b with { Before = VolumeLabels.ParseCommand(v) },
+            "a command that runs in the volume's task first"),
+        Key.Mapping("backup.keep", "the snapshots that stay; without it, all do") with { IsOpen = true, Set = WithKept },
+        Keep("last", "the number of newest snapshots"),
+        Keep("hourly", "the number of hours whose last snapshot stays"),
+        Keep("daily", "the same for days"),
+        Keep("weekly", "the same for weeks"),
+        Keep("monthly", "the same for months"),
+        Keep("yearly", "the same for years"),
+    ]);
+
+    private static Key Backup(
+        string name, SettingSyntax syntax, Func<VolumeBackupPolicy, string, VolumeBackupPolicy> set, string meaning) =>
+        new($"backup.{name}", syntax, meaning) { Set = (policy, _, text) => policy with { Backup = set(BackupOf(policy), text) } };
+
+    private static Key Keep(string period, string meaning) =>
+        new($"backup.keep.{period}", new(SettingShape.Number, "a whole number"), meaning) { Set = WithKept };
+
+    private static VolumePolicy WithKept(VolumePolicy policy, string key, string count)
+    {
+        var backup = BackupOf(policy);
+        var keep = new SortedDictionary<string, string>(backup.Keep.ToDictionary(), StringComparer.Ordinal);
+        keep[key.Split('.', 3)[2]] = count;
+        return policy with { Backup = backup with { Keep = keep } };
+    }
+
+    private static VolumeBackupPolicy BackupOf(VolumePolicy policy) => policy.Backup ?? new() { To = "", Password = "" };
+}
