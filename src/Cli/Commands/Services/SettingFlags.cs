@@ -17,19 +17,18 @@ internal sealed class SettingFlags<T>
     private readonly string? off;
     private readonly Option<bool>? offSwitch;
 
-    /// <param name="off">The value of the first flag that removes the whole setting.</param>
-    /// <param name="offSwitch">A flag that does so.</param>
+    /// <param name="off">The value of the first flag that removes the whole setting, also in favour of labels.</param>
+    /// <param name="offSwitch">A flag that removes it.</param>
     internal SettingFlags(ServiceSetting<T> table, string? off = null, Option<bool>? offSwitch = null)
     {
         (this.table, this.off, this.offSwitch, keys) = (table, off, offSwitch, [.. table.Keys.Skip(1)]);
         options = Array.ConvertAll(keys, key =>
         {
-            var name = ReferenceEquals(key, table.Find(table.Name)) ? table.Name : key.Name.Replace('.', '-').Replace('_', '-');
             var removal = key.IsRemovable ? $" ({None} removes it)"
                 : off is not null && key == keys[0] ? $" ({off} = no {table.Name})"
                 : "";
             var help = char.ToUpperInvariant(key.Meaning![0]) + key.Meaning[1..].Replace('`', '"').TrimEnd('.') + removal;
-            return Flags.Text($"--{name}", help, key.Syntax.Placeholder);
+            return Flags.Text($"--{key.Flag}", help, key.Syntax.Placeholder);
         });
     }
 
@@ -46,11 +45,11 @@ internal sealed class SettingFlags<T>
             return spec;
         if (remover is not null && given is not null)
             throw new CommandException($"{remover.Name}{(off is null ? "" : " " + off)} conflicts with {given.Name}");
-        var (old, labelled) = (table.Own(spec.Orch), table.Parse(spec.Labels));
+        var (old, labelled) = (table.Own(spec), table.Parse(spec.Labels));
         var value = remover is null ? Read(call, old, isComplete: (old ?? labelled) is not null) : null;
-        if (old is null && labelled is not null && !labelled.Equals(value))
+        if (labelled is not null && !table.AreEqual(labelled, value) && (old is null || off is null))
             throw new CommandException($"the service has its {table.Name} setting from the labels {table.Prefix}*: change or remove them");
-        return spec with { Orch = table.WithOwn(spec.Orch ?? new(), value) };
+        return table.WithOwn(spec, value);
     }
 
     private T Read(Invocation call, T? old, bool isComplete)

@@ -15,7 +15,7 @@ internal static class RecoveredSettings
 {
     internal static YamlMap Add<T>(this YamlMap extension, ServiceSetting<T> table, ServiceSpec service, RecoveredFile file)
         where T : class =>
-        table.Own(service.Orch) is { } own ? extension.Add(table.Name, Write(table.Keys, table.Name, table.List(own), file)) : extension;
+        table.Own(service) is { } own ? extension.Add(table.Name, Write(table.Keys, table.Name, table.List(own), file)) : extension;
 
     /// <summary>In the short form if that says everything.</summary>
     internal static ComposeNode Route(HttpRoute route, RecoveredFile file) =>

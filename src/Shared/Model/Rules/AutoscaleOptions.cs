@@ -47,7 +47,7 @@ public static class AutoscaleOptions
     ])
     {
         Noun = "autoscaling", Blank = new(), Strict = ["min", "cpu", "memory", "requests", "cooldown", "warmup"],
-        Own = orch => orch?.Autoscale, WithOwn = (orch, config) => orch with { Autoscale = config },
+        Own = spec => spec.Orch?.Autoscale, WithOwn = (spec, config) => spec with { Orch = (spec.Orch ?? new()) with { Autoscale = config } },
     };
 
     /// <summary>Null if the service is not autoscaled.</summary>

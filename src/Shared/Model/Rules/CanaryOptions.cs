@@ -43,7 +43,7 @@ public static class CanaryOptions
     ])
     {
         Noun = "a canary", Blank = new() { Replicas = 1 }, Strict = ["replicas", "for"],
-        Own = orch => orch?.Canary, WithOwn = (orch, canary) => orch with { Canary = canary },
+        Own = spec => spec.Orch?.Canary, WithOwn = (spec, canary) => spec with { Orch = (spec.Orch ?? new()) with { Canary = canary } },
     };
 
     public static CanaryConfig? Effective(ServiceSpec spec) => Table.Effective(spec);

@@ -1,41 +1,43 @@
-using System.Globalization;
 using System.Text.Json;
-using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Settings;
+using Key = Orchestrator.Shared.Model.Settings.SettingKey<Orchestrator.Shared.Model.HealthConfig>;
 
 namespace Orchestrator.Shared.Model.Rules;
 
 /// <summary>
-/// The service labels that set a readiness check, for clients that drop <see cref="ContainerSpec.Orch"/>. The manager that receives a spec
-/// copies the check into its template, so a changed label replaces the tasks as a changed check does.
+/// The labels and flags of a readiness check; stack files write it as they write a health check. The manager that receives a spec copies
+/// the labels into its template, so a changed label replaces the tasks as a changed check does.
 /// </summary>
 public static class ReadinessLabels
 {
-    public const string Prefix = "orch.readiness";
-    public const string Test = Prefix + ".test";
-    public const string Interval = Prefix + ".interval";
-    public const string Timeout = Prefix + ".timeout";
-    public const string Retries = Prefix + ".retries";
-    public const string StartPeriod = Prefix + ".start_period";
-    public const string StartInterval = Prefix + ".start_interval";
+    private static readonly SettingSyntax<IReadOnlyList<string>?> Test =
+        new(SettingShape.Text, "a command for the shell, or a list such as [\"CMD\",\"pg_isready\"]", ParseTest, _ => null);
 
-    /// <summary>Null without a valid test. Other labels that are invalid count as missing; validation refuses them.</summary>
-    public static HealthConfig? Parse(IReadOnlyDictionary<string, string> labels)
+    private static readonly SettingSyntax<TimeSpan?> Time = SettingSyntax.Duration("a duration such as 500ms, 5s or 2m", _ => true);
+
+    public static ServiceSetting<HealthConfig> Table { get; } = new(
+    [
+        Key.Mapping("readiness", "a check that [takes traffic away](../stateful-services.md#readiness) and kills nothing"),
+        Key.Create("readiness.test", Test, null, (c, v) => c with { Test = v! },
+            "the command that must succeed for a task to get traffic") with { IsRequired = true, Flag = "readiness-cmd" },
+        Key.Create("readiness.interval", Time, null, (c, v) => c with { Interval = v ?? default },
+            "the time between checks of a ready task"),
+        Key.Create("readiness.timeout", Time, null, (c, v) => c with { Timeout = v ?? default }, "the time that one check may take"),
+        Key.Create("readiness.retries", SettingSyntax.Count(0), null, (c, v) => c with { Retries = v ?? 0 },
+            "the failures in a row that take traffic away"),
+        Key.Create("readiness.start_period", Time, null, (c, v) => c with { StartPeriod = v ?? default },
+            "the further time that a deploy waits for a task to become ready"),
+        Key.Create("readiness.start_interval", Time, null, (c, v) => c with { StartInterval = v ?? default },
+            "the time between checks of a task that is not ready"),
+    ])
     {
-        return labels.GetValueOrDefault(Test) is not { } text || ParseTest(text) is not { } test ? null : new()
-        {
-            Test = test,
-            Interval = Time(Interval),
-            Timeout = Time(Timeout),
-            Retries = ParseRetries(labels.GetValueOrDefault(Retries, "0")) ?? 0,
-            StartPeriod = Time(StartPeriod),
-            StartInterval = Time(StartInterval),
-        };
-
-        TimeSpan Time(string label) => GoDuration.Parse(labels.GetValueOrDefault(label, "0")) ?? TimeSpan.Zero;
-    }
+        Noun = "a readiness check", Path = "TaskTemplate.ContainerSpec.Orch.Readiness", Blank = new(), AreEqual = AreEqual,
+        Own = spec => spec.TaskTemplate.ContainerSpec?.Orch?.Readiness,
+        WithOwn = (spec, check) => With(spec, (spec.TaskTemplate.ContainerSpec?.Orch ?? new()) with { Readiness = check }),
+    };
 
     /// <summary>A command for the shell, or a JSON list such as <c>["CMD","pg_isready"]</c> for an image without one.</summary>
-    public static IReadOnlyList<string>? ParseTest(string text)
+    private static IReadOnlyList<string>? ParseTest(string text)
     {
         if (!text.StartsWith("[\"", StringComparison.Ordinal))
             return string.IsNullOrWhiteSpace(text) ? null : ["CMD-SHELL", text];
@@ -50,10 +52,7 @@ public static class ReadinessLabels
         }
     }
 
-    public static int? ParseRetries(string text) =>
-        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? count : null;
-
-    public static bool AreEqual(HealthConfig? a, HealthConfig? b) => a is null || b is null
+    private static bool AreEqual(HealthConfig? a, HealthConfig? b) => a is null || b is null
         ? ReferenceEquals(a, b)
         : a.Test.SequenceEqual(b.Test, StringComparer.Ordinal) && a with { Test = b.Test } == b;
 
@@ -61,16 +60,16 @@ public static class ReadinessLabels
     /// <param name="stored">The spec that an update replaces, whose settings the client may have dropped or sent back.</param>
     public static ServiceSpec CopyToTemplate(ServiceSpec spec, ServiceSpec? stored = null)
     {
-        var labelled = Parse(spec.Labels);
-        if (spec.TaskTemplate.ContainerSpec is not { } container || (labelled is null && (stored is null || Parse(stored.Labels) is null)))
+        var labelled = Table.Parse(spec.Labels);
+        if (spec.TaskTemplate.ContainerSpec is not { } container || (labelled ?? Table.Parse(stored?.Labels ?? Empty.Map)) is null)
             return spec;
         var before = stored?.TaskTemplate.ContainerSpec?.Orch;
         var own = container.Orch ?? before ?? new();
-        return own.Readiness is not null && !AreEqual(own.Readiness, before?.Readiness)
-            ? spec
-            : spec with
-            {
-                TaskTemplate = spec.TaskTemplate with { ContainerSpec = container with { Orch = own with { Readiness = labelled } } },
-            };
+        return own.Readiness is null || AreEqual(own.Readiness, before?.Readiness) ? With(spec, own with { Readiness = labelled }) : spec;
     }
+
+    private static ServiceSpec With(ServiceSpec spec, ContainerExtension extension) => spec with
+    {
+        TaskTemplate = spec.TaskTemplate with { ContainerSpec = (spec.TaskTemplate.ContainerSpec ?? new()) with { Orch = extension } },
+    };
 }

@@ -36,7 +36,7 @@ public static class ScheduleOptions
             with { IfEmpty = "write times such as \"30 2 * * *\", or leave the key out" },
         Key.Create("schedule.cron", Cron, s => s.Cron, (s, v) => s with { Cron = v! },
             "the times at which the job runs: five fields (minute, hour, day, month, weekday), or a name such as `@daily`")
-            with { IsRequired = true },
+            with { IsRequired = true, Flag = "schedule" },
         Key.Create("schedule.zone", Zone, s => s.Zone, (s, v) => s with { Zone = v },
             "the schedule's time zone, such as `Europe/Berlin`; UTC by default"),
         Key.Create("schedule.overlap", Overlap, s => (int)s.Overlap, (s, v) => s with { Overlap = (RunOverlap)(v ?? 0) },
@@ -49,7 +49,8 @@ public static class ScheduleOptions
             $"the number of runs that are kept with their logs; {JobSchedule.DefaultHistory} by default"),
     ])
     {
-        Noun = "a schedule", Blank = new(), Own = orch => orch?.Schedule, WithOwn = (orch, schedule) => orch with { Schedule = schedule },
+        Noun = "a schedule", Blank = new(),
+        Own = spec => spec.Orch?.Schedule, WithOwn = (spec, value) => spec with { Orch = (spec.Orch ?? new()) with { Schedule = value } },
     };
 
     public static JobSchedule? Effective(ServiceSpec spec) => Table.Effective(spec);

@@ -1,8 +1,8 @@
 namespace Orchestrator.Shared.Model.Settings;
 
 /// <summary>
-/// A member of <see cref="ServiceExtension"/> with its keys, of which the first is its mapping. The labels <c>orch.KEY</c> say the same,
-/// for clients that drop <see cref="ServiceSpec.Orch"/>.
+/// A setting of services with its keys, of which the first is its mapping. The labels <c>orch.KEY</c> say the same, for clients that drop
+/// the members that the Engine API lacks.
 /// </summary>
 public sealed class ServiceSetting<T> : SettingTable<T>
     where T : class
@@ -16,7 +16,7 @@ public sealed class ServiceSetting<T> : SettingTable<T>
     internal ServiceSetting(SettingKey<T>[] keys)
         : base(keys)
     {
-        (Name, Prefix) = (keys[0].Name, LabelPrefix + keys[0].Name);
+        (Name, Prefix, Path) = (keys[0].Name, LabelPrefix + keys[0].Name, $"Orch.{keys[0].Property}");
         labelsOfKeys = Array.ConvertAll<SettingKey<T>, string[]>(keys, key =>
             key.Set is null ? [] : ReferenceEquals(Find(Name), key) ? [Prefix, LabelPrefix + key.Name] : [LabelPrefix + key.Name]);
     }
@@ -26,21 +26,26 @@ public sealed class ServiceSetting<T> : SettingTable<T>
     /// <summary>The beginning of its labels.</summary>
     public string Prefix { get; }
 
+    /// <summary>Its member in a spec.</summary>
+    public string Path { get; init; }
+
     /// <summary>The subject of messages.</summary>
     public required string Noun { get; init; }
 
     /// <summary>The value before any key is set.</summary>
     public required T Blank { get; init; }
 
-    public required Func<ServiceExtension?, T?> Own { get; init; }
+    public required Func<ServiceSpec, T?> Own { get; init; }
 
-    public required Func<ServiceExtension, T?, ServiceExtension> WithOwn { get; init; }
+    public required Func<ServiceSpec, T?, ServiceSpec> WithOwn { get; init; }
+
+    public Func<T, T?, bool> AreEqual { get; init; } = Equals;
 
     /// <summary>The keys whose invalid label voids all labels. Any other counts as absent. Release 0.1.0 stored labels unchecked.</summary>
     internal string[] Strict { get; init; } = [];
 
     /// <summary>The service's own setting, or else that of its labels; null if it has none.</summary>
-    public T? Effective(ServiceSpec spec) => Own(spec.Orch) ?? Parse(spec.Labels);
+    public T? Effective(ServiceSpec spec) => Own(spec) ?? Parse(spec.Labels);
 
     /// <summary>Null without any label, or without a required one.</summary>
     public T? Parse(IReadOnlyDictionary<string, string> labels)
@@ -61,8 +66,7 @@ public sealed class ServiceSetting<T> : SettingTable<T>
     }
 
     /// <summary>The place of a problem with the whole setting, or with one of its members.</summary>
-    public string Locate(ServiceSpec spec, string? member = null) =>
-        Own(spec.Orch) is null ? Labels : $"Orch.{Keys[0].Member}.{member}".TrimEnd('.');
+    public string Locate(ServiceSpec spec, string? member = null) => Own(spec) is null ? Labels : $"{Path}.{member}".TrimEnd('.');
 
     /// <summary>The problems of the labels, and of the values one by one.</summary>
     internal IEnumerable<Problem> Check(ServiceSpec spec)
@@ -85,9 +89,9 @@ public sealed class ServiceSetting<T> : SettingTable<T>
                 yield return new(Labels, $"label '{spellings[1]}' differs from the label {spellings[0]}: set one of them");
         }
 
-        if (Own(spec.Orch) is not { } own)
+        if (Own(spec) is not { } own)
             yield break;
-        if (Parse(spec.Labels) is { } labelled && !labelled.Equals(own))
+        if (Parse(spec.Labels) is { } labelled && !AreEqual(labelled, own))
             yield return new(Locate(spec), $"the labels {Prefix}.* differ from the service's own setting: remove one of the two");
         foreach (var (name, text) in List(own))
         {

@@ -18,6 +18,9 @@ public abstract record SettingKey(string Name, SettingSyntax Syntax, string? Mea
         init;
     }
 
+    /// <summary>Its flag, without the dashes in front.</summary>
+    public string Flag { get => field ?? Name.Replace('.', '-').Replace('_', '-'); init; }
+
     /// <summary>Its mapping needs it. The short form of that mapping is the value of this key.</summary>
     public bool IsRequired { get; init; }
 
