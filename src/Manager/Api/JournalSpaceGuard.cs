@@ -31,5 +31,5 @@ public sealed class JournalSpaceGuard(string directory, Func<long> free, Func<lo
     }
 
     private static bool Removes(Command command) =>
-        command is RemoveService or RemoveNetwork or RemoveSecret or RemoveConfig or RemoveNode or LeaveNode;
+        command is RemoveStack or RemoveService or RemoveNetwork or RemoveSecret or RemoveConfig or RemoveNode or LeaveNode;
 }

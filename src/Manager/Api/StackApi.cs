@@ -12,7 +12,7 @@ using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Api;
 
-/// <summary><c>/orch/stacks</c>: services, networks, secrets and configs under one name, deployed as a whole or not at all.</summary>
+/// <summary><c>/orch/stacks</c>: services, networks, secrets and configs under one name, changed as a whole or not at all.</summary>
 internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImage pin)
 {
     /// <summary>The request holds the data of the stack's secrets and configs, each up to a megabyte.</summary>
@@ -184,36 +184,29 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
 
     private async Task RemoveAsync(ApiRequest request)
     {
-        var name = Name(request);
-        var state = access.State;
-        Service[] services = [.. ServicesOf(state, name)];
-        Network[] networks = [.. NetworksOf(state, name)];
-        StoredPayload[] payloads = [.. PayloadsOf(state.Secrets.Values, name), .. PayloadsOf(state.Configs.Values, name)];
-        if (services.Length + networks.Length + payloads.Length == 0)
-            throw new ApiException(404, $"stack {name} not found");
-        var changes = new List<StackChange>();
-        foreach (var service in services)
+        var (state, remove) = (access.State, new RemoveStack(Name(request)) { At = access.Now, UserId = request.User?.User.Id });
+        _ = Inspect(state, remove.Name); // 404 without the stack
+        if (ClusterCapabilities.StackRemoval.IsAvailable(state.NodeIndex.Outdated.Values))
         {
-            await access.ProposeAsync(new RemoveService(service.Id) { At = access.Now }, request);
-            changes.Add(new StackChange("service", service.Spec.Name, service.Id.Value, StackAction.Removed));
+            await request.ReplyAsync((await access.ProposeAsync(remove, request)).Stack ?? new());
+            return;
         }
 
-        // A cluster volume outlives its stack, and its plugin still needs its secrets.
-        foreach (var payload in payloads.Where(p => p is not Secret || !state.ClusterVolumeIndex.UsingSecret(p.Content.Name).Any()))
+        // Older managers need an entry for each object. After the dry run, only another client's change can stop those half way.
+        var (outcome, needed) = (CommandApplier.DryRun(state, remove).Outcome, Preflight.NeededByBackups(state, remove));
+        if (outcome.Refusal is not null || needed.Count > 0)
+            throw ClusterAccess.Refused(outcome.Refusal ?? new(RefusalKind.Invalid, needed));
+        foreach (var change in outcome.Stack!.Changes)
         {
-            Command remove = payload is Secret
-                ? new RemoveSecret(payload.Id) { At = access.Now }
-                : new RemoveConfig(payload.Id) { At = access.Now };
-            await access.ProposeAsync(remove, request);
-            changes.Add(new StackChange(payload.Noun, payload.Content.Name, payload.Id, StackAction.Removed));
+            await access.ProposeAsync(change.Kind switch
+            {
+                "service" => new RemoveService(new(change.Id)) { At = access.Now },
+                "secret" => new RemoveSecret(change.Id) { At = access.Now },
+                "config" => new RemoveConfig(change.Id) { At = access.Now },
+                _ => new RemoveNetwork(new(change.Id)) { At = access.Now },
+            }, request);
         }
 
-        foreach (var network in networks)
-        {
-            await access.ProposeAsync(new RemoveNetwork(network.Id) { At = access.Now }, request);
-            changes.Add(new StackChange("network", network.Name, network.Id.Value, StackAction.Removed));
-        }
-
-        await request.ReplyAsync(new StackReply { Changes = changes });
+        await request.ReplyAsync(outcome.Stack);
     }
 }

@@ -180,6 +180,7 @@ internal static class CommandApplier
             case ApplyParts: PartSteps.RefuseIncomplete(draft); break; // Run has not found its parts
             case DiscardParts: PartSteps.Discard(draft); break;
             case DeployStack deploy: return StackSteps.Deploy(draft, deploy);
+            case RemoveStack remove: return StackSteps.Remove(draft, remove);
             case RestoreStack restore: return RestoreSteps.Restore(draft, restore);
             case RestoreService restore: RestoreSteps.Restore(draft, restore); break;
             case ReplacePayload replace: return RetiredPayloadSteps.Replace(draft, replace);

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Apply;
 
-/// <summary>Deploys a whole stack in one step. If anything is wrong, nothing changes and every problem is reported.</summary>
+/// <summary>Deploys or removes a whole stack in one step. If anything is wrong, nothing changes and every problem is reported.</summary>
 internal static class StackSteps
 {
     internal static StackReply? Deploy(Draft draft, DeployStack command)
@@ -52,6 +52,27 @@ internal static class StackSteps
         {
             changes.AddRange(StackPayloads.Prune(
                 draft, command.Name, spec.Secrets.Select(s => ("secret", s.Name)).Concat(spec.Configs.Select(c => ("config", c.Name)))));
+        }
+
+        return new() { Changes = changes };
+    }
+
+    internal static StackReply Remove(Draft draft, RemoveStack command)
+    {
+        var changes = Prune(draft, command.Name, []).ToList();
+
+        // A cluster volume outlives its stack, and its plugin still needs its secrets.
+        foreach (var payload in draft.Secrets.Values.Concat<StoredPayload>(draft.Configs.Values)
+            .Where(p => InStack(p.Content.Labels, command.Name) && ClusterVolumeSteps.UsersOf(draft, p).Count == 0))
+        {
+            PayloadSteps.Remove(draft, PayloadSteps.KindOf(draft, payload), payload.Id);
+            changes.Add(new(payload.Noun, payload.Content.Name, payload.Id, StackAction.Removed));
+        }
+
+        foreach (var network in draft.Networks.Values.Where(n => InStack(n.Labels, command.Name)))
+        {
+            NetworkSteps.Remove(draft, new(network.Id) { At = command.At });
+            changes.Add(new("network", network.Name, network.Id.Value, StackAction.Removed));
         }
 
         return new() { Changes = changes };

@@ -29,6 +29,7 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(RemoveConfig), "config-remove")]
 [JsonDerivedType(typeof(ReplacePayload), "payload-replace")]
 [JsonDerivedType(typeof(DeployStack), "stack-deploy")]
+[JsonDerivedType(typeof(RemoveStack), "stack-remove")]
 [JsonDerivedType(typeof(RestoreStack), "stack-restore")]
 [JsonDerivedType(typeof(RestoreService), "service-restore")]
 [JsonDerivedType(typeof(CreateUser), "user-create")]
@@ -197,6 +198,9 @@ public sealed record UpdateConfigLabels(string Id, ulong Version, ConfigSpec Spe
 
 /// <summary>Removes a config, for <c>DELETE /configs/{id}</c> or as part of a stack.</summary>
 internal sealed record RemoveConfig(string Id) : Command;
+
+/// <summary>Removes a stack's services, secrets, configs and networks in one step.</summary>
+internal sealed record RemoveStack(string Name) : Command;
 
 /// <summary>
 /// Deploys a whole stack in one step. There is an id for each of the spec's objects, in their order; an object that exists keeps its own.

@@ -46,8 +46,8 @@ internal static class Preflight
             SetPrivateCa => ClusterCapabilities.SiteCertificates.Check(state.NodeIndex.Outdated.Values),
             UserCommand => ClusterCapabilities.Users.Check(state.NodeIndex.Outdated.Values),
             CreateSecret create => PayloadValidation.Check(create.Spec),
-            RemoveSecret remove =>
-                [.. VolumeSettingChecks.CheckRemoval(state, remove.Id), .. SwarmBackupChecks.CheckRemoval(state, remove.Id)],
+            RemoveSecret => NeededByBackups(state, command),
+            RemoveStack => [.. ClusterCapabilities.StackRemoval.Check(state.NodeIndex.Outdated.Values), .. NeededByBackups(state, command)],
             CreateConfig create => PayloadValidation.Check(create.Spec),
             CreateNetwork create => Network(state, create.Spec),
             CreateClusterVolume create => ClusterVolume(state, create.Request),
@@ -74,6 +74,14 @@ internal static class Preflight
             return TaskAdmission.Check(state, command) is { } excess ? new(RefusalKind.Invalid, [excess]) : null;
         var also = CommandApplier.DryRun(state, command).Outcome.Refusal;
         return new(also?.Kind == RefusalKind.Denied ? RefusalKind.Denied : RefusalKind.Invalid, [.. problems, .. also?.Problems ?? []]);
+    }
+
+    /// <summary>The secrets that the command removes, and that backups still need after it.</summary>
+    internal static IReadOnlyList<Problem> NeededByBackups(ClusterState state, Command command)
+    {
+        var after = CommandApplier.DryRun(state, command).State;
+        return [.. after.Secrets.ChangesSince(state.Secrets).Select(change => change.Before!.Spec.Name).SelectMany(name =>
+            VolumeSettingChecks.CheckRemoval(after, name).Concat(SwarmBackupChecks.CheckRemoval(after, name)))];
     }
 
     /// <summary>An older manager would stop its daemon at the first entry whose rules it lacks.</summary>

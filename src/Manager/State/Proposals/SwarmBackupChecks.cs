@@ -24,9 +24,8 @@ internal static class SwarmBackupChecks
             yield return new("Backup.env", "there is no secret of that name");
     }
 
-    internal static IEnumerable<Problem> CheckRemoval(ClusterState state, string secretId) =>
-        state.Swarm?.Spec.Backup is { } policy && state.Secrets.GetValueOrDefault(secretId) is { Spec.Name: var name }
-        && (policy.Password == name || policy.Env == name)
-            ? [new("", $"secret '{name}' is in use by the swarm's backups")]
+    internal static IEnumerable<Problem> CheckRemoval(ClusterState state, string secret) =>
+        state.Swarm?.Spec.Backup is { } policy && (policy.Password == secret || policy.Env == secret)
+            ? [new("", $"secret '{secret}' is in use by the swarm's backups")]
             : [];
 }

@@ -35,18 +35,11 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
     }
 
     /// <summary>Backups cannot be made or restored without their secrets.</summary>
-    internal static IReadOnlyList<Problem> CheckRemoval(ClusterState state, string secretId)
-    {
-        if (state.Secrets.GetValueOrDefault(secretId) is not { Spec.Name: var name })
-            return [];
-        return
-        [
-            .. from service in state.ServiceIndex.ByName.Values
-               from mount in WithSettings(service.Spec)
-               where VolumeMounts.Settings(mount).Any(label => label.Value == name && VolumeLabels.NamesSecret(label.Key))
-               select new Problem("", $"secret '{name}' is in use by the backups of volume {mount.Source} in service {service.Spec.Name}"),
-        ];
-    }
+    internal static IEnumerable<Problem> CheckRemoval(ClusterState state, string secret) =>
+        from service in state.ServiceIndex.ByName.Values
+        from mount in VolumeMounts.All(service.Spec.TaskTemplate)
+        where VolumeMounts.Settings(mount).Any(label => label.Value == secret && VolumeLabels.NamesSecret(label.Key))
+        select new Problem("", $"secret '{secret}' is in use by the backups of volume {mount.Source} in service {service.Spec.Name}");
 
     private IEnumerable<Problem> CheckAlone(ServiceSpec spec)
     {

@@ -49,6 +49,12 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Description.Volumes", "(kind=volume-forget)"],
     });
 
+    /// <summary>One entry removes all objects of a stack, or none.</summary>
+    public static ClusterCapability StackRemoval { get; } = Add(new("the removal of a stack in one step", Release12, Managers)
+    {
+        StoredProperties = ["(kind=stack-remove)"],
+    });
+
     private static ClusterCapability Add(ClusterCapability capability)
     {
         entries ??= [];

@@ -68,6 +68,6 @@ public sealed class StackApiTests : ShopScene
         Assert.Equal(("shop", 2), (row.GetProperty("Name").GetString(), row.GetProperty("Services").GetInt32()));
         Assert.Equal(404, (await node.SendAsync("DELETE", "/orch/stacks/none")).Status);
         Assert.Equal(200, (await node.SendAsync("DELETE", "/orch/stacks/shop")).Status);
-        Assert.Equal([Db.Id, Web.Id], node.Proposed.Cast<RemoveService>().Select(r => r.Id));
+        Assert.Equal("shop", Assert.IsType<RemoveStack>(Assert.Single(node.Proposed)).Name);
     }
 }
