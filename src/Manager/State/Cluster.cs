@@ -23,6 +23,7 @@ internal sealed class Cluster : ICluster, IStateMachine
     private readonly ILogger? log;
     private readonly ApplyStep? step;
     private readonly TaskAdmission admission;
+    private readonly RightsAdmission rights;
     private readonly PartWriter partWriter;
     private readonly ConcurrentDictionary<ulong, Waiter> waiting = new();
     private readonly ChangeBroadcast broadcast = new();
@@ -44,6 +45,7 @@ internal sealed class Cluster : ICluster, IStateMachine
     {
         (this.process, this.log, this.step) = (process, log, step);
         admission = new(() => current);
+        rights = new(() => current, WriteAsync, log);
         partWriter = new(() => current, (part, stop) => WriteAsync(part, null, stop));
     }
 
@@ -132,14 +134,19 @@ internal sealed class Cluster : ICluster, IStateMachine
         var tasks = 0L;
         if ((Preflight.Check(seen, command) ?? guard?.Invoke(seen, command) ?? admission.Reserve(command, out tasks)) is { } refusal)
             return Task.FromResult(new Outcome(seen.Index, refusal));
-        return tasks == 0 ? WriteAsync(command, json, stop) : WriteAndReleaseAsync(command, json, tasks, stop);
+        return tasks == 0 ? AdmitAsync(command, json, stop) : WriteAndReleaseAsync(command, json, tasks, stop);
     }
+
+    private Task<Outcome> AdmitAsync(Command command, ReadOnlyMemory<byte>? json, CancellationToken stop) =>
+        command is not LeaderCommand && current is { Users.Count: > 0 } state && RightsFence.IsInForce(RulesInForce(state))
+            ? rights.WriteAsync(command, json, stop)
+            : WriteAsync(command, json, stop);
 
     private async Task<Outcome> WriteAndReleaseAsync(Command command, ReadOnlyMemory<byte>? json, long tasks, CancellationToken stop)
     {
         try
         {
-            return await WriteAsync(command, json, stop);
+            return await AdmitAsync(command, json, stop);
         }
         finally
         {

@@ -27,6 +27,9 @@ public sealed record ClusterState
     /// <summary>Index of the last log entry applied.</summary>
     public ulong Index { get; init; }
 
+    /// <summary>The last entry that may have changed what a user may do (<see cref="Apply.RightsFence"/>). Null: unknown.</summary>
+    internal ulong? PolicyIndex { get; init; }
+
     /// <summary>The time at which this manager began to lead. Never stored: the control loop sets it in the states that it plans.</summary>
     internal DateTimeOffset LeadsSince { get; init; }
 

@@ -55,7 +55,7 @@ internal sealed record SnapshotRecord
 }
 
 /// <summary>The header of a state snapshot: its format and its log index.</summary>
-internal sealed record SnapshotHeader(int Format, ulong Index);
+internal sealed record SnapshotHeader(int Format, ulong Index, ulong? PolicyIndex = null);
 
 /// <summary>A task in a state snapshot, which refers to its spec by digest so that equal specs are stored once.</summary>
 /// <param name="Task">The task with an empty spec.</param>
@@ -73,7 +73,7 @@ internal static class StateSnapshot
 
     internal static IEnumerable<byte[]> Lines(ClusterState state)
     {
-        yield return Line(new() { Header = new(Format, state.Index) });
+        yield return Line(new() { Header = new(Format, state.Index, state.PolicyIndex) });
         if (state.Swarm is { } swarm)
             yield return Line(new() { Swarm = swarm });
         if (state.Security is { } security)
@@ -143,7 +143,7 @@ internal static class StateSnapshot
             {
                 if (header.Format != Format)
                     throw new JsonException($"the snapshot has format {header.Format}, this version reads {Format}");
-                state = new() { Index = header.Index };
+                state = new() { Index = header.Index, PolicyIndex = header.PolicyIndex };
                 return;
             }
 

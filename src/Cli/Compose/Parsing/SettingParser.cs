@@ -55,9 +55,11 @@ internal static class SettingParser
                 case (SettingShape.List, not ScalarNode and var list):
                     found.AddRange(map.ScalarOrScalars(key.Leaf).Select(item => new ComposeSetting(name, subject, item.Text, list!.At)));
                     break;
-                case var (shape, node):
-                    if (ReadText(map, key.Leaf, shape) is { } text)
-                        found.Add(new(name, subject, text, node!.At));
+                case (not SettingShape.Command, MappingNode or SequenceNode):
+                    map.Wrong(map.Take(key.Leaf)!, key.Leaf, key.Syntax.Expected);
+                    break;
+                case (var shape, { } node) when ReadText(map, key.Leaf, shape) is { } text:
+                    found.Add(new(name, subject, text, node.At));
                     break;
             }
 
@@ -80,8 +82,8 @@ internal static class SettingParser
 
     private static string? ReadText(MapReader map, string key, SettingShape shape) => (shape, map.Take(key)) switch
     {
-        (SettingShape.Word or SettingShape.List, ScalarNode word) when MapReader.Boolean(word.Text) is not null =>
-            map.Flag(key) == true ? "true" : "false",
+        (SettingShape.Word or SettingShape.List, ScalarNode word) =>
+            MapReader.Boolean(word.Text) is null ? word.Text : map.Flag(key) == true ? "true" : "false",
         (SettingShape.Command, not ScalarNode) => map.Words(key) is { } words ? Encoding.UTF8.GetString(ModelJson.Write(words)) : null,
         _ => (shape == SettingShape.Number ? map.NumberOrText(key) : map.TextOrNumber(key)) is { } text ? Normalize(shape, text) : null,
     };

@@ -23,10 +23,19 @@ internal delegate StackReply? ApplyStep(Draft draft, Command command);
 internal static class CommandApplier
 {
     /// <param name="step">Applies the command; by default <see cref="Step"/>.</param>
-    internal static Applied Run(ClusterState state, ulong index, Command command, ApplyStep? step = null)
+    internal static Applied Run(ClusterState state, ulong index, Command command, ApplyStep? step = null) =>
+        RightsFence.Advance(state, command, RunOnce(state, index, command, step));
+
+    private static Applied RunOnce(ClusterState state, ulong index, Command command, ApplyStep? step)
     {
         if (command.RequestId is { Length: > 0 } known && state.Requests.Find(known) is { } earlier)
             return new(state with { Index = index }, earlier, []);
+        if (RightsFence.Check(state, command) is { } refusal)
+        {
+            var (next, outcome) = (state with { Index = index }, new Outcome(index, refusal));
+            return new(ReferenceEquals(refusal, RightsFence.Outdated) ? next : Remember(next, command, outcome), outcome, []);
+        }
+
         try
         {
             return command is ApplyParts last && PartSteps.Assemble(state, last) is { } assembled
@@ -42,7 +51,7 @@ internal static class CommandApplier
 
     /// <summary>Computes what the command would do if it were the next entry.</summary>
     internal static Applied DryRun(ClusterState state, Command command) =>
-        Run(state, state.Index + 1, command with { RequestId = null, Rules = ApplyRules.InForce(state) });
+        Run(state, state.Index + 1, command with { RequestId = null, Rules = ApplyRules.InForce(state), IsDryRun = true });
 
     /// <summary>The entry has no effect. Its outcome contains no text of the exception, because that may differ between machines.</summary>
     internal static Applied Refuse(ClusterState state, ulong index, string what, Exception fault) => new(

@@ -20,10 +20,7 @@ internal static class UserSteps
         }
     }
 
-    /// <summary>
-    /// Refuses the entry if its user may not make it. The check is part of Apply, so it sees the same state as the change, whatever was
-    /// written after the request arrived.
-    /// </summary>
+    /// <summary>Refuses the command if its user may not make it. An entry of this release has the leader's verdict instead.</summary>
     /// <param name="before">The state before the entry.</param>
     internal static void RefuseDenied(Draft draft, ClusterState before, Command command)
     {
@@ -35,6 +32,8 @@ internal static class UserSteps
             return;
         }
 
+        if (RightsFence.IsInForce(command.Rules) && !command.IsDryRun)
+            return;
         foreach (var problem in UserPolicy.Check(user, command, before, draft.State, draft.Changes()))
             draft.Refuse(RefusalKind.Denied, problem.Message, problem.Where);
     }

@@ -112,8 +112,14 @@ public abstract record Command
     /// </summary>
     public string? By { get; init; }
 
-    /// <summary>The user whose request it is. Apply refuses what that user may not do. Null: the command needs no check.</summary>
+    /// <summary>The user whose request it is. Null: the command needs no check.</summary>
     public string? UserId { get; init; }
+
+    /// <summary>The leader sets it for a user who is not an admin.</summary>
+    public RightsVerdict? Verdict { get; init; }
+
+    /// <summary>It is not an entry of the log, so the outcome may differ between releases.</summary>
+    internal bool IsDryRun { get; init; }
 
     /// <summary>
     /// The rules by which every manager applies it (<see cref="Apply.ApplyRules"/>). The leader sets them, for the entry as a whole.
@@ -121,6 +127,10 @@ public abstract record Command
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Rules { get; init; }
 }
+
+/// <summary>The result of the leader's dry run of a command, with the rights of its user.</summary>
+/// <param name="Index">The log index of the state on which it ran.</param>
+public sealed record RightsVerdict(ulong Index, Refusal? Refusal);
 
 /// <summary>The first entry of a cluster: creates the cluster and its first node.</summary>
 public sealed record InitSwarm(Swarm Swarm, Node FirstNode) : Command

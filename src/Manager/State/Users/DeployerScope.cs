@@ -1,4 +1,3 @@
-using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Users;
 
@@ -11,8 +10,8 @@ internal sealed class DeployerScope(ClusterState state, UserSpec user)
 
     internal UserSpec User => user;
 
-    /// <summary>The rules number of the entry that is judged.</summary>
-    internal int Rules { get; init; } = ApplyRules.Newest;
+    /// <summary>Apply judges an entry with the rules of release 0.11.0. No change of the policy may alter that result.</summary>
+    internal bool IsInApply { get; init; }
 
     /// <summary>Passes over all services, so it is made only for a change that names a volume or an image.</summary>
     internal UsedNames Used => field ??= new(state, user);

@@ -1,6 +1,4 @@
-using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -66,6 +64,6 @@ internal static class MountPolicy
     }
 
     private static bool IsReserved(DeployerScope scope, string label) => label.StartsWith("com.docker.volume.", StringComparison.Ordinal)
-        || (VolumeLabels.IsFailover(label) && !ApplyRules.Includes(scope.Rules, ClusterCapabilities.BoundedFailover))
+        || (VolumeLabels.IsFailover(label) && scope.IsInApply)
         || (label.StartsWith(VolumeLabels.Prefix, StringComparison.Ordinal) && !VolumeLabels.IsPolicy(label));
 }

@@ -10,7 +10,7 @@ namespace Orchestrator.Manager.State.Users;
 /// Decides whether a user may make a change. It judges the objects that the command has changed, not the request: references are resolved
 /// by then, and a rollback or a secret's new version is checked like a deploy. A command or an object that is not named here is refused.
 /// </summary>
-/// <remarks>Apply depends on the results of this directory, so a change here needs a <see cref="ClusterCapability"/>.</remarks>
+/// <remarks>A change in this directory needs no capability, and must not take effect if <see cref="DeployerScope.IsInApply"/>.</remarks>
 internal static class UserPolicy
 {
     internal static List<Problem> Check(
@@ -24,7 +24,7 @@ internal static class UserPolicy
         var stack = command switch { DeployStack deploy => deploy.Name, RestoreStack restore => restore.Name, _ => null };
         if (stack is not null && !user.HasStack(stack))
             return [new("", $"user {user.Name} may not use stack {stack}")];
-        var scope = new DeployerScope(before, user) { Rules = command.Rules };
+        var scope = new DeployerScope(before, user) { IsInApply = !RightsFence.IsInForce(command.Rules) };
         return
         [
             .. changes.SelectMany(change => CheckChange(scope, after, change)

@@ -13,7 +13,7 @@ public static class AutoscaleOptions
 
     // The sign is needed, because "cpu: 1" could mean one CPU.
     private static readonly SettingSyntax<int?> Percent = new(
-        SettingShape.Text, "a whole percentage from 1% to 100%",
+        SettingShape.Text, "a whole percentage from 1% to 100%, such as 70%",
         text => text.EndsWith('%') && Percentage.ParseInteger(text) is > 0 and var percent ? percent : null, n => $"{n}%")
     {
         Placeholder = "percent",
@@ -47,7 +47,8 @@ public static class AutoscaleOptions
     ])
     {
         Noun = "autoscaling", Blank = new(), Strict = ["min", "cpu", "memory", "requests", "cooldown", "warmup"],
-        Own = spec => spec.Orch?.Autoscale, WithOwn = (spec, config) => spec with { Orch = (spec.Orch ?? new()) with { Autoscale = config } },
+        Own = spec => spec.Orch?.Autoscale,
+        WithOwn = (spec, config) => spec with { Orch = (spec.Orch ?? new()) with { Autoscale = config } },
     };
 
     /// <summary>Null if the service is not autoscaled.</summary>

@@ -55,6 +55,12 @@ public static partial class ClusterCapabilities
         StoredProperties = ["(kind=stack-remove)"],
     });
 
+    /// <summary>The leader checks a user's rights and writes the result into the entry. Apply does not run the policy.</summary>
+    public static ClusterCapability RightsVerdicts { get; } = Add(new("the leader's check of a user's rights", Release12, Managers)
+    {
+        StoredProperties = ["Verdict", "Header.PolicyIndex"],
+    });
+
     private static ClusterCapability Add(ClusterCapability capability)
     {
         entries ??= [];

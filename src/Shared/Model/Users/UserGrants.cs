@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Rules;
 namespace Orchestrator.Shared.Model.Users;
 
 /// <summary>The grants of deployers, each <c>KIND</c> or <c>KIND:VALUE</c>. docs/users.md says what each allows.</summary>
-/// <remarks>Apply depends on the results, so a change here needs a <see cref="ClusterCapability"/>.</remarks>
+/// <remarks>Apply judges entries of release 0.11.0 with these, so existing grants keep their meaning and their refusals' texts.</remarks>
 public static class UserGrants
 {
     public const string Alias = "alias";

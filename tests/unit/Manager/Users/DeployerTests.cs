@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
@@ -295,11 +296,13 @@ public sealed class DeployerTests
     }
 
     [Fact]
-    public async Task Apply_refuses_a_command_that_no_route_of_the_role_makes()
+    public async Task The_leader_refuses_a_command_that_no_route_of_the_role_makes()
     {
         var scene = await CreateAsync();
-        Assert.NotNull(scene.Do(new RemoveUser("eve") { At = scene.Scene.Now, UserId = "ci" }).Refusal);
-        Assert.NotNull(scene.Do(new CreateService(new("x"), Scene.Spec("x")) { At = scene.Scene.Now, UserId = "eve" }).Refusal);
+        Command remove = new RemoveUser("eve") { At = scene.Scene.Now, UserId = "ci" };
+        Assert.Equal(RefusalKind.Denied, scene.Propose(remove).Refusal?.Kind);
+        Command create = new CreateService(new("x"), Scene.Spec("x")) { At = scene.Scene.Now, UserId = "eve" };
+        Assert.Equal(RefusalKind.Denied, scene.Propose(create).Refusal?.Kind);
     }
 
     private static async Task RefusedAsync(string service, string expected, params string[] grants) =>

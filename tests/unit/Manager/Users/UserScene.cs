@@ -24,11 +24,13 @@ internal sealed class UserScene
 
     private static readonly UserAuthority Authority = UserIssuer.CreateAuthority(TimeProvider.System.GetUtcNow());
 
-    internal UserScene() => Node.Apply = command =>
+    private readonly RightsAdmission rights;
+
+    internal UserScene()
     {
-        Interleave?.Invoke();
-        return Preflight.Check(Scene.State, command) is { } refusal ? new(Scene.State.Index, refusal) : Do(command);
-    };
+        rights = new(() => State, (command, _, _) => Task.FromResult(Write(command)), null);
+        Node.Apply = Propose;
+    }
 
     internal Scene Scene { get; } = new();
 
@@ -36,7 +38,7 @@ internal sealed class UserScene
 
     internal ClusterState State => Scene.State;
 
-    /// <summary>Runs after a request has made its command, and before that command is applied.</summary>
+    /// <summary>Runs once, after the leader has judged a command and before that command is applied.</summary>
     internal Action? Interleave { get; set; }
 
     internal static async Task<UserScene> CreateAsync(params string[] grants)
@@ -72,6 +74,12 @@ internal sealed class UserScene
     internal void Add(UserSpec spec) =>
         Assert.Null(Do(new CreateUser(spec.Name, spec, new($"token of {spec.Name}", "certificate"), Authority) { At = Scene.Now }).Refusal);
 
+    /// <summary>As the leader does. Nothing waits here, so the task is complete.</summary>
+    internal Outcome Propose(Command command) => Preflight.Check(State, command) is { } refusal
+        ? new(State.Index, refusal)
+        : rights.WriteAsync(command, null, default).GetAwaiter().GetResult();
+
+    /// <summary>Applies an entry as it is.</summary>
     internal Outcome Do(Command command)
     {
         var outcome = Scene.Do(command with { Rules = ApplyRules.Newest }).Outcome;
@@ -117,6 +125,13 @@ internal sealed class UserScene
         var call = await SendAsync("ci", method, path, body);
         Assert.Contains(expected, call.Text, StringComparison.Ordinal);
         Assert.Equal((status, before), (call.Status, StateSnapshot.Digest(State with { Index = 0 })));
+    }
+
+    private Outcome Write(Command command)
+    {
+        Interleave?.Invoke();
+        Interleave = null;
+        return Do(command);
     }
 
     private static string More(string members) => members.Length == 0 ? "" : $",{members}";

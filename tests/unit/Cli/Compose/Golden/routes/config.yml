@@ -47,7 +47,7 @@ services:
           rate_limit:
             rate: "5/10s"
             burst: 20
-          sticky: "yes"
+          sticky: true
         - host: shop.example
           path: /
           match: exact

@@ -1,0 +1,49 @@
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Users;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.State.Apply;
+
+/// <summary>Takes the leader's <see cref="RightsVerdict"/>, unless an entry in between has changed what the policy reads.</summary>
+internal static class RightsFence
+{
+    /// <summary>It is not stored for the request's id: the leader judges the same request again.</summary>
+    internal static Refusal Outdated { get; } =
+        new(RefusalKind.Conflict, [new("", "the cluster changed while the user's rights were checked. Nothing was changed: try again")]);
+
+    internal static bool NeedsVerdict(ClusterState state, Command command) =>
+        command.UserId is { } id && state.Users.GetValueOrDefault(id)?.User.Spec.Role is not (null or UserRole.Admin);
+
+    /// <summary>Null if the command may be applied.</summary>
+    internal static Refusal? Check(ClusterState state, Command command) =>
+        command.IsDryRun || !IsInForce(command.Rules) || !NeedsVerdict(state, command) ? null
+        : command.Verdict is { } verdict && verdict.Index >= state.PolicyIndex ? verdict.Refusal
+        : Outdated;
+
+    internal static bool IsInForce(int rules) => ApplyRules.Includes(rules, ClusterCapabilities.RightsVerdicts);
+
+    /// <summary>Older rules clear the index, because the snapshots of the managers that apply them lack it.</summary>
+    internal static Applied Advance(ClusterState before, Command command, Applied applied)
+    {
+        var after = applied.State;
+        var index = after.Users.Count == 0 || !IsInForce(command.Rules) ? null
+            : applied.Outcome.Refusal is null && (command is not LeaderCommand || ChangesPolicyInput(before, after)) ? after.Index
+            : (ulong?)(after.PolicyIndex ?? after.Index);
+        return index == after.PolicyIndex ? applied : applied with { State = after with { PolicyIndex = index } };
+    }
+
+    /// <summary>All that the policy may read of the leader's own work. Tasks would outdate every verdict in a busy cluster.</summary>
+    private static bool ChangesPolicyInput(ClusterState before, ClusterState after) =>
+        after.Services.ChangesSince(before.Services)
+            .Any(c => c.Before?.SpecVersion != c.After?.SpecVersion || !Ports(c.Before).SequenceEqual(Ports(c.After)))
+        || after.Volumes.ChangesSince(before.Volumes).Any(c => Stack(c.Before) != Stack(c.After))
+        || after.Nodes.ChangesSince(before.Nodes)
+            .Any(c => c.Before?.Status.Addr != c.After?.Status.Addr || c.Before?.ManagerStatus?.Addr != c.After?.ManagerStatus?.Addr);
+
+    private static IEnumerable<PortConfig> Ports(Service? service) => service is null ? [] : ServiceEndpoints.HeldPorts(service);
+
+    private static string? Stack(OwnedVolume? volume) => volume?.Options?.Labels.GetValueOrDefault(StackSpec.NamespaceLabel);
+}
