@@ -34,7 +34,7 @@ public sealed class MemberSettingTests : AppliedApiScene
     }
 
     [Theory]
-    [InlineData("a readiness check needs the label orch.readiness.test", "orch.readiness.interval=1s")]
+    [InlineData("a readiness check needs the label 'orch.readiness.test'", "orch.readiness.interval=1s")]
     [InlineData("label 'orch.readiness.cmd' is unknown", "orch.readiness.cmd=true")]
     [InlineData("label 'orch.readiness.test' must be a command", """orch.readiness.test=["CMD",1]""")]
     [InlineData("readiness check 'pg_isready' is unknown", """orch.readiness.test=["pg_isready"]""")]
@@ -47,7 +47,7 @@ public sealed class MemberSettingTests : AppliedApiScene
 
     [Fact]
     public async Task Labels_that_differ_from_the_own_check_are_refused() => Assert.Contains(
-        "differ from the service's own readiness check", await RefuseAsync(Labelled(Checked(Scene.Spec("db")), "orch.readiness.test=x")),
+        "differ from the service's own setting", await RefuseAsync(Labelled(Checked(Scene.Spec("db")), "orch.readiness.test=x")),
         StringComparison.Ordinal);
 
     [Fact]

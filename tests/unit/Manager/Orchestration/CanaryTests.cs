@@ -96,9 +96,9 @@ public sealed class CanaryTests
 
     [Theory]
     [InlineData("orch.canary.replicas", "0", "label 'orch.canary.replicas' must be a whole number from 1, not '0'")]
-    [InlineData("orch.canary.for", "5", "label 'orch.canary.for' must be a duration such as 90s, 5m or 24h, not '5'")]
-    [InlineData("orch.canary.for", "9000h", "a canary's time must be between 0 and 365 days")]
-    [InlineData("orch.canary", "1", "label 'orch.canary' is unknown: use orch.canary.replicas, .for, .weight and .max_errors")]
+    [InlineData("orch.canary.for", "5", "label 'orch.canary.for' must be a duration of up to 365 days, such as 90s or 5m, not '5'")]
+    [InlineData("orch.canary.for", "9000h", "label 'orch.canary.for' must be a duration of up to 365 days, such as 90s or 5m, not '9000h'")]
+    [InlineData("orch.canary", "1", "label 'orch.canary' is unknown: use orch.canary.replicas, .for, .weight, .max_errors")]
     public void A_wrong_label_is_refused(string key, string value, string message) =>
         Assert.Equal(message, Assert.Single(ServiceSpecValidation.Check(Labelled(key, value))).Message);
 
