@@ -19,15 +19,12 @@ internal static class AddressPoolParser
     {
         string? range = null;
         var size = text.Contains(':') ? 64u : 24u;
-        foreach (var part in text.Split(','))
+        foreach (var part in CsvField.Split(text))
         {
-            if (part.StartsWith("base=", StringComparison.Ordinal))
-                range = part["base=".Length..];
-            else if (part.StartsWith("size=", StringComparison.Ordinal)
-                && uint.TryParse(part["size=".Length..], NumberStyles.None, CultureInfo.InvariantCulture, out var given))
+            if (part is { Key: "base", Value: not null } || (part.Value is null && part.Text.Contains('/', StringComparison.Ordinal)))
+                range = part.Value ?? part.Text;
+            else if (part.Key == "size" && uint.TryParse(part.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var given))
                 size = given;
-            else if (part.Contains('/', StringComparison.Ordinal) && !part.Contains('=', StringComparison.Ordinal))
-                range = part;
             else
                 return null;
         }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using System.Text.RegularExpressions;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Validation;
@@ -8,7 +7,7 @@ using Orchestrator.Shared.Model.Validation;
 namespace Orchestrator.Cli.Commands;
 
 /// <summary>Reads the values of options. An invalid value is an error that names the option.</summary>
-internal static partial class FlagValues
+internal static class FlagValues
 {
     /// <summary>A name alone takes its value from the environment. It is left out if it is not set there.</summary>
     internal static List<string> Variables(
@@ -68,10 +67,4 @@ internal static partial class FlagValues
 
     internal static Ulimit Ulimit(string text) =>
         UlimitValidation.Parse(text) ?? throw new CommandException(UlimitValidation.Malformed(text));
-
-    /// <summary>The fields of a list with commas. A field in double quotes may contain commas.</summary>
-    internal static IEnumerable<string> Fields(string text) => FieldPattern().Matches(text).Select(match => match.Value.Trim('"'));
-
-    [GeneratedRegex("\"[^\"]*\"|[^,]+", RegexOptions.CultureInvariant)]
-    private static partial Regex FieldPattern();
 }

@@ -99,12 +99,11 @@ internal static partial class ContextEditCommands
     private static EndpointFiles Read(Invocation call, ContextStore store, string[] texts)
     {
         var values = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var field in texts.SelectMany(t => t.Split(',')))
+        foreach (var one in texts.SelectMany(text => FlagFields.Split("--docker", text)))
         {
-            var equals = field.IndexOf('=');
-            if (equals < 0 || field[..equals] is not ("from" or "host" or "ca" or "cert" or "key" or "skip-tls-verify"))
-                throw new CommandException($"unrecognized config key: {(equals < 0 ? field : field[..equals])}: use {Keys}");
-            values[field[..equals]] = field[(equals + 1)..];
+            values[one.Key] = one is { Key: "from" or "host" or "ca" or "cert" or "key" or "skip-tls-verify", Value: { } value }
+                ? value
+                : throw new CommandException($"unrecognized config key: {one.Key}: use {Keys}");
         }
 
         if (values.GetValueOrDefault("from") is { } from)

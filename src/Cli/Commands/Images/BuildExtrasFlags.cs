@@ -36,19 +36,10 @@ internal sealed class BuildExtrasFlags
     {
         foreach (var text in call.Get(secret) ?? [])
         {
-            var fields = text.Split(',').Select(f => f.Split('=', 2))
-                .ToLookup(f => f[0].Trim().ToLowerInvariant(), f => f.Length > 1 ? f[1] : "");
-            if (fields.FirstOrDefault(f => f.Key is not ("id" or "src" or "source" or "env" or "type")) is { } unknown)
-                throw new CommandException($"--secret {text}: unexpected key '{unknown.Key}' (id, src, env or type)");
-            var id = fields["id"].FirstOrDefault() is { Length: > 0 } given
-                ? given
-                : throw new CommandException($"--secret {text}: write id=NAME,src=FILE or id=NAME,env=VARIABLE");
-            inputs.Secrets[id] = Value(call.Shell, text, new(id)
-            {
-                File = fields["src"].Concat(fields["source"]).FirstOrDefault(),
-                Variable = fields["env"].FirstOrDefault(),
-                Type = fields["type"].FirstOrDefault(),
-            });
+            var fields = new FlagFields("--secret", text);
+            var source = new SecretSource(fields.Required("id"), fields.Get("src", "source"), fields.Get("env"), fields.Get("type"));
+            fields.Check();
+            inputs.Secrets[source.Id] = Value(call.Shell, text, source);
         }
     }
 
@@ -75,7 +66,7 @@ internal sealed class BuildExtrasFlags
 
     private static byte[] Value(Shell shell, string text, SecretSource source)
     {
-        var (id, file, variable, type) = (source.Id, source.File, source.Variable, source.Type);
+        var (id, file, variable, type) = source;
         if (variable is null && (type == "env" || (file is null && type != "file" && shell.Environment.ContainsKey(id))))
             variable = file ?? id;
         if (variable is not null)
@@ -94,12 +85,5 @@ internal sealed class BuildExtrasFlags
     }
 
     /// <summary>The source of a secret: a file or a variable.</summary>
-    private sealed record SecretSource(string Id)
-    {
-        internal string? File { get; init; }
-        internal string? Variable { get; init; }
-
-        /// <summary><c>file</c> or <c>env</c>; null: whichever exists.</summary>
-        internal string? Type { get; init; }
-    }
+    private sealed record SecretSource(string Id, string? File, string? Variable, string? Type);
 }

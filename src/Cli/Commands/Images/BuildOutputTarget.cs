@@ -23,19 +23,16 @@ internal sealed record BuildOutputTarget(string Type, string? Destination)
     {
         if (!text.Contains('=', StringComparison.Ordinal))
             return text == "-" ? new("tar", null) : new("local", text);
-        var fields = text.Split(',').Select(f => f.Split('=', 2))
-            .ToDictionary(f => f[0], f => f.Length > 1 ? f[1] : "", StringComparer.Ordinal);
-        var type = fields.GetValueOrDefault("type") ?? "";
-        var destination = fields.GetValueOrDefault("dest") is { Length: > 0 } and not "-" ? fields["dest"] : null;
-        if (type == "registry" || fields.GetValueOrDefault("push") is "true" or "1")
-            throw new CommandException($"--output {text}: a build does not push: run orch push afterwards");
-        if (type is not ("image" or "local" or "tar" or "docker" or "oci"))
-            throw new CommandException($"--output {text}: unknown type '{type}' (image, local, tar, docker or oci)");
-        if (fields.Keys.FirstOrDefault(k => k is not ("type" or "dest" or "push" or "name")) is { } unknown)
-            throw new CommandException($"--output {text}: '{unknown}' is not supported (type, dest and name are)");
-        return type == "local" && destination is null
-            ? throw new CommandException($"--output {text}: dest is required for type local")
-            : new(type, destination) { Name = fields.GetValueOrDefault("name") };
+        var fields = new FlagFields("--output", text);
+        var (type, destination, name) = (fields.Get("type"), fields.Get("dest"), fields.Get("name"));
+        if (fields.Get("push") is "true" or "1" || type == "registry")
+            fields.Fail("a build does not push: run orch push afterwards");
+        else if (type is not ("image" or "local" or "tar" or "docker" or "oci"))
+            fields.Fail($"unknown type '{type}' (image, local, tar, docker or oci)");
+        if (type == "local" && destination is null or "" or "-")
+            fields.Fail("dest is required for type local");
+        fields.Check();
+        return new(type!, destination is "" or "-" ? null : destination) { Name = name };
     }
 
     internal async Task WriteAsync(Invocation call, string image, IReadOnlyList<string> tags, CancellationToken stop)

@@ -89,11 +89,10 @@ internal sealed class BuildSettings
         string? attestedProvenance = null;
         foreach (var text in call.Get(attest) ?? [])
         {
-            var fields = text.Split(',');
-            var type = fields.FirstOrDefault(f => f.StartsWith("type=", StringComparison.Ordinal))?["type=".Length..]
+            var type = FlagFields.Split("--attest", text).FindLast(one => one.Key == "type")?.Value
                 ?? throw new CommandException($"--attest {text}: write type=provenance and its parameters");
             if (type == "provenance")
-                attestedProvenance = string.Join(',', fields);
+                attestedProvenance = text;
             else
                 yield return ("sbom", text);
         }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Orchestrator.Lab;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Lab;
 
@@ -80,11 +81,11 @@ internal static class LabTopologyPlan
         Dictionary<int, int> Sizes(string flag, IEnumerable<string> values)
         {
             var (sizes, min) = (new Dictionary<int, int>(), request.Ipv6 is null ? MinMtu : MinIpv6Mtu);
-            foreach (var text in values.SelectMany(value => value.Split(',')))
+            foreach (var one in values.SelectMany(CsvField.Split))
             {
-                if (text.Split('=') is not [var name, var bytes] || Integer(bytes) is not { } size || size < min || size > MaxMtu)
-                    problems.Add($"{flag} '{text}' must be HOST=BYTES with {min} to {MaxMtu} bytes, such as host1=1280");
-                else if (Number(flag, name) is { } number)
+                if (Integer(one.Value ?? "") is not { } size || size < min || size > MaxMtu)
+                    problems.Add($"{flag} '{one.Text}' must be HOST=BYTES with {min} to {MaxMtu} bytes, such as host1=1280");
+                else if (Number(flag, one.Key) is { } number)
                     sizes[number] = size;
             }
 

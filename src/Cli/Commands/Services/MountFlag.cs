@@ -12,106 +12,77 @@ internal static class MountFlag
 {
     internal static Mount Parse(string text, string folder)
     {
-        var mount = new Mount { Type = "volume" };
-        var bind = new BindOptions();
-        var tmpfs = new TmpfsOptions();
-        var volume = new VolumeOptions();
-        var (labels, options) = (new Dictionary<string, string>(StringComparer.Ordinal),
-            new Dictionary<string, string>(StringComparer.Ordinal));
-        string? driver = null;
-        foreach (var field in text.Split(','))
+        var fields = new FlagFields("--mount", text);
+        var mount = new Mount
         {
-            var equals = field.IndexOf('=');
-            var value = equals < 0 ? null : field[(equals + 1)..];
-            switch (equals < 0 ? field : field[..equals].ToLowerInvariant())
-            {
-                case "type":
-                    mount = mount with { Type = value ?? "" };
-                    break;
-                case "source" or "src":
-                    mount = mount with { Source = value };
-                    break;
-                case "target" or "dst" or "destination":
-                    mount = mount with { Target = value ?? "" };
-                    break;
-                case "readonly" or "ro" when value is null or "true" or "1" or "false" or "0":
-                    mount = mount with { ReadOnly = value is null or "true" or "1" };
-                    break;
-                case "bind-propagation":
-                    bind = bind with { Propagation = value };
-                    break;
-                case "bind-recursive":
-                    bind = BindRecursion.Apply(bind, value)
-                        ?? throw Bad($"bind-recursive is '{value}': use enabled, disabled, writable or readonly");
-                    break;
-                case "volume-nocopy" when value is null or "true" or "1" or "false" or "0":
-                    volume = volume with { NoCopy = value is null or "true" or "1" };
-                    break;
-                case "volume-subpath":
-                    volume = volume with { Subpath = value };
-                    break;
-                case "volume-driver":
-                    driver = value;
-                    break;
-                case "volume-label":
-                    Pair(labels, value ?? "");
-                    break;
-                case "volume-opt":
-                    Pair(options, value ?? "");
-                    break;
-                case "tmpfs-size":
-                    var size = ByteSizes.Parse(value ?? "");
-                    tmpfs = tmpfs with { SizeBytes = size.Error is null ? size.Value : throw Bad(size.Error) };
-                    break;
-                case "tmpfs-mode":
-                    tmpfs = tmpfs with
-                    {
-                        Mode = value is { Length: > 0 and <= 5 } && value.All(c => c is >= '0' and <= '7')
-                            ? Convert.ToUInt32(value, 8)
-                            : throw Bad($"'{value}' is not a file mode in octal"),
-                    };
-                    break;
-                case "tmpfs-opt":
-                    tmpfs = tmpfs with { Options = [.. tmpfs.Options, (value ?? "").Split('=', 2)] };
-                    break;
-                default:
-                    throw Bad($"unexpected key '{field}'");
-            }
-        }
-        volume = volume with
-        {
-            Labels = labels,
-            DriverConfig = driver is null && options.Count == 0 ? null : new LogDriver { Name = driver ?? "local", Options = options },
+            Type = fields.Get("type") ?? "volume",
+            Source = fields.Get("source", "src"),
+            Target = fields.Get("target", "dst", "destination") ?? "",
+            ReadOnly = fields.Switch("readonly", "ro"),
+            BindOptions = Bind(fields),
+            VolumeOptions = Volume(fields),
+            TmpfsOptions = Tmpfs(fields),
         };
-        var ofVolume = volume.NoCopy || volume.Subpath is not null || labels.Count > 0 || volume.DriverConfig is not null;
-        if (ofVolume && mount.Type != "volume")
-            throw Bad($"cannot mix 'volume-*' options with mount type '{mount.Type}'");
-        if (mount.Type == "volume" && (bind != new BindOptions() || tmpfs != new TmpfsOptions()))
-            throw Bad($"cannot mix '{(bind != new BindOptions() ? "bind" : "tmpfs")}-*' options with mount type 'volume'");
-        if (!mount.Target.StartsWith('/'))
-            throw Bad("target must be an absolute path of the container");
+        foreach (var problem in Problems(mount))
+            fields.Fail(problem);
+        fields.Check();
         return mount.Type switch
         {
-            "bind" when mount.Source is { Length: > 0 } source => mount with
-            {
-                Source = Path.GetFullPath(Path.Combine(folder, source)),
-                BindOptions = bind == new BindOptions() ? null : bind,
-            },
-            "bind" => throw Bad("a bind mount needs a source"),
-            "tmpfs" when mount.Source is null => mount with { TmpfsOptions = tmpfs == new TmpfsOptions() ? null : tmpfs },
-            "tmpfs" => throw Bad("a tmpfs has no source"),
-            "volume" => mount with { VolumeOptions = ofVolume ? volume : null },
-            "cluster" when bind == new BindOptions() && tmpfs == new TmpfsOptions() => mount,
-            "cluster" => throw Bad("cannot mix 'bind-*' or 'tmpfs-*' options with mount type 'cluster'"),
-            _ => throw Bad($"unsupported mount type '{mount.Type}': use type=bind, type=volume, type=tmpfs or type=cluster"),
+            "bind" => mount with { Source = Path.GetFullPath(Path.Combine(folder, mount.Source!)), TmpfsOptions = null },
+            "tmpfs" => mount with { BindOptions = null },
+            _ => mount,
         };
-
-        static void Pair(Dictionary<string, string> into, string text)
-        {
-            var equals = text.IndexOf('=', StringComparison.Ordinal);
-            into[equals < 0 ? text : text[..equals]] = equals < 0 ? "" : text[(equals + 1)..];
-        }
-
-        CommandException Bad(string why) => new($"invalid argument '{text}' for --mount: {why}");
     }
+
+    private static IEnumerable<string> Problems(Mount mount)
+    {
+        if (mount.Type is not ("bind" or "volume" or "tmpfs" or "cluster"))
+            yield return $"unsupported mount type '{mount.Type}': use type=bind, type=volume, type=tmpfs or type=cluster";
+        if (mount is { VolumeOptions: not null, Type: not "volume" })
+            yield return $"cannot mix 'volume-*' options with mount type '{mount.Type}'";
+        if (mount.Type is "volume" or "cluster" && (mount.BindOptions is not null || mount.TmpfsOptions is not null))
+            yield return $"cannot mix '{(mount.BindOptions is null ? "tmpfs" : "bind")}-*' options with mount type '{mount.Type}'";
+        if (!mount.Target.StartsWith('/'))
+            yield return "target must be an absolute path of the container";
+        if (mount is { Type: "bind", Source: null or "" })
+            yield return "a bind mount needs a source";
+        if (mount is { Type: "tmpfs", Source: not null })
+            yield return "a tmpfs has no source";
+    }
+
+    private static BindOptions? Bind(FlagFields fields)
+    {
+        var bind = new BindOptions { Propagation = fields.Get("bind-propagation") };
+        if (fields.OneOf("bind-recursive", "enabled", "disabled", "writable", "readonly") is { } recursion)
+            bind = BindRecursion.Apply(bind, recursion)!;
+        return bind == new BindOptions() ? null : bind;
+    }
+
+    private static VolumeOptions? Volume(FlagFields fields)
+    {
+        var (driver, options) = (fields.Get("volume-driver"), fields.Pairs("volume-opt"));
+        var volume = new VolumeOptions
+        {
+            NoCopy = fields.Switch("volume-nocopy"),
+            Subpath = fields.Get("volume-subpath"),
+            Labels = fields.Pairs("volume-label"),
+            DriverConfig = driver is null && options.Count == 0 ? null : new LogDriver { Name = driver ?? "local", Options = options },
+        };
+        return volume is { NoCopy: false, Subpath: null, Labels.Count: 0, DriverConfig: null } ? null : volume;
+    }
+
+    private static TmpfsOptions? Tmpfs(FlagFields fields)
+    {
+        var tmpfs = new TmpfsOptions
+        {
+            SizeBytes = fields.Parse("tmpfs-size", ByteSizes.Parse),
+            Mode = fields.Parse("tmpfs-mode", OctalMode),
+            Options = [.. fields.All("tmpfs-opt").Select(option => option.Split('=', 2))],
+        };
+        return tmpfs is { SizeBytes: 0, Mode: 0, Options.Count: 0 } ? null : tmpfs;
+    }
+
+    private static Parsed<uint> OctalMode(string text) => text.Length is > 0 and <= 5 && text.All(c => c is >= '0' and <= '7')
+        ? Convert.ToUInt32(text, 8)
+        : Parsed<uint>.Not($"'{text}' is not a file mode in octal");
 }

@@ -58,47 +58,24 @@ internal sealed class PayloadFlags
 
     internal static (string Source, ReferenceFile File) Parse(string text, string flag)
     {
-        if (!text.Contains('=') && !text.Contains(','))
-            return text.Length > 0 ? (text, new ReferenceFile { Name = text, Mode = ReadableByAll }) : throw Bad("it is empty");
-        var source = "";
-        var file = new ReferenceFile { Mode = ReadableByAll };
-        foreach (var field in text.Split(','))
+        if (text.Length > 0 && !text.Contains('=') && !text.Contains(','))
+            return (text, new ReferenceFile { Name = text, Mode = ReadableByAll });
+        var fields = new FlagFields(flag, text);
+        var source = fields.Required("source", "src");
+        var (target, mode) = (fields.Get("target"), fields.Get("mode"));
+        var file = new ReferenceFile
         {
-            var equals = field.IndexOf('=');
-            if (equals < 0)
-                throw Bad($"invalid field '{field}' must be a key=value pair");
-            var value = field[(equals + 1)..];
-            switch (field[..equals].ToLowerInvariant())
-            {
-                case "source" or "src":
-                    source = value;
-                    break;
-                case "target":
-                    file = file with { Name = value };
-                    break;
-                case "uid" when uint.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _):
-                    file = file with { Uid = value };
-                    break;
-                case "gid" when uint.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _):
-                    file = file with { Gid = value };
-                    break;
-                case "mode":
-                    file = file with
-                    {
-                        Mode = Mode(value) ?? throw Bad($"'{value}' is not a file mode: write it in octal, as in mode=0400"),
-                    };
-                    break;
-                case "uid" or "gid":
-                    throw Bad($"'{value}' is not a number");
-                default:
-                    throw Bad($"invalid field '{field[..equals]}'");
-            }
-        }
-        if (source.Length == 0)
-            throw Bad("source is required");
-        return (source, file.Name.Length > 0 ? file : file with { Name = source });
+            Name = target is { Length: > 0 } ? target : source, Uid = Id("uid"), Gid = Id("gid"),
+            Mode = mode is null ? ReadableByAll : Mode(mode) ?? 0,
+        };
+        if (mode is not null && Mode(mode) is null)
+            fields.Fail($"'{mode}' is not a file mode: write it in octal, as in mode=0400");
+        fields.Check();
+        return (source, file);
 
-        CommandException Bad(string why) => new($"invalid argument '{text}' for {flag}: {why}");
+        string Id(string key) => (fields.Get(key) is { } id && !uint.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out _)
+            ? fields.Fail($"'{id}' is not a number, as {key} must be")
+            : fields.Get(key)) ?? "0";
     }
 
     /// <summary>Reads a number as Go does: octal after 0 or 0o, else decimal.</summary>

@@ -16,35 +16,12 @@ internal static class PublishFlag
             var ports = PortSpecs.Parse(text);
             return ports.Error is null ? ports.Value : throw new CommandException(ports.Error);
         }
-        string? target = null, published = null, protocol = "tcp", mode = "ingress", address = null;
-        foreach (var field in text.Split(','))
-        {
-            var equals = field.IndexOf('=');
-            var value = equals < 0 ? "" : field[(equals + 1)..];
-            switch (equals < 0 ? field : field[..equals].ToLowerInvariant())
-            {
-                case "target":
-                    target = value;
-                    break;
-                case "published":
-                    published = value;
-                    break;
-                case "protocol" when value is "tcp" or "udp" or "sctp":
-                    protocol = value;
-                    break;
-                case "mode" when value is "ingress" or "host":
-                    mode = value;
-                    break;
-                case "host_ip":
-                    var host = PortSpecs.HostAddress(value);
-                    address = host.Error is null ? host.Value : throw new CommandException($"--publish '{text}': {host.Error}");
-                    break;
-                default:
-                    throw new CommandException($"invalid field '{field}' in --publish '{text}'");
-            }
-        }
-        if (target is null)
-            throw new CommandException($"--publish '{text}' needs a target");
+        var fields = new FlagFields("--publish", text);
+        var (target, published) = (fields.Required("target"), fields.Get("published"));
+        var protocol = fields.OneOf("protocol", "tcp", "udp", "sctp") ?? "tcp";
+        var mode = fields.OneOf("mode", "ingress", "host") ?? "ingress";
+        var address = fields.Parse("host_ip", PortSpecs.HostAddress);
+        fields.Check();
         var parsed = PortSpecs.Parse($"{published}:{target}", published ?? "", target, protocol);
         return parsed.Error is null
             ? [.. parsed.Value.Select(p => p with { PublishMode = mode, HostIp = address })]
@@ -59,36 +36,13 @@ internal static class NetworkFlag
     {
         if (!text.Contains('='))
             return new NetworkAttachmentConfig { Target = text };
-        string? name = null;
-        var aliases = new List<string>();
-        var options = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        foreach (var field in text.Split(','))
-        {
-            var equals = field.IndexOf('=');
-            var value = equals < 0 ? "" : field[(equals + 1)..];
-            switch (equals < 0 ? field : field[..equals])
-            {
-                case "name":
-                    name = value;
-                    break;
-                case "alias":
-                    aliases.Add(value);
-                    break;
-                case "ip":
-                    options[KeptAddresses.FixedOption] = value;
-                    break;
-                case "ip6":
-                    options[KeptAddresses.FixedOption6] = value;
-                    break;
-                case "driver-opt" when value.IndexOf('=') is > 0 and var at:
-                    options[value[..at]] = value[(at + 1)..];
-                    break;
-                default:
-                    throw new CommandException($"invalid field '{field}' in --network '{text}': use name, alias, ip, ip6 and driver-opt");
-            }
-        }
-        return name is { Length: > 0 }
-            ? new NetworkAttachmentConfig { Target = name, Aliases = aliases, DriverOpts = options }
-            : throw new CommandException($"--network '{text}' needs a name");
+        var fields = new FlagFields("--network", text);
+        var (name, aliases, options) = (fields.Required("name"), fields.All("alias"), fields.Pairs("driver-opt"));
+        if (fields.Get("ip") is { } ip)
+            options[KeptAddresses.FixedOption] = ip;
+        if (fields.Get("ip6") is { } ip6)
+            options[KeptAddresses.FixedOption6] = ip6;
+        fields.Check();
+        return new NetworkAttachmentConfig { Target = name, Aliases = aliases, DriverOpts = options };
     }
 }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text;
 using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
@@ -55,7 +54,8 @@ internal sealed class RouteFlags
     private static HttpRoute Parse(Option flag, string text, List<string> problems)
     {
         var (options, found) = (new List<KeyValuePair<string, string>>(), new List<Problem>());
-        foreach (var (index, field) in Fields(text).Index())
+        var fields = FlagFields.Split(flag.Name, text).ConvertAll(one => one.Text);
+        foreach (var (index, field) in fields.Index())
         {
             if (field.Split('=', 2) is [var key, var value] && !key.Contains('/', StringComparison.Ordinal))
                 options.Add(new(key, value));
@@ -68,36 +68,8 @@ internal sealed class RouteFlags
         }
 
         var route = RouteOptions.Parse(options, found);
-        var subject = route.Host.Length > 0 ? route.Host : Fields(text)[0];
+        var subject = route.Host.Length > 0 ? route.Host : fields[0];
         problems.AddRange(found.Select(problem => $"{flag.Name} '{subject}': {problem.Message}"));
         return route;
-    }
-
-    /// <summary>As in docker's other flags, commas separate the fields, except between double quotes. Two quotes there are one.</summary>
-    private static List<string> Fields(string text)
-    {
-        var (fields, field, isQuoted) = (new List<string>(), new StringBuilder(), false);
-        for (var at = 0; at < text.Length; at++)
-        {
-            if (text[at] == '"' && isQuoted && text.AsSpan(at + 1) is ['"', ..])
-            {
-                field.Append(text[at++]);
-            }
-            else if (text[at] == '"' && (isQuoted || field.Length == 0))
-            {
-                isQuoted = !isQuoted;
-            }
-            else if (text[at] == ',' && !isQuoted)
-            {
-                fields.Add(field.ToString());
-                field.Clear();
-            }
-            else
-            {
-                field.Append(text[at]);
-            }
-        }
-
-        return isQuoted ? throw new CommandException("a route lacks a closing double quote") : [.. fields, field.ToString()];
     }
 }

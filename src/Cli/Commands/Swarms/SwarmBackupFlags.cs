@@ -52,9 +52,9 @@ internal sealed class SwarmBackupFlags
     private static Dictionary<string, string> ReadKeep(string text)
     {
         var periods = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var item in text == Off ? [] : text.Split(','))
+        foreach (var item in text == Off ? [] : FlagFields.Split("--backup-keep", text))
         {
-            if (item.Split('=', StringSplitOptions.TrimEntries) is not [var period, var count] || !periods.TryAdd(period, count))
+            if (item.Value is not { } count || !periods.TryAdd(item.Key.Trim(), count.Trim()))
                 throw new CommandException($"invalid --backup-keep '{text}': name each period once, as in last=24,daily=30");
         }
 

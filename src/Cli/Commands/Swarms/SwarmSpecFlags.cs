@@ -60,19 +60,12 @@ internal sealed class SwarmSpecFlags
 
     private static SwarmExternalCa Authority(string text)
     {
-        var authority = new SwarmExternalCa();
-        foreach (var field in text.Split(','))
+        var fields = new FlagFields("--external-ca", text);
+        var authority = new SwarmExternalCa
         {
-            var value = field[(field.IndexOf('=') + 1)..];
-            authority = field.Split('=')[0].ToLowerInvariant() switch
-            {
-                "protocol" => authority with { Protocol = value },
-                "url" => authority with { Url = value },
-                "cacert" => authority with { CaCert = value },
-                _ => throw new CommandException($"invalid field '{field}' in --external-ca '{text}': use protocol, url and cacert"),
-            };
-        }
-
+            Protocol = fields.Get("protocol") ?? "", Url = fields.Get("url") ?? "", CaCert = fields.Get("cacert"),
+        };
+        fields.Check();
         return authority;
     }
 }

@@ -63,7 +63,10 @@ internal sealed class ClusterVolumeFlags
     }
 
     private static List<VolumeTopology> Topologies(Invocation call, Option<string[]> flag) =>
-        [.. (call.Get(flag) ?? []).Select(text => new VolumeTopology { Segments = Pairs(text.Split(',')) })];
+    [
+        .. (call.Get(flag) ?? []).Select(text =>
+            new VolumeTopology { Segments = Pairs([.. FlagFields.Split(flag.Name, text).Select(segment => segment.Text)]) }),
+    ];
 
     private static IReadOnlyDictionary<string, string> Pairs(string[]? given) =>
         FlagValues.Pairs(new Dictionary<string, string>(StringComparer.Ordinal), given);

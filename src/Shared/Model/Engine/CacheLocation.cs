@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Model.Formats;
+
 namespace Orchestrator.Shared.Model.Engine;
 
 /// <summary>The kind of storage that a build imports its cache from or exports it to.</summary>
@@ -32,8 +34,8 @@ public sealed record CacheLocation(CacheKind Kind, string Name)
     public static Dictionary<string, string> Fields(string text)
     {
         var fields = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var pair in (text.Contains('=') ? text : $"type=registry,ref={text}").Split(',').Select(f => f.Split('=', 2)))
-            fields[pair[0].ToLowerInvariant()] = pair.Length > 1 ? pair[1] : "";
+        foreach (var one in CsvField.Split(text.Contains('=') ? text : $"type=registry,ref={text}"))
+            fields[one.Key.ToLowerInvariant()] = one.Value ?? "";
         return fields;
     }
 

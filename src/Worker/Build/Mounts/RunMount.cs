@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Worker.Build.Dockerfile;
 
@@ -63,15 +64,12 @@ internal sealed record RunMount
 
     /// <summary>The stage or image after <c>from=</c>, which has no variables.</summary>
     internal static string? FromOf(string text) =>
-        text.Split(',').FirstOrDefault(f => f.StartsWith("from=", StringComparison.OrdinalIgnoreCase)) is { } from
-            ? from["from=".Length..]
-            : null;
+        CsvField.Split(text).Find(f => f.Key.Equals("from", StringComparison.OrdinalIgnoreCase))?.Value;
 
     /// <exception cref="FormatException">An option is unknown, has a wrong value, or does not belong to this kind of mount.</exception>
     internal static RunMount Parse(string text)
     {
-        var fields = text.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(f => f.Split('=', 2))
-            .Select(f => (Key: f[0].Trim().ToLowerInvariant(), Value: f.Length > 1 ? f[1] : null)).ToList();
+        var fields = CsvField.Split(text).ConvertAll(f => (Key: f.Key.Trim().ToLowerInvariant(), f.Value));
         var kind = fields.Find(f => f.Key == "type").Value is { } type
             ? Enum.TryParse<RunMountKind>(type, ignoreCase: true, out var known) && !char.IsAsciiDigit(type[0])
                 ? known

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Worker.Build.Results;
 
@@ -32,8 +33,7 @@ internal sealed record ProvenanceOptions
             return new();
         if (text.Equals("false", StringComparison.OrdinalIgnoreCase))
             return null;
-        var parts = text.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(p => p.Split('=', 2))
-            .ToLookup(p => p[0].Trim(), p => p.Length > 1 ? p[1] : "true", StringComparer.Ordinal);
+        var parts = CsvField.Split(text).ToLookup(p => p.Key.Trim(), p => p.Value ?? "true", StringComparer.Ordinal);
         string? ValueOf(string name) => parts[name].LastOrDefault();
         bool Is(string name)
         {

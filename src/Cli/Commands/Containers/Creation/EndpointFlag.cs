@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Containers.Creation;
@@ -10,55 +11,25 @@ internal static class EndpointFlag
     {
         if (!text.Contains('='))
             return (text, null);
-        string? name = null;
-        var settings = new EndpointSettings();
-        foreach (var field in FlagValues.Fields(text))
+        var fields = new FlagFields("--network", text);
+        var name = fields.Required("name");
+        var (ip, ip6, linkLocal) = (fields.Get("ip"), fields.Get("ip6"), fields.All("link-local-ip"));
+        var settings = new EndpointSettings
         {
-            var equals = field.IndexOf('=');
-            var value = equals < 0 ? "" : field[(equals + 1)..];
-            switch (equals < 0 ? field : field[..equals].ToLowerInvariant())
-            {
-                case "name":
-                    name = value;
-                    break;
-                case "alias":
-                    settings = settings with { Aliases = [.. settings.Aliases, value] };
-                    break;
-                case "ip":
-                    settings = settings with
-                    {
-                        IpamConfig = (settings.IpamConfig ?? new EndpointIpamConfig()) with { Ipv4Address = value },
-                    };
-                    break;
-                case "ip6":
-                    settings = settings with
-                    {
-                        IpamConfig = (settings.IpamConfig ?? new EndpointIpamConfig()) with { Ipv6Address = value },
-                    };
-                    break;
-                case "link-local-ip":
-                    var address = settings.IpamConfig ?? new EndpointIpamConfig();
-                    settings = settings with { IpamConfig = address with { LinkLocalIps = [.. address.LinkLocalIps, value] } };
-                    break;
-                case "driver-opt":
-                    settings = settings with { DriverOpts = FlagValues.Pairs(settings.DriverOpts, [value]) };
-                    break;
-                case "mac-address":
-                    settings = settings with { MacAddress = value };
-                    break;
-                case "gw-priority":
-                    settings = settings with { GwPriority = Priority(value) };
-                    break;
-                default:
-                    throw new CommandException($"invalid field '{field}' in --network '{text}': use name, alias, ip, ip6, link-local-ip, driver-opt, mac-address and gw-priority");
-            }
-        }
-
-        return name is { Length: > 0 } ? (name, settings) : throw new CommandException($"--network '{text}' needs a name");
+            Aliases = fields.All("alias"),
+            IpamConfig = (ip ?? ip6 ?? linkLocal.FirstOrDefault()) is null
+                ? null
+                : new() { Ipv4Address = ip, Ipv6Address = ip6, LinkLocalIps = linkLocal },
+            DriverOpts = fields.Pairs("driver-opt"),
+            MacAddress = fields.Get("mac-address") ?? "",
+            GwPriority = fields.Parse("gw-priority", Priority),
+        };
+        fields.Check();
+        return (name, settings);
     }
 
-    private static int Priority(string text) =>
+    private static Parsed<int> Priority(string text) =>
         int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var priority)
         ? priority
-        : throw new CommandException($"invalid gw-priority '{text}': it must be a whole number");
+        : Parsed<int>.Not($"'{text}' is not a whole number");
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Containers.Creation;
 
@@ -8,41 +9,37 @@ internal static class GpuFlag
 {
     internal static DeviceRequest Parse(string text)
     {
-        var fields = Fields(text);
-        if (fields.Keys.Except(["count", "driver", "device", "capabilities", "options"], StringComparer.Ordinal).FirstOrDefault() is { } key)
-            throw Invalid(text, $"'{key}' is not one of count, device, driver and capabilities");
-        var ids = fields.GetValueOrDefault("device")?.Split(',') ?? [];
-        return new()
+        var fields = new FlagFields("--gpus", text, Named(FlagFields.Split("--gpus", text)));
+        var (count, ids) = (fields.Once("count"), List("device"));
+        long number = count == "all" ? DeviceRequest.All : ids.Length > 0 ? 0 : 1;
+        if (count is not (null or "all") && !long.TryParse(count, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out number))
+            fields.Fail($"the count '{count}' is neither a number nor all");
+        var request = new DeviceRequest
         {
-            Driver = fields.GetValueOrDefault("driver", ""),
-            Count = fields.GetValueOrDefault("count") switch
-            {
-                null => ids.Length > 0 ? 0 : 1,
-                "all" => DeviceRequest.All,
-                var count => long.TryParse(count, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
-                    ? number
-                    : throw Invalid(text, $"the count '{count}' is neither a number nor all"),
-            },
+            Driver = fields.Once("driver") ?? "",
+            Count = number,
             DeviceIds = ids,
-            Capabilities = [[.. (fields.GetValueOrDefault("capabilities")?.Split(',') ?? []).Union(["gpu"], StringComparer.Ordinal)]],
-            Options = FlagValues.Pairs(new Dictionary<string, string>(StringComparer.Ordinal), fields.GetValueOrDefault("options")?.Split(',')),
+            Capabilities = [[.. List("capabilities").Union(["gpu"], StringComparer.Ordinal)]],
+            Options = FlagValues.Pairs(new Dictionary<string, string>(StringComparer.Ordinal), List("options")),
         };
+        fields.Check();
+        return request;
+
+        string[] List(string key) => fields.Once(key)?.Split(',') ?? [];
     }
 
     /// <summary>A field without a name is the count. After <c>device=</c> it is a further device, so that no quotes are needed.</summary>
-    private static Dictionary<string, string> Fields(string text)
+    private static List<CsvField> Named(List<CsvField> given)
     {
-        var (fields, last) = (new Dictionary<string, string>(StringComparer.Ordinal), "");
-        foreach (var pair in FlagValues.Fields(text).Select(field => field.Split('=', 2)))
+        List<CsvField> named = [];
+        foreach (var one in given)
         {
-            if (pair.Length == 1 && last is "device" or "capabilities")
-                fields[last] += $",{pair[0]}";
-            else if (!fields.TryAdd(last = pair.Length == 1 ? "count" : pair[0], pair[^1]))
-                throw Invalid(text, $"'{last}' is given twice");
+            if (one.Value is null && named is [.., { Key: "device" or "capabilities" } last])
+                named[^1] = new($"{last.Text},{one.Text}");
+            else
+                named.Add(one.Value is null ? new($"count={one.Text}") : one);
         }
 
-        return fields.Count > 0 ? fields : throw Invalid(text, "write all, a number, or device=ID");
+        return named;
     }
-
-    private static CommandException Invalid(string text, string problem) => new($"invalid argument \"{text}\" for --gpus: {problem}");
 }

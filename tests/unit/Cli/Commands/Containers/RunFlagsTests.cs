@@ -97,7 +97,7 @@ public sealed class RunFlagsTests
 
     [Theory]
     [InlineData("the count 'many' is neither a number nor all", "--gpus", "many", "busybox")]
-    [InlineData("'colour' is not one of count", "--gpus", "colour=red", "busybox")]
+    [InlineData("invalid field 'colour': use one of count", "--gpus", "colour=red", "busybox")]
     [InlineData("--runtime runsc cannot be used", "--runtime", "runsc", "busybox")]
     [InlineData("already sets what --ip and --mac-address sets", "--network", "name=a,ip=10.0.0.2,mac-address=2:2:2:2:2:2", "--ip",
         "10.0.0.3", "--mac-address", "x", "busybox")]
