@@ -2,6 +2,7 @@ using System.Globalization;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Output;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands;
@@ -61,9 +62,7 @@ internal sealed class Shell
     }
 
     /// <summary>The path of a program in PATH; its name if it is not there.</summary>
-    internal string PathOf(string name) =>
-        (Environment.GetValueOrDefault("PATH") ?? "").Split(':').Select(folder => Path.Combine(folder, name))
-            .FirstOrDefault(File.Exists) ?? name;
+    internal string PathOf(string name) => ChildEnvironment.FindProgram(name, Environment.GetValueOrDefault("PATH") ?? "") ?? name;
 
     internal static Shell FromProcess() => new()
     {

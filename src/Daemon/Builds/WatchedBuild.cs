@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using Orchestrator.Daemon.Roles;
 using Orchestrator.Manager;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 
@@ -15,6 +15,9 @@ internal sealed class WatchedBuild(SwarmParts parts)
     private const int MaxLines = 200;
 
     private const int MaxLineLength = 200;
+
+    /// <summary>For each command.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(360);
 
     private readonly Queue<string> lines = new();
 
@@ -65,34 +68,21 @@ internal sealed class WatchedBuild(SwarmParts parts)
 
     private async Task<bool> OrchAsync(string folder, CancellationToken stop, params string[] arguments)
     {
-        var self = parts.Options.SelfCommand;
-        var start = new ProcessStartInfo(self[0], [.. self.Skip(1), "--host", $"unix://{parts.Options.SocketPaths[0]}", .. arguments])
+        // The stack file can read these variables. The daemon calls the registries, with the logins of root's client.
+        var orch = new ChildProcess([.. parts.Options.SelfCommand, "--host", $"unix://{parts.Options.OwnSocketPath}", .. arguments])
         {
-            WorkingDirectory = folder, UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true,
-            RedirectStandardError = true,
+            Folder = folder, Environment = ChildEnvironment.Create("DOCKER_CONFIG"), OnLine = Add,
         };
         Add($"$ orch {string.Join(' ', arguments)}");
-        using var program = Process.Start(start)!;
-        program.OutputDataReceived += (_, line) => Add(line.Data);
-        program.ErrorDataReceived += (_, line) => Add(line.Data);
-        program.StandardInput.Close();
-        program.BeginOutputReadLine();
-        program.BeginErrorReadLine();
-        try
-        {
-            await program.WaitForExitAsync(stop);
-            return program.ExitCode == 0;
-        }
-        catch (OperationCanceledException)
-        {
-            program.Kill(entireProcessTree: true);
-            throw;
-        }
+        var exit = await orch.RunAsync(Timeout, parts.Time, stop);
+        if (exit.IsTimedOut)
+            Add($"the command has not ended within {Timeout.TotalMinutes:0} minutes");
+        return exit.Code == 0;
     }
 
-    private void Add(string? line)
+    private void Add(string line)
     {
-        if (string.IsNullOrEmpty(line))
+        if (line.Length == 0)
             return;
         lock (lines)
         {

@@ -27,6 +27,8 @@ internal sealed class DaemonListeners(
     /// <summary>Set by the systemd unit. A daemon that is started by hand, perhaps beside that one, creates no link.</summary>
     private const string LinkVariable = "ORCH_LINK_DOCKER_SOCKET";
 
+    private const string RootGroup = "0";
+
     /// <summary>Opens the gRPC socket on which this node's agent calls this node's manager. Only root may use it.</summary>
     internal async Task ListenClusterAsync(string path, NodeMembership membership, CancellationToken stop)
     {
@@ -55,9 +57,9 @@ internal sealed class DaemonListeners(
     {
         new DockerSocket(Path.Combine(options.ExecRoot, DaemonOptions.SocketName)).Unlink(); // a crashed daemon may have left it
         var sockets = new List<ApiSocket>();
-        foreach (var path in options.SocketPaths)
+        foreach (var path in options.SocketPaths.DefaultIfEmpty(options.OwnSocketPath))
         {
-            sockets.Add(ApiSocket.Open(path, options.Group));
+            sockets.Add(ApiSocket.Open(path, options.SocketPaths.Count > 0 ? options.Group : RootGroup));
             parts.Add($"socket {path}", sockets[^1]);
         }
 

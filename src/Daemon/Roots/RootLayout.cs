@@ -47,7 +47,7 @@ internal sealed record RootLayout
         [
             "bridges", "build", "containers", "csi", "files", "forwarding", "netns", "plugins", "userns", "tunnel.key", "cluster.sock",
             "orch.sock", "registry.sock", "shim.sock", "shim.log", "shim.lock", "orch.pid", "proxy.log", "proxy.build", "wireguard",
-            "unfenced",
+            "unfenced", "private.sock",
         ],
         LegacyMarkers = ["shim.lock", "orch.pid"],
         LegacyFirstFiles = ["shim.log", "orch.sock"],

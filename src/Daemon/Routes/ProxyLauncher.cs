@@ -1,4 +1,3 @@
-using System.Collections;
 using System.Globalization;
 using Orchestrator.Daemon.Settings;
 using Orchestrator.Proxy;
@@ -7,6 +6,7 @@ using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Runtime.Launch;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Runtime.Wire;
+using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Daemon.Routes;
 
@@ -67,12 +67,7 @@ internal sealed class ProxyLauncher(DaemonOptions options, IReadOnlyList<string>
     private static Cgroup GroupAt(string path) => Cgroup.Adopt(CgroupPlan.For(CgroupLayout.Discover(), path, new OciResources()));
 
     /// <summary>The proxy faces the internet, so it gets none of the daemon's variables that may hold credentials.</summary>
-    private static List<string> Environment() =>
-    [
-        .. System.Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().Select(entry => $"{entry.Key}={entry.Value}")
-            .Where(entry => new[] { "DOTNET_", "OPENSSL_", "LD_LIBRARY_PATH=", "PATH=" }
-                .Any(p => entry.StartsWith(p, StringComparison.Ordinal))),
-    ];
+    private static List<string> Environment() => [.. ChildEnvironment.Create().Select(variable => $"{variable.Key}={variable.Value}")];
 
     private string Build() => new FileInfo(self[^1]) is { Exists: true } file
         ? string.Create(CultureInfo.InvariantCulture, $"{file.FullName} {file.Length} {file.LastWriteTimeUtc.Ticks}")

@@ -176,6 +176,9 @@ public sealed record DaemonOptions
         ? [Path.Combine(ExecRoot, SocketName)]
         : [.. Hosts.Where(h => !ApiAddress.IsTcp(h)).Select(h => h["unix://".Length..])];
 
+    /// <summary>The socket that the daemon's children call. A daemon with only TCP addresses opens one for root alone.</summary>
+    internal string OwnSocketPath => SocketPaths is [var first, ..] ? first : Path.Combine(ExecRoot, "private.sock");
+
     /// <summary>The API's addresses over TCP.</summary>
     internal IReadOnlyList<IPEndPoint> TcpEndpoints =>
         [.. Hosts.Where(ApiAddress.IsTcp).Select(h => ApiAddress.Listen(h, out _)).OfType<IPEndPoint>()];

@@ -1,8 +1,5 @@
-using System.ComponentModel;
-using System.Diagnostics;
-using System.Runtime.CompilerServices;
-using System.Text;
 using Orchestrator.Manager.Acme.Protocol;
+using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Manager.Acme;
 
@@ -31,84 +28,43 @@ internal sealed class DnsHooks(string directory, TimeProvider time)
 
     private const int MaxErrorLength = 300;
     private const UnixFileMode WritableByOthers = UnixFileMode.GroupWrite | UnixFileMode.OtherWrite;
-
-    /// <summary>A child that the hook has left behind may keep its output open.</summary>
-    private static readonly TimeSpan OutputTimeout = TimeSpan.FromSeconds(5);
-
-    /// <summary>The daemon's other variables may hold the password of its journal.</summary>
-    private static readonly string[] KeptVariables = ["PATH", "HOME", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY"];
+    private const UnixFileMode Executable = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
     /// <exception cref="AcmeException">The hook could not be run, or has failed.</exception>
     internal async Task RunAsync(DnsHookCall call, CancellationToken stop)
     {
-        using var hook = Start(call);
-        using var reading = new CancellationTokenSource();
-        hook.StandardInput.Close();
-        var output = Task.WhenAll(ReadEndAsync(hook.StandardOutput, reading.Token), ReadEndAsync(hook.StandardError, reading.Token));
-        var exited = hook.WaitForExitAsync(CancellationToken.None);
-        await IgnoreFailure(exited.WaitAsync(Timeout, time, stop));
-        var hasEnded = exited.IsCompleted;
-        if (!hasEnded)
-            hook.Kill(entireProcessTree: true);
-        await exited;
-        if (hasEnded && hook.ExitCode != 0)
-            await IgnoreFailure(output.WaitAsync(OutputTimeout, time, stop));
-        await reading.CancelAsync();
-        var errors = (await output)[1].Trim();
-        stop.ThrowIfCancellationRequested();
-        if (!hasEnded)
-            throw Failed(call, $"has not ended within {Timeout.TotalMinutes:0} minutes");
-        if (hook.ExitCode != 0)
-            throw Failed(call, $"has failed with exit code {hook.ExitCode}{(errors.Length > 0 ? ": " : "")}{errors.Split('\n')[^1]}");
+        try
+        {
+            var hook = new ChildProcess([Find(call), call.Action, call.Record, call.Value])
+            {
+                Folder = directory, Environment = ChildEnvironment.CreateWithProxies(),
+            };
+            var exit = await hook.RunAsync(Timeout, time, stop);
+            var reason = exit.Errors[Math.Max(0, exit.Errors.Length - MaxErrorLength)..].Trim().Split('\n')[^1];
+            if (exit.IsTimedOut)
+                throw Failed(call, $"has not ended within {Timeout.TotalMinutes:0} minutes");
+            if (exit.Code != 0)
+                throw Failed(call, $"has failed with exit code {exit.Code}{(reason.Length > 0 ? ": " : "")}{reason}");
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw Failed(call, $"cannot be started: {failure.Message}", failure);
+        }
     }
-
-    private static bool IsWithheld(string variable) => !KeptVariables.Contains(variable, StringComparer.OrdinalIgnoreCase);
-
-    private static ConfiguredTaskAwaitable IgnoreFailure(Task wait) =>
-        wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
 
     private static AcmeException Failed(DnsHookCall call, string reason, Exception? inner = null) =>
         new(AcmeFault.Local, $"the DNS hook {call.Hook} {reason}", inner);
 
-    private static async Task<string> ReadEndAsync(StreamReader reader, CancellationToken stop)
-    {
-        var (kept, buffer) = (new StringBuilder(), new char[1024]);
-        try
-        {
-            while (await reader.ReadAsync(buffer, stop) is > 0 and var length)
-                kept.Append(buffer, 0, length).Remove(0, Math.Max(0, kept.Length - MaxErrorLength));
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
-        {
-            // The hook has ended, and what was read so far is its output.
-        }
-
-        return kept.ToString();
-    }
-
-    private Process Start(DnsHookCall call)
+    private string Find(DnsHookCall call)
     {
         if (call.Hook is "" or ['.', ..] || !call.Hook.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))
             throw Failed(call, $"is not the name of a file in {directory}");
         var path = Path.Combine(directory, call.Hook);
-        try
-        {
-            if (!File.Exists(path))
-                throw Failed(call, $"is missing on the leading manager: install it as {path} on every manager");
-            if (((File.GetUnixFileMode(path) | File.GetUnixFileMode(directory)) & WritableByOthers) != UnixFileMode.None)
-                throw Failed(call, $"is not run, because other users can change it: run \"chmod go-w {directory} {path}\"");
-            var start = new ProcessStartInfo(path, [call.Action, call.Record, call.Value])
-            {
-                WorkingDirectory = directory, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
-                UseShellExecute = false,
-            };
-            foreach (var name in start.Environment.Keys.Where(IsWithheld).ToList())
-                start.Environment.Remove(name);
-            return Process.Start(start)!;
-        }
-        catch (Exception failure) when (failure is Win32Exception or IOException or UnauthorizedAccessException)
-        {
-            throw Failed(call, $"cannot be started: {failure.Message}", failure);
-        }
+        if (!File.Exists(path))
+            throw Failed(call, $"is missing on the leading manager: install it as {path} on every manager");
+        var mode = File.GetUnixFileMode(path);
+        if (((mode | File.GetUnixFileMode(directory)) & WritableByOthers) != UnixFileMode.None)
+            throw Failed(call, $"is not run, because other users can change it: run \"chmod go-w {directory} {path}\"");
+        return (mode & Executable) != UnixFileMode.None ? path : throw Failed(call, $"cannot be started: run \"chmod u+x {path}\"");
     }
 }

@@ -106,6 +106,8 @@ public sealed partial class LimitTableTests
         ["CertificateChain.MaxCertificates"],
         ["AcmeTransport.MaxResponseBytes", "AcmeTransport.Timeout"],
         ["DnsHooks.Timeout"],
+        ["GitCheckout.Timeout"],
+        ["WatchedBuild.Timeout"],
         ["ApiLimits.MaxHeadBytes"],
         ["ApiRequest.MaxJsonBytes"],
         [JsonDepth],

@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Build.Remote;
@@ -7,6 +7,9 @@ namespace Orchestrator.Worker.Build.Remote;
 /// <summary>Gets the files of a Git repository with the host's <c>git</c>.</summary>
 internal static class GitCheckout
 {
+    /// <summary>For one command.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(60);
+
     /// <summary>Writes the files of one version into an empty folder, with the repository's submodules.</summary>
     /// <param name="checksum">The commit that it must be, or the beginning of its hash.</param>
     /// <exception cref="ImageException">The repository or the version cannot be had; the message has git's own words.</exception>
@@ -75,44 +78,33 @@ internal static class GitCheckout
 
     private static async Task<string> RunAsync(RemoteSource source, string folder, string[] arguments, CancellationToken stop)
     {
-        var start = new ProcessStartInfo("git", ["-c", "core.hooksPath=/dev/null", "-c", "advice.detachedHead=false", .. arguments])
+        var program = ChildEnvironment.FindProgram("git")
+            ?? throw ImageException.Invalid("a Git repository needs the program git on this host: it is not in the daemon's PATH");
+        var git = new ChildProcess([program, "-c", "core.hooksPath=/dev/null", "-c", "advice.detachedHead=false", .. arguments])
         {
-            WorkingDirectory = folder, UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true,
-            RedirectStandardError = true,
+            Folder = folder,
+            KeepsOutput = true,
+            // The host's own settings are not for builds, and nobody is there to answer questions. ssh still finds root's keys.
+            Environment = new(ChildEnvironment.CreateWithProxies(), StringComparer.Ordinal)
+            {
+                ["HOME"] = "/dev/null", ["GIT_CONFIG_NOSYSTEM"] = "1", ["GIT_TERMINAL_PROMPT"] = "0",
+                ["GIT_ALLOW_PROTOCOL"] = "http:https:git:ssh",
+                ["GIT_SSH_COMMAND"] = "ssh -F /dev/null -o BatchMode=yes -o StrictHostKeyChecking=accept-new",
+            },
         };
-        // The host's own settings are not for builds, and nobody is there to answer questions. ssh still finds root's keys.
-        foreach (var (name, value) in ((string, string)[])[
-            ("HOME", "/dev/null"), ("GIT_CONFIG_NOSYSTEM", "1"), ("GIT_TERMINAL_PROMPT", "0"), ("GIT_ALLOW_PROTOCOL", "http:https:git:ssh"),
-            ("GIT_SSH_COMMAND", "ssh -F /dev/null -o BatchMode=yes -o StrictHostKeyChecking=accept-new")])
-            start.Environment[name] = value;
         if (source.Agent is { } agent)
-            start.Environment["SSH_AUTH_SOCK"] = agent;
-        using var git = Start(start);
-        git.StandardInput.Close();
+            git.Environment["SSH_AUTH_SOCK"] = agent;
         try
         {
-            var (output, errors) = (git.StandardOutput.ReadToEndAsync(stop), git.StandardError.ReadToEndAsync(stop));
-            await git.WaitForExitAsync(stop);
-            return git.ExitCode == 0
-                ? await output
-                : throw ImageException.Invalid($"git {arguments[0]} of {source.ShownUrl} failed: {(await errors).Trim()}");
+            var exit = await git.RunAsync(Timeout, TimeProvider.System, stop);
+            return exit.IsTimedOut ? throw Failed($"it has not ended within {Timeout.TotalMinutes:0} minutes")
+                : exit.Code == 0 ? exit.Output : throw Failed(exit.Errors.Trim());
         }
-        catch (OperationCanceledException)
+        catch (IOException failure)
         {
-            git.Kill(entireProcessTree: true);
-            throw;
+            throw Failed(failure.Message);
         }
-    }
 
-    private static Process Start(ProcessStartInfo start)
-    {
-        try
-        {
-            return Process.Start(start)!;
-        }
-        catch (System.ComponentModel.Win32Exception e)
-        {
-            throw ImageException.Invalid($"a Git repository needs the program git on this host: {e.Message}");
-        }
+        ImageException Failed(string reason) => ImageException.Invalid($"git {arguments[0]} of {source.ShownUrl} failed: {reason}");
     }
 }

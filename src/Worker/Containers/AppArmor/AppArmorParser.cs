@@ -1,6 +1,5 @@
-using System.ComponentModel;
-using System.Diagnostics;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Containers.Plan;
 
 namespace Orchestrator.Worker.Containers.AppArmor;
@@ -28,23 +27,13 @@ public static class AppArmorParser
     {
         if (UnsupportedReason() is { } unsupportedReason)
             return unsupportedReason;
-        using var timeout = new CancellationTokenSource(Timeout);
         try
         {
-            using var parser = Process.Start(new ProcessStartInfo(FindProgram()!, [action, "--skip-cache", "--quiet"])
-            {
-                UseShellExecute = false, RedirectStandardInput = true, RedirectStandardError = true,
-            })!;
-            await using var kill = timeout.Token.Register(parser.Kill);
-            await parser.StandardInput.WriteAsync(await ProfileAsync(name));
-            parser.StandardInput.Close();
-            var errors = await parser.StandardError.ReadToEndAsync(CancellationToken.None);
-            await parser.WaitForExitAsync(CancellationToken.None);
-            return parser.ExitCode == 0
-                ? null
-                : $"apparmor_parser ended with code {parser.ExitCode}: {errors.Trim().ReplaceLineEndings(" ")}";
+            var parser = new ChildProcess([FindProgram()!, action, "--skip-cache", "--quiet"]) { Input = await ProfileAsync(name) };
+            var exit = await parser.RunAsync(Timeout, TimeProvider.System, CancellationToken.None);
+            return exit.Code == 0 ? null : $"apparmor_parser ended with code {exit.Code}: {exit.Errors.Trim().ReplaceLineEndings(" ")}";
         }
-        catch (Exception error) when (error is Win32Exception or IOException)
+        catch (IOException error)
         {
             return $"apparmor_parser failed: {error.Message}";
         }

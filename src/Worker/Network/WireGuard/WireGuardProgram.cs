@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Hosting;
+
 namespace Orchestrator.Worker.Network.WireGuard;
 
 /// <summary>The implementation of WireGuard in user space, for hosts whose kernel has none.</summary>
@@ -6,6 +8,5 @@ public static class WireGuardProgram
     public const string Name = "wireguard-go";
 
     /// <summary>Returns its path; null if it is not installed.</summary>
-    public static string? Find() => (Environment.GetEnvironmentVariable("PATH") ?? "/usr/local/bin:/usr/bin").Split(':')
-        .Where(directory => directory.StartsWith('/')).Select(directory => Path.Combine(directory, Name)).FirstOrDefault(File.Exists);
+    public static string? Find() => ChildEnvironment.FindProgram(Name);
 }

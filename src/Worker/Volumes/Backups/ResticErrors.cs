@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Worker.Volumes.Backups;
@@ -9,7 +10,7 @@ internal static class ResticErrors
     private const int MaxDetailLength = 400;
 
     /// <param name="redact">Removes the secrets from what restic has written.</param>
-    internal static ResticException Describe(ResticExit exit, string repository, Func<string, string> redact)
+    internal static ResticException Describe(ChildExit exit, string repository, Func<string, string> redact)
     {
         var lines = Lines(exit.Errors).Where(line => line != repository).ToList();
         var all = string.Join('\n', lines).Replace(repository, "", StringComparison.Ordinal);
@@ -24,7 +25,7 @@ internal static class ResticErrors
             };
         }
 
-        if (!exit.IsStalled && lines.Exists(IsMissingConfig))
+        if (!exit.IsTimedOut && lines.Exists(IsMissingConfig))
             return new($"there is no repository at {repository}: check its name") { Failure = ResticFailure.NoRepository };
 
         var sentence =
@@ -37,7 +38,7 @@ internal static class ResticErrors
             : Has("Access Denied", "access key ID", "signature we calculated")
                 ? $"{repository} has refused the keys: check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and their rights"
             : Has("x509:") ? $"the certificate of {repository} is not trusted: check its name, or put its CA into CA_CERTIFICATE"
-            : exit.IsStalled || Has("dial tcp", "connection refused", "timed out", "resolve hostname", "no route to host", "unreachable")
+            : exit.IsTimedOut || Has("dial tcp", "connection refused", "timed out", "resolve hostname", "no route to host", "unreachable")
                 ? $"{repository} does not respond: check that its server runs, and that this node can reach it"
             : Has("ciphertext verification failed", "is damaged") ? $"{repository} is damaged: run \"restic check\" on it"
             : $"restic has failed with exit code {exit.Code} on {repository}";

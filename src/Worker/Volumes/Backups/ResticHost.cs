@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Worker.Volumes.Backups;
@@ -26,27 +26,24 @@ public sealed class ResticHost(string dataRoot, TimeProvider time)
     /// </summary>
     /// <param name="isBackground">The tasks come first for the processor and the disk.</param>
     /// <exception cref="ResticException">A program is not installed.</exception>
-    internal ProcessStartInfo Command(IEnumerable<string> arguments, bool isBackground)
+    internal ChildProcess Command(IEnumerable<string> arguments, string folder, bool isBackground)
     {
         var restic = Find("restic", "restic");
         string[] priority = isBackground ? [Find("nice", "coreutils"), "-n10", Find("ionice", "util-linux"), "-t", "-c2", "-n7"] : [];
-        var start = new ProcessStartInfo(
-            Find("setsid", "util-linux"), [Find("setpriv", "util-linux"), "--pdeathsig=KILL", .. priority, restic, .. arguments])
+        return new([Find("setsid", "util-linux"), .. priority, restic, .. arguments])
         {
-            WorkingDirectory = "/",
+            Folder = folder,
+            KeepsOutput = true,
+            Environment = new(StringComparer.Ordinal)
+            {
+                // A relative folder would be one of the volume, in which a backup runs.
+                ["PATH"] = string.Join(':', Programs.Split(':').Where(one => one.StartsWith('/'))),
+                ["TZ"] = "UTC", ["RESTIC_CACHE_DIR"] = Folder("cache"), ["TMPDIR"] = Folder("tmp"), ["HOME"] = Folder("tmp"),
+            },
         };
-        start.Environment.Clear();
-        start.Environment["PATH"] = string.Join(':', SearchFolders);
-        start.Environment["TZ"] = "UTC";
-        start.Environment["RESTIC_CACHE_DIR"] = Folder("cache");
-        start.Environment["TMPDIR"] = start.Environment["HOME"] = Folder("tmp");
-        return start;
     }
 
-    /// <summary>A relative folder would be one of the volume, in which a backup runs.</summary>
-    private IEnumerable<string> SearchFolders => Programs.Split(':').Where(folder => folder.StartsWith('/'));
-
     private string Find(string program, string package) =>
-        SearchFolders.Select(folder => Path.Combine(folder, program)).FirstOrDefault(File.Exists) ?? throw new ResticException(
+        ChildEnvironment.FindProgram(program, Programs) ?? throw new ResticException(
             $"backups need the program {program} on {Environment.MachineName}: install it with \"apt-get install {package}\"");
 }

@@ -1,21 +1,15 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
-using System.Text;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Worker.Volumes.Backups;
 
-/// <summary>The result of one run of restic.</summary>
-/// <param name="Errors">The end of its standard error.</param>
-/// <param name="IsStalled">It was ended because it had stopped making progress.</param>
-internal sealed record ResticExit(int Code, string Output, string Errors, bool IsStalled = false);
-
-/// <summary>Runs restic as a child that cannot outlive this process, and ends it when it is cancelled or makes no progress.</summary>
+/// <summary>Runs restic, and ends it when it is cancelled or makes no progress.</summary>
 internal static class ResticProcess
 {
     private const int Interrupt = 2;
-    private const int MaxErrorLength = 8192;
 
     /// <summary>More than the retries of a back end that is away and the renewals of a lock read.</summary>
     private const long MinProgressBytes = 32 << 10;
@@ -23,41 +17,26 @@ internal static class ResticProcess
     /// <summary>The time that restic has to remove its lock before it is killed.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(3);
 
-    /// <param name="start">Runs <c>setpriv --pdeathsig</c>, which has the kernel kill restic when its parent thread ends.</param>
-    /// <param name="stallTimeout">The time for which restic may neither read data nor compute.</param>
-    internal static async Task<ResticExit> RunAsync(
-        ProcessStartInfo start, TimeSpan stallTimeout, TimeProvider time, CancellationToken stop)
+    /// <param name="stallTimeout">The time for which restic may neither read data nor compute. A transfer has no other limit.</param>
+    internal static async Task<ChildExit> RunAsync(ChildProcess restic, TimeSpan stallTimeout, TimeProvider time, CancellationToken stop)
     {
-        stop.ThrowIfCancellationRequested();
-        start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
-        using var parent = new NamespaceThread("restic"); // a thread of the pool may end at any time
-        using var restic = await parent.RunAsync(() => Start(start));
-        restic.StandardInput.Close();
-        var (output, errors) = (restic.StandardOutput.ReadToEndAsync(CancellationToken.None), ReadEndAsync(restic.StandardError));
-        var exited = restic.WaitForExitAsync(CancellationToken.None);
-        var isStalled = await WatchAsync(restic.Id, exited, stallTimeout, time, stop);
-        if (!exited.IsCompleted)
-        {
-            PidFd.Kill(restic.Id, Interrupt);
-            await exited.WaitAsync(StopTimeout, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            restic.Kill(entireProcessTree: true);
-            await exited;
-        }
-
-        var exit = new ResticExit(restic.ExitCode, await output, await errors, isStalled);
-        stop.ThrowIfCancellationRequested();
-        return exit;
-    }
-
-    private static Process Start(ProcessStartInfo start)
-    {
+        var isStalled = false;
         try
         {
-            return Process.Start(start)!;
+            var exit = await restic.RunAsync(WaitAsync, time, stop);
+            return exit with { IsTimedOut = isStalled };
         }
-        catch (Win32Exception e)
+        catch (IOException e)
         {
             throw new ResticException($"restic cannot be started: {e.Message}", e);
+        }
+
+        async Task WaitAsync(int pid, Task exited)
+        {
+            isStalled = await WatchAsync(pid, exited, stallTimeout, time, stop);
+            if (!exited.IsCompleted)
+                PidFd.Kill(pid, Interrupt);
+            await exited.WaitAsync(StopTimeout, time, CancellationToken.None);
         }
     }
 
@@ -91,13 +70,5 @@ internal static class ResticProcess
         {
             return null;
         }
-    }
-
-    private static async Task<string> ReadEndAsync(StreamReader reader)
-    {
-        var (kept, buffer) = (new StringBuilder(), new char[1024]);
-        while (await reader.ReadAsync(buffer, CancellationToken.None) is > 0 and var length)
-            kept.Append(buffer, 0, length).Remove(0, Math.Max(0, kept.Length - MaxErrorLength));
-        return kept.ToString();
     }
 }

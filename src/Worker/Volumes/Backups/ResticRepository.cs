@@ -98,7 +98,7 @@ public sealed class ResticRepository(ResticHost host, BackupAccess access, strin
         ["forget", "--prune", "--group-by=host", $"--host={name}", $"--tag={ResticOutput.OwnTag},{tags}", .. keep], "/", stop));
 
     /// <summary>Runs a command that locks the repository. Other volumes may use it, and a crash may have left a lock behind.</summary>
-    private async Task<ResticExit> RunLockedAsync(string[] arguments, string folder, CancellationToken stop)
+    private async Task<ChildExit> RunLockedAsync(string[] arguments, string folder, CancellationToken stop)
     {
         for (var attempt = 0; ; attempt++)
         {
@@ -112,16 +112,16 @@ public sealed class ResticRepository(ResticHost host, BackupAccess access, strin
     }
 
     /// <param name="folder">The working folder of a transfer; null for a query.</param>
-    private async Task<ResticExit> RunAsync(string[] arguments, string? folder, CancellationToken stop)
+    private async Task<ChildExit> RunAsync(string[] arguments, string? folder, CancellationToken stop)
     {
-        var start = host.Command([.. arguments, "--quiet", .. login.Arguments], isBackground: arguments[0] is "backup" or "forget");
-        start.WorkingDirectory = folder ?? "/";
+        var restic = host.Command(
+            [.. arguments, "--quiet", .. login.Arguments], folder ?? "/", isBackground: arguments[0] is "backup" or "forget");
         foreach (var (variable, value) in login.Variables)
-            start.Environment[variable] = value;
-        return await ResticProcess.RunAsync(start, host.StallTimeout * (folder is null ? 1 : 10), host.Time, stop);
+            restic.Environment[variable] = value;
+        return await ResticProcess.RunAsync(restic, host.StallTimeout * (folder is null ? 1 : 10), host.Time, stop);
     }
 
-    private ResticExit Check(ResticExit exit) => exit.Code == 0 ? exit : throw Describe(exit);
+    private ChildExit Check(ChildExit exit) => exit.Code == 0 ? exit : throw Describe(exit);
 
-    private ResticException Describe(ResticExit exit) => ResticErrors.Describe(exit, Location, login.Redact);
+    private ResticException Describe(ChildExit exit) => ResticErrors.Describe(exit, Location, login.Redact);
 }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Manager.Acme;
 using Orchestrator.Manager.Acme.Protocol;
+using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Tests.Unit.Manager.Acme;
 
@@ -22,7 +23,7 @@ public sealed class DnsHookTests : IDisposable
         await InstallAsync("zone", "echo \"$*\" > ../call; cat >> ../call; env > ../env");
         await RunAsync("zone");
         Assert.Equal("present _acme-challenge.shop.example. -value\n", await File.ReadAllTextAsync(Path.Combine(root, "call")));
-        string[] allowed = ["PATH", "HOME", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "PWD", "SHLVL", "_"];
+        string[] allowed = [.. ChildEnvironment.CreateWithProxies().Keys, "PWD", "SHLVL", "_"];
         Assert.Empty((await File.ReadAllLinesAsync(Path.Combine(root, "env"))).Select(line => line.Split('=')[0])
             .Except(allowed, StringComparer.OrdinalIgnoreCase));
     }

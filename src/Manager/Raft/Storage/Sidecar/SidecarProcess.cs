@@ -1,13 +1,11 @@
 using System.Diagnostics;
 using System.Globalization;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Manager.Raft.Storage.Sidecar;
 
-/// <summary>
-/// A running <c>orch-journal</c>. It ends when its standard input is closed, so it also ends when the manager is killed. It logs to the
-/// manager's standard error.
-/// </summary>
+/// <summary>A running <c>orch-journal</c>. It ends when its standard input is closed, and logs to the manager's standard error.</summary>
 internal sealed class SidecarProcess : IDisposable
 {
     internal const string ProgramName = "orch-journal";
@@ -50,11 +48,7 @@ internal sealed class SidecarProcess : IDisposable
             throw new JournalException(
                 $"the path {socket} is too long for a socket, which has at most {MaxSocketPathLength} bytes: use a shorter --data-root");
         RemoveStale(directory);
-        var process = Process.Start(
-            new ProcessStartInfo(program, [socket])
-            {
-                RedirectStandardInput = true, RedirectStandardOutput = true, UseShellExecute = false, WorkingDirectory = "/",
-            })!;
+        var process = new ChildProcess([program, socket]).StartLongLived();
         var line = process.StandardOutput.ReadLineAsync();
         if (line.Wait(StartTimeout) && line.Result == Ready)
             return new(process, socket);
@@ -72,9 +66,7 @@ internal sealed class SidecarProcess : IDisposable
     }
 
     private static string? Find() =>
-        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':', StringSplitOptions.RemoveEmptyEntries)
-            .Prepend(AppContext.BaseDirectory)
-            .Select(directory => Path.Combine(directory, ProgramName)).FirstOrDefault(File.Exists);
+        ChildEnvironment.FindProgram(ProgramName, AppContext.BaseDirectory) ?? ChildEnvironment.FindProgram(ProgramName);
 
     private static void End(Process process)
     {
