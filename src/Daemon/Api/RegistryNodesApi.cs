@@ -1,8 +1,6 @@
+using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Daemon.Membership;
-using Orchestrator.Daemon.Registry;
-using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Daemon.Api;
@@ -15,26 +13,10 @@ internal sealed class RegistryNodesApi(NodeMembership membership, TimeProvider t
     internal void Map(ApiRouter router) => router.Map("GET", "/orch/registry/nodes", Permission.ReadCluster, async request =>
     {
         var own = membership.Node?.Registry;
-        var asked = (own?.Table?.Nodes ?? []).Select(n => AskAsync(own!, n, request.Stop)).ToList();
-        await request.ReplyAsync<IReadOnlyList<RegistryNodeStatus>>(await Task.WhenAll(asked));
+        await request.ReplyAsync(await new NodeFanOut(Timeout, time).AskEvenDownAsync(
+            own?.Table?.Nodes ?? [], async (node, stop) => await own!.StatusAsync(node, stop) with { Hostname = NameOf(node) },
+            (node, problem) => new() { NodeId = node.Id, Hostname = NameOf(node), Problem = problem }, request.Stop));
     });
 
-    private async Task<RegistryNodeStatus> AskAsync(NodeRegistry own, RegistryNode node, CancellationToken stop)
-    {
-        using var deadline = new Deadline(Timeout, time, stop);
-        var name = node.Hosts.Count > 0 ? node.Hosts[0] : node.Id.Value;
-        try
-        {
-            return await own.StatusAsync(node, deadline.Token) with { Hostname = name };
-        }
-        catch (Exception silent) when (silent is IOException or OperationCanceledException && !stop.IsCancellationRequested)
-        {
-            return new()
-            {
-                NodeId = node.Id, Hostname = name, Problem = silent is IOException
-                    ? $"not reached: {silent.Message}"
-                    : $"it does not answer within {Timeout.TotalSeconds:0} seconds",
-            };
-        }
-    }
+    private static string NameOf(RegistryNode node) => node.Hosts.Count > 0 ? node.Hosts[0] : node.Id.Value;
 }

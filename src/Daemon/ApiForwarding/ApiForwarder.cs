@@ -125,10 +125,14 @@ internal sealed class ApiForwarder(
     private async Task<NodeId?> AskForExecAsync(ApiForwardingClient proxy, RunningManager manager, string id, CancellationToken stop)
     {
         var (state, old) = await NewestAsync(manager.Cluster, stop);
-        var found = await proxy.Engine.FindExecAsync(state, manager.Self, id, ExecTimeout, time, stop);
-        if (found is { } node)
-            execs.Add(id, node);
-        return found is null && old is not null ? throw old : found;
+        var found = await new NodeFanOut(ExecTimeout, time).FindAsync(
+            NodeLookup.WithContainers(state).Where(other => other.Id != manager.Self),
+            async (asked, ends) => await proxy.Engine.AskAsync(state, asked.Id, HttpMethod.Get, $"/exec/{id}/json", body: null, ends)
+                is { Status: StatusCodes.Status200OK },
+            stop);
+        if (found is not null)
+            execs.Add(id, found.Id);
+        return found is null && old is not null ? throw old : found?.Id;
     }
 
     /// <summary>

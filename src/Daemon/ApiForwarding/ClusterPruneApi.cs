@@ -36,9 +36,7 @@ internal sealed class ClusterPruneApi(ISwarmNode node, Func<ApiForwardingClient?
             foreach (var step in steps)
             {
                 var response = await proxy.Engine.AskAsync(state, asked.Id, HttpMethod.Post, step.Path, step.Body, stop);
-                if (response.Status != StatusCodes.Status200OK)
-                    return Failed(asked, ModelJson.Read<ErrorReply>(response.Body).Message);
-                reports[asked.Id] = Add(reports[asked.Id], ModelJson.Read<NodePruneReport>(response.Body));
+                reports[asked.Id] = Add(reports[asked.Id], response.Read<NodePruneReport>());
             }
 
             return reports[asked.Id];

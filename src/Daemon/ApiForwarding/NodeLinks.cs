@@ -10,7 +10,7 @@ using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Daemon.ApiForwarding;
 
-/// <summary>A node does not answer on its cluster port. The message is a sentence that names the node.</summary>
+/// <summary>A call to a node's cluster port has no result. The message is a sentence with the reason.</summary>
 internal sealed class NodeUnreachableException(string message, Exception? inner = null) : Exception(message, inner);
 
 /// <summary>A manager's connections to the cluster ports of other nodes, managers and workers.</summary>

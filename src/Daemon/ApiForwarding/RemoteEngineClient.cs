@@ -1,16 +1,20 @@
 using System.Net;
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http;
-using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
-using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Daemon.ApiForwarding;
 
 /// <summary>The complete response of a node's engine.</summary>
-internal readonly record struct NodeResponse(int Status, string ContentType, byte[] Body);
+internal readonly record struct NodeResponse(int Status, string ContentType, byte[] Body)
+{
+    /// <exception cref="NodeUnreachableException">The node has responded with an error, which is the message.</exception>
+    internal T Read<T>() => Status == StatusCodes.Status200OK
+        ? ModelJson.Read<T>(Body)
+        : throw new NodeUnreachableException(ModelJson.Read<ErrorReply>(Body).Message);
+}
 
 /// <summary>Makes calls to the engines of other nodes. Each call has its own connection.</summary>
 internal sealed class RemoteEngineClient(NodeLinks links)
@@ -69,24 +73,6 @@ internal sealed class RemoteEngineClient(NodeLinks links)
         }
     }
 
-    /// <summary>Finds an exec's node by asking all nodes that run tasks; null if no node that answers in time has it.</summary>
-    internal async Task<NodeId?> FindExecAsync(
-        ClusterState state, NodeId self, string exec, TimeSpan timeout, TimeProvider time, CancellationToken stop)
-    {
-        var nodes = NodeLookup.WithContainers(state).Where(n => n != self).ToList();
-        using var deadline = new Deadline(timeout, time, stop);
-        var asked = nodes.ConvertAll(node => HasAsync(state, node, exec, deadline.Token));
-        NodeId? found = null;
-        await foreach (var response in Task.WhenEach(asked))
-        {
-            if (found is null && (found = await response) is not null)
-                await deadline.CancelAsync();
-        }
-
-        stop.ThrowIfCancellationRequested();
-        return found;
-    }
-
     private static HttpMessageInvoker Invoker(Stream connection) => new(new SocketsHttpHandler
     {
         ConnectCallback = (_, _) => ValueTask.FromResult(connection),
@@ -104,18 +90,4 @@ internal sealed class RemoteEngineClient(NodeLinks links)
 
     private static NodeUnreachableException Broken(ClusterState state, NodeId node, Exception failure) =>
         new($"the connection to {NodeLinks.Describe(state, node)} broke: {failure.GetBaseException().Message}", failure);
-
-    private async Task<NodeId?> HasAsync(ClusterState state, NodeId node, string exec, CancellationToken stop)
-    {
-        try
-        {
-            return (await AskAsync(state, node, HttpMethod.Get, $"/exec/{exec}/json", body: null, stop)).Status == StatusCodes.Status200OK
-                ? node
-                : null;
-        }
-        catch (Exception silent) when (silent is NodeUnreachableException or OperationCanceledException)
-        {
-            return null; // the exec could not be reached there anyway
-        }
-    }
 }

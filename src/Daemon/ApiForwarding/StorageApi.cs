@@ -1,10 +1,8 @@
-using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Manager.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Daemon.ApiForwarding;
 
@@ -47,21 +45,7 @@ internal sealed class StorageApi(ISwarmNode node, Func<ApiForwardingClient?> pro
         static NodeStorage Name(Node asked) => new() { NodeId = asked.Id, Hostname = asked.Description?.Hostname ?? asked.Id.Value };
     }
 
-    /// <summary>One node's bad response does not hide the storage of the others.</summary>
-    internal static NodeStorage Read(NodeStorage node, NodeResponse response)
-    {
-        try
-        {
-            return response.Status switch
-            {
-                StatusCodes.Status200OK => node with { Usage = ModelJson.Read<DiskUsageReply>(response.Body) },
-                StatusCodes.Status404NotFound => node with { Problem = "its release is older than 0.10.0 and does not report this" },
-                _ => node with { Problem = ModelJson.Read<ErrorReply>(response.Body).Message },
-            };
-        }
-        catch (JsonException unreadable)
-        {
-            return node with { Problem = $"its answer with status {response.Status} is not readable: {unreadable.Message}" };
-        }
-    }
+    private static NodeStorage Read(NodeStorage node, NodeResponse response) => response.Status == StatusCodes.Status404NotFound
+        ? node with { Problem = "its release is older than 0.10.0 and does not report this" }
+        : node with { Usage = response.Read<DiskUsageReply>() };
 }

@@ -28,8 +28,10 @@ internal sealed class ClusterAccessLog(
 
     internal async IAsyncEnumerable<AccessLogEntry> ReadAsync(AccessLogQuery query, [EnumeratorCancellation] CancellationToken stop)
     {
-        var past = (await Task.WhenAll(current().NodesWithProxy.Select(node => ReadPastAsync(LogOf(node, query), stop)).ToList()))
-            .SelectMany(entries => entries).ToLookup(entry => entry.Status == 0);
+        var byNode = await new NodeFanOut(PastTimeout, time).AskEvenDownAsync(
+            current().NodesWithProxy.Select(node => LogOf(node, query)).ToList(), ReadPastAsync,
+            (log, problem) => [Failure(log, problem)], stop);
+        var past = byNode.SelectMany(entries => entries).ToLookup(entry => entry.Status == 0);
         foreach (var entry in past[true].Concat(past[false].OrderBy(entry => entry.Time).TakeLast(query.Tail ?? int.MaxValue)))
             yield return entry;
         if (!query.Follow)
@@ -54,20 +56,11 @@ internal sealed class ClusterAccessLog(
     private async Task<List<AccessLogEntry>> ReadPastAsync(LogPosition log, CancellationToken stop)
     {
         var entries = new List<AccessLogEntry>();
-        using var deadline = new Deadline(PastTimeout, time, stop);
-        try
+        await CopyAsync(log, log.Next with { Follow = false }, entry =>
         {
-            await CopyAsync(log, log.Next with { Follow = false }, entry =>
-            {
-                entries.Add(entry);
-                return Task.CompletedTask;
-            }, deadline.Token);
-        }
-        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
-        {
-            entries.Add(Failure(log, $"it did not send its log within {PastTimeout.TotalSeconds:0} seconds"));
-        }
-
+            entries.Add(entry);
+            return Task.CompletedTask;
+        }, stop);
         return entries;
     }
 
@@ -109,7 +102,11 @@ internal sealed class ClusterAccessLog(
     private AccessLogEntry Failure(LogPosition log, string reason)
     {
         log.HasFailed = true;
-        return new() { Time = time.GetUtcNow(), Node = log.Name, Error = $"the access log of this node is missing: {reason}" };
+        return new()
+        {
+            Time = time.GetUtcNow(), Node = log.Name, NodeId = log.Id, Problem = reason,
+            Error = $"the access log of this node is missing: {reason}",
+        };
     }
 
     /// <summary>The position in one node's log. Only one call reads it at a time.</summary>

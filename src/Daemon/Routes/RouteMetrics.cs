@@ -12,7 +12,7 @@ internal static class RouteMetrics
 
     internal static void Write(MetricList to, ProxyStatus status)
     {
-        var traffic = Sum(status.Traffic.Select(route => route with { Path = route.Path ?? "/" }));
+        var traffic = Sum([.. status.Traffic.Select(route => route with { Path = route.Path ?? "/" })]);
         to.Gauge("orch_proxy_routes", "The routes in the table of this node's proxy", status.Routes);
         to.Gauge("orch_proxy_connections", "The open connections of its clients", status.Connections);
         to.Counters("orch_route_requests_total", "The requests of a route that have ended", Points(route => route.Requests));
@@ -26,11 +26,13 @@ internal static class RouteMetrics
         IEnumerable<MetricPoint> Points(Func<RouteTraffic, long> count) => traffic.Select(r => new MetricPoint(Labels(r), count(r)));
     }
 
-    /// <summary>Sums the traffic of equal routes, in the order of their hosts and paths.</summary>
-    internal static IReadOnlyList<RouteTraffic> Sum(IEnumerable<RouteTraffic> traffic) =>
+    /// <summary>Sums the traffic of equal routes, in the order of their hosts and paths. Missing nodes come last.</summary>
+    internal static IReadOnlyList<RouteTraffic> Sum(IReadOnlyList<RouteTraffic> traffic) =>
     [
-        .. traffic.GroupBy(route => (route.ServiceId, route.Host, route.Path), (_, same) => same.Aggregate(Add))
+        .. traffic.Where(route => route.Problem is null)
+            .GroupBy(route => (route.ServiceId, route.Host, route.Path), (_, same) => same.Aggregate(Add))
             .OrderBy(route => route.Host, StringComparer.Ordinal).ThenBy(route => route.Path, StringComparer.Ordinal),
+        .. traffic.Where(route => route.Problem is not null),
     ];
 
     private static RouteTraffic Add(RouteTraffic a, RouteTraffic b) => a with

@@ -4,7 +4,6 @@ using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Daemon.Routes;
@@ -20,12 +19,11 @@ internal sealed class RouteTrafficApi(ISwarmNode node, Func<ApiForwardingClient?
         {
             var (cluster, client) = Manager();
             var state = cluster.Current;
-
-            // A node that does not respond is left out of the sums. Its state and its conditions show why.
             var byNode = await new NodeFanOut(Timeout, time).AskAsync(
-                state.NodesWithProxy, (asked, stop) => AskAsync(client, state, asked, stop), (_, _) => [], request.Stop);
-            var counted = byNode.SelectMany(some => some);
-            await request.ReplyAsync(RouteMetrics.Sum(counted.Where(route => UserAccess.MaySee(request, state, route.ServiceName))));
+                state.NodesWithProxy, (asked, stop) => AskAsync(client, state, asked, stop),
+                (asked, problem) => [new() { NodeId = asked.Id, Problem = problem }], request.Stop);
+            await request.ReplyAsync(RouteMetrics.Sum([.. byNode.SelectMany(some => some)
+                .Where(route => route.Problem is not null || UserAccess.MaySee(request, state, route.ServiceName))]));
         });
         router.Map("GET", "/orch/routes/logs", Permission.ReadStack, async request =>
         {
@@ -36,7 +34,7 @@ internal sealed class RouteTrafficApi(ISwarmNode node, Func<ApiForwardingClient?
             var log = new ClusterAccessLog(() => cluster.Current, client.Engine.ReadLinesAsync, time);
             await foreach (var entry in log.ReadAsync(query, either.Token))
             {
-                if (UserAccess.MaySee(request, cluster.Current, entry.Service))
+                if (entry.Problem is not null || UserAccess.MaySee(request, cluster.Current, entry.Service))
                     await lines.WriteAsync(entry, request.Stop);
             }
         });
@@ -47,9 +45,7 @@ internal sealed class RouteTrafficApi(ISwarmNode node, Func<ApiForwardingClient?
         : throw new ApiException(StatusCodes.Status503ServiceUnavailable, node.NoManagerReason);
 
     private static async Task<IReadOnlyList<RouteTraffic>> AskAsync(
-        ApiForwardingClient client, ClusterState state, Node asked, CancellationToken stop)
-    {
-        var response = await client.Engine.AskAsync(state, asked.Id, HttpMethod.Get, ProxyApi.TrafficPath, body: null, stop);
-        return response.Status == StatusCodes.Status200OK ? ModelJson.Read<IReadOnlyList<RouteTraffic>>(response.Body) : [];
-    }
+        ApiForwardingClient client, ClusterState state, Node asked, CancellationToken stop) =>
+        (await client.Engine.AskAsync(state, asked.Id, HttpMethod.Get, ProxyApi.TrafficPath, body: null, stop))
+        .Read<IReadOnlyList<RouteTraffic>>();
 }

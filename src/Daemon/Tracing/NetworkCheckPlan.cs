@@ -11,19 +11,19 @@ internal static class NetworkCheckPlan
 {
     /// <param name="notExamined">The nodes without results, each with the reason.</param>
     internal static NetworkCheckReport Judge(
-        IReadOnlyList<CheckedPair> pairs, IEnumerable<(string Node, string Problem)> notExamined, int nodes, long omittedPairs)
+        IReadOnlyList<CheckedPair> pairs, IReadOnlyList<MissingNode> notExamined, int nodes, long omittedPairs)
     {
         var directions = pairs.SelectMany(pair => new[] { pair, new CheckedPair(pair.To, pair.From, pair.Back, pair.Outward) }).ToList();
         List<TraceHop> findings =
         [
             .. directions.SelectMany(Findings).DistinctBy(hop => (hop.Kind, hop.Fix, hop.Kind == TraceHopKind.Firewall ? hop.Node : "")),
-            .. notExamined.Select(node => TracePlan.NotExamined(node.Node, node.Problem)),
+            .. notExamined.Select(node => TracePlan.NotExamined(node.Hostname, node.Problem)),
         ];
         var verdict = findings.Exists(hop => hop.Status == TraceStatus.Failed) ? TraceVerdict.Fails
             : findings.Exists(hop => hop.Status == TraceStatus.Warning) ? TraceVerdict.Degraded
             : findings.Count > 0 ? TraceVerdict.Unconfirmed
             : TraceVerdict.Passes;
-        return new(verdict, nodes, omittedPairs) { Paths = [.. directions.Select(Path)], Findings = findings };
+        return new(verdict, nodes, omittedPairs) { Paths = [.. directions.Select(Path)], Findings = findings, MissingNodes = notExamined };
     }
 
     private static NodePathReport Path(CheckedPair pair)

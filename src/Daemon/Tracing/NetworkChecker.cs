@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
@@ -10,11 +9,9 @@ namespace Orchestrator.Daemon.Tracing;
 /// </summary>
 internal sealed class NetworkChecker(ProbeClient probes, ProbedCluster cluster)
 {
-    private const int MaxParallel = 64;
-
     private readonly List<Node> nodes =
         [.. cluster.State.Nodes.Values.OrderBy(node => TraceDirectory.NodeOf(node).Name, StringComparer.Ordinal)];
-    private readonly ConcurrentDictionary<int, string> problems = new();
+    private readonly Dictionary<int, string> problems = [];
 
     /// <param name="references">The nodes whose pairs are wanted; empty: all.</param>
     /// <exception cref="ApiException">A reference names no node.</exception>
@@ -31,10 +28,11 @@ internal sealed class NetworkChecker(ProbeClient probes, ProbedCluster cluster)
         var partners = pairs.Concat(pairs.Select(pair => (A: pair.B, B: pair.A))).GroupBy(pair => pair.A, pair => pair.B)
             .ToDictionary(node => node.Key, node => node.ToList());
         var results = await AskAsync(
-            partners.Keys.Where(node => !problems.ContainsKey(node)), node => new() { Peers = [.. partners[node].Select(Peer)] }, stop);
+            [.. partners.Keys.Where(node => !problems.ContainsKey(node))],
+            node => new() { Peers = [.. partners[node].Select(Peer)] }, stop);
         return NetworkCheckPlan.Judge(
             [.. pairs.Select(pair => new CheckedPair(NameOf(pair.A), NameOf(pair.B), Result(pair.A, pair.B), Result(pair.B, pair.A)))],
-            problems.OrderBy(problem => problem.Key).Select(problem => (NameOf(problem.Key), problem.Value)),
+            [.. problems.Keys.Order().Select(node => new MissingNode(nodes[node].Id, NameOf(node), problems[node]))],
             nodes.Count, NodePairPlan.Count(nodes.Count, wanted.Count) - pairs.Count);
 
         PeerResult? Result(int from, int to) => results.GetValueOrDefault(from)?.Peers[partners[from].IndexOf(to)];
@@ -58,27 +56,19 @@ internal sealed class NetworkChecker(ProbeClient probes, ProbedCluster cluster)
             : [.. nodes.Index().Where(node => found.Count == 0 || found.Exists(one => one.Id == node.Item.Id)).Select(node => node.Index)];
     }
 
-    private async Task<IReadOnlyDictionary<int, NetworkProbeResult>> AskAsync(
-        IEnumerable<int> asked, Func<int, NetworkProbe> probeOf, CancellationToken stop)
+    private async Task<Dictionary<int, NetworkProbeResult>> AskAsync(
+        List<int> asked, Func<int, NetworkProbe> probeOf, CancellationToken stop)
     {
-        var results = new ConcurrentDictionary<int, NetworkProbeResult>();
-        using var slots = new SemaphoreSlim(MaxParallel);
-        await Task.WhenAll(asked.ToList().Select(async node =>
+        var responses = await probes.AskAsync(asked.Select(node => new ProbeCall(TraceDirectory.NodeOf(nodes[node]), probeOf(node))), stop);
+        Dictionary<int, NetworkProbeResult> results = [];
+        for (var at = 0; at < asked.Count; at++)
         {
-            await slots.WaitAsync(stop);
-            try
-            {
-                var (result, problem) = await probes.AskAsync(TraceDirectory.NodeOf(nodes[node]), probeOf(node), stop);
-                if (result is null)
-                    problems[node] = problem!;
-                else
-                    results[node] = result;
-            }
-            finally
-            {
-                slots.Release();
-            }
-        }));
+            if (responses[at].Result is { } result)
+                results[asked[at]] = result;
+            else
+                problems[asked[at]] = responses[at].Problem!;
+        }
+
         return results;
     }
 }

@@ -1,11 +1,9 @@
 using System.Globalization;
-using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Daemon.Membership;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Daemon.Usage;
 
@@ -36,23 +34,11 @@ internal sealed class UsageApi(NodeMembership membership, UsageSampler sampler, 
                 CultureInfo.InvariantCulture, $"query parameter 'step': expected a multiple of {min} seconds up to {max}, not {given}"));
     }
 
-    /// <summary>One node's bad response does not hide the usage of the others, and a node reports on no other node.</summary>
-    internal static UsageReport Read(NodeId node, NodeResponse response)
-    {
-        try
-        {
-            if (response.Status == StatusCodes.Status404NotFound)
-                return Missing(node, "its version is older than 0.11.0 and takes no samples");
-            if (response.Status != StatusCodes.Status200OK)
-                return Missing(node, ModelJson.Read<ErrorReply>(response.Body).Message);
-            var report = ModelJson.Read<UsageReport>(response.Body);
-            return report.Nodes is [{ } own] && own.NodeId == node ? report : Missing(node, "its response is about another node");
-        }
-        catch (JsonException unreadable)
-        {
-            return Missing(node, $"its response is not readable: {unreadable.Message}");
-        }
-    }
+    /// <summary>A node reports on no other node.</summary>
+    internal static UsageReport Read(NodeId node, NodeResponse response) =>
+        response.Status == StatusCodes.Status404NotFound ? Missing(node, "its version is older than 0.11.0 and takes no samples")
+        : response.Read<UsageReport>() is { Nodes: [{ } own] } report && own.NodeId == node ? report
+        : Missing(node, "its response is about another node");
 
     private async Task GatherAsync(ApiRequest request)
     {

@@ -12,6 +12,6 @@ public static class NodeLookup
     public static IEnumerable<Node> WithConditions(ClusterState state) => state.NodeIndex.WithConditions.Values;
 
     /// <summary>The nodes on which a task has or had a container.</summary>
-    public static IEnumerable<NodeId> WithContainers(ClusterState state) => state.Tasks.ByNode.Keys
-        .Where(node => state.Nodes.ContainsKey(node) && state.Tasks.OnNode(node).Any(t => t.Status.ContainerStatus is not null));
+    public static IEnumerable<Node> WithContainers(ClusterState state) =>
+        state.Nodes.Values.Where(node => state.Tasks.OnNode(node.Id).Any(t => t.Status.ContainerStatus is not null));
 }

@@ -82,7 +82,12 @@ public sealed record NetworkCheckReport(TraceVerdict Verdict, int Nodes, long Om
 
     /// <summary>The faults, and the nodes that were not examined.</summary>
     public IReadOnlyList<TraceHop> Findings { get; init => field = value ?? []; } = [];
+
+    public IReadOnlyList<MissingNode> MissingNodes { get; init => field = value ?? []; } = [];
 }
+
+/// <summary>A node that was asked and gave no result, with the reason.</summary>
+public sealed record MissingNode([property: JsonPropertyName("NodeID")] NodeId NodeId, string Hostname, string Problem);
 
 /// <summary>The path from one node to another.</summary>
 public sealed record NodePathReport(string From, string To, TraceStatus ClusterPort, TraceStatus Tunnel)

@@ -24,6 +24,7 @@ internal static class NetworkCheckCommand
             var report = await TraceCommand.PostAsync<NetworkCheckReport>(
                 call, EngineClient.Query("/orch/network/check", parameters), stop);
             await (isJson ? PlacementOutput.WriteJsonAsync(call, report) : WriteAsync(call, report));
+            await call.WarnAsync(report.MissingNodes.Select(node => $"WARNING: {node.Hostname} was not examined: {node.Problem}"));
             return TraceCommand.ExitCode(report.Verdict);
         });
     }

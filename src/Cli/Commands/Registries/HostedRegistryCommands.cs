@@ -48,8 +48,7 @@ internal static class HostedRegistryCommands
                 CultureInfo.InvariantCulture, $"The registry is on. From any node: docker push {ShellQuoting.Quote(nodes.FirstOrDefault(n => n.Open)?.Hostname ?? "NODE")}:{spec.Port}/NAME"));
             if (spec.Route is not null && (await call.Client.RoutesAsync(stop)).FirstOrDefault(r => r.Route.Host == spec.Route) is { } own)
                 await call.Shell.Out.WriteLineAsync($"Its route is {own.Url}. See: orch route ls");
-            foreach (var node in nodes.Where(n => n.Problem is not null))
-                await call.Shell.Error.WriteLineAsync($"warning: node {node.Hostname}: {node.Problem}");
+            await WarnAsync(call, nodes);
             return 0;
         });
     }
@@ -78,7 +77,9 @@ internal static class HostedRegistryCommands
                     Humanized.Count(status.Manifests, "manifest"), Humanized.Size(status.Size)));
             }
 
-            await call.WriteAsync(Nodes(), await NodesAsync(call, stop), call.Get(format));
+            var nodes = await NodesAsync(call, stop);
+            await call.WriteAsync(Nodes(), nodes, call.Get(format));
+            await WarnAsync(call, nodes);
             return 0;
         });
     }
@@ -122,6 +123,9 @@ internal static class HostedRegistryCommands
 
     private static Task<IReadOnlyList<RegistryNodeStatus>> NodesAsync(Invocation call, CancellationToken stop) =>
         call.Client.GetAsync<IReadOnlyList<RegistryNodeStatus>>($"{Route}/nodes", stop);
+
+    private static Task WarnAsync(Invocation call, IReadOnlyList<RegistryNodeStatus> nodes) =>
+        call.WarnAsync(nodes.Where(node => node.Problem is not null).Select(node => $"warning: node {node.Hostname}: {node.Problem}"));
 
     /// <summary>Waits until every node has opened the port or says why it cannot.</summary>
     private static async Task<IReadOnlyList<RegistryNodeStatus>> OpenedAsync(Invocation call, int port, CancellationToken stop)

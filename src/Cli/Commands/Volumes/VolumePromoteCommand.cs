@@ -34,7 +34,9 @@ internal static class VolumePromoteCommand
         var nodes = (await NodeVolumeList.AskAsync(call.Client, volume, stop)).Where(node => request.Node is not { } named
             || node.Hostname == named || node.NodeId.Value.StartsWith(named, StringComparison.Ordinal)).ToList();
         var record = await call.Client.FindOwnedVolumeAsync(volume, stop);
-        var found = new NodeVolumeList(nodes, record is null ? [] : [record]).Rows
+        var disks = new NodeVolumeList(nodes, record is null ? [] : [record]);
+        await call.WarnAsync(disks.Warnings);
+        var found = disks.Rows
             .Where(row => nodes.Exists(node => node.NodeId == row.NodeId) && row.Volume.Name == (request.Copy ?? row.Volume.Name)).ToList();
         return found switch
         {

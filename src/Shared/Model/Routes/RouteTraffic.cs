@@ -30,6 +30,11 @@ public sealed record RouteTraffic
 
     /// <summary>The sum of those times.</summary>
     [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan LatencySum { get; init; }
+
+    /// <summary>Set, with <see cref="Problem"/>, in an entry that stands for a node whose requests are missing from the sums.</summary>
+    [JsonPropertyName("NodeID")] public NodeId? NodeId { get; init; }
+
+    public string? Problem { get; init; }
 }
 
 /// <summary>The attempts to forward a request to one canary task, since it became a backend of the proxy.</summary>
@@ -66,6 +71,11 @@ public sealed record AccessLogEntry
 
     /// <summary>The reason why the proxy refused the request or could not complete it.</summary>
     public string? Error { get; init; }
+
+    /// <summary>Set, with <see cref="Problem"/>, in an entry that stands for a node whose log is missing.</summary>
+    [JsonPropertyName("NodeID")] public NodeId? NodeId { get; init; }
+
+    public string? Problem { get; init; }
 }
 
 /// <summary>A selection from the access log.</summary>

@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Shared.Model;
@@ -37,6 +38,28 @@ public sealed class NodeFanOutTests
         Assert.Equal(NodeFanOut.MaxParallel, calls);
         response.SetResult("value");
         Assert.Equal(Enumerable.Repeat("value", 200), await asking);
+    }
+
+    [Theory]
+    [InlineData(200, "[\"value\"]", "value")]
+    [InlineData(500, """{"message":"the disk is gone"}""", "the disk is gone")]
+    [InlineData(200, "", "its response is not readable: ")]
+    [InlineData(502, "<html>Bad Gateway</html>", "its response is not readable: ")]
+    public async Task A_bad_response_is_the_problem_of_its_node(int status, string body, string result)
+    {
+        var response = new NodeResponse(status, "text/plain", Encoding.UTF8.GetBytes(body));
+        var results = await AskAsync([Scene.NodeOf(1)], (_, _) => Task.FromResult(response.Read<IReadOnlyList<string>>()[0]));
+        Assert.StartsWith(result, Assert.Single(results), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_search_ends_with_the_first_node_that_says_yes()
+    {
+        var found = await new NodeFanOut(Limit, time).FindAsync(
+            Enumerable.Range(1, 200).Select(number => Scene.NodeOf(number)),
+            (node, stop) => node.Id.Value == "node-2" ? Task.FromResult(true) : new TaskCompletionSource<bool>().Task.WaitAsync(stop),
+            TestContext.Current.CancellationToken);
+        Assert.Equal("node-2", found?.Id.Value);
     }
 
     private Task<IReadOnlyList<string>> AskAsync(IEnumerable<Node> nodes, Func<Node, CancellationToken, Task<string>> ask) =>

@@ -24,6 +24,7 @@ public sealed class ClusterAccessLogTests
         var entries = await Read(new() { Tail = 3 }).ToListAsync(TestContext.Current.CancellationToken);
         Assert.Equal(["host-3 ", "host-2 /2", "host-1 /3", "host-2 /4"], entries.Select(entry => $"{entry.Node} {entry.Path}"));
         Assert.Equal("the access log of this node is missing: it is down", entries[0].Error);
+        Assert.Equal(("node-3", "it is down"), (entries[0].NodeId?.Value, entries[0].Problem));
     }
 
     [Fact]

@@ -34,7 +34,8 @@ public sealed class NetworkCheckPlanTests
 
     [Fact]
     public void A_node_that_was_not_examined_leaves_the_check_unconfirmed() => Assert.Equal(
-        TraceVerdict.Unconfirmed, NetworkCheckPlan.Judge([new("a", "b", Good, null)], [("b", "it is older")], 2, 0).Verdict);
+        TraceVerdict.Unconfirmed,
+        NetworkCheckPlan.Judge([new("a", "b", Good, null)], [new(new("b"), "b", "it is older")], 2, 0).Verdict);
 
     [Theory]
     [InlineData(1)]

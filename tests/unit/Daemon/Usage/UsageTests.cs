@@ -114,8 +114,6 @@ public sealed class UsageTests
 
     [Theory]
     [InlineData(404, """{"message":"page not found"}""", "older than 0.11.0")]
-    [InlineData(503, """{"message":"it is locked"}""", "it is locked")]
-    [InlineData(200, "<html>", "not readable")]
     [InlineData(200, """{"Nodes":[{"NodeID":"host2"}]}""", "another node")]
     public void A_node_without_samples_is_listed_with_the_reason(int status, string body, string reason)
     {

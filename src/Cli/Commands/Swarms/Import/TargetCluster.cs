@@ -37,11 +37,13 @@ internal sealed class TargetCluster(ImportSession session)
     };
 
     /// <summary>The volumes of the nodes that respond.</summary>
-    internal async Task<List<(string Node, Volume Volume)>> VolumesAsync(CancellationToken stop) =>
-    [
-        .. (await orch.GetAsync<IReadOnlyList<NodeStorage>>("/orch/storage", stop))
-            .SelectMany(node => node.Usage?.Volumes ?? [], (node, volume) => (node.NodeId.Value, volume)),
-    ];
+    internal async Task<List<(string Node, Volume Volume)>> VolumesAsync(CancellationToken stop)
+    {
+        var nodes = await orch.GetAsync<IReadOnlyList<NodeStorage>>("/orch/storage", stop);
+        foreach (var silent in nodes.Where(node => node.Usage is null))
+            session.Warn($"the volumes of {silent.Hostname} are not known: {silent.Problem}");
+        return [.. nodes.SelectMany(node => node.Usage?.Volumes ?? [], (node, volume) => (node.NodeId.Value, volume))];
+    }
 
     internal Task<IReadOnlyList<Service>> ServicesAsync(CancellationToken stop) => orch.GetAsync<IReadOnlyList<Service>>("/services", stop);
 
