@@ -57,6 +57,27 @@ public sealed class WireGuardTests
         Assert.Equal(new NodeWireGuard(), world.Near.Networks.WireGuard.Status);
     }
 
+    [Fact]
+    public async Task A_wireguard_go_that_hangs_does_not_block_the_network_thread()
+    {
+        await using var world = await CreateAsync();
+        var (networks, status) = (world.Near.Networks, new WireGuardStatus { Step = 1, Stage = WireGuardStage.Keying, Next = First });
+        await networks.ApplyTunnelsAsync(await TableAsync(world, world.Near, status), default);
+        Assert.SkipUnless(networks.WireGuard.Status!.Implementation == WireGuardProgram.Name, "the kernel has WireGuard");
+        var link = NetworkWorld.In(world.Near.HostNs, "ip", "-brief", "link", "show", "type", "tun").Split(' ')[0];
+        var pid = NetworkWorld.Run("pgrep", "-f", $"{WireGuardProgram.Name} --foreground {link}$").Trim();
+        var next = await TableAsync(world, world.Near, status with { Step = 2, Stage = WireGuardStage.Accepting });
+
+        NetworkWorld.Run("kill", "-STOP", pid);
+        var applying = networks.ApplyTunnelsAsync(next, default);
+        await networks.TunnelMtuAsync(default);
+        Assert.False(applying.IsCompleted);
+
+        NetworkWorld.Run("kill", "-CONT", pid);
+        await applying;
+        Assert.Equal(2ul, networks.WireGuard.Status!.Step);
+    }
+
     private static Task<TunnelWorld> CreateAsync()
     {
         Assert.SkipUnless(

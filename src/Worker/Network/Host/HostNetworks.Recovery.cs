@@ -9,7 +9,8 @@ internal sealed partial class HostNetworks
 {
     public async Task<CleanUpReport> RecoverAsync(IReadOnlySet<string> liveSandboxIds, CancellationToken stop)
     {
-        var report = await kernel.Thread.RunAsync(() => Recover(liveSandboxIds));
+        var stored = await kernel.Thread.RunAsync(() => store.LoadTunnels() ?? TunnelTable.None);
+        var report = await tunnels.WithLinksAsync(stored, () => Recover(liveSandboxIds, stored));
         try
         {
             await PublishAgainAsync(stop); // after a crash the rules inside containers may not match the stored table
@@ -60,11 +61,11 @@ internal sealed partial class HostNetworks
         return work.Report;
     }
 
-    private CleanUpReport Recover(IReadOnlySet<string> live)
+    private CleanUpReport Recover(IReadOnlySet<string> live, TunnelTable stored)
     {
         var work = new CleanUpWork();
         var file = store.LoadNetworks();
-        kernel.Tunnels.Adopt(kernel.WireGuard.Adopt(store.LoadTunnels() ?? TunnelTable.None));
+        kernel.Tunnels.Adopt(kernel.WireGuard.Adopt(stored));
         sandboxes.Recover(live, work);
         if (store.LoadServices()?.WithDefaultAddress(hostAddress) is { } services)
         {

@@ -174,7 +174,7 @@ internal sealed partial class HostNetworks : INetworks, IAsyncDisposable
     public Task<ClientActivity> ReadClientsAsync(string sandboxId, CancellationToken stop) =>
         sockets.ClientsAsync(kernel.NetnsPath(sandboxId));
 
-    public Task ApplyTunnelsAsync(TunnelTable table, CancellationToken stop) => kernel.Thread.RunAsync(() => tunnels.Use(table));
+    public Task ApplyTunnelsAsync(TunnelTable table, CancellationToken stop) => tunnels.UseAsync(table);
 
     internal WireGuardReport WireGuard => kernel.WireGuard.Report;
 

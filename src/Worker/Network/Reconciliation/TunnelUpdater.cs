@@ -19,11 +19,13 @@ internal sealed class TunnelUpdater(HostKernel kernel, Action<TunnelTable> apply
     /// <summary>Longer than the 5 s after which WireGuard repeats a handshake.</summary>
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(7);
 
+    /// <summary>Keeps the tables in their order while one of them waits for a link.</summary>
+    private readonly AsyncLock changeLock = new();
+
     /// <summary>The start of the wait for a handshake. Only the network thread uses it.</summary>
     private long? waitingSince;
 
-    /// <summary>Only the network thread calls it.</summary>
-    internal void Use(TunnelTable table)
+    internal Task UseAsync(TunnelTable table) => WithLinksAsync(table, () =>
     {
         var wasEncrypted = kernel.Tunnels.Table.WireGuard is not null;
         var isConcerned = kernel.WireGuard.Use(table);
@@ -32,6 +34,16 @@ internal sealed class TunnelUpdater(HostKernel kernel, Action<TunnelTable> apply
             fitMtus(); // before the step is reported, and so before any packet has to fit into a link
         if (isConcerned)
             kernel.WireGuard.Finish(!kernel.Tunnels.IsFailing);
+        return isConcerned;
+    });
+
+    /// <summary>Creates the WireGuard links of a table, and then runs the work on the network thread.</summary>
+    /// <param name="table">Null: the table in use.</param>
+    internal async Task<T> WithLinksAsync<T>(TunnelTable? table, Func<T> work)
+    {
+        using var held = await changeLock.AcquireAsync(CancellationToken.None);
+        await kernel.WireGuard.PrepareAsync(table, kernel.Thread, time);
+        return await kernel.Thread.RunAsync(work);
     }
 
     /// <summary>Reports the adopted links before the agent describes the node: its peers would drop a key that is missing.</summary>
@@ -39,7 +51,7 @@ internal sealed class TunnelUpdater(HostKernel kernel, Action<TunnelTable> apply
 
     internal Task RunAsync(CancellationToken stop) => new LoopWork("network", time, log).ForeverAsync(
         "reconciling WireGuard",
-        async () => await kernel.WireGuard.Changed.WaitAsync(await kernel.Thread.RunAsync(Reconcile), time, stop), stop);
+        async () => await kernel.WireGuard.Changed.WaitAsync(await WithLinksAsync(null, Reconcile), time, stop), stop);
 
     /// <summary>Returns the time until the next call.</summary>
     private TimeSpan Reconcile()

@@ -23,15 +23,15 @@ internal sealed class UserspaceDriver(string folder, string group) : IWireGuardD
     /// <summary>The kind of its links.</summary>
     internal const string Kind = "tun";
 
-    private const int TimeoutMilliseconds = 5000;
-    private const int PollMilliseconds = 5;
+    /// <summary>For its start, and for a call.</summary>
+    internal static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>The processes that this daemon has started, and so has to collect.</summary>
     private readonly Dictionary<string, SafeFileHandle> children = new(StringComparer.Ordinal);
 
     public string Name => Program;
 
-    /// <summary>The process inherits the network namespace of the calling thread.</summary>
+    /// <summary>The process inherits the network namespace of the calling thread. The link exists once <see cref="HasStarted"/>.</summary>
     public bool TryCreate(string link)
     {
         if (WireGuardProgram.Find() is not { } program)
@@ -49,15 +49,32 @@ internal sealed class UserspaceDriver(string folder, string group) : IWireGuardD
             throw new IOException($"{program} cannot be started: {failure.Message}", failure);
         }
 
-        for (var waited = 0; !File.Exists(SocketPath(link)); waited += PollMilliseconds)
-        {
-            if (PidFd.WaitForExit(children[link], TimeSpan.FromMilliseconds(PollMilliseconds)))
-                throw new IOException($"{program} has ended at its start: {Reason(link)}");
-            if (waited > TimeoutMilliseconds)
-                throw new IOException($"{program} has not opened its control socket {SocketPath(link)}");
-        }
-
         return true;
+    }
+
+    /// <summary>Whether the process has opened its control socket.</summary>
+    /// <exception cref="IOException">It has ended.</exception>
+    internal bool HasStarted(string link)
+    {
+        if (!children.TryGetValue(link, out var child))
+            throw new IOException($"{Program} was stopped at its start");
+        return PidFd.WaitForExit(child, TimeSpan.Zero)
+            ? throw new IOException($"{Program} has ended at its start: {Reason(link)}")
+            : File.Exists(SocketPath(link));
+    }
+
+    /// <summary>For any thread but the network's, because a process that hangs blocks it until the timeout.</summary>
+    internal static bool Responds(string link)
+    {
+        try
+        {
+            Call(link, ControlProtocol.Set(new([], [])));
+            return true;
+        }
+        catch (IOException)
+        {
+            return false; // the failure of its successor is reported
+        }
     }
 
     public WireGuardDevice Read(string link) => Call(link, ControlProtocol.Get);
@@ -98,7 +115,7 @@ internal sealed class UserspaceDriver(string folder, string group) : IWireGuardD
     {
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified)
         {
-            SendTimeout = TimeoutMilliseconds, ReceiveTimeout = TimeoutMilliseconds,
+            SendTimeout = (int)Timeout.TotalMilliseconds, ReceiveTimeout = (int)Timeout.TotalMilliseconds,
         };
         try
         {

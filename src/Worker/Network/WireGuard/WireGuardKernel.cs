@@ -8,7 +8,12 @@ namespace Orchestrator.Worker.Network.WireGuard;
 /// <summary>The links, routes and rules of WireGuard. Used only by the thread that is inside the host's network namespace.</summary>
 internal sealed class WireGuardKernel(LinkNames names, NetlinkSocket route, NetlinkSocket netfilter, UserspaceDriver userspace)
 {
+    private static readonly TimeSpan StartPollInterval = TimeSpan.FromMilliseconds(5);
+
     private readonly KernelDriver module = new(route);
+
+    /// <summary>The reasons why links could not be created.</summary>
+    private readonly Dictionary<string, string> failures = new(StringComparer.Ordinal);
 
     /// <summary>The source of the packet rules; null: they have to be written.</summary>
     private (int TunnelPort, int? ClusterPort)? rules;
@@ -28,31 +33,49 @@ internal sealed class WireGuardKernel(LinkNames names, NetlinkSocket route, Netl
         rules = wanted;
     }
 
-    /// <summary>Reads a link. One that is missing, or whose process does not respond, is created.</summary>
-    internal (IWireGuardDriver Driver, WireGuardDevice Device) Open(string name)
+    /// <summary>
+    /// Creates a link that is missing, or whose process does not respond. Unlike the rest, this is called outside the thread, and waits
+    /// there: the thread also attaches containers and publishes ports. <see cref="Open"/> reports a failure.
+    /// </summary>
+    /// <param name="creating">Runs on the thread before a link is created.</param>
+    internal async Task EnsureAsync(string name, Action creating, NamespaceThread thread, TimeProvider time)
     {
-        if (Find(name) is { } link)
+        try
         {
-            try
+            var kind = await thread.RunAsync(() =>
             {
-                return (DriverOf(link), DriverOf(link).Read(name));
-            }
-            catch (IOException) when (link.Kind != WireGuardMessages.Kind)
+                failures.Remove(name);
+                return Find(name)?.Kind;
+            });
+            if (kind == WireGuardMessages.Kind || (kind == UserspaceDriver.Kind && await Task.Run(() => UserspaceDriver.Responds(name))))
+                return;
+            if (await thread.RunAsync(() => Create(name, creating)) == module)
+                return;
+            var began = time.GetTimestamp();
+            while (!await thread.RunAsync(() => userspace.HasStarted(name)))
             {
-                Remove(link); // the failure of its successor is reported
+                if (time.GetElapsedTime(began) > UserspaceDriver.Timeout)
+                    throw new IOException($"{WireGuardProgram.Name} has not opened the control socket of {name}");
+                await Task.Delay(StartPollInterval, time, CancellationToken.None);
             }
         }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            await thread.RunAsync(() => failures[name] = error.Message);
+        }
+    }
 
-        IWireGuardDriver driver = module.TryCreate(name) ? module : userspace.TryCreate(name) ? userspace : throw new IOException(
-            $"this host's kernel has no module wireguard, and {WireGuardProgram.Name} is not installed: install the package "
-            + $"{WireGuardProgram.Name}, or a kernel with the module");
+    /// <summary>Reads a link after <see cref="EnsureAsync"/>.</summary>
+    internal (IWireGuardDriver Driver, WireGuardDevice Device) Open(string name)
+    {
+        var driver = failures.TryGetValue(name, out var failure) ? throw new IOException(failure) : DriverOf(Require(name));
         return (driver, driver.Read(name));
     }
 
     /// <summary>Gives a link its MTU, address and settings, and sets it up. Returns its index.</summary>
     internal int Configure(string name, TunnelTable table)
     {
-        var link = Find(name) ?? throw new IOException($"the WireGuard link {name} no longer exists");
+        var link = Require(name);
         // While keys are rotated, a peer may send on another link than the one that leads to it. The kernel uses the higher of this value
         // and "all".
         NetSysctl.Ensure(NetSysctl.OfLink(name, "rp_filter"), "2");
@@ -95,6 +118,18 @@ internal sealed class WireGuardKernel(LinkNames names, NetlinkSocket route, Netl
         rules = null;
         Execute(batch => batch.DeleteUnreachableRoute(TunnelTable.WireGuardRange), Errno.ESRCH);
     }
+
+    private IWireGuardDriver Create(string name, Action creating)
+    {
+        creating();
+        if (Find(name) is { } broken)
+            Remove(broken);
+        return module.TryCreate(name) ? module : userspace.TryCreate(name) ? userspace : throw new IOException(
+            $"this host's kernel has no module wireguard, and {WireGuardProgram.Name} is not installed: install the package "
+            + $"{WireGuardProgram.Name}, or a kernel with the module");
+    }
+
+    private LinkInfo Require(string name) => Find(name) ?? throw new IOException($"the WireGuard link {name} no longer exists");
 
     private void Remove(LinkInfo link)
     {

@@ -36,7 +36,7 @@ internal sealed class WireGuardLink(WireGuardGeneration generation, string name,
     /// <summary>See <see cref="WireGuardPeers.Awaited"/>.</summary>
     internal ImmutableArray<TunnelPath> Awaited { get; private set; } = [];
 
-    /// <summary>Creates the link or takes it over, and gives it its key, peers and address.</summary>
+    /// <summary>Gives the link its key, peers and address.</summary>
     /// <exception cref="IOException">The link does not work.</exception>
     internal void Reconcile(TunnelTable table)
     {

@@ -19,7 +19,7 @@ internal sealed class WireGuardLinks(LinkNames names, WireGuardKernel kernel, st
     private readonly Dictionary<WireGuardGeneration, WireGuardLink> links = [];
 
     /// <summary>The managers' last table.</summary>
-    private TunnelTable table = TunnelTable.None;
+    private volatile TunnelTable table = TunnelTable.None;
     private ulong finished;
     private bool isCleanUpDue = true;
     private string? failure;
@@ -43,6 +43,20 @@ internal sealed class WireGuardLinks(LinkNames names, WireGuardKernel kernel, st
     private WireGuardLink? Current => table.WireGuard?.Status.Current is { } generation ? links.GetValueOrDefault(generation) : null;
 
     private WireGuardLink? Next => table.WireGuard?.Status.Next is { } generation ? links.GetValueOrDefault(generation) : null;
+
+    /// <summary>Creates the links that a table needs, before it is used or reconciled. It is called outside the network thread.</summary>
+    /// <param name="next">Null: the table in use.</param>
+    internal async Task PrepareAsync(TunnelTable? next, NamespaceThread thread, TimeProvider time)
+    {
+        foreach (var generation in Generations(next ?? table))
+        {
+            await kernel.EnsureAsync(names.WireGuard(generation.Port), () =>
+            {
+                CreateFolder();
+                isCleanUpDue = true; // everything may have been removed in the meantime
+            }, thread, time);
+        }
+    }
 
     /// <summary>Takes over the links of an earlier daemon, or makes them again after a reboot.</summary>
     internal TunnelTable Adopt(TunnelTable stored)
@@ -71,14 +85,14 @@ internal sealed class WireGuardLinks(LinkNames names, WireGuardKernel kernel, st
     internal void Reconcile()
     {
         failure = null;
-        var wanted = Generations();
+        var wanted = Generations(table);
         foreach (var former in links.Keys.Except(wanted).ToList())
             links.Remove(former);
         if (wanted.Count == 0)
             return;
         Attempt(() =>
         {
-            Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            CreateFolder();
             kernel.Protect(table);
         });
         foreach (var generation in failure is null ? wanted : [])
@@ -146,13 +160,16 @@ internal sealed class WireGuardLinks(LinkNames names, WireGuardKernel kernel, st
         CleanUp();
     }
 
-    private List<WireGuardGeneration> Generations() => table is { Local: not null, WireGuard.Status: { } status }
+    private static List<WireGuardGeneration> Generations(TunnelTable from) => from is { Local: not null, WireGuard.Status: { } status }
         ? [.. new[] { status.Current, status.Next }.OfType<WireGuardGeneration>()]
         : [];
 
+    private void CreateFolder() =>
+        Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+
     private void CleanUp()
     {
-        if (Exists && Generations().Count == 0)
+        if (Exists && Generations(table).Count == 0)
         {
             kernel.RemoveAll();
             FileTree.Delete(folder);
