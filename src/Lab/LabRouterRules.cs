@@ -20,7 +20,7 @@ internal static class LabRouterRules
         {
             if (AddressOf(drop.Input) is not { } from || AddressOf(drop.Output) is not { } to)
                 continue;
-            Add(batch, NftVerdict.Drop, rule =>
+            batch.AddRule(Forward, NftVerdict.Drop, rule =>
             {
                 rule.SourceIn(Only(from));
                 rule.DestinationIn(Only(to));
@@ -39,14 +39,14 @@ internal static class LabRouterRules
         batch.AddBaseChain(Prerouting, "nat", NftHook.PreRouting, priority: -100);
         batch.AddBaseChain(Output, "nat", NftHook.Output, priority: -100);
         batch.AddBaseChain(Postrouting, "nat", NftHook.PostRouting, priority: 100);
-        Add(batch, NftVerdict.Accept, rule => rule.Established());
-        Add(batch, NftVerdict.Accept, rule => rule.DestinationWasRewritten());
+        batch.AddRule(Forward, NftVerdict.Accept, rule => rule.Established());
+        batch.AddRule(Forward, NftVerdict.Accept, rule => rule.DestinationWasRewritten());
         foreach (var port in ports)
         {
             if (port.PublicAddress is not { } outside)
                 continue;
             var inside = port.Addresses[0].Address;
-            Add(batch, NftVerdict.Drop, rule => rule.OutputName(NftExpressions.Equal, port.Segment));
+            batch.AddRule(Forward, NftVerdict.Drop, rule => rule.OutputName(NftExpressions.Equal, port.Segment));
             batch.AddRule(Postrouting, rule =>
             {
                 rule.SourceIn(Only(inside));
@@ -66,10 +66,4 @@ internal static class LabRouterRules
     }
 
     private static IPNetwork Only(IPAddress address) => new(address, address.AddressFamily.Bits());
-
-    private static void Add(NftBatch batch, NftVerdict verdict, Action<NftExpressions> match) => batch.AddRule(Forward, rule =>
-    {
-        match(rule);
-        rule.Verdict(verdict);
-    });
 }

@@ -121,13 +121,12 @@ public sealed class LabSwitch(SafeFileHandle ns, IReadOnlyList<LabPort> ports)
                 batch.AddBaseChain(name, "filter", hook, priority: 0);
                 foreach (var drop in drops)
                 {
-                    batch.AddRule(name, rule =>
+                    batch.AddRule(name, NftVerdict.Drop, rule =>
                     {
                         if (drop.Input is { } input)
                             rule.InputName(NftExpressions.Equal, input);
                         if (drop.Output is { } output)
                             rule.OutputName(NftExpressions.Equal, output);
-                        rule.Verdict(NftVerdict.Drop);
                     });
                 }
             }

@@ -70,15 +70,15 @@ public sealed record StockHost(int AllRpFilter, int DefaultRpFilter)
         var batch = new NftBatch(FirewallTable, family);
         batch.AddTable();
         batch.AddBaseChain(Forward, "filter", NftHook.Forward, priority: 0, NftVerdict.Drop);
-        Accept(Forward, rule => rule.Established());
+        batch.AddRule(Forward, NftVerdict.Accept, rule => rule.Established());
         batch.AddBaseChain(Input, "filter", NftHook.Input, priority: 0, NftVerdict.Drop);
-        Accept(Input, rule => rule.Established());
-        Accept(Input, rule => rule.InputName(NftExpressions.Equal, "lo"));
-        Accept(Input, rule => rule.Protocol(family.Icmp()));
-        Accept(Input, rule => rule.Protocol(Esp));
+        batch.AddRule(Input, NftVerdict.Accept, rule => rule.Established());
+        batch.AddRule(Input, NftVerdict.Accept, rule => rule.InputName(NftExpressions.Equal, "lo"));
+        batch.AddRule(Input, NftVerdict.Accept, rule => rule.Protocol(family.Icmp()));
+        batch.AddRule(Input, NftVerdict.Accept, rule => rule.Protocol(Esp));
         foreach (var (protocol, port) in DocumentedPorts)
         {
-            Accept(Input, rule =>
+            batch.AddRule(Input, NftVerdict.Accept, rule =>
             {
                 rule.Protocol(protocol);
                 rule.DestinationPort(port);
@@ -86,13 +86,7 @@ public sealed record StockHost(int AllRpFilter, int DefaultRpFilter)
         }
 
         if (trusted is { } network)
-            Accept(Input, rule => rule.SourceIn(network));
+            batch.AddRule(Input, NftVerdict.Accept, rule => rule.SourceIn(network));
         return batch.Finish();
-
-        void Accept(string chain, Action<NftExpressions> match) => batch.AddRule(chain, rule =>
-        {
-            match(rule);
-            rule.Verdict(NftVerdict.Accept);
-        });
     }
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Cli.Commands;
@@ -34,12 +35,11 @@ internal static class FlagValues
         if (given is not { Length: > 0 })
             return old;
         var all = new SortedDictionary<string, string>(old.ToDictionary(), StringComparer.Ordinal);
-        foreach (var text in given)
+        foreach (var pair in given.Select(text => new CsvField(text)))
         {
-            var equals = text.IndexOf('=');
-            if (equals == 0 || text.Length == 0)
-                throw new CommandException($"invalid argument '{text}': the name is empty; write NAME=VALUE");
-            all[equals < 0 ? text : text[..equals]] = equals < 0 ? "" : text[(equals + 1)..];
+            if (pair.Key.Length == 0)
+                throw new CommandException($"invalid argument '{pair.Text}': the name is empty; write NAME=VALUE");
+            all[pair.Key] = pair.Value ?? "";
         }
         return all;
     }

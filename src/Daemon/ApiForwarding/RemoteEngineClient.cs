@@ -32,16 +32,9 @@ internal sealed class RemoteEngineClient(NodeLinks links)
             request.Content.Headers.ContentType = new("application/json");
         }
 
-        try
-        {
-            using var response = await http.SendAsync(request, stop);
-            return new((int)response.StatusCode, response.Content.Headers.ContentType?.ToString() ?? "",
-                await response.Content.ReadAsByteArrayAsync(stop));
-        }
-        catch (Exception failure) when (failure is HttpRequestException or IOException)
-        {
-            throw Broken(state, node, failure);
-        }
+        using var response = await OrBrokenAsync(state, node, http.SendAsync(request, stop));
+        return new((int)response.StatusCode, response.Content.Headers.ContentType?.ToString() ?? "",
+            await OrBrokenAsync(state, node, response.Content.ReadAsByteArrayAsync(stop)));
     }
 
     /// <summary>The lines of a streamed response, as they arrive.</summary>
@@ -52,25 +45,13 @@ internal sealed class RemoteEngineClient(NodeLinks links)
         await using var connection = await links.EngineAsync(state, node, stop);
         using var http = Invoker(connection);
         using var request = Request(HttpMethod.Get, path);
-        using var response = await OrBrokenAsync(http.SendAsync(request, stop));
+        using var response = await OrBrokenAsync(state, node, http.SendAsync(request, stop));
         if (!response.IsSuccessStatusCode)
             throw new NodeUnreachableException(
-                ModelJson.Read<ErrorReply>(await OrBrokenAsync(response.Content.ReadAsByteArrayAsync(stop))).Message);
-        using var lines = new StreamReader(await OrBrokenAsync(response.Content.ReadAsStreamAsync(stop)));
-        while (await OrBrokenAsync(lines.ReadLineAsync(stop).AsTask()) is { } line)
+                ModelJson.Read<ErrorReply>(await OrBrokenAsync(state, node, response.Content.ReadAsByteArrayAsync(stop))).Message);
+        using var lines = new StreamReader(await OrBrokenAsync(state, node, response.Content.ReadAsStreamAsync(stop)));
+        while (await OrBrokenAsync(state, node, lines.ReadLineAsync(stop).AsTask()) is { } line)
             yield return line;
-
-        async Task<T> OrBrokenAsync<T>(Task<T> step)
-        {
-            try
-            {
-                return await step;
-            }
-            catch (Exception failure) when (failure is HttpRequestException or IOException)
-            {
-                throw Broken(state, node, failure);
-            }
-        }
     }
 
     private static HttpMessageInvoker Invoker(Stream connection) => new(new SocketsHttpHandler
@@ -88,6 +69,16 @@ internal sealed class RemoteEngineClient(NodeLinks links)
         Version = HttpVersion.Version11, VersionPolicy = HttpVersionPolicy.RequestVersionExact,
     };
 
-    private static NodeUnreachableException Broken(ClusterState state, NodeId node, Exception failure) =>
-        new($"the connection to {NodeLinks.Describe(state, node)} broke: {failure.GetBaseException().Message}", failure);
+    private static async Task<T> OrBrokenAsync<T>(ClusterState state, NodeId node, Task<T> step)
+    {
+        try
+        {
+            return await step;
+        }
+        catch (Exception failure) when (failure is HttpRequestException or IOException)
+        {
+            throw new NodeUnreachableException(
+                $"the connection to {NodeLinks.Describe(state, node)} broke: {failure.GetBaseException().Message}", failure);
+        }
+    }
 }

@@ -66,9 +66,6 @@ internal sealed class ProxyLauncher(DaemonOptions options, IReadOnlyList<string>
 
     private static Cgroup GroupAt(string path) => Cgroup.Adopt(CgroupPlan.For(CgroupLayout.Discover(), path, new OciResources()));
 
-    /// <summary>The proxy faces the internet, so it gets none of the daemon's variables that may hold credentials.</summary>
-    private static List<string> Environment() => [.. ChildEnvironment.Create().Select(variable => $"{variable.Key}={variable.Value}")];
-
     private string Build() => new FileInfo(self[^1]) is { Exists: true } file
         ? string.Create(CultureInfo.InvariantCulture, $"{file.FullName} {file.Length} {file.LastWriteTimeUtc.Ticks}")
         : "";
@@ -85,7 +82,8 @@ internal sealed class ProxyLauncher(DaemonOptions options, IReadOnlyList<string>
         try
         {
             var own = Path.Combine(Group, time.GetTimestamp().ToString(CultureInfo.InvariantCulture));
-            var started = new DetachedProgram([.. self, "proxy", "--dir", Folder], Environment(), own, LogPath).Start();
+            List<string> variables = [.. ChildEnvironment.Create().Select(variable => $"{variable.Key}={variable.Value}")];
+            var started = new DetachedProgram([.. self, "proxy", "--dir", Folder], variables, own, LogPath).Start();
             return ProxyProcess.OfChild(started.Pid, started.PidFd);
         }
         catch (Exception failure) when (failure is LaunchFailedException or RuntimeException)

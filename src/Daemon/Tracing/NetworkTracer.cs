@@ -101,19 +101,20 @@ internal sealed class NetworkTracer(NetworkProbeRunner local, ProbedCluster? clu
         {
             Sender = sender.Container is { UsesHostNetwork: false } container ? container : null,
         }).ToArray();
-        await Task.WhenAll(legs.Index().Where(one => one.Item.Holder is not null).GroupBy(one => one.Item.Holder!.Node).Select(async node =>
+        var holders = legs.Index().Where(one => one.Item.Holder is not null).GroupBy(one => one.Item.Holder!.Node).ToList();
+        var responses = await probes.AskAsync(holders.Select(node => new ProbeCall(node.Key, new()
         {
-            var probe = new NetworkProbe
-            {
-                Container = node.Key == source.Node ? source.Container : null,
-                Incoming = [.. node.Select(one => one.Item.Flow)],
-                Peers = node.Any(one => one.Item.Sent.Tunnel is { RoundTripMilliseconds: null }) ? [new(sender.Number)] : [],
-            };
-            var (received, failure) = await probes.AskAsync(node.Key, probe, stop);
+            Container = node.Key == source.Node ? source.Container : null,
+            Incoming = [.. node.Select(one => one.Item.Flow)],
+            Peers = node.Any(one => one.Item.Sent.Tunnel is { RoundTripMilliseconds: null }) ? [new(sender.Number)] : [],
+        })), stop);
+        foreach (var (node, (received, failure)) in holders.Zip(responses))
+        {
             var back = received?.Peers is [var only] ? only : null;
             foreach (var (at, (index, leg)) in node.Index())
                 legs[index] = leg with { Received = received?.Incoming[at], Back = back, Problem = failure };
-        }));
+        }
+
         return (legs, null);
     }
 

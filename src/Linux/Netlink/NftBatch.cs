@@ -116,6 +116,13 @@ public sealed partial class NftBatch(string table, NftFamily family = NftFamily.
 
     public void AddRule(string chain, Action<NftExpressions> expressions) => Rule(chain, comment: null, expressions, NetlinkFlags.Append);
 
+    /// <summary>A rule that gives the packets that match a verdict.</summary>
+    public void AddRule(string chain, NftVerdict verdict, Action<NftExpressions> match) => AddRule(chain, rule =>
+    {
+        match(rule);
+        rule.Verdict(verdict);
+    });
+
     /// <summary>Puts the rule before the chain's other rules, with a comment by which <see cref="NftDump.Rules"/> can find it.</summary>
     /// <param name="before">The handle of the rule that comes next; null: the first one.</param>
     public void InsertRule(string chain, string comment, Action<NftExpressions> expressions, ulong? before = null)

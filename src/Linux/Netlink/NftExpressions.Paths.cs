@@ -28,8 +28,6 @@ public readonly partial struct NftExpressions
 
     public void DestinationIn(IPNetwork network) => AddressIn(Equal, network, isSource: false);
 
-    public void DestinationNotIn(IPNetwork network) => AddressIn(NotEqual, network, isSource: false);
-
     /// <summary>The source is not in the set of addresses.</summary>
     public void SourceNotIn(string set)
     {

@@ -67,9 +67,7 @@ public sealed record StandbyStatus
     /// <summary>Orders the instants of an epoch without a clock.</summary>
     public ulong Sequence { get; init; }
 
-    [JsonPropertyName("Instant")]
-    public DateTimeOffset? SnapshotTime { get; init; }
-
+    [JsonPropertyName("Instant")] public DateTimeOffset? SnapshotTime { get; init; }
     public string? Error { get; init; }
 }
 
@@ -80,8 +78,7 @@ public sealed record BackupStatus
     public ulong Request { get; init; }
 
     /// <summary>The instant of the last backup that succeeded.</summary>
-    [JsonPropertyName("Instant")]
-    public DateTimeOffset? SnapshotTime { get; init; }
+    [JsonPropertyName("Instant")] public DateTimeOffset? SnapshotTime { get; init; }
 
     public string? Snapshot { get; init; }
 

@@ -33,8 +33,7 @@ internal sealed record VolumeState
     public ulong? MaxUnrecordedSequence { get; init; }
 
     /// <summary>The replica's last copy is from a primary that copies a group at one instant, as that of 0.11.0 does not.</summary>
-    [JsonPropertyName("HasGroupInstant")]
-    public bool HasGroupSnapshot { get; init; }
+    [JsonPropertyName("HasGroupInstant")] public bool HasGroupSnapshot { get; init; }
 
     /// <summary>The time from which the next full read of the replica is counted.</summary>
     public DateTimeOffset? ScrubbedAt { get; init; }

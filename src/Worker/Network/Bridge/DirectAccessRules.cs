@@ -19,12 +19,11 @@ internal static class DirectAccessRules
         batch.FlushChain(Chain);
         foreach (var (address, port) in ports)
         {
-            batch.AddRule(Chain, rule =>
+            batch.AddRule(Chain, NftVerdict.Accept, rule =>
             {
                 rule.DestinationIn(new IPNetwork(address, family.Bits()));
                 rule.Protocol((byte)port.Protocol);
                 rule.DestinationPort(port.Port);
-                rule.Verdict(NftVerdict.Accept);
             });
         }
 
@@ -39,17 +38,17 @@ internal static class DirectAccessRules
             var mode = network.Settings.ModeOf(batch.Addresses);
             if (mode == GatewayMode.NatUnprotected)
             {
-                Add(batch, network, rule => AcceptFromOutside(rule, networks));
+                AddInbound(batch, network, rule => AcceptFromOutside(rule, networks));
             }
             else if (mode == GatewayMode.Routed || network.AllowsDirectRouting)
             {
-                Add(batch, network, rule => rule.Jump(Chain));
+                AddInbound(batch, network, rule => rule.Jump(Chain));
             }
             else
             {
                 foreach (var link in network.Settings.TrustedLinks?.Split(':') ?? [])
                 {
-                    Add(batch, network, rule =>
+                    AddInbound(batch, network, rule =>
                     {
                         rule.InputName(NftExpressions.Equal, link);
                         rule.Jump(Chain);
@@ -59,7 +58,7 @@ internal static class DirectAccessRules
 
             if (mode == GatewayMode.Routed)
             {
-                Add(batch, network, rule =>
+                AddInbound(batch, network, rule =>
                 {
                     rule.Protocol(batch.Addresses.Icmp());
                     AcceptFromOutside(rule, networks);
@@ -68,7 +67,7 @@ internal static class DirectAccessRules
         }
     }
 
-    private static void Add(NftBatch batch, RuledNetwork network, Action<NftExpressions> rest) => batch.AddRule("forward", rule =>
+    internal static void AddInbound(NftBatch batch, RuledNetwork network, Action<NftExpressions> rest) => batch.AddRule("forward", rule =>
     {
         rule.OutputName(NftExpressions.Equal, network.Bridge);
         rule.InputName(NftExpressions.NotEqual, network.Bridge);

@@ -18,13 +18,12 @@ internal static class LinkedPortRules
         batch.FlushChain(Chain);
         foreach (var (_, client, server, port) in ports)
         {
-            batch.AddRule(Chain, rule =>
+            batch.AddRule(Chain, NftVerdict.Accept, rule =>
             {
                 rule.SourceIn(new IPNetwork(client.Address, AddressFamily.InterNetwork.Bits()));
                 rule.DestinationIn(new IPNetwork(server.Address, AddressFamily.InterNetwork.Bits()));
                 rule.Protocol((byte)port.Protocol);
                 rule.DestinationPort(port.Port);
-                rule.Verdict(NftVerdict.Accept);
             });
         }
 

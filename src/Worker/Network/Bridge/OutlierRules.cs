@@ -115,17 +115,15 @@ internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, Add
     /// <param name="match">Selects connections that have several backends.</param>
     internal static void WriteRefusals(NftBatch batch, string chain, Action<NftExpressions> match)
     {
-        batch.AddRule(chain, rule =>
+        batch.AddRule(chain, NftVerdict.Accept, rule =>
         {
             Refusal(rule);
             rule.DestinationIn(Refused);
-            rule.Verdict(NftVerdict.Accept);
         });
-        batch.AddRule(chain, rule =>
+        batch.AddRule(chain, NftVerdict.Drop, rule =>
         {
             Refusal(rule);
             rule.RememberDestination(Refused);
-            rule.Verdict(NftVerdict.Drop);
         });
 
         void Refusal(NftExpressions rule)

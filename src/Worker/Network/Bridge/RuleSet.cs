@@ -158,23 +158,16 @@ internal static class RuleSet
         if (batch.Addresses == AddressFamily.InterNetworkV6)
         {
             foreach (var (chain, range) in Relayed)
-            {
-                batch.AddRule(chain, rule =>
-                {
-                    rule.DestinationIn(range);
-                    rule.Verdict(NftVerdict.Accept);
-                });
-            }
+                batch.AddRule(chain, NftVerdict.Accept, rule => rule.DestinationIn(range));
 
             return;
         }
 
         batch.AddBaseChain("raw", "filter", NftHook.PreRouting, -300);
-        batch.AddRule("raw", rule =>
+        batch.AddRule("raw", NftVerdict.Drop, rule =>
         {
             rule.InputName(NftExpressions.NotEqual, "lo");
             rule.DestinationIn(Loopback);
-            rule.Verdict(NftVerdict.Drop);
         });
     }
 
@@ -183,86 +176,45 @@ internal static class RuleSet
         if (foreign.IsRouter)
             return;
         foreach (var link in foreign.Routing.Concat(foreign.Named))
-        {
-            batch.AddRule(Others, rule =>
-            {
-                rule.InputName(NftExpressions.Equal, link);
-                rule.Verdict(NftVerdict.Accept);
-            });
-        }
+            batch.AddRule(Others, NftVerdict.Accept, rule => rule.InputName(NftExpressions.Equal, link));
 
         foreach (var bridge in foreign.Named)
-        {
-            batch.AddRule(Others, rule =>
-            {
-                rule.OutputName(NftExpressions.Equal, bridge);
-                rule.Verdict(NftVerdict.Accept);
-            });
-        }
+            batch.AddRule(Others, NftVerdict.Accept, rule => rule.OutputName(NftExpressions.Equal, bridge));
 
         // Without a list of the bridges: a new one must work at once, and also while the daemon is down.
-        batch.AddRule(Others, rule =>
+        batch.AddRule(Others, NftVerdict.Accept, rule =>
         {
             rule.InputNamePrefix(NftExpressions.NotEqual, LinkNames.Common);
             rule.InputIsBridge();
             rule.OutputIsInput(SameBridge);
-            rule.Verdict(NftVerdict.Accept);
         });
-        batch.AddRule(Others, rule =>
+        batch.AddRule(Others, NftVerdict.Drop, rule =>
         {
             rule.InputNamePrefix(NftExpressions.NotEqual, LinkNames.Common);
             rule.OutputNamePrefix(NftExpressions.NotEqual, LinkNames.Common);
-            rule.Verdict(NftVerdict.Drop);
         });
     }
 
     private static void WriteNetworks(NftBatch batch, LinkNames names, IReadOnlyList<RuledNetwork> networks)
     {
-        batch.AddRule("forward", rule =>
-        {
-            rule.Established();
-            rule.Verdict(NftVerdict.Accept);
-        });
+        batch.AddRule("forward", NftVerdict.Accept, rule => rule.Established());
         foreach (var network in networks.Where(network => network.Internal))
         {
-            batch.AddRule("forward", rule =>
+            batch.AddRule("forward", NftVerdict.Drop, rule =>
             {
                 rule.InputName(NftExpressions.Equal, network.Bridge);
                 rule.OutputName(NftExpressions.NotEqual, network.Bridge);
-                rule.Verdict(NftVerdict.Drop);
             });
-            batch.AddRule("forward", rule =>
-            {
-                rule.OutputName(NftExpressions.Equal, network.Bridge);
-                rule.InputName(NftExpressions.NotEqual, network.Bridge);
-                rule.Verdict(NftVerdict.Drop);
-            });
+            DirectAccessRules.AddInbound(batch, network, rule => rule.Verdict(NftVerdict.Drop));
         }
 
-        batch.AddRule("forward", rule =>
-        {
-            rule.DestinationWasRewritten();
-            rule.Verdict(NftVerdict.Accept);
-        });
-        batch.AddRule("forward", rule =>
-        {
-            rule.InputNamePrefix(NftExpressions.Equal, names.TunnelPrefix);
-            rule.Verdict(NftVerdict.Accept);
-        });
-        batch.AddRule("forward", rule =>
-        {
-            rule.OutputNamePrefix(NftExpressions.Equal, names.TunnelPrefix);
-            rule.Verdict(NftVerdict.Drop);
-        });
+        batch.AddRule("forward", NftVerdict.Accept, rule => rule.DestinationWasRewritten());
+        batch.AddRule("forward", NftVerdict.Accept, rule => rule.InputNamePrefix(NftExpressions.Equal, names.TunnelPrefix));
+        batch.AddRule("forward", NftVerdict.Drop, rule => rule.OutputNamePrefix(NftExpressions.Equal, names.TunnelPrefix));
         DirectAccessRules.Write(batch, networks);
         foreach (var network in networks)
         {
-            batch.AddRule("forward", rule =>
-            {
-                rule.OutputName(NftExpressions.Equal, network.Bridge);
-                rule.InputName(NftExpressions.NotEqual, network.Bridge);
-                rule.Verdict(NftVerdict.Drop);
-            });
+            DirectAccessRules.AddInbound(batch, network, rule => rule.Verdict(NftVerdict.Drop));
             if (network.Settings.Isolated)
             {
                 // The bridge's ports are isolated, too. This is for packets that a container sends by way of the host.
@@ -271,11 +223,7 @@ internal static class RuleSet
                     rule.OutputName(NftExpressions.Equal, network.Bridge);
                     rule.Jump(LinkedPortRules.Chain);
                 });
-                batch.AddRule("forward", rule =>
-                {
-                    rule.OutputName(NftExpressions.Equal, network.Bridge);
-                    rule.Verdict(NftVerdict.Drop);
-                });
+                batch.AddRule("forward", NftVerdict.Drop, rule => rule.OutputName(NftExpressions.Equal, network.Bridge));
             }
 
             if (batch.Addresses == AddressFamily.InterNetwork)

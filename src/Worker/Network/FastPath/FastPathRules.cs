@@ -67,13 +67,7 @@ internal static class FastPathRules
         batch.AddIngressChain(named.Tunnel, network.Tunnel.Name);
         AddForwarding(batch, named.Tunnel, rule => rule.ForwardByMac(named.Local));
         if (network.Gateway is { } gateway)
-        {
-            batch.AddRule(named.Tunnel, rule =>
-            {
-                rule.SourceMacIs(gateway);
-                rule.Verdict(NftVerdict.Drop);
-            });
-        }
+            batch.AddRule(named.Tunnel, NftVerdict.Drop, rule => rule.SourceMacIs(gateway));
 
         if (network.Segment is not { } segment)
             return;

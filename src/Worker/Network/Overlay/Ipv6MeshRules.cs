@@ -45,11 +45,10 @@ internal static class Ipv6MeshRules
         batch.FlushChain(OwnClients);
         foreach (var peer in peers)
         {
-            batch.AddRule(OwnClients, rule =>
+            batch.AddRule(OwnClients, NftVerdict.Drop, rule =>
             {
                 rule.ConnectionMarkIs(TunnelRouting.Mark(peer));
                 rule.DuplicateTo(Ipv6MeshPlan.AddressOf(peer));
-                rule.Verdict(NftVerdict.Drop);
             });
         }
 

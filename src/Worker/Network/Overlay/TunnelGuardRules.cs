@@ -32,7 +32,7 @@ internal static class TunnelGuardRules
         batch.AddBaseChain("forward", "filter", NftHook.Forward, -1);
         batch.AddChain(Refuse);
         foreach (var id in guard.Ids)
-            AddDrop(batch, Refuse, rule => rule.VxlanId(id));
+            batch.AddRule(Refuse, NftVerdict.Drop, rule => rule.VxlanId(id));
         WriteReceiving(batch, guard);
         WriteForwarding(batch, guard);
         foreach (var port in (int[])[guard.Port, encryptedPort])
@@ -58,7 +58,7 @@ internal static class TunnelGuardRules
             rule.ArrivedUnencrypted();
         });
         batch.AddBaseChain("output", "filter", NftHook.Output, -1);
-        AddDrop(batch, "output", rule =>
+        batch.AddRule("output", NftVerdict.Drop, rule =>
         {
             ToNode(rule, encryptedPort);
             rule.LeavesUnencrypted();
@@ -103,8 +103,8 @@ internal static class TunnelGuardRules
     private static void WriteForwarding(NftBatch batch, TunnelGuard guard)
     {
         batch.AddChain(Forwarding);
-        AddDrop(batch, Forwarding, rule => rule.SourceNotIn(Members));
-        AddDrop(batch, Forwarding, rule =>
+        batch.AddRule(Forwarding, NftVerdict.Drop, rule => rule.SourceNotIn(Members));
+        batch.AddRule(Forwarding, NftVerdict.Drop, rule =>
         {
             rule.InputNamePrefix(NftExpressions.Equal, LinkNames.Common);
             // While keys are rotated, a relay gets packets on the link that has no route. WireGuard has authenticated their source.
@@ -113,7 +113,7 @@ internal static class TunnelGuardRules
         });
         foreach (var bridge in guard.NamedBridges)
         {
-            AddDrop(batch, Forwarding, rule =>
+            batch.AddRule(Forwarding, NftVerdict.Drop, rule =>
             {
                 rule.InputName(NftExpressions.Equal, bridge);
                 rule.SourceIsSpoofed();
@@ -144,11 +144,5 @@ internal static class TunnelGuardRules
     {
         match(rule);
         rule.Jump(target);
-    });
-
-    private static void AddDrop(NftBatch batch, string chain, Action<NftExpressions> match) => batch.AddRule(chain, rule =>
-    {
-        match(rule);
-        rule.Verdict(NftVerdict.Drop);
     });
 }

@@ -38,12 +38,11 @@ internal static class TunnelRules
         batch.AddBaseChain("routed", "filter", NftHook.Forward, -160);
         batch.AddBaseChain("unmark", "filter", NftHook.PostRouting, 0);
         batch.AddBaseChain("postrouting", "nat", NftHook.PostRouting, 99);
-        batch.AddRule("input", rule =>
+        batch.AddRule("input", NftVerdict.Drop, rule =>
         {
             // The mesh carries connections to tasks only. Under firewalld it is in a zone that would admit those to the host's own ports.
             rule.InputName(NftExpressions.Equal, mesh);
             rule.IsNew();
-            rule.Verdict(NftVerdict.Drop);
         });
         batch.AddRule("prerouting", rule =>
         {

@@ -29,7 +29,7 @@ internal static class WireGuardRules
             [rule => rule.SourceIn(TunnelTable.WireGuardRange), rule => rule.DestinationIn(TunnelTable.WireGuardRange)];
         foreach (var match in inRange)
         {
-            Add("prerouting", NftVerdict.Drop, rule =>
+            batch.AddRule("prerouting", NftVerdict.Drop, rule =>
             {
                 match(rule);
                 rule.InputNamePrefix(NftExpressions.NotEqual, names.WireGuardPrefix);
@@ -37,31 +37,25 @@ internal static class WireGuardRules
             });
         }
 
-        Add("postrouting", NftVerdict.Drop, rule =>
+        batch.AddRule("postrouting", NftVerdict.Drop, rule =>
         {
             rule.DestinationIn(TunnelTable.WireGuardRange);
             rule.OutputNamePrefix(NftExpressions.NotEqual, names.WireGuardPrefix);
             rule.OutputName(NftExpressions.NotEqual, "lo");
         });
-        Add("input", NftVerdict.Accept, rule => rule.InputNamePrefix(NftExpressions.NotEqual, names.WireGuardPrefix));
+        batch.AddRule("input", NftVerdict.Accept, rule => rule.InputNamePrefix(NftExpressions.NotEqual, names.WireGuardPrefix));
         Admit(NftExpressions.Udp, tunnelPort);
-        Add("input", NftVerdict.Accept, rule => rule.Established());
-        Add("input", NftVerdict.Accept, rule => rule.Protocol(NftExpressions.Icmp));
+        batch.AddRule("input", NftVerdict.Accept, rule => rule.Established());
+        batch.AddRule("input", NftVerdict.Accept, rule => rule.Protocol(NftExpressions.Icmp));
         if (clusterPort is { } cluster)
             Admit(NftExpressions.Tcp, cluster);
         batch.AddRule("input", rule => rule.Verdict(NftVerdict.Drop));
         return batch.Finish();
 
-        void Admit(byte protocol, int port) => Add("input", NftVerdict.Accept, rule =>
+        void Admit(byte protocol, int port) => batch.AddRule("input", NftVerdict.Accept, rule =>
         {
             rule.Protocol(protocol);
             rule.DestinationPort(port);
-        });
-
-        void Add(string chain, NftVerdict verdict, Action<NftExpressions> match) => batch.AddRule(chain, rule =>
-        {
-            match(rule);
-            rule.Verdict(verdict);
         });
     }
 
