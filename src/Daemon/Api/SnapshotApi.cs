@@ -131,8 +131,8 @@ internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic, 
 
     private async Task<T> AskAsync<T>(ClusterState state, NodeId node, string route, byte[]? body, CancellationToken stop)
     {
-        var proxy = membership.ProxyClient ?? throw new ApiException(StatusCodes.Status503ServiceUnavailable, membership.UnavailableReason);
-        var response = await proxy.Engine.AskAsync(state, node, HttpMethod.Post, route, body, stop);
+        var proxy = membership.Engines ?? throw new ApiException(StatusCodes.Status503ServiceUnavailable, membership.UnavailableReason);
+        var response = await proxy.AskAsync(state, node, HttpMethod.Post, route, body, stop);
         return response.Status == StatusCodes.Status200OK
             ? ModelJson.Read<T>(response.Body)
             : throw new ApiException(response.Status, ModelJson.Read<ErrorReply>(response.Body).Message);

@@ -18,7 +18,7 @@ namespace Orchestrator.Daemon.ApiForwarding;
 /// come first. A call for a task on another node is forwarded to that node.
 /// </summary>
 internal sealed class ApiForwarder(
-    ISwarmNode node, Func<ApiForwardingClient?> proxyClient, ContainerHost containers, TimeProvider time, ILogger log)
+    ISwarmNode node, Func<RemoteEngineClient?> engines, ContainerHost containers, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan ExecTimeout = TimeSpan.FromSeconds(2);
 
@@ -43,7 +43,7 @@ internal sealed class ApiForwarder(
             return;
         }
 
-        if (node.Manager is not { } manager || proxyClient() is not { } proxy)
+        if (node.Manager is not { } manager || engines() is not { } proxy)
         {
             await WithoutManagerAsync(request, local);
             return;
@@ -74,7 +74,7 @@ internal sealed class ApiForwarder(
     private async Task ExecAsync(ApiRequest request, ApiHandler local, ApiForwardingRoute route)
     {
         var id = request.Argument("id");
-        if (containers.HasExec(id) || node.Manager is not { } manager || proxyClient() is not { } proxy || id.Length != 64
+        if (containers.HasExec(id) || node.Manager is not { } manager || engines() is not { } proxy || id.Length != 64
             || !id.All(char.IsAsciiHexDigitLower))
         {
             await local(request);
@@ -103,7 +103,7 @@ internal sealed class ApiForwarder(
 
     /// <summary>A worker does not know the cluster's tasks. If the call may be for one, the error says which nodes are managers.</summary>
     private Task WithoutManagerAsync(ApiRequest request, ApiHandler local) =>
-        proxyClient() is not null && TaskContainers.HasTaskNameForm(request.Argument("id"))
+        engines() is not null && TaskContainers.HasTaskNameForm(request.Argument("id"))
             ? throw new ApiException(503, node.NoManagerReason)
             : local(request);
 
@@ -122,12 +122,12 @@ internal sealed class ApiForwarder(
     /// <summary>Asks the nodes for an exec; null if none has it.</summary>
     /// <exception cref="ClusterUnavailableException">No known node has it, but there is no leader, so this manager may not know all
     /// nodes.</exception>
-    private async Task<NodeId?> AskForExecAsync(ApiForwardingClient proxy, RunningManager manager, string id, CancellationToken stop)
+    private async Task<NodeId?> AskForExecAsync(RemoteEngineClient proxy, RunningManager manager, string id, CancellationToken stop)
     {
         var (state, old) = await NewestAsync(manager.Cluster, stop);
         var found = await new NodeFanOut(ExecTimeout, time).FindAsync(
             NodeLookup.WithContainers(state).Where(other => other.Id != manager.Self),
-            async (asked, ends) => await proxy.Engine.AskAsync(state, asked.Id, HttpMethod.Get, $"/exec/{id}/json", body: null, ends)
+            async (asked, ends) => await proxy.AskAsync(state, asked.Id, HttpMethod.Get, $"/exec/{id}/json", body: null, ends)
                 is { Status: StatusCodes.Status200OK },
             stop);
         if (found is not null)
@@ -164,7 +164,7 @@ internal sealed class ApiForwarder(
     }
 
     /// <summary>Creates an exec on the task's node. Caches its id, so that later calls for the exec find the node.</summary>
-    private async Task MakeExecAsync(ApiRequest request, ApiForwardingClient proxy, ClusterState state, ServiceTask task, string container)
+    private async Task MakeExecAsync(ApiRequest request, RemoteEngineClient proxy, ClusterState state, ServiceTask task, string container)
     {
         using var body = new MemoryStream();
         await request.Http.Request.Body.CopyToAsync(body, request.Stop);
@@ -175,7 +175,7 @@ internal sealed class ApiForwarder(
     }
 
     /// <summary>The other node knows no users, so this manager reads the response and hides what the caller may not see.</summary>
-    private static async Task InspectAsync(ApiRequest request, ApiForwardingClient proxy, ClusterState state, ServiceTask task, string path)
+    private static async Task InspectAsync(ApiRequest request, RemoteEngineClient proxy, ClusterState state, ServiceTask task, string path)
     {
         var inspected = await AskAsync(request, proxy, state, task, (request.Flag("size") ? $"{path}?size=1" : path, null));
         await (inspected.Status == StatusCodes.Status200OK
@@ -184,12 +184,12 @@ internal sealed class ApiForwarder(
     }
 
     private static async Task<NodeResponse> AskAsync(
-        ApiRequest request, ApiForwardingClient proxy, ClusterState state, ServiceTask task, (string Path, byte[]? Body) call)
+        ApiRequest request, RemoteEngineClient proxy, ClusterState state, ServiceTask task, (string Path, byte[]? Body) call)
     {
         var (path, body) = call;
         try
         {
-            return await proxy.Engine.AskAsync(
+            return await proxy.AskAsync(
                 state, task.NodeId, body is null ? HttpMethod.Get : HttpMethod.Post, Path(request, path), body, request.Stop);
         }
         catch (NodeUnreachableException silent)
@@ -211,7 +211,7 @@ internal sealed class ApiForwarder(
     /// Forwards a call to another node. Every step that can fail comes before the client's connection is taken over, because the router
     /// cannot respond after that.
     /// </summary>
-    private async Task ForwardAsync(ApiRequest request, ApiForwardingClient proxy, ClusterState state, ProxiedCall call)
+    private async Task ForwardAsync(ApiRequest request, RemoteEngineClient proxy, ClusterState state, ProxiedCall call)
     {
         var (to, what, _, _) = call;
         var hijack = request.Http.Features.Get<IHijackFeature>() ?? throw new ApiException(
@@ -239,7 +239,7 @@ internal sealed class ApiForwarder(
     }
 
     private static async Task<HalfCloseTlsStream> ConnectAsync(
-        ApiForwardingClient proxy, ClusterState state, NodeId to, string what, CancellationToken stop)
+        RemoteEngineClient proxy, ClusterState state, NodeId to, string what, CancellationToken stop)
     {
         try
         {

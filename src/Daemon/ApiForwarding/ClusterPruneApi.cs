@@ -10,14 +10,14 @@ using Orchestrator.Shared.Model.Rules;
 namespace Orchestrator.Daemon.ApiForwarding;
 
 /// <summary><c>POST /orch/prune</c>: prunes every node of the cluster, with the query parameters all, volumes and filters.</summary>
-internal sealed class ClusterPruneApi(ISwarmNode node, Func<ApiForwardingClient?> proxyClient, TimeProvider time)
+internal sealed class ClusterPruneApi(ISwarmNode node, Func<RemoteEngineClient?> engines, TimeProvider time)
 {
     /// <summary>For one node. Deleting many layers takes minutes.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(15);
 
     internal void Map(ApiRouter router) => router.Map("POST", "/orch/prune", Permission.Admin, async request =>
     {
-        if (node.Manager is not { } manager || proxyClient() is not { } proxy)
+        if (node.Manager is not { } manager || engines() is not { } proxy)
             throw new ApiException(StatusCodes.Status503ServiceUnavailable, node.NoManagerReason);
         var state = await manager.Cluster.FreshAsync(request.Stop);
         var steps = Steps(request, ModelJson.Write<IReadOnlyList<string>>([.. ServiceImages.Collect(state)]));
@@ -35,7 +35,7 @@ internal sealed class ClusterPruneApi(ISwarmNode node, Func<ApiForwardingClient?
                 return Failed(asked, $"it runs orch {ClusterCapability.GetRelease(asked)}: upgrade it, or run \"orch system prune\" there");
             foreach (var step in steps)
             {
-                var response = await proxy.Engine.AskAsync(state, asked.Id, HttpMethod.Post, step.Path, step.Body, stop);
+                var response = await proxy.AskAsync(state, asked.Id, HttpMethod.Post, step.Path, step.Body, stop);
                 reports[asked.Id] = Add(reports[asked.Id], response.Read<NodePruneReport>());
             }
 

@@ -17,8 +17,13 @@ internal readonly record struct NodeResponse(int Status, string ContentType, byt
 }
 
 /// <summary>Makes calls to the engines of other nodes. Each call has its own connection.</summary>
-internal sealed class RemoteEngineClient(NodeLinks links)
+internal sealed class RemoteEngineClient(NodeLinks links, CancellationToken stopping)
 {
+    internal NodeLinks Links => links;
+
+    /// <summary>Cancelled when this node leaves its cluster or the daemon stops.</summary>
+    internal CancellationToken Stopping => stopping;
+
     /// <exception cref="NodeUnreachableException">The node does not answer, or the connection broke.</exception>
     internal async Task<NodeResponse> AskAsync(
         ClusterState state, NodeId node, HttpMethod method, string path, byte[]? body, CancellationToken stop)

@@ -10,7 +10,7 @@ namespace Orchestrator.Daemon.ApiForwarding;
 /// <c>GET /orch/storage</c>: the images and volumes of every node of the cluster. Each one is asked. With <c>volume=NAME</c> it has only
 /// that volume and its copies, with an empty name all volumes; <c>size=0</c> then leaves their sizes out.
 /// </summary>
-internal sealed class StorageApi(ISwarmNode node, Func<ApiForwardingClient?> proxyClient, TimeProvider time)
+internal sealed class StorageApi(ISwarmNode node, Func<RemoteEngineClient?> engines, TimeProvider time)
 {
     /// <summary>A node measures its volumes on the disk, so many small files take long.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
@@ -34,12 +34,12 @@ internal sealed class StorageApi(ISwarmNode node, Func<ApiForwardingClient?> pro
     /// <summary>Asks this node too, over its own cluster port.</summary>
     private Task<IReadOnlyList<NodeStorage>> AskAsync(string query, TimeSpan timeout, CancellationToken stop)
     {
-        if (node.Manager is not { Cluster.Current: var state } || proxyClient() is not { } proxy)
+        if (node.Manager is not { Cluster.Current: var state } || engines() is not { } proxy)
             throw new ApiException(StatusCodes.Status503ServiceUnavailable, node.NoManagerReason);
         return new NodeFanOut(timeout, time).AskAsync(
             state.Nodes.Values,
             async (asked, ends) =>
-                Read(Name(asked), await proxy.Engine.AskAsync(state, asked.Id, HttpMethod.Get, $"/system/df?{query}", body: null, ends)),
+                Read(Name(asked), await proxy.AskAsync(state, asked.Id, HttpMethod.Get, $"/system/df?{query}", body: null, ends)),
             (asked, problem) => Name(asked) with { Problem = problem }, stop);
 
         static NodeStorage Name(Node asked) => new() { NodeId = asked.Id, Hostname = asked.Description?.Hostname ?? asked.Id.Value };

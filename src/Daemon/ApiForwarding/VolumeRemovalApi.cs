@@ -13,10 +13,10 @@ namespace Orchestrator.Daemon.ApiForwarding;
 /// parameter, which an older daemon would ignore while it removes its own volume.
 /// </summary>
 internal sealed class VolumeRemovalApi(
-    ISwarmNode node, Func<ApiForwardingClient?> proxyClient, VolumeStore own, IClusterVolumes clusterVolumes, TimeProvider time)
+    ISwarmNode node, Func<RemoteEngineClient?> engines, VolumeStore own, IClusterVolumes clusterVolumes, TimeProvider time)
 {
     private readonly VolumeRemovalAccess cluster = new(node, time);
-    private readonly StorageApi storage = new(node, proxyClient, time);
+    private readonly StorageApi storage = new(node, engines, time);
 
     internal void Map(ApiRouter router)
     {
@@ -54,7 +54,7 @@ internal sealed class VolumeRemovalApi(
     private async Task RemoveOnAsync(Node holder, ApiRequest request)
     {
         var (name, host) = (request.Argument("name"), holder.Description?.Hostname ?? holder.Id.Value);
-        if (node.Manager is not { } manager || proxyClient() is not { } proxy)
+        if (node.Manager is not { } manager || engines() is not { } proxy)
             throw new ApiException(503, node.NoManagerReason);
         if (!ClusterCapabilities.VolumeInventory.IsSupportedBy(holder))
         {
@@ -66,7 +66,7 @@ internal sealed class VolumeRemovalApi(
         try
         {
             var path = $"/volumes/{Uri.EscapeDataString(name)}{(request.Flag("force") ? "?force=1" : "")}";
-            var response = await proxy.Engine.AskAsync(manager.Cluster.Current, holder.Id, HttpMethod.Delete, path, null, request.Stop);
+            var response = await proxy.AskAsync(manager.Cluster.Current, holder.Id, HttpMethod.Delete, path, null, request.Stop);
             if (response.Status != StatusCodes.Status204NoContent)
                 throw new ApiException(response.Status, $"on node {host}: {ModelJson.Read<ErrorReply>(response.Body).Message}");
         }

@@ -329,12 +329,12 @@ public sealed class DaemonHost
             membership);
         ClusterApi.Map(router, node, new(networks, worker.Images.PinAsync), time, logs);
         (clusterVolumes = new(node, time)).Map(router);
-        new ApiForwarder(node, () => membership.ProxyClient, worker.Containers, time, log).Wrap(router);
+        new ApiForwarder(node, () => membership.Engines, worker.Containers, time, log).Wrap(router);
         new ContainerGuard(node).Wrap(router);
-        new StorageApi(node, () => membership.ProxyClient, time).Map(router);
-        new VolumeRemovalApi(node, () => membership.ProxyClient, worker.Volumes, clusterVolumes, time).Map(router);
-        new ClusterPruneApi(node, () => membership.ProxyClient, time).Map(router);
-        new RouteTrafficApi(node, () => membership.ProxyClient, time).Map(router);
+        new StorageApi(node, () => membership.Engines, time).Map(router);
+        new VolumeRemovalApi(node, () => membership.Engines, worker.Volumes, clusterVolumes, time).Map(router);
+        new ClusterPruneApi(node, () => membership.Engines, time).Map(router);
+        new RouteTrafficApi(node, () => membership.Engines, time).Map(router);
         new RegistryNodesApi(membership, time).Map(router);
         new MonitoringRoutes(new(worker, proxy, membership, router.Requests), membership).Map(router);
         return (node, router, users);

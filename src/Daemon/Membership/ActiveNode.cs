@@ -50,9 +50,9 @@ internal sealed class ActiveNode : IAsyncDisposable
         loops = new(parts.Time, log, SwarmParts.Jitter);
         Identity = new(files.Identity, identity);
         Credentials = new(credentials);
-        ProxyClient = new(Credentials, parts.Time, leaving.Token);
+        Engines = new(new(Credentials, parts.Time), leaving.Token);
         Managers = new(Identity, Credentials, parts.Local, OnAssignments, parts.Time);
-        Manager = new(parts, Identity, Managers, ProxyClient.Links, stop => renewal!.RenewAsync(stop))
+        Manager = new(parts, Identity, Managers, Engines.Links, stop => renewal!.RenewAsync(stop))
         {
             Started = host =>
             {
@@ -72,7 +72,7 @@ internal sealed class ActiveNode : IAsyncDisposable
     internal CredentialHolder Credentials { get; }
 
     /// <summary>The client for other nodes' containers.</summary>
-    internal ApiForwardingClient ProxyClient { get; }
+    internal RemoteEngineClient Engines { get; }
 
     /// <summary>The connections to the cluster's managers.</summary>
     internal ManagerLinks Managers { get; }
@@ -114,7 +114,7 @@ internal sealed class ActiveNode : IAsyncDisposable
         if (ClusterEndpoints.Parse(own.ListenAddr) is not IPEndPoint listen)
             throw new DaemonException($"this node's stored listen address '{own.ListenAddr}' is not a valid address");
         var services = new ClusterPortServices(parts, Manager, Managers, Registry, removed);
-        DialBackRpc.Map(services.Rpc, (node, token) => DialBack.ConnectsAsync(Manager.Host, ProxyClient.Links, node, token));
+        DialBackRpc.Map(services.Rpc, (node, token) => DialBack.ConnectsAsync(Manager.Host, Engines.Links, node, token));
         listener = await ClusterListener.StartAsync(listen, Credentials, services, parts.Time, parts.Logs, stop);
         parts.Worker.Images.UseNodes(Managers.ToNode);
         parts.Worker.UseClusterPort(own.BoundAddr ?? own.Address, listen.Port);

@@ -40,7 +40,7 @@ internal sealed class NodeMembership
     internal IDispatcher? Dispatcher => member?.Manager.Host?.Dispatcher;
 
     /// <summary>The client for other nodes' containers; null while this node is in no cluster.</summary>
-    internal ApiForwardingClient? ProxyClient => this.member is { Ready: true } member ? member.ProxyClient : null;
+    internal RemoteEngineClient? Engines => this.member is { Ready: true } member ? member.Engines : null;
 
     /// <summary>This node, as the caller on the daemon's own socket.</summary>
     internal PeerIdentity? Self => this.member is { } member

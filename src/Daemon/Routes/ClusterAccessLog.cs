@@ -30,7 +30,7 @@ internal sealed class ClusterAccessLog(
     {
         var byNode = await new NodeFanOut(PastTimeout, time).AskEvenDownAsync(
             current().NodesWithProxy.Select(node => LogOf(node, query)).ToList(), ReadPastAsync,
-            (log, problem) => [Failure(log, problem)], stop);
+            (log, problem) => [.. log.Past, Failure(log, problem)], stop);
         var past = byNode.SelectMany(entries => entries).ToLookup(entry => entry.Status == 0);
         foreach (var entry in past[true].Concat(past[false].OrderBy(entry => entry.Time).TakeLast(query.Tail ?? int.MaxValue)))
             yield return entry;
@@ -55,13 +55,12 @@ internal sealed class ClusterAccessLog(
 
     private async Task<List<AccessLogEntry>> ReadPastAsync(LogPosition log, CancellationToken stop)
     {
-        var entries = new List<AccessLogEntry>();
         await CopyAsync(log, log.Next with { Follow = false }, entry =>
         {
-            entries.Add(entry);
+            log.Past.Add(entry);
             return Task.CompletedTask;
         }, stop);
-        return entries;
+        return log.Past;
     }
 
     private async Task FollowAsync(AccessLogQuery query, Mailbox<AccessLogEntry> arrived, CancellationToken stop)
@@ -115,6 +114,7 @@ internal sealed class ClusterAccessLog(
         internal NodeId Id { get; } = node.Id;
         internal string Name { get; } = node.Description?.Hostname is { Length: > 0 } name ? name : node.Id.Value;
         internal AccessLogQuery Next { get; set; } = first;
+        internal List<AccessLogEntry> Past { get; } = [];
         internal Task Reading { get; set; } = Task.CompletedTask;
 
         /// <summary>The failure was reported, and no entry has come since.</summary>

@@ -9,7 +9,7 @@ using Orchestrator.Shared.Model.Routes;
 namespace Orchestrator.Daemon.Routes;
 
 /// <summary><c>/orch/routes/traffic</c> and <c>/orch/routes/logs</c>: the manager asks every node that runs a proxy, also itself.</summary>
-internal sealed class RouteTrafficApi(ISwarmNode node, Func<ApiForwardingClient?> nodeClient, TimeProvider time)
+internal sealed class RouteTrafficApi(ISwarmNode node, Func<RemoteEngineClient?> engines, TimeProvider time)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
@@ -31,7 +31,7 @@ internal sealed class RouteTrafficApi(ISwarmNode node, Func<ApiForwardingClient?
             var query = ProxyApi.ReadQuery(request, time.GetUtcNow());
             using var either = CancellationTokenSource.CreateLinkedTokenSource(request.Stop, client.Stopping);
             var lines = await request.LinesAsync();
-            var log = new ClusterAccessLog(() => cluster.Current, client.Engine.ReadLinesAsync, time);
+            var log = new ClusterAccessLog(() => cluster.Current, client.ReadLinesAsync, time);
             await foreach (var entry in log.ReadAsync(query, either.Token))
             {
                 if (entry.Problem is not null || UserAccess.MaySee(request, cluster.Current, entry.Service))
@@ -40,12 +40,12 @@ internal sealed class RouteTrafficApi(ISwarmNode node, Func<ApiForwardingClient?
         });
     }
 
-    private (ICluster Cluster, ApiForwardingClient Client) Manager() => node.Manager is { } manager && nodeClient() is { } client
+    private (ICluster Cluster, RemoteEngineClient Client) Manager() => node.Manager is { } manager && engines() is { } client
         ? (manager.Cluster, client)
         : throw new ApiException(StatusCodes.Status503ServiceUnavailable, node.NoManagerReason);
 
     private static async Task<IReadOnlyList<RouteTraffic>> AskAsync(
-        ApiForwardingClient client, ClusterState state, Node asked, CancellationToken stop) =>
-        (await client.Engine.AskAsync(state, asked.Id, HttpMethod.Get, ProxyApi.TrafficPath, body: null, stop))
+        RemoteEngineClient client, ClusterState state, Node asked, CancellationToken stop) =>
+        (await client.AskAsync(state, asked.Id, HttpMethod.Get, ProxyApi.TrafficPath, body: null, stop))
         .Read<IReadOnlyList<RouteTraffic>>();
 }

@@ -30,8 +30,8 @@ internal sealed class NetworkTraceApi(NodeMembership membership, NetworkProbeRun
     }
 
     /// <summary>Uses this manager's own state, so that a trace also works while a fault of the network has cost the quorum.</summary>
-    private ProbedCluster? FindCluster() => membership is { Manager: { } manager, ProxyClient: { } client }
-        ? new(manager.Cluster.Current, manager.Self, client.Engine)
+    private ProbedCluster? FindCluster() => membership is { Manager: { } manager, Engines: { } client }
+        ? new(manager.Cluster.Current, manager.Self, client)
         : null;
 
     private async Task ProbeAsync(ApiRequest request)

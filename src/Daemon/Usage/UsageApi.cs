@@ -43,7 +43,7 @@ internal sealed class UsageApi(NodeMembership membership, UsageSampler sampler, 
     private async Task GatherAsync(ApiRequest request)
     {
         var query = ReadQuery(request);
-        if (membership.Manager is not { } manager || membership.ProxyClient is not { } client)
+        if (membership.Manager is not { } manager || membership.Engines is not { } client)
             throw Unavailable();
         var state = manager.Cluster.Current;
         var task = query.Task is { } id ? state.Tasks.Find(id) : null;
@@ -54,7 +54,7 @@ internal sealed class UsageApi(NodeMembership membership, UsageSampler sampler, 
             state.Nodes.Values.Where(node => task is null || node.Id == task.NodeId),
             async (node, stop) => node.Id == manager.Self
                 ? ReportHere(query)
-                : Read(node.Id, await client.Engine.AskAsync(state, node.Id, HttpMethod.Get, path, body: null, stop)),
+                : Read(node.Id, await client.AskAsync(state, node.Id, HttpMethod.Get, path, body: null, stop)),
             (node, problem) => Missing(node.Id, problem), request.Stop);
         var report = UsageReportPlan.ForCluster(reports, query.Step, IsVisible);
         await request.ReplyAsync(request.Deployer is null ? report : UsageReportPlan.WithoutHosts(report));
