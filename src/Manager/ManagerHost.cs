@@ -13,6 +13,7 @@ using Orchestrator.Manager.Encryption;
 using Orchestrator.Manager.Gossip;
 using Orchestrator.Manager.Images;
 using Orchestrator.Manager.Leadership;
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.Raft.Core;
 using Orchestrator.Manager.Raft.Node;
 using Orchestrator.Manager.Raft.Storage;
@@ -128,7 +129,11 @@ public sealed class ManagerHost : IAsyncDisposable
         images = options.Images is { } connect ? new(For<ImageReplicaLoop>(), node => connect(cluster.Current, node)) : null;
         var (webhooks, alertLog) = (new WebhookSender(options.Time), options.Logs.CreateLogger<AlertLoop>());
         deliveries = new(For<AlertLoop>(), webhooks);
-        leaderLoss = new(cluster, () => managers.View, webhooks, options.Time, alertLog);
+        Finder = new(() => cluster.Current, () => managers.View, options.Time);
+        leaderLoss = new(Finder, () => managers.View, webhooks, options.Time, alertLog)
+        {
+            Announced = new(JournalDirectory(options.DataRoot), alertLog),
+        };
         leaderLoops = new(
             raft,
             [
@@ -139,7 +144,7 @@ public sealed class ManagerHost : IAsyncDisposable
                 ("cluster volumes", stop => clusterVolumes?.RunAsync(stop) ?? Task.Delay(Timeout.InfiniteTimeSpan, options.Time, stop)),
                 ("copies of images", stop => images?.RunAsync(stop) ?? Task.Delay(Timeout.InfiniteTimeSpan, options.Time, stop)),
                 ("parts of commands", stop => cluster.DiscardAbandonedPartsAsync(options.Time, stop)),
-                ("alerts", new AlertLoop(cluster, () => managers.View, options.Time).RunAsync),
+                ("alerts", new AlertLoop(For<AlertLoop>(), Finder).RunAsync),
                 ("notifications", deliveries.RunAsync),
                 ("encryption between nodes", new WireGuardLoop(For<WireGuardLoop>()).RunAsync),
                 ("rebalancing", new RebalanceLoop(For<RebalanceLoop>(), ids).RunAsync),
@@ -151,6 +156,8 @@ public sealed class ManagerHost : IAsyncDisposable
     }
 
     public ICluster Cluster => cluster;
+
+    public ProblemFinder Finder { get; }
 
     public IDispatcher Dispatcher => dispatcher;
 
@@ -232,7 +239,9 @@ public sealed class ManagerHost : IAsyncDisposable
     public void WriteMetrics(MetricList to)
     {
         ManagerMetrics.Cluster(to, cluster.Current, Failures);
-        VolumeMetrics.Write(to, cluster.Current, options.Time.GetUtcNow());
+        var report = Finder.Report();
+        ManagerMetrics.Problems(to, report.Problems);
+        VolumeMetrics.Write(to, report);
         CertificateMetrics.Write(to, cluster.Current, options.Time.GetUtcNow());
         ManagerMetrics.Raft(to, raft, options.Commits, cluster);
         ManagerMetrics.Dispatcher(to, dispatcher.Sessions);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Dispatch;
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.Raft.Node;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Proposals;
@@ -9,6 +10,7 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager;
 
@@ -42,6 +44,16 @@ internal static class ManagerMetrics
         to.Counters("orch_service_task_failures_total", "The tasks of a service that failed or were rejected, since this manager started",
             "service", services.Select(s => (s.Name, (double)failures.CountFor(s.Id))));
     }
+
+    internal static void Problems(MetricList to, IReadOnlyList<ClusterProblem> problems) => to.Gauges(
+        "orch_problems", "The problems that \"orch problems --all\" lists",
+        problems.GroupBy(problem => $"{problem.Code}/{problem.Severity}/{problem.Subject}", StringComparer.Ordinal).Select(same =>
+        {
+            var first = same.First();
+            var severity = first.SilencedUntil is null ? first.Severity.ToWireName() : "silenced";
+            return new MetricPoint(
+                [("code", first.Code), ("kind", first.Kind), ("subject", first.Subject), ("severity", severity)], same.Count());
+        }));
 
     internal static void Raft(MetricList to, RaftNode raft, Histogram commits, Cluster cluster)
     {

@@ -1,6 +1,7 @@
-using Orchestrator.Manager.State;
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Metrics;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager;
@@ -8,12 +9,14 @@ namespace Orchestrator.Manager;
 /// <summary>Writes the metrics of the owned volumes. A volume has no sample for a value that it lacks.</summary>
 internal static class VolumeMetrics
 {
-    internal static void Write(MetricList to, ClusterState state, DateTimeOffset now)
+    internal static void Write(MetricList to, ProblemReport report)
     {
+        var (state, now) = (report.State, report.At);
         if (state.Volumes.Count == 0)
             return;
+        var problems = report.Problems.Where(problem => problem.Kind == ProblemSubject.Volume).ToLookup(problem => problem.Subject);
         Add("size_bytes", "The size of a volume, as its node last reported it", v => v.Status.SizeBytes);
-        Add("problems", "The problems of a volume", v => VolumeProblems.List(state, v, now).Count);
+        Add("problems", "The problems of a volume", v => problems[v.Name].Count());
         Add("moving", "Whether a volume is being moved to another node", v => v.Move is null ? 0 : 1);
         Add("standbys", "The standby copies that a volume has", v => v.StandbyTimes().Count());
         Add("standbys_desired", "The standby copies that a volume should have", v => v.Policy.Copies);

@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Worker.Containers.Usage;
 using Orchestrator.Worker.Metrics;
 
@@ -25,7 +26,7 @@ public sealed partial class WorkerHost
         to.Gauge("orch_data_root_available_bytes", "Its free space", disk.AvailableFreeSpace);
         var raised = Conditions.Current; // every type has a series, so that it does not vanish when its condition is cleared
         to.Gauges("orch_node_conditions", "The conditions of this node", "type",
-            ConditionTypes.All.Union(raised.Select(c => c.Type), StringComparer.Ordinal)
+            ProblemTypes.Conditions.Select(type => type.Code).Union(raised.Select(c => c.Type), StringComparer.Ordinal)
                 .Select(type => (type, (double)raised.Count(c => c.Type == type))));
         EngineMetricsWriter.Containers(to, [.. Containers.Snapshots()]);
         EngineMetricsWriter.Actions(to, Containers.Metrics, Images.Metrics);

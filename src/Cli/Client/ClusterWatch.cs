@@ -1,6 +1,8 @@
+using System.Globalization;
 using System.Text.Json;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Cli.Client;
 
@@ -33,6 +35,14 @@ internal sealed class ClusterWatch(
 
     /// <summary>Tasks come without their specs and networks, which are most of their text.</summary>
     internal bool IsBrief { get; init; }
+
+    internal bool WithProblems { get; init; }
+
+    /// <summary>The change whose verdicts the services are to have.</summary>
+    internal ChangeScope? Change { get; init; }
+
+    /// <summary>Null unless they are watched at a manager that finds them.</summary>
+    internal IReadOnlyList<ClusterProblem>? Problems { get; private set; }
 
     internal IReadOnlyCollection<Service> Services => knownServices.Values;
 
@@ -83,7 +93,10 @@ internal sealed class ClusterWatch(
         stream = null;
         var path = EngineClient.Query(
             "/orch/watch", ("services", Text(services)), ("tasks", Text(tasks)), ("nodes", WithNodes ? "{}" : null),
-            ("brief", IsBrief ? "1" : null), ("conditions", NodesOnlyForConditions ? "1" : null));
+            ("brief", IsBrief ? "1" : null), ("conditions", NodesOnlyForConditions ? "1" : null), ("problems", WithProblems ? "1" : null),
+            ("change", Change switch { null => null, { IsRollback: true } => "rollback", { IsScaling: true } => "scale", _ => "update" }),
+            ("since", Change?.Since?.ToString(CultureInfo.InvariantCulture)),
+            ("monitor", Change?.Monitor is { } period ? FormattableString.Invariant($"{(long)period.TotalMilliseconds}ms") : null));
         WatchStream begun;
         try
         {
@@ -117,6 +130,7 @@ internal sealed class ClusterWatch(
         knownServices.Clear();
         knownTasks.Clear();
         knownNodes.Clear();
+        Problems = null;
         Apply(everything);
     }
 
@@ -125,6 +139,7 @@ internal sealed class ClusterWatch(
 
     private void Apply(WatchedChanges changes)
     {
+        Problems = changes.Problems ?? Problems;
         foreach (var service in changes.Services)
             knownServices[service.Id.Value] = service;
         foreach (var task in changes.Tasks)

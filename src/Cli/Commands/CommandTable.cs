@@ -19,6 +19,7 @@ using Orchestrator.Cli.Commands.Nodes;
 using Orchestrator.Cli.Commands.Payloads;
 using Orchestrator.Cli.Commands.Placements;
 using Orchestrator.Cli.Commands.Plugins;
+using Orchestrator.Cli.Commands.Problems;
 using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Cli.Commands.Services;
@@ -39,7 +40,7 @@ internal static class CommandTable
 
     internal static IReadOnlyList<string> Names { get; } =
     [
-        "stack", "service", "node", "swarm", "alert", "container", "image", "network", "secret", "config", "volume", "route",
+        "stack", "service", "node", "swarm", "problems", "alert", "container", "image", "network", "secret", "config", "volume", "route",
         "rebalance", "what-if",
         "user", "plugin", "cp", "diff", "export",
         "commit", "ps", "logs", "inspect", "run", "create", "exec", "attach", "start", "restart", "rename", "port", "stop", "kill", "wait",
@@ -84,6 +85,7 @@ internal static class CommandTable
         "service" => ServiceCommands.Create(shell),
         "node" => NodeCommands.Create(shell),
         "swarm" => SwarmCommands.Create(shell),
+        "problems" => ProblemCommands.Create(shell),
         "alert" => AlertCommands.Create(shell),
         "rebalance" => RebalanceCommand.Create(shell),
         "what-if" => WhatIfCommand.Create(shell),

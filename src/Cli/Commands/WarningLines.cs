@@ -1,4 +1,5 @@
 using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands;
 
@@ -17,11 +18,12 @@ internal static class WarningLines
     {
         await shell.Out.FlushAsync(CancellationToken.None);
         await shell.Error.WriteLineAsync(shell.ErrorScreen is { } screen
-            ? string.Join('\n', message.Split('\n').SelectMany(line => Layout(line, screen)))
+            ? string.Join('\n', message.Split('\n').SelectMany(line => Layout(line, screen, shell.Time.GetUtcNow())))
             : message);
     }
 
     /// <summary>An indented line quotes a log or a file, so it stays as it is.</summary>
-    private static IReadOnlyList<string> Layout(string line, Screen screen) =>
-        line.StartsWith(' ') ? [line] : WordWrap.Lines(ErrorText.Simplify(line), screen.Columns);
+    private static IReadOnlyList<string> Layout(string line, Screen screen, DateTimeOffset now) => line.StartsWith(' ')
+        ? [line]
+        : WordWrap.Lines(TimeText.Round(ErrorText.Simplify(line), TimeZoneInfo.Local, now), screen.Columns);
 }

@@ -62,7 +62,7 @@ internal sealed class ApiForwarder(
         var id = task.Status.ContainerStatus!.ContainerId;
         if (task.NodeId == manager.Self)
             await local(request.With("id", id));
-        else if (route.ShowsTasks && request.User is { IsRedacted: true })
+        else if (route.ShowsTasks && request.IsRedacted)
             await InspectAsync(request, proxy, manager.Cluster.Current, task, route.PathOf(id));
         else if (route.MakesExec)
             await MakeExecAsync(request, proxy, manager.Cluster.Current, task, id);

@@ -4,8 +4,10 @@ using Orchestrator.Linux;
 using Orchestrator.Manager;
 using Orchestrator.Manager.Api;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Daemon.Conditions;
 
@@ -29,15 +31,16 @@ internal sealed class ConditionMonitor(NodeConditions conditions, NodeMembership
     }
 
     /// <summary>The warnings of <c>info</c>: this node's conditions and, on a manager, those of the other nodes.</summary>
-    internal IReadOnlyList<string> Warnings()
+    internal IReadOnlyList<string> Warnings(ApiRequest request)
     {
         CheckParts();
         var self = membership.Node?.Identity.Current.NodeId;
         var others = membership.Manager is { } manager ? NodeLookup.WithConditions(manager.Cluster.Current).Where(n => n.Id != self) : [];
         return
         [
-            .. conditions.Current.Select(c => $"WARNING: {c.Message}").Union(membership.Warnings(), StringComparer.Ordinal),
-            .. NodeHealth.Warnings(NodeHealth.FromNodes(others)),
+            .. conditions.Current.Select(c => $"WARNING: {(request.IsRedacted ? Confidential.Redact(c) : c).Message}")
+                .Union(membership.Warnings(), StringComparer.Ordinal),
+            .. NodeHealth.Warnings(NodeHealth.FromNodes(request.IsRedacted ? others.Select(Confidential.Redact) : others)),
         ];
     }
 

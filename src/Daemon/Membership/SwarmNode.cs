@@ -14,6 +14,7 @@ using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
@@ -41,6 +42,10 @@ internal sealed class SwarmNode(SwarmParts parts, NodeMembership membership) : I
     public string NoManagerReason => membership.UnavailableReason;
 
     public string? ExpiredCertificate => membership.Node?.ExpiredCertificate;
+
+    public IReadOnlyList<NodeCondition> Conditions => parts.Worker.Conditions.Current;
+
+    public ProblemSubject Subject => new(ProblemSubject.Node, membership.Self?.NodeId.Value ?? "", Environment.MachineName);
 
     public BackupReport? Backups => membership.Backups?.Invoke();
 

@@ -117,6 +117,7 @@ internal sealed class LocalManager(
             new(own.NodeId, manager.Cluster, new ClusterTaskLogs(own.NodeId, parts.Worker.TaskLogs, nodes, manager.Cluster))
         {
             Managers = manager.Managers,
+            Problems = manager.Finder,
             SpaceGuard = CreateSpaceGuard(parts.Options),
             JournalProblem = () => manager.JournalProblem,
             AwaitImageCopies = (services, token) => manager.AwaitImageCopiesAsync(services, Images, token),

@@ -42,7 +42,7 @@ internal sealed class ContainerGuard(ISwarmNode node)
 
     private Task ContainerAsync(ApiRequest request, ApiHandler inner, ApiForwardingRoute route, bool enters)
     {
-        if (request.User is { IsRedacted: true } && request.Flag("details"))
+        if (request.IsRedacted && request.Flag("details"))
             throw new ApiException(403, "a viewer gets no details of a log, because they may hold the values of variables");
         if (request.Deployer is not { } deployer)
             return inner(request);

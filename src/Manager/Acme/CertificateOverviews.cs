@@ -9,21 +9,23 @@ namespace Orchestrator.Manager.Acme;
 /// <summary>Describes a route's certificate from the replicated state alone, so that every manager says the same.</summary>
 internal static class CertificateOverviews
 {
-    /// <summary>The start of the one problem that ends by itself.</summary>
-    internal const string Queued = "it waits for its turn";
-
     /// <summary>Returns null for a route without HTTPS. A name whose first order is on its way has neither an end nor a problem.</summary>
     internal static CertificateOverview? Build(ClusterState state, HttpRoute route, DateTimeOffset now)
     {
         if (route.Schemes == RouteSchemes.Http || CertificateNeed.Find(state, route.Host) is not { } need)
             return null;
         var served = need.Served(state);
+        var isQueued = false;
         var (nextOrder, problem) = need.Source == CertificateSource.Secret ? (null, SecretProblem(state, need, route, now))
             : ClusterCapabilities.SiteCertificates.Check(state.NodeIndex.Outdated.Values) is [var outdated, ..] ? (null, outdated.Message)
-            : Progress(state, need, now);
+            : Progress(state, need, now, ref isQueued);
         var expiry = served is null || now < served.WarnAt ? null
             : $"the certificate {(now < served.NotAfter ? "expires" : "has expired")} at {served.NotAfter:u}";
-        return new() { Source = need.Source, NotAfter = served?.NotAfter, NextOrder = nextOrder, Problem = Join(expiry, problem) };
+        return new()
+        {
+            Source = need.Source, NotAfter = served?.NotAfter, NextOrder = nextOrder, Problem = Join(expiry, problem),
+            IsQueued = isQueued && expiry is null,
+        };
     }
 
     private static string? SecretProblem(ClusterState state, CertificateNeed need, HttpRoute route, DateTimeOffset now)
@@ -36,7 +38,8 @@ internal static class CertificateOverviews
             chain is not null && chain.NotBefore > now ? $"the certificate is not valid before {chain.NotBefore:u}" : problem);
     }
 
-    private static (DateTimeOffset? NextOrder, string? Problem) Progress(ClusterState state, CertificateNeed need, DateTimeOffset now)
+    private static (DateTimeOffset? NextOrder, string? Problem) Progress(
+        ClusterState state, CertificateNeed need, DateTimeOffset now, ref bool isQueued)
     {
         var host = need.Route.Host;
         var record = state.SiteCertificates.GetValueOrDefault(host) ?? new() { Host = host };
@@ -58,10 +61,11 @@ internal static class CertificateOverviews
             return (Decision.Later(RetryPlan.RetryAt(state, outage, null, now), now), Join(addresses, outage.Message));
         var budget = RateBudget.NewOrders;
         var availableAt = budget.AvailableAt(account?.BudgetFullAt, now);
-        var turn = $"{Queued}: after {budget.Capacity} new names, one is ordered every {budget.Refill.TotalSeconds:0} s";
-        return record.Order is null && record.Issued?.Issuer != account?.Directory && availableAt > next
-            ? (availableAt, Join(problem, turn))
-            : (next, problem);
+        if (record.Order is not null || record.Issued?.Issuer == account?.Directory || !(availableAt > next))
+            return (next, problem);
+        isQueued = problem is null;
+        var turn = $"it waits for its turn: after {budget.Capacity} new names, one is ordered every {budget.Refill.TotalSeconds:0} s";
+        return (availableAt, Join(problem, turn));
     }
 
     private static string? Join(string? first, string? second) => first is null ? second : second is null ? first : $"{first}; {second}";

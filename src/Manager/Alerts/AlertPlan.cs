@@ -1,11 +1,14 @@
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model.Alerts;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Alerts;
 
-/// <summary>A difference between a symptom and the stored alert, which has not lasted long enough yet.</summary>
-/// <param name="IsEnd">The alert is to be resolved. Otherwise it is to fire, or to become critical.</param>
+/// <summary>A difference between a problem and the stored alert, which has not lasted long enough yet.</summary>
+/// <param name="IsEnd">The alert is to be resolved. Otherwise it is to fire, for the first time or again.</param>
 /// <param name="Since">The leader's uptime when the difference appeared.</param>
 internal readonly record struct PendingAlert(bool IsEnd, TimeSpan Since);
 
@@ -22,23 +25,26 @@ internal static class AlertPlan
     /// <summary>Further problems share one alert, and get their own as others are resolved.</summary>
     internal const int MaxAlerts = 1000;
 
-    private const string Overflow = $"{AlertKeys.OfCluster}/overflow";
+    private const string Overflow = $"{ProblemSubject.Cluster}/overflow";
 
     /// <returns>The command is null if nothing is due.</returns>
-    internal static (EditAlerts? Command, AlertTimers Timers) Plan(
-        ClusterState state, IEnumerable<Symptom> symptoms, AlertTimers timers, TimeSpan uptime, DateTimeOffset now)
+    internal static (EditAlerts? Command, AlertTimers Timers) Plan(ProblemReport report, AlertTimers timers, TimeSpan uptime)
     {
+        var (state, now) = (report.State, report.At);
         var after = state.Swarm!.Spec.Notifications!.After;
-        var found = symptoms.DistinctBy(s => s.Key, StringComparer.Ordinal).ToDictionary(s => s.Key, StringComparer.Ordinal);
-        if (found.Values.Count(s => !s.IsInconclusive) is > MaxAlerts and var count)
-        {
-            found[Overflow] = new(
-                Overflow, "cluster", FormattableString.Invariant($"the cluster has {count} problems"),
-                FormattableString.Invariant($"only {MaxAlerts} of them get an alert: orch top lists all")) { IsCritical = true };
-        }
+        var found = report.Problems.Where(problem => !(problem.Type.IsEvent && ProblemRecordPlan.IsOn(state)))
+            .ToDictionary(problem => problem.Key, StringComparer.Ordinal);
+        if (found.Values.Count(problem => problem.NeedsPerson) is > MaxAlerts and var count)
+            found[Overflow] =
+                ProblemTypes.TooManyProblems.On(new(ProblemSubject.Cluster, "", "cluster"), ("count", count), ("limit", MaxAlerts));
 
-        var pending = found.Values.Where(s => IsWorse(s, state.Alerts.GetValueOrDefault(s.Key))).Select(s => (s.Key, IsEnd: false))
-            .Concat(state.Alerts.Keys.Where(key => !found.ContainsKey(key)).Select(key => (Key: key, IsEnd: true)))
+        // A notice or a silenced problem fires no alert, and resolves none.
+        var pending = found.Values
+            .Where(problem => problem.NeedsPerson && AlertSteps.IsNew(
+                state.Alerts.GetValueOrDefault(problem.Key), problem.Code, problem.Severity == ProblemSeverity.Critical))
+            .Select(problem => (problem.Key, IsEnd: false))
+            .Concat(state.Alerts.Keys.Where(key => !found.ContainsKey(key) && !IsUnknown(report, key))
+                .Select(key => (Key: key, IsEnd: true)))
             .ToDictionary(
                 change => change.Key,
                 change => timers.Pending.TryGetValue(change.Key, out var old) && old.IsEnd == change.IsEnd
@@ -55,7 +61,7 @@ internal static class AlertPlan
         var capacity = MaxAlerts - state.Alerts.Keys.Count(key => key != Overflow) + resolved.Count(alert => alert.Key != Overflow);
         List<Alert> firing =
         [
-            .. AlertKeys.InOrder(due[false].Select(start => found[start.Key].ToAlert(start.At)))
+            .. AlertKeys.InOrder(due[false].Select(start => AlertText.From(found[start.Key], start.At)))
                 .Where(alert => alert.Key == Overflow || state.Alerts.ContainsKey(alert.Key) || capacity-- > 0),
         ];
         foreach (var alert in firing.Concat(resolved))
@@ -65,6 +71,6 @@ internal static class AlertPlan
             : (new EditAlerts { At = now, Firing = firing, Resolved = resolved }, new(pending, uptime));
     }
 
-    private static bool IsWorse(Symptom symptom, Alert? stored) =>
-        !symptom.IsInconclusive && (stored is null || (symptom.IsCritical && !stored.IsCritical));
+    private static bool IsUnknown(ProblemReport report, string key) =>
+        report.Unknown.Contains(key) || report.Unknown.Contains(string.Join('/', key.Split('/').Take(3)));
 }

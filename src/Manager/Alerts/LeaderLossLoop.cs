@@ -1,17 +1,19 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.Webhooks;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Alerts;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Alerts;
 
 /// <summary>
-/// Announces that the cluster has no leader. Nothing can be stored then, so every manager runs this loop, and of those that reach each
-/// other the one with the lowest id sends. It also announces the end, unless it is restarted before.
+/// Runs on every manager. It keeps the finder up with the state, and announces that the cluster has no leader. Nothing can be stored in the
+/// log then, so of the managers that reach each other the one with the lowest id sends, and each of them notes that in a file.
 /// </summary>
-internal sealed class LeaderLossLoop(Cluster cluster, Func<ManagersView> managers, WebhookSender sender, TimeProvider time, ILogger log)
+internal sealed class LeaderLossLoop(
+    ProblemFinder finder, Func<ManagersView> managers, WebhookSender sender, TimeProvider time, ILogger log)
 {
     /// <summary>About three minutes.</summary>
     private const int MaxRetries = 8;
@@ -19,64 +21,53 @@ internal sealed class LeaderLossLoop(Cluster cluster, Func<ManagersView> manager
     /// <summary>Longer than an election.</summary>
     private static readonly TimeSpan MinWait = TimeSpan.FromSeconds(10);
 
+    internal required AlertFile Announced { get; init; }
+
     internal async Task RunAsync(CancellationToken stop)
     {
         var ledAt = time.GetTimestamp();
-        Alert? announced = null;
         while (true)
         {
-            var state = cluster.Current;
-            if (state.Swarm?.Spec.Notifications is not { } config)
-            {
-                await cluster.NewerThanAsync(state, StateParts.Members, stop);
-                ledAt = time.GetTimestamp();
-                continue;
-            }
-
-            var (view, lasted, now) = (managers(), time.GetElapsedTime(ledAt), time.GetUtcNow());
+            var (report, view, lasted) = (finder.Report(TimeSpan.FromSeconds(1)), managers(), time.GetElapsedTime(ledAt));
+            var (state, now) = (report.State, time.GetUtcNow());
             if (view.Leader is not null)
             {
-                if (announced is not null)
-                    await SendAsync(state, "resolved", new(0, now) { Resolved = [announced with { Until = now }] }, stop);
-                (ledAt, announced) = (time.GetTimestamp(), null);
+                ledAt = time.GetTimestamp();
+                await ResolveAsync(state, view, now, stop);
             }
-            else if (announced is null && lasted >= config.After && lasted >= MinWait && IsSender(view))
+            else if (lasted >= state.Swarm?.Spec.Notifications?.After && lasted >= MinWait && view.Connected() is [_, ..] connected
+                && report.Problems.Any(problem => problem.NeedsPerson && problem.Type == ProblemTypes.NoLeader))
             {
-                announced = Describe(state, view).ToAlert(now - lasted);
-                await SendAsync(state, "firing", new(0, now) { Firing = [announced] }, stop);
+                var alert = AlertText.From(NodeProblems.DescribeNoLeader(state, view, connected.Min()), now - lasted);
+                if (Announced.Add(alert) && SenderOf(alert) == view.Self)
+                    await SendAsync(state, "firing", new(0, now) { Firing = [alert] }, stop);
             }
 
-            await Task.Delay(AlertLoop.Interval(config), time, stop);
+            await Task.Delay(AlertLoop.Interval(state), time, stop);
         }
     }
 
-    private static List<NodeId> Reachable(ManagersView view) =>
-    [
-        .. view.Members.Where(member => member.Votes).Select(member => member.Node).OfType<NodeId>()
-            .Where(node => node == view.Self || view.StatusOf(node) is { State: MemberState.Reachable }),
-    ];
+    private static NodeId SenderOf(Alert alert) => new(alert.Key.Split('/')[^1]);
 
-    private static bool IsSender(ManagersView view) => Reachable(view) is [_, ..] nodes && nodes.Min() == view.Self;
-
-    private static Symptom Describe(ClusterState state, ManagersView view)
+    /// <summary>A manager ends its own alert, also after a restart. The leader ends that of a manager that was removed.</summary>
+    private async Task ResolveAsync(ClusterState state, ManagersView view, DateTimeOffset now, CancellationToken stop)
     {
-        var (name, voters) = (VolumeReasons.Hostname(state, view.Self), view.Members.Count(member => member.Votes));
-        return new(
-            $"{AlertKeys.OfCluster}/leader/{view.Self}", name, $"manager {name} finds no leader",
-            FormattableString.Invariant($"it reaches {Reachable(view).Count} of {voters} managers. ")
-            + "Without a majority tasks keep running, but none is replaced and nothing can be deployed")
+        foreach (var alert in Announced.All)
         {
-            IsCritical = true,
-        };
+            var member = view.Find(SenderOf(alert));
+            if (SenderOf(alert) == view.Self || (member is null && view.Leader == view.Self))
+                await SendAsync(state, "resolved", new(0, now) { Resolved = [alert with { Until = now }] }, stop);
+            else if (member is { Reachable: false })
+                continue;
+            Announced.Remove(alert);
+        }
     }
 
-    private Task SendAsync(ClusterState state, string status, Notification content, CancellationToken stop)
-    {
-        var message = WebhookMessage.Create(state, FormattableString.Invariant($"{status}-{content.At.ToUnixTimeMilliseconds()}"), content);
-        return Task.WhenAll(state.Swarm!.Spec.Notifications!.Receivers.Select(async receiver =>
+    private Task SendAsync(ClusterState state, string status, Notification content, CancellationToken stop) =>
+        Task.WhenAll((state.Swarm?.Spec.Notifications?.Receivers ?? []).Select(async receiver =>
         {
-            if (await sender.SendAsync(receiver, message, MaxRetries, _ => { }, stop) is { } failure)
+            var id = FormattableString.Invariant($"{status}-{content.At.ToUnixTimeMilliseconds()}");
+            if (await sender.SendAsync(receiver, WebhookMessage.Create(state, id, content), MaxRetries, _ => { }, stop) is { } failure)
                 log.NotDelivered(receiver.Host, failure.Reason);
         }));
-    }
 }

@@ -3,6 +3,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Allocation;
@@ -32,7 +33,7 @@ internal static class AddressPlan
             if (problem is null)
                 attached.Add(new(task.Id, attachments));
             else if (task.Status.Err != problem)
-                explained.Add(new(task.Id, problem));
+                explained.Add(new(task.Id, problem, ProblemTypes.TaskUnplaced.Code));
         }
 
         var commands = pools.Changed.ToList();

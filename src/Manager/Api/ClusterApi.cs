@@ -40,6 +40,7 @@ public static class ClusterApi
         new WhatIfApi(access, plans, time).Map(routes);
         new RouteApi(access).Map(routes);
         new AlertApi(access, new(time)).Map(routes);
+        new ProblemApi(node, access, time).Map(router, routes);
         new WatchApi(access, time).Map(routes);
         new AuditApi(access).Map(router);
         new RegistryApi(access).Map(routes);

@@ -1,4 +1,3 @@
-using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
 
@@ -17,10 +16,10 @@ public sealed class HealthApi
 
     internal void Map(ApiRouter router) => router.Map("GET", "/orch/health", Permission.Basic, request =>
     {
-        var (state, now) = (access.State, access.Now);
-        var nodes = NodeHealth.FromNodes(NodeLookup.WithConditions(state));
-        var volumes = state.Volumes.Values.Select(v => new VolumeHealth { Name = v.Name, Problems = VolumeProblems.List(state, v, now) })
-            .Where(volume => volume.Problems.Count > 0);
+        var nodes = NodeHealth.FromNodes(NodeLookup.WithConditions(access.State));
+        var volumes = ProblemApi.VolumeLines(access.Manager, request)
+            .Select(own => new VolumeHealth { Name = own.Key, Problems = [.. own] })
+            .OrderBy(volume => volume.Name, StringComparer.Ordinal);
         var health = Build(access.Manager) with { Backups = node.Backups, Nodes = nodes, Volumes = [.. volumes] };
         return request.ReplyAsync(health, health.Problem.Length == 0 ? 200 : 503);
     });
@@ -29,12 +28,11 @@ public sealed class HealthApi
     public static HealthReply Build(RunningManager manager)
     {
         var view = manager.Managers.View;
-        var voters = view.Members.Where(m => m.Votes).ToList();
-        var reachable = voters.Count(m => m.Reachable);
         return new()
         {
             Problem = view.Leader is null ? "this manager knows no leader"
-                : reachable <= voters.Count / 2 ? $"only {reachable} of {voters.Count} managers can be reached, which is not a majority"
+                : view.ReachableVoters <= view.Voters / 2
+                    ? $"only {view.ReachableVoters} of {view.Voters} managers can be reached, which is not a majority"
                 : manager.JournalProblem() ?? "",
             Managers =
             [

@@ -1,6 +1,8 @@
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Api;
@@ -21,6 +23,12 @@ public interface ISwarmNode
 
     /// <summary>The state of this node's scheduled backups; null if it makes none.</summary>
     BackupReport? Backups => null;
+
+    /// <summary>This node's present conditions, which may not have reached a leader.</summary>
+    IReadOnlyList<NodeCondition> Conditions => [];
+
+    /// <summary>This node as the subject of its conditions.</summary>
+    ProblemSubject Subject => new(ProblemSubject.Node, "", "");
 
     /// <summary>
     /// Makes this node the first of a new cluster, or with <c>--force-new-cluster</c> the only manager of its present one. Returns the
@@ -55,6 +63,8 @@ public sealed record RunningManager(NodeId Self, ICluster Cluster, ITaskLogs Log
 {
     /// <summary>The members of the Raft group.</summary>
     public required IManagers Managers { get; init; }
+
+    public required ProblemFinder Problems { get; init; }
 
     /// <summary>Null if the journal is on a database server and not on this host's disk.</summary>
     public JournalSpaceGuard? SpaceGuard { get; init; }

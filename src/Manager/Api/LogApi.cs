@@ -57,7 +57,7 @@ internal sealed class LogApi(ClusterAccess access, LoggedTasks sent, TimeProvide
                 sent.Remember(line.Task);
             // The attributes may hold values of the environment.
             frame.Write(
-                line.Record, details ? Context(line.Task, request.User is { IsRedacted: true } ? null : line.Record.Attributes) : "");
+                line.Record, details ? Context(line.Task, request.IsRedacted ? null : line.Record.Attributes) : "");
         }
     }
 

@@ -49,16 +49,7 @@ internal sealed class NodeApi(ClusterAccess access)
             {
                 Member = null, // only Raft uses it
                 Leader = view.Leader == node.Id,
-                Reachability = view.Find(node.Id) switch
-                {
-                    // Gossip reports "unreachable" as soon as any manager misses this one. While there is a leader, the leader's view
-                    // counts.
-                    { Reachable: true } when view.Leader is null && view.StatusOf(node.Id) is { State: MemberState.Unreachable } =>
-                        Reachability.Unreachable,
-                    { Reachable: true } => Reachability.Reachable,
-                    { Reachable: false } => Reachability.Unreachable,
-                    null => Reachability.Unknown, // it has not been admitted yet
-                },
+                Reachability = view.ReachabilityOf(node.Id),
                 GossipStatus = view.StatusOf(node.Id)?.Shown,
             },
         };

@@ -34,22 +34,25 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
             .Concat(volume.Users.Select(user => state.Services.GetValueOrDefault(user.ServiceId)).OfType<Service>()
                 .Select(service => (Id: service.Id.Value, service.Spec.Name)))
             .Distinct().ToDictionary(named => named.Id, named => named.Name, StringComparer.Ordinal),
-        Problems = VolumeProblems.List(state, volume, now),
         CannotFailOver = volume is { Users.Count: > 0, Policy.Copies: > 0 } && FailoverRules.FindBlocker(state, volume, now) is not null,
     };
 
     private Task ListAsync(ApiRequest request)
     {
-        var (state, now) = (access.StateFor(request), access.Now);
-        return request.ReplyAsync<IReadOnlyList<VolumeOverview>>([.. state.Volumes.Values.Select(volume => Describe(state, volume, now))]);
+        var problems = ProblemApi.VolumeLines(access.Manager, request);
+        return request.ReplyAsync<IReadOnlyList<VolumeOverview>>(
+            [.. access.StateFor(request).Volumes.Values.Select(v => Shown(v, problems))]);
     }
 
     private Task InspectAsync(ApiRequest request)
     {
         var (state, name) = (access.StateFor(request), request.Argument("name"));
         var volume = state.Volumes.GetValueOrDefault(name) ?? throw new ApiException(404, VolumeReasons.NotOwned(name));
-        return request.ReplyAsync(Describe(state, volume, access.Now));
+        return request.ReplyAsync(Shown(volume, ProblemApi.VolumeLines(access.Manager, request)));
     }
+
+    private VolumeOverview Shown(OwnedVolume volume, ILookup<string, string> problems) =>
+        Describe(access.State, volume, access.Now) with { Problems = [.. problems[volume.Name]] };
 
     private async Task MoveAsync(ApiRequest request)
     {

@@ -10,7 +10,7 @@ internal sealed class RouteApi(ClusterAccess access)
     internal void Map(ClusterRoutes router)
     {
         router.Map("GET", "/orch/routes", Permission.ReadStack,
-            request => request.ReplyAsync(RouteOverviews.List(access.StateFor(request), access.Now)));
+            request => request.ReplyAsync(RouteOverviews.List(access.State, access.Now, request)));
         router.Map("GET", "/orch/routes/ca", Permission.Basic, GetCaAsync);
     }
 

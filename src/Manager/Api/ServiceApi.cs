@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
@@ -67,8 +68,14 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
     {
         var state = access.StateFor(request);
         var found = Filter(state, request.Filters(KnownFilters)).Select(AsSent);
-        var statuses = request.Flag("status") ? new ServiceStatuses(state) : null;
-        return request.ReplyListAsync(statuses is null ? found : found.Select(s => s with { ServiceStatus = statuses.For(s) }));
+        if (!request.Flag("status"))
+            return request.ReplyListAsync(found);
+        var (services, statuses) = (found.ToList(), new ServiceStatuses(state));
+        var verdicts = access.Manager.Problems.Judge(services.Select(s => s.Id), scope: null);
+        return request.ReplyListAsync(services.Select(s => s with
+        {
+            ServiceStatus = statuses.For(s) with { Verdict = ProblemApi.Shown(verdicts.GetValueOrDefault(s.Id), request) },
+        }));
     }
 
     private Task InspectAsync(ApiRequest request)

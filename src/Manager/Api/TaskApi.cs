@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Http;

@@ -3,6 +3,7 @@ using System.Globalization;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Api;
@@ -50,5 +51,5 @@ internal static class VolumeEventPlan
         _ => throw new UnreachableException(),
     };
 
-    private static string? Time(DateTimeOffset? time) => time is { } known ? VolumeProblems.Time(known) : null;
+    private static string? Time(DateTimeOffset? time) => time is { } known ? ProblemType.Time(known) : null;
 }

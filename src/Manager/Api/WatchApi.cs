@@ -1,8 +1,11 @@
+using System.Globalization;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Json;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Api;
 
@@ -10,7 +13,8 @@ namespace Orchestrator.Manager.Api;
 /// <c>GET /orch/watch?services=FILTERS&amp;tasks=FILTERS&amp;nodes=FILTERS</c>: the objects that match, and then every change to them, in
 /// one response of JSON lines. Each parameter takes the filters of the list call of the same name, and <c>{}</c> for all; a kind without a
 /// parameter is not watched. With <c>brief=1</c>, tasks come without their specs and networks. With <c>conditions=1</c>, only nodes that
-/// have a condition match.
+/// have a condition match. <c>problems=1</c> adds all problems. <c>change=update|rollback|scale</c> adds the verdicts on a change that the
+/// client has just made; <c>since</c> and <c>monitor</c> are those of its <see cref="ChangeScope"/>.
 /// </summary>
 internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
 {
@@ -23,6 +27,9 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
     /// <summary>The interval at which a watch checks that this node is still a manager: demotion stops its changes.</summary>
     private static readonly TimeSpan RolePollInterval = TimeSpan.FromSeconds(2);
 
+    /// <summary>The interval at which problems and verdicts are found again, because they also change with time alone.</summary>
+    private static readonly TimeSpan ProblemInterval = TimeSpan.FromMilliseconds(500);
+
     internal void Map(ClusterRoutes router) => router.Map("GET", "/orch/watch", Permission.ReadStack, WatchAsync);
 
     internal static async Task WriteAsync(ChunkedJson json, WatchedChanges line)
@@ -32,6 +39,8 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
         await json.WriteArrayAsync(nameof(line.Services), line.Services);
         await json.WriteArrayAsync(nameof(line.Tasks), line.Tasks);
         await json.WriteArrayAsync(nameof(line.Nodes), line.Nodes);
+        if (line.Problems is { } problems)
+            await json.WriteArrayAsync(nameof(line.Problems), problems);
         await json.WriteArrayAsync(nameof(line.Gone), line.Gone);
         json.Writer.WriteEndObject();
     }
@@ -41,8 +50,11 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
         var manager = access.Manager;
         var filters = new WatchFilters(
             Filters(request, "services", ServiceApi.KnownFilters), Filters(request, "tasks", TaskFilter.Known), Filters(
-                request, "nodes", NodeApi.KnownFilters), request.Flag("brief")) { NeedsConditions = request.Flag("conditions") };
-        if (filters is { Services: null, Tasks: null, Nodes: null })
+                request, "nodes", NodeApi.KnownFilters), request.Flag("brief"))
+        {
+            NeedsConditions = request.Flag("conditions"), WithProblems = request.Flag("problems"), Change = ReadChange(request),
+        };
+        if (filters is { Services: null, Tasks: null, Nodes: null, WithProblems: false })
             throw new ApiException(400, "name what to watch: at least one of the query parameters 'services', 'tasks' and 'nodes' is required, each with filters or {}");
 
         using var leaving = CancellationTokenSource.CreateLinkedTokenSource(request.Stop);
@@ -64,14 +76,24 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
     {
         JsonLines? lines = null;
         WatchedState? known = null;
+        List<ClusterProblem>? sent = null;
         var next = Task.CompletedTask;
         while (access.Runs(manager))
         {
             if (next.IsCompleted)
                 next = changes.NextAsync(stop); // begins before the state is read, so no change falls between the two
             var visible = ClusterAccess.Restrict(manager.Cluster.Current, request);
-            var state = new WatchedState(visible, filters, manager.Self, manager.Managers.View);
+            var state = Observe(request, manager, filters, visible);
             var update = known is null ? WatchPlan.First(state) : WatchPlan.Between(known, state);
+            if (request.Deployer is not null && update is { Nodes.Count: > 0 })
+                update = update with { Nodes = [.. update.Nodes.Select(Confidential.Redact)] };
+            var found = filters.WithProblems ? manager.Problems.Report(sent is null ? default : ProblemInterval).Problems : null;
+            if (found is not null && ProblemApi.Visible(found, request).ToList() is var shown && sent?.SequenceEqual(shown) != true)
+            {
+                update = (update ?? new() { Index = visible.Index }) with { Problems = shown.ConvertAll(problem => problem.Rendered()) };
+                sent = shown;
+            }
+
             lines ??= await request.LinesAsync();
             if (update is not null)
             {
@@ -81,8 +103,20 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
 
             known = state;
             await Task.Delay(MinSendInterval, time, stop);
-            await Task.WhenAny(next, Task.Delay(RolePollInterval, time, stop));
+            await Task.WhenAny(
+                next, Task.Delay(filters is { WithProblems: false, Change: null } ? RolePollInterval : ProblemInterval, time, stop));
         }
+    }
+
+    private static WatchedState Observe(ApiRequest request, RunningManager manager, WatchFilters filters, ClusterState visible)
+    {
+        var verdicts = filters is { Change: { } change, Services: { } wanted }
+            ? manager.Problems.Judge(ServiceApi.Filter(visible, wanted).Select(service => service.Id), change)
+            : [];
+        return new(visible, filters, manager.Self, manager.Managers.View)
+        {
+            Verdicts = verdicts.ToDictionary(entry => entry.Key, entry => ProblemApi.Shown(entry.Value, request)),
+        };
     }
 
     private static async Task FollowAsync(ICluster cluster, AsyncSignal changes, CancellationToken stop)
@@ -96,6 +130,23 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
         {
             // The client has gone.
         }
+    }
+
+    private ChangeScope? ReadChange(ApiRequest request)
+    {
+        if (request.Query("change") is not { } kind)
+            return null;
+        if (kind is not ("update" or "rollback" or "scale"))
+            throw new ApiException(400, "the query parameter 'change' must be 'update', 'rollback' or 'scale'");
+        ulong? since = request.Query("since") is not { } text ? null
+            : ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var index) ? index
+            : throw new ApiException(400, "the query parameter 'since' must be the index of a version");
+        return new(since, access.Now)
+        {
+            IsRollback = kind == "rollback", IsScaling = kind == "scale",
+            Monitor = request.Query("monitor") is not { } period ? null
+                : GoDuration.Parse(period) ?? throw new ApiException(400, "the query parameter 'monitor' must be a duration such as 30s"),
+        };
     }
 
     private static ApiFilters? Filters(ApiRequest request, string kind, string[] known) =>

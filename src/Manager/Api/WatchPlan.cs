@@ -1,6 +1,8 @@
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Api;
 
@@ -10,6 +12,11 @@ internal sealed record WatchFilters(ApiFilters? Services, ApiFilters? Tasks, Api
 {
     /// <summary>Only nodes that have a condition match.</summary>
     internal bool NeedsConditions { get; init; }
+
+    internal bool WithProblems { get; init; }
+
+    /// <summary>Set if the services come with their verdicts.</summary>
+    internal ChangeScope? Change { get; init; }
 }
 
 /// <summary>A state as a watching client sees it. Nothing is kept for each object: what the client knows follows from the state.</summary>
@@ -22,10 +29,13 @@ internal sealed class WatchedState(ClusterState state, WatchFilters filters, Nod
     internal WatchFilters Filters => filters;
     internal TaskFilter? Tasks { get; } = filters.Tasks is null ? null : new(state, filters.Tasks, self);
 
+    /// <summary>Those of all services that match, if the client waits for a change; else empty.</summary>
+    internal IReadOnlyDictionary<ServiceId, ServiceVerdict?> Verdicts { get; init; } = new Dictionary<ServiceId, ServiceVerdict?>();
+
     /// <summary>The service with its counts; null if it does not match.</summary>
     internal (Service Stored, ServiceStatus Status)? Find(ServiceId id) =>
         state.Services.GetValueOrDefault(id) is { } service && ServiceApi.Matches(service, filters.Services!)
-            ? (service, (statuses ??= new(state)).For(service))
+            ? (service, (statuses ??= new(state)).For(service) with { Verdict = Verdicts.GetValueOrDefault(id) })
             : null;
 
     /// <summary>The node with what Raft and gossip know of it; null if it does not match.</summary>
@@ -78,7 +88,7 @@ internal static class WatchPlan
         var recounted = now.State.NodeIndex.Down.ChangesSince(before.State.NodeIndex.Down).Where(c => c.Before is null || c.After is null)
             .SelectMany(c => now.State.Tasks.OnNode(c.Key)).Select(t => t.ServiceId);
         List<Service> changed = [];
-        foreach (var id in ChangedServices(before.State, now.State).Union(recounted))
+        foreach (var id in ChangedServices(before.State, now.State).Union(recounted).Union(now.Verdicts.Keys))
         {
             var old = before.Find(id);
             if (now.Find(id) is not { } found)
@@ -147,5 +157,7 @@ internal static class WatchPlan
     private static ProjectedList<ServiceTask, ServiceTask> Shown(WatchedState now, List<ServiceTask> tasks) => new(tasks, task =>
         TaskApi.Shown(now.State, now.Filters.Brief ? Brief(now.Annotate(task)) : now.Annotate(task)));
 
-    private static ServiceTask Brief(ServiceTask task) => task with { Spec = Nothing, NetworksAttachments = [] };
+    /// <summary>The spec tells whether the error is confidential.</summary>
+    private static ServiceTask Brief(ServiceTask task) =>
+        task with { Spec = Confidential.IsErrorOf(task) ? task.Spec : Nothing, NetworksAttachments = [] };
 }

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Orchestration;
 
@@ -34,7 +35,7 @@ internal static class CanaryPlan
         return !IsRunning(context, progress) ? null
             : status.CanarySince is null ? status with
             {
-                CanarySince = context.Now, Message = UpdateWaitMessage.Format(Explain(context, progress)),
+                CanarySince = context.Now, Message = ReleasedTexts.WaitMessage(Explain(context, progress)),
             }
             : EndsAt(context) <= context.Now ? status with { IsPromoted = true }
             : null;

@@ -6,7 +6,7 @@ namespace Orchestrator.Manager.Orchestration;
 /// <summary>A prepared task's wait for an owned volume.</summary>
 /// <param name="Reason">Null: the wait is short.</param>
 /// <param name="IsForOthers">It may end without a change of the slot or of the volumes that the slot uses.</param>
-internal sealed record MountWait(string? Reason = null, bool IsForOthers = false);
+internal sealed record MountWait(WaitReason? Reason = null, bool IsForOthers = false);
 
 /// <summary>Decides whether the owned volumes of a prepared task let it start.</summary>
 internal static class MountWaitPlan

@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Orchestration;
 
@@ -26,12 +27,12 @@ internal static class StartPlan
             else if (context.HoldsStart is { } reason)
             {
                 if (task.Status.State == TaskState.Ready && task.Status.Err != reason)
-                    return new() { Explain = new(task.Id, reason) };
+                    return new() { Explain = new(task.Id, reason, ProblemTypes.TaskAwaitsService.Code) };
             }
             else if (MountWaitPlan.Plan(slot, task) is { } wait)
             {
-                if (wait.Reason is { } why && task.Status.State == TaskState.Ready && task.Status.Err != why)
-                    return new() { Explain = new(task.Id, why) };
+                if (wait.Reason is { } why && task.Status.State == TaskState.Ready && task.Status.Err != why.Text)
+                    return new() { Explain = why.For(task) };
                 waitsForVolumes |= wait.IsForOthers;
             }
             else if (task.AwaitsHandover && (slot.Others(task).Any() || WaitsForEvictions(slot, task)))

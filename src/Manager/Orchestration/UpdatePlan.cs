@@ -2,6 +2,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Orchestration;
@@ -134,8 +135,8 @@ internal static class UpdatePlan
     private static IEnumerable<Command> ReportWaiting(ServiceContext context, string? held)
     {
         var status = context.Service.UpdateStatus!;
-        var message = held is not null ? UpdateWaitMessage.Format(held) : InProgress(context);
-        return status.Message != message && (held is not null || UpdateWaitMessage.Parse(status.Message) is not null)
+        var message = held is not null ? ReleasedTexts.WaitMessage(held) : InProgress(context);
+        return status.Message != message && (held is not null || ReleasedTexts.WaitReasonOf(status) is not null)
             ? [Write(context, status with { Message = message })]
             : [];
     }

@@ -3,6 +3,7 @@ using System.Globalization;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Scheduling;
@@ -23,21 +24,30 @@ internal sealed record Filter(
     /// <summary>The rest of the message, if it depends on more than the task and the nodes.</summary>
     internal Func<ServiceTask, IReadOnlyList<Node>, CandidateSet, string>? Details { get; init; }
 
+    /// <summary>The cause of a task's wait if this filter refuses the most nodes.</summary>
+    internal ProblemType Cause { get; init; } = ProblemTypes.TaskUnplaced;
+
     /// <summary>In the order of checking: a node is counted at the first filter that refuses it.</summary>
     internal static ImmutableArray<Filter> All { get; } =
     [
-        new((_, _) => [(node, _) => node.IsAvailable], (_, n) => $"{Nodes(n)} not available for new tasks"),
+        new((_, _) => [(node, _) => node.IsAvailable], (_, n) => $"{Nodes(n)} not available for new tasks")
+            { Cause = ProblemTypes.TaskNodesUnavailable },
         new(KnowsFeatures, (task, n) => $"an older release on {Nodes(n)}, which lacks a feature that the service needs: {Lacked(task, n)}"),
-        new(HasResources, (task, n) => $"insufficient resources on {Nodes(n)}{Wanted(task, n)}"),
-        new(HasGenericResources, (task, n) => $"insufficient resources on {Nodes(n)}: {WantedUnits(task, n)}"),
-        new(MeetsConstraints, (task, n) => $"scheduling constraints not satisfied on {Nodes(n)}: {Unmet(task, n)}"),
-        new(HasPlugins, (task, n) => $"missing plugin on {Nodes(n)}: {string.Join(", ", VolumeDrivers.PluginsOf(task.Spec))}"),
+        new(HasResources, (task, n) => $"insufficient resources on {Nodes(n)}{Wanted(task, n)}")
+            { Cause = ProblemTypes.TaskLacksResources },
+        new(HasGenericResources, (task, n) => $"insufficient resources on {Nodes(n)}: {WantedUnits(task, n)}")
+            { Cause = ProblemTypes.TaskLacksResources },
+        new(MeetsConstraints, (task, n) => $"scheduling constraints not satisfied on {Nodes(n)}: {Unmet(task, n)}")
+            { Cause = ProblemTypes.TaskConstraintsUnmet },
+        new(HasPlugins, (task, n) => $"missing plugin on {Nodes(n)}: {string.Join(", ", VolumeDrivers.PluginsOf(task.Spec))}")
+            { Cause = ProblemTypes.TaskPluginMissing },
         new((task, set) => set.ClusterVolumes.Tests(task), (_, n) => $"cluster volume not available on {Nodes(n)}")
         {
             Details = (task, n, set) => $": {set.ClusterVolumes.Explain(task, n)}",
         },
-        new(HasPlatform, (_, n) => $"unsupported platform on {Nodes(n)}"),
-        new(HasFreePorts, (task, n) => $"host-mode port already in use on {Nodes(n)}: {Ports(task)}"),
+        new(HasPlatform, (_, n) => $"unsupported platform on {Nodes(n)}") { Cause = ProblemTypes.TaskPlatformUnsupported },
+        new(HasFreePorts, (task, n) => $"host-mode port already in use on {Nodes(n)}: {Ports(task)}")
+            { Cause = ProblemTypes.TaskPortTaken },
         new(KnowsIpv6, (_, n) => $"an older release on {Nodes(n)}, which does not support networks with IPv6"),
         new(KnowsNetworks, (_, n) => $"an older release on {Nodes(n)}, which does not support networks with several subnets"),
         new(KnowsDirectNetworks, (_, n) => $"an older release on {Nodes(n)}, which supports neither macvlan nor --config-from"),
@@ -45,7 +55,7 @@ internal sealed record Filter(
         new(KnowsNetworkOptions, (_, n) => $"an older release on {Nodes(n)}, which supports neither routed networks nor multicast"),
         new(CanEncrypt, (_, n) => $"encrypted networks not possible on {Nodes(n)}, whose kernel has no IPsec"),
         new(CanHaveNetworks, (task, n) => $"network's addresses already in use on {Nodes(n)}: {Subnets(task)}"),
-        new(IsBelowMaxReplicas, (_, _) => "max replicas per node limit exceed"),
+        new(IsBelowMaxReplicas, (_, _) => "max replicas per node limit exceed") { Cause = ProblemTypes.TaskReplicaLimit },
     ];
 
     private static string Nodes(IReadOnlyList<Node> nodes) => nodes.Count == 1 ? "1 node" : $"{nodes.Count} nodes";

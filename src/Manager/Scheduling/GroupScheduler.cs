@@ -1,6 +1,8 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Scheduling;
@@ -31,13 +33,13 @@ internal sealed class GroupScheduler(ClusterState state)
     /// <summary>Places as many of the tasks as fit, and adds their nodes to <paramref name="placed"/>.</summary>
     /// <param name="tasks">Tasks of the group, in their order, with equal penalties.</param>
     /// <returns>The tasks that are left, and the reason why they have no node.</returns>
-    internal (List<ServiceTask> Left, string? Reason) Place(
+    internal (List<ServiceTask> Left, WaitReason? Reason) Place(
         PlacementGroup group, IEnumerable<ServiceTask> tasks, DateTimeOffset now, List<TaskPlacement> placed)
     {
         Array.ForEach(refusals, nodes => nodes.Clear());
         var left = tasks.ToList();
         if (group.Pin is { IsBlocked: true } blocked)
-            return (left, blocked.Explanation);
+            return (left, blocked.Reason with { Cause = blocked.Reason.Cause ?? ProblemTypes.TaskVolumeUnavailable });
         var filter = candidates.FilterFor(left[0]);
         if (group.FixedNode is { } only)
             PlaceOnOne(only, filter, left, placed);
@@ -159,13 +161,19 @@ internal sealed class GroupScheduler(ClusterState state)
         return heap;
     }
 
-    private string Explain(ServiceTask task, VolumePin? pin)
+    /// <summary>
+    /// The cause is that of the volume, else that of the filter with the most refusals; of unavailable nodes only if all are.
+    /// </summary>
+    private WaitReason Explain(ServiceTask task, VolumePin? pin)
     {
-        var reasons = refusals.Select((nodes, i) => (nodes, i)).Where(r => r.nodes.Count > 0)
-            .OrderByDescending(r => r.nodes.Count).ThenBy(r => r.i)
-            .Select(r => Filter.All[r.i].Explain(task, r.nodes) + Filter.All[r.i].Details?.Invoke(task, r.nodes, candidates)).ToList();
+        var refusing = refusals.Select((nodes, i) => (nodes, i)).Where(r => r.nodes.Count > 0)
+            .OrderByDescending(r => r.nodes.Count).ThenBy(r => r.i).ToList();
+        var reasons = refusing
+            .ConvertAll(r => Filter.All[r.i].Explain(task, r.nodes) + Filter.All[r.i].Details?.Invoke(task, r.nodes, candidates));
         if (pin is not null)
-            reasons.Add(pin.Explanation);
-        return reasons.Count == 0 ? "no suitable node" : $"no suitable node ({string.Join("; ", reasons)})";
+            reasons.Add(pin.Reason.Text);
+        return new(
+            reasons.Count == 0 ? "no suitable node" : $"no suitable node ({string.Join("; ", reasons)})",
+            pin?.Reason.Cause ?? (refusing.Count == 0 ? ProblemTypes.TaskUnplaced : Filter.All[refusing.Find(r => r.i > 0).i].Cause));
     }
 }

@@ -30,7 +30,7 @@ internal static class SchedulePlan
             wake = Decision.Earlier(wake, groups[first].PinnedUntil);
             if (scheduler.Place(groups[first], tasks[first..end], now, placed) is not (var left, { } reason))
                 continue;
-            explained.AddRange(left.Where(task => task.Status.Err != reason).Select(task => new TaskExplanation(task.Id, reason)));
+            explained.AddRange(left.Where(task => task.Status.Err != reason.Text).Select(reason.For));
         }
 
         var mountsVolumes = Array.Exists(tasks, static task => task.Spec.ContainerSpec is { Mounts.Count: > 0 });

@@ -7,10 +7,10 @@ using Orchestrator.Shared.Model.Volumes;
 namespace Orchestrator.Manager.Scheduling;
 
 /// <summary>A task's tie to the node that has its local volume.</summary>
-/// <param name="Explanation">Says why no other node is tried.</param>
+/// <param name="Reason">Says why no other node is tried.</param>
 /// <param name="Until">When the node, which is down, counts as lost; null: it is up, or the task waits for it.</param>
 /// <param name="IsBlocked">The task gets no node at present.</param>
-internal sealed record VolumePin(NodeId Node, string Explanation, DateTimeOffset? Until = null, bool IsBlocked = false);
+internal sealed record VolumePin(NodeId Node, WaitReason Reason, DateTimeOffset? Until = null, bool IsBlocked = false);
 
 /// <summary>
 /// Keeps a slot on the node that has its local volumes: on another node its next task would find empty ones. If a volume follows its task,
@@ -27,7 +27,7 @@ internal static class VolumeAffinity
             return null;
         var seeds = TaskVolumes.Unrecorded(state, task).Select(m => SeededVolumes.Find(state, task, m)).OfType<VolumeSeed>().ToList();
         if (seeds.Find(seed => seed.Refusal is not null) is { } refused)
-            return new(refused.Node, refused.Refusal!, IsBlocked: true);
+            return new(refused.Node, new(refused.Refusal!), IsBlocked: true);
         var owned = SlotVolumes.For(task)
             .Where(mounted => VolumeClaims.Decide(state, task, mounted) is VolumeClaim.Used or VolumeClaim.Join)
             .Select(mounted => state.Volumes[mounted.Name]).ToList();
@@ -49,7 +49,7 @@ internal static class VolumeAffinity
         }
 
         if (seeds is [var found, ..])
-            return new(found.Node, $"volume {found.Volume} is on node {VolumeReasons.Hostname(state, found.Node)}");
+            return new(found.Node, new($"volume {found.Volume} is on node {VolumeReasons.Hostname(state, found.Node)}"));
 
         // A slot that only reads makes no record.
         return SlotVolumes.For(task)
@@ -66,14 +66,14 @@ internal static class VolumeAffinity
         if (volumes.Find(volume => volume.TargetNode != first.TargetNode) is { } other)
         {
             var both = $"{VolumeReasons.ExplainStay(state, first)}; {VolumeReasons.ExplainStay(state, other)}";
-            return new(first.TargetNode, $"the task's volumes have to be on one node: {both}", IsBlocked: true);
+            return new(first.TargetNode, new($"the task's volumes have to be on one node: {both}"), IsBlocked: true);
         }
 
         // A task from before the record was made would start as soon as it has a node.
         var moving = volumes.Find(volume => volume.TargetNode != volume.Primary);
         return new(
             first.TargetNode,
-            moving is null ? VolumeReasons.ExplainStay(state, first) : VolumeReasons.Explain(state, moving)!,
+            moving is null ? new(VolumeReasons.ExplainStay(state, first)) : VolumeReasons.Explain(state, moving)!,
             IsBlocked: task.DesiredState == TaskState.Running
                 && !volumes.TrueForAll(volume => volume.IsMountableOn(state, first.TargetNode)));
     }
@@ -83,7 +83,8 @@ internal static class VolumeAffinity
     {
         if (!state.Nodes.TryGetValue(data.Node, out var node) || !MayKeep(state, task, slot, node))
             return null;
-        var explanation = $"the task stays with its volume {data.Volume} on node {node.Description?.Hostname}, unless that is drained";
+        WaitReason explanation =
+            new($"the task stays with its volume {data.Volume} on node {node.Description?.Hostname}, unless that is drained");
         return node.Status.State != NodeState.Down ? new(node.Id, explanation)
             : NodeLoss.ReplacedAt(state, node) is { } lost && lost > now ? new(node.Id, explanation, lost)
             : null;

@@ -184,6 +184,9 @@ public sealed record ClusterState
     /// <summary>The alerts that fire, by key. Empty while the cluster has no receiver.</summary>
     internal BTreeMap<string, Alert> Alerts { get; init; } = BTreeMap<string, Alert>.Empty;
 
+    /// <summary>Past problems and silences, by key.</summary>
+    internal BTreeMap<string, ProblemRecord> ProblemRecords { get; init; } = BTreeMap<string, ProblemRecord>.Empty;
+
     /// <summary>The notifications that a receiver has yet to take, by number.</summary>
     internal BTreeMap<ulong, Notification> Notifications { get; init; } = BTreeMap<ulong, Notification>.Empty;
 

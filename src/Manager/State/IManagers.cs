@@ -46,6 +46,26 @@ public sealed record ManagersView(NodeId Self, NodeId? Leader, ImmutableArray<Ma
     /// <summary>Null if no manager has reported on the node.</summary>
     public MemberStatus? StatusOf(NodeId node) => Statuses.FirstOrDefault(s => s.Node == node);
 
+    internal int Voters => Members.Count(member => member.Votes);
+
+    internal int ReachableVoters => Members.Count(member => member is { Votes: true, Reachable: true });
+
+    /// <summary>The voters that this manager reaches according to gossip, which also works without a leader, and itself.</summary>
+    internal List<NodeId> Connected() =>
+    [
+        .. Members.Where(member => member.Votes).Select(member => member.Node).OfType<NodeId>()
+            .Where(node => node == Self || StatusOf(node) is { State: MemberState.Reachable }),
+    ];
+
+    internal Reachability ReachabilityOf(NodeId node) => Find(node) switch
+    {
+        // Gossip reports "unreachable" as soon as any manager misses this one. While there is a leader, the leader's view counts.
+        { Reachable: true } when Leader is null && StatusOf(node) is { State: MemberState.Unreachable } => Reachability.Unreachable,
+        { Reachable: true } => Reachability.Reachable,
+        { Reachable: false } => Reachability.Unreachable,
+        null => Reachability.Unknown, // it has not been admitted yet
+    };
+
     internal ManagerMember? Find(NodeId node) => Members.FirstOrDefault(m => m.Node == node);
 
     /// <summary>Whether the other members would have a majority if this one were removed.</summary>

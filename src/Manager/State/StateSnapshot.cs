@@ -40,6 +40,7 @@ internal sealed record SnapshotRecord
     public AcmeAccount? AcmeAccount { get; init; }
     public PrivateCa? PrivateCa { get; init; }
     public Alert? Alert { get; init; }
+    public ProblemRecord? ProblemRecord { get; init; }
     public Notification? Notification { get; init; }
     public ReplicatedImage? ReplicatedImage { get; init; }
     public StoredUser? User { get; init; }

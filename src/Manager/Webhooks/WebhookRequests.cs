@@ -116,12 +116,15 @@ internal static class WebhookRequests
     {
         json.WriteStartObject();
         json.WriteString("key", alert.Key);
-        json.WriteString("status", alert.Until is null ? "firing" : "resolved");
+        json.WriteString("status", alert.IsEvent ? "event" : alert.Until is null ? "firing" : "resolved");
         json.WriteString("severity", alert.Severity);
         json.WriteString("kind", alert.Kind);
         json.WriteString("name", alert.Name);
         json.WriteString("summary", alert.Summary);
         json.WriteString("reason", alert.Reason);
+        json.WriteString("code", alert.Code);
+        json.WriteString("advice", alert.Advice);
+        json.WriteString("command", alert.Command);
         json.WriteString("since", alert.Since.UtcDateTime);
         if (alert.Until is { } end)
             json.WriteString("until", end.UtcDateTime);

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Alerts;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.Webhooks;
 
@@ -36,13 +37,14 @@ internal static class WebhookText
         var lines = content switch
         {
             { Firing: [], Resolved: [] } => ["The cluster's alerts will arrive here."],
-            { Firing: [var only], Resolved: [] } => [only.Reason],
+            { Firing: [var only], Resolved: [] } => [.. new[] { only.Reason, only.Advice, only.Command }.OfType<string>()],
             { Firing: [], Resolved: [var only] } => [$"It lasted {Duration(only)}."],
             _ => content.Firing.Select(alert => $"{Label(alert)}: {alert.Summary}: {alert.Reason}")
                 .Concat(content.Resolved.Select(alert => $"Resolved after {Duration(alert)}: {alert.Summary}")).ToList(),
         };
         var free = maxBytes - Reserve;
-        var shown = lines.Take(MaxLines).Select(escape).TakeWhile(line => (free -= Encoding.UTF8.GetByteCount(line) + 1) >= 0).ToList();
+        var shown = lines.Take(MaxLines).Select(line => escape(TimeText.Round(line, TimeZoneInfo.Utc, content.At)))
+            .TakeWhile(line => (free -= Encoding.UTF8.GetByteCount(line) + 1) >= 0).ToList();
         if (lines.Count - shown.Count + content.MoreFiring + content.MoreResolved is > 0 and var more)
             shown.Add(string.Create(CultureInfo.InvariantCulture, $"and {more} more: see orch alert ls"));
         return string.Join('\n', shown);

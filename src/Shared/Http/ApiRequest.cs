@@ -16,6 +16,9 @@ namespace Orchestrator.Shared.Http;
 /// <summary>One call of the Engine API: its path arguments, query, filters and body, read with errors that name the field.</summary>
 public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, string> arguments, ApiVersion version)
 {
+    /// <summary>With this header, any caller gets the responses of a viewer.</summary>
+    public const string RedactHeader = "Orch-Redact";
+
     /// <summary>The default of <see cref="BodyLimit"/>. Archives are streams and have no limit.</summary>
     private const long MaxJsonBytes = 8 << 20;
 
@@ -42,6 +45,9 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
 
     /// <summary>The caller, if it is a deployer. A handler that admits deployers keeps this one to its stacks.</summary>
     public ApiUser? Deployer => User is { Spec.Role: UserRole.Deployer } user ? user : null;
+
+    /// <summary>Whether the response hides what is <see cref="Model.Problems.Confidential"/>.</summary>
+    public bool IsRedacted => ResponseJson.IsRedacted(Http);
 
     /// <summary>
     /// Call it before each change that may follow a long preparation. It drops a call whose client has disconnected before the first one,
@@ -153,7 +159,7 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
     /// <summary>Responds with a JSON body, in the form that clients of the call's version expect.</summary>
     public async Task ReplyAsync<T>(T value, int status = StatusCodes.Status200OK)
     {
-        var body = ResponseJson.Write(value, Version, User?.IsRedacted ?? false);
+        var body = ResponseJson.Write(value, Version, IsRedacted);
         Http.Response.StatusCode = status;
         Http.Response.ContentType = "application/json";
         Http.Response.ContentLength = body.Length;

@@ -22,7 +22,7 @@ public sealed class ApiUser(ClusterUser user)
     /// <summary>The reason why a deployer may not give an image this name; null if it may.</summary>
     public required Func<string, string?> RefuseImageName { get; init; }
 
-    /// <summary>Whether the response hides confidential values (<see cref="Json.RedactedProperties"/>).</summary>
+    /// <summary>Whether the response hides confidential values (<see cref="Model.Problems.Confidential"/>).</summary>
     public bool IsRedacted { get; private set; } = true;
 
     /// <summary>A role has only the permissions that are listed for it.</summary>

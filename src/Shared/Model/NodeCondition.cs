@@ -14,6 +14,11 @@ public sealed record NodeCondition
 
     /// <summary>The time at which the node first noticed the fault, by its own clock.</summary>
     public DateTimeOffset Since { get; init; }
+
+    /// <summary>Whether it says that another program holds the published port.</summary>
+    public bool IsConflictAt(PortConfig port) => Type == ConditionTypes.PortConflict
+        && Subject == (string.IsNullOrEmpty(port.HostIp) ? "" : port.HostIp + ":")
+            + FormattableString.Invariant($"{port.PublishedPort}/{port.Protocol}");
 }
 
 /// <summary>The types of <see cref="NodeCondition"/>.</summary>
@@ -118,14 +123,4 @@ public static class ConditionTypes
     /// <summary>Whether a new task is likely to fail, or to be cut off, on a node with this condition. Such nodes come last.</summary>
     public static bool ImpairsTasks(string type) =>
         type is DiskPressure or TunnelDown or NetworkBroken or FirewallBlocks or EncryptionFailing or BehindNat;
-
-    /// <summary>The types of this release.</summary>
-    public static IReadOnlyList<string> All { get; } =
-    [
-        TunnelDown, NetworkBroken, EncryptionFailing, BehindNat,
-        SocketLost, PortConflict, DiskPressure, ClockSkew, AppArmorFailed, FirewallBlocks, AddressNotLocal,
-        CleanupBlocked, CdiSpecInvalid, AddressConflict, ManagerUnreachable, ManagerDegraded, CertificateStale, BackupFailing, RegistryDown,
-        SettingsNotApplied, RecordsUnreadable, RecoveryIncomplete, PluginDown, CsiPluginDown, VolumeStillMounted, ExportFailing,
-        NotificationFailing, VolumeStuck, VolumeWriteMissed, ProxyFailing, UserPortClosed, RepeatedFailure,
-    ];
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Shared.Model;
 
@@ -144,6 +145,8 @@ public sealed record ServiceStatus
 
     /// <summary>The tasks whose readiness check does not pass. They do not count as running. Not in Docker's API.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public ulong NotReadyTasks { get; init; }
+
+    public ServiceVerdict? Verdict { get; init; }
 }
 
 /// <summary>Response of <c>POST /services/create</c>.</summary>

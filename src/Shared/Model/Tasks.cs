@@ -140,6 +140,8 @@ public sealed record ServiceTaskStatus
     public string? Message { get; init; }
     /// <summary>The error that keeps the task from making progress.</summary>
     public string? Err { get; init; }
+    /// <summary>The code of <see cref="Err"/> in <see cref="Problems.ProblemTypes"/>. Released versions set none.</summary>
+    public string? Cause { get; init; }
     /// <summary>
     /// The time at which the failed step is retried. The node reports it for an image that it waits for; the API fills it in otherwise.
     /// </summary>

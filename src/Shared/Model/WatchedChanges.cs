@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Model.Problems;
+
 namespace Orchestrator.Shared.Model;
 
 /// <summary>
@@ -10,6 +12,9 @@ public sealed record WatchedChanges
     public IReadOnlyList<Service> Services { get; init => field = value ?? []; } = [];
     public IReadOnlyList<ServiceTask> Tasks { get; init => field = value ?? []; } = [];
     public IReadOnlyList<Node> Nodes { get; init => field = value ?? []; } = [];
+
+    /// <summary>All problems, if they are watched and differ from those of the line before; else null.</summary>
+    public IReadOnlyList<ClusterProblem>? Problems { get; init; }
 
     /// <summary>Ids of objects that were removed, or that the client's filters no longer match.</summary>
     public IReadOnlyList<string> Gone { get; init => field = value ?? []; } = [];

@@ -8,6 +8,12 @@ public static class WireNames
 {
     public static string ToWireName(this UpdateState state) => SnakeCase(state.ToString());
 
+    public static string ToWireName(this NodeState state) => SnakeCase(state.ToString());
+
+    public static string ToWireName(this TaskState state) => SnakeCase(state.ToString());
+
+    public static string ToWireName(this Problems.ProblemSeverity severity) => SnakeCase(severity.ToString());
+
     public static string ToWireName(this RunState state) => SnakeCase(state.ToString());
 
     public static string ToWireName(this RunOverlap overlap) => SnakeCase(overlap.ToString());

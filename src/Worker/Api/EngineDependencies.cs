@@ -41,7 +41,7 @@ public sealed record EngineDependencies
     public CdiRegistry? Cdi { get; init; }
 
     /// <summary>Further warnings for <c>info</c>.</summary>
-    public Func<IReadOnlyList<string>> Warnings { get; init; } = () => [];
+    public Func<ApiRequest, IReadOnlyList<string>> Warnings { get; init; } = _ => [];
 
     /// <summary>The engine's ID, as <c>info</c> shows it.</summary>
     public required string Id { get; init; }

@@ -24,7 +24,7 @@ internal sealed class SystemApi(EngineDependencies parts)
         router.Map("GET", "/_ping", Permission.Basic, PingAsync);
         router.Map("HEAD", "/_ping", Permission.Basic, PingAsync);
         router.Map("GET", "/version", Permission.Basic, r => r.ReplyAsync(Version(ShownVersion(r))));
-        router.Map("GET", "/info", Permission.Basic, async r => await r.ReplyAsync(await InfoAsync(ShownVersion(r), r.Stop)));
+        router.Map("GET", "/info", Permission.Basic, async r => await r.ReplyAsync(await InfoAsync(r)));
     }
 
     private async Task PingAsync(ApiRequest request)
@@ -78,8 +78,9 @@ internal sealed class SystemApi(EngineDependencies parts)
         };
     }
 
-    private async Task<InfoReply> InfoAsync(string version, CancellationToken stop)
+    private async Task<InfoReply> InfoAsync(ApiRequest request)
     {
+        var (version, stop) = (ShownVersion(request), request.Stop);
         var facts = MachineFacts.Read();
         var containers = parts.Containers.List(EveryContainer);
         var swarm = parts.Swarm();
@@ -152,7 +153,7 @@ internal sealed class SystemApi(EngineDependencies parts)
                 .. limits.Warnings(),
                 .. parts.AppArmor.Problem is { } problem ? [$"WARNING: {problem}"] : Array.Empty<string>(),
                 .. facts.Ipv4Forwarding ? Array.Empty<string>() : ["WARNING: IPv4 forwarding is disabled"],
-                .. parts.Warnings(),
+                .. parts.Warnings(request),
             ],
         };
     }

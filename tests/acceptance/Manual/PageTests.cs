@@ -50,7 +50,7 @@ public sealed partial class PageTests
         Assert.Matches("/ping/KEY/fail .*broken", pings);
         File.Delete(work.At("pings.log"));
         await reader.Login("host2").RunAsync("sh -c 'find /etc/crontab /etc/cron.d -type f ! -name orch-report -delete && cron'");
-        await workstation.EventuallyAsync("cat pings.log", "/ping/KEY .*Nothing fails");
+        await workstation.EventuallyAsync("cat pings.log", "/ping/KEY .*Nothing needs a person");
     }
 
     [GeneratedRegex(@"^(?<word>Hello|Welcome) from .* Visit (?<count>\d+)\.$", RegexOptions.Multiline)]

@@ -138,7 +138,7 @@ public sealed partial class DocumentTests
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex RepositoryPath();
 
-    [GeneratedRegex(@"(?<![\w./-])(\./|/usr/local/bin/)?orch +(?<words>[a-zA-Z-][^#|;&<>()""'`]*)",
+    [GeneratedRegex(@"(?<![\w./-])(\./|/usr/local/bin/)?orch +(?<words>[a-zA-Z-]((?! 2>)[^#|;&<>()""'`])*)",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex OrchCommand();
 

@@ -72,12 +72,13 @@ public sealed class LayeringTests
     [InlineData("Orchestrator.Manager.Acme", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Dispatch", "Orchestrator.Manager.State", "Orchestrator.Manager.Acme")]
     [InlineData("Orchestrator.Manager.Api", "Orchestrator.Manager.State", "Orchestrator.Manager.Acme", "Orchestrator.Manager.Webhooks",
-        "Orchestrator.Manager.Rebalancing", "Orchestrator.Manager.WhatIf")]
+        "Orchestrator.Manager.Rebalancing", "Orchestrator.Manager.WhatIf", "Orchestrator.Manager.Problems")]
+    [InlineData("Orchestrator.Manager.Problems", "Orchestrator.Manager.State", "Orchestrator.Manager.Acme")]
     [InlineData("Orchestrator.Manager.Registry", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Roles", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Webhooks", "Orchestrator.Manager.State")]
-    [InlineData("Orchestrator.Manager.Alerts", "Orchestrator.Manager.State", "Orchestrator.Manager.Acme", "Orchestrator.Manager.Api",
-        "Orchestrator.Manager.Webhooks")]
+    [InlineData(
+        "Orchestrator.Manager.Alerts", "Orchestrator.Manager.State", "Orchestrator.Manager.Problems", "Orchestrator.Manager.Webhooks")]
     [InlineData("Orchestrator.Manager.Gossip", "Orchestrator.Manager.State")]
     public void A_manager_module_depends_only_on(string module, params string[] known) =>
         Knows(Manager, "Orchestrator.Manager", module, known);

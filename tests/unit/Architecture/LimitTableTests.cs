@@ -54,6 +54,7 @@ public sealed partial class LimitTableTests
         ["WhatIfApi.ScenarioTimeout", "WhatIfApi.SurveyTimeout"],
         ["WhatIfApi.MaxTasks"],
         ["ClusterVolumeValidation.MaxNameLength"],
+        ["ProblemRecord.MaxCount"],
         ["NotificationConfig.MaxReceivers", "AlertPlan.MaxAlerts", "Notification.MaxPending"],
         ["SpecLimit.MaxBytes"],
         ["ServiceHistory.MaxRevisions", "ServiceHistory.MaxBytes"],

@@ -6,6 +6,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Model.Volumes;
@@ -63,6 +64,7 @@ internal static class ResponseList
         ["POST /orch/swarm/restore"] = typeof(SwarmRestoreReply),
         ["GET /orch/usage"] = typeof(UsageReport),
         ["GET /orch/usage/node"] = typeof(UsageReport),
+        ["GET /orch/problems"] = typeof(ProblemOverview),
         ["GET /orch/alerts"] = typeof(AlertOverview),
         ["POST /orch/alerts/test"] = typeof(AlertOverview),
         ["GET /orch/users"] = typeof(IReadOnlyList<ClusterUser>),

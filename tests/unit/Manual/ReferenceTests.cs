@@ -28,6 +28,9 @@ public sealed class ReferenceTests
     [Fact]
     public void The_page_of_daemon_settings_is_up_to_date() => AssertUpToDate("daemon.md", DaemonPage.Build());
 
+    [Fact]
+    public void The_page_of_problems_is_up_to_date() => AssertUpToDate("problems.md", ProblemPage.Build());
+
     private static void AssertUpToDate(string page, string text) => AssertNoneIsStale(Compare(page, text) ? [] : [page]);
 
     private static void AssertNoneIsStale(IEnumerable<string> pages)

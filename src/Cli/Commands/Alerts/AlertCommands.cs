@@ -31,12 +31,13 @@ internal static class AlertCommands
             if (overview.Receivers.Count == 0)
             {
                 throw new CommandException(
-                    "the cluster keeps alerts only for a receiver: name one with 'orch swarm update --notify URL', or run 'orch top'");
+                    "the cluster keeps alerts only for a receiver: name one with 'orch swarm update --notify URL', or run 'orch problems'");
             }
 
             var listing = new Listing<Alert>(
                 [
                     new("Key", "KEY", alert => alert.Key),
+                    new("Code", "CODE", alert => alert.Code ?? ""),
                     new("Name", "NAME", alert => alert.Name),
                     new("Severity", "SEVERITY", alert => alert.Severity) { Severity = a => a.IsCritical ? Severity.Bad : Severity.Busy },
                     new("Since", "SINCE", alert => Humanized.Ago(alert.Since, call.Now)) { Brief = Humanized.Abbreviate },

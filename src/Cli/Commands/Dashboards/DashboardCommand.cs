@@ -53,7 +53,6 @@ internal static class DashboardCommand
                 router.MapFault(Translate);
                 new DashboardFileRoutes(call.Client, shell.Time).Map(routes);
                 new DashboardStackRoutes(call).Map(routes);
-                new DashboardFailureRoutes(call).Map(routes);
             }, shell.Time, logs, stop);
             if (!options.HasLogin)
                 await PrintLoginUrlsAsync(shell, server).WaitAsync(stop); // a read of stdin that is still pending ends with this process

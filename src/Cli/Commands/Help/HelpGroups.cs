@@ -56,7 +56,7 @@ internal static class HelpGroups
         [
             ("Try it", "demo lab"),
             ("Applications", "stack service route volume secret config network"),
-            ("See what happens", "top dashboard alert logs exec events inspect"),
+            ("See what happens", "problems top dashboard alert logs exec events inspect"),
             ("The cluster", "swarm node user registry rebalance what-if"),
             ("Setup", "daemon system info version context completion help"),
             ($"Containers {OnThisHost}",

@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Cli.Commands.Progress;
 
@@ -9,7 +10,7 @@ internal static class OutagePlan
     /// <param name="tasks">All tasks of the service, also those of earlier specs.</param>
     internal static string Describe(Service service, IReadOnlyList<ServiceTask> tasks)
     {
-        var (name, desired) = (service.Spec.Name, Convergence.DesiredCount(service, tasks));
+        var (name, desired) = (service.Spec.Name, ServiceProgress.DesiredFor(service, unplaced: 0));
         if (service.Spec.Mode.IsJob)
             return service.ScheduleStatus is { Problem: not null } ? $"{name} does not run." : $"{name} has not completed.";
         // In an update that starts first, a slot can have two tasks that serve.
@@ -35,7 +36,7 @@ internal static class OutagePlan
     /// <summary>A task that listens on a wrong port or is not ready; else the newest one that failed during the wait.</summary>
     internal static ServiceTask? FindCulprit(IReadOnlyList<ServiceTask> tasks, IReadOnlySet<TaskId> endedBefore) =>
         tasks.FirstOrDefault(t => t.Status is { PortMismatch.IsWrongPort: true } or { NotReady: true })
-        ?? tasks.Where(t => Convergence.Ended(t) && !endedBefore.Contains(t.Id))
+        ?? tasks.Where(t => ProgressLine.Ended(t) && !endedBefore.Contains(t.Id))
             .MaxBy(t => (t.Status.State != TaskState.Complete, t.Version.Index));
 
     private static bool Serves(ServiceTask task) => task is

@@ -1,6 +1,6 @@
 using System.Globalization;
-using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Rules;
 
@@ -19,12 +19,12 @@ internal static class ServiceAddressPlan
         var name = service.Spec.Name;
         var ready = nodes.Where(n => n.Status.State == NodeState.Ready).ToList();
         var mesh = MeshPorts(service).Where(p => running.Any(t => IsOpen(t, p))).ToList();
-        var addresses = mesh.Select(p => (Port: p, Node: ready.Find(n => !PortWarningPlan.IsHeldOn(n, p))))
+        var addresses = mesh.Select(p => (Port: p, Node: ready.Find(n => !n.HasConflictAt(p))))
             .Where(found => found.Node is not null).Select(found => Address(found.Node, found.Port));
         if (List(addresses) is { } shared)
         {
             var scope = mesh.Exists(p => !string.IsNullOrEmpty(p.HostIp)) ? ""
-                : ready.Exists(n => mesh.Exists(p => PortWarningPlan.IsHeldOn(n, p))) ? " (not on every node)"
+                : ready.Exists(n => mesh.Exists(p => n.HasConflictAt(p))) ? " (not on every node)"
                 : " (on every node)";
             yield return $"{name} answers at {shared}{scope}";
         }
@@ -49,11 +49,6 @@ internal static class ServiceAddressPlan
         if (List(served[true].Distinct()) is { } waiting)
             yield return $"{routes[0].ServiceName} will answer at {waiting} once it has a certificate. See: orch route ls";
     }
-
-    /// <summary>Whether the service has only ports of the routing mesh, and other programs hold each of them on every node.</summary>
-    internal static bool IsBlocked(Service service, IReadOnlyList<Node> nodes) =>
-        nodes.Where(n => n.Status.State == NodeState.Ready).ToList() is { Count: > 0 } ready && service.Endpoint.Ports.Count > 0
-        && service.Endpoint.Ports.All(p => p.PublishMode == "ingress" && ready.TrueForAll(n => PortWarningPlan.IsHeldOn(n, p)));
 
     private static IEnumerable<PortConfig> MeshPorts(Service service) =>
         service.Endpoint.Ports.Where(p => p.PublishMode == "ingress" && p.PublishedPort > 0);

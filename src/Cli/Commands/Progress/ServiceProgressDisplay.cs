@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Cli.Commands.Progress;
 
@@ -9,7 +10,7 @@ internal sealed partial class ServiceProgressDisplay(Shell shell)
     private readonly Dictionary<string, string> shown = new(StringComparer.Ordinal);
     private int drawn;
 
-    internal async Task ShowAsync(IReadOnlyList<ServiceProgress> services)
+    internal async Task ShowAsync(IReadOnlyList<ProgressLine> services)
     {
         if (!services.Any(s => shown.GetValueOrDefault(s.Name) != s.Text))
             return;
@@ -29,7 +30,7 @@ internal sealed partial class ServiceProgressDisplay(Shell shell)
     /// <summary>Called after other output: the next lines are drawn below it, not over it.</summary>
     internal void StartBelow() => drawn = 0;
 
-    private async Task RedrawAsync(IReadOnlyList<ServiceProgress> services, int width)
+    private async Task RedrawAsync(IReadOnlyList<ProgressLine> services, int width)
     {
         // ECMA-48: CUU moves up, EL clears the line. Lines are cut, because a wrapped line would break the count of lines to move up.
         if (drawn > 0)
@@ -37,10 +38,10 @@ internal sealed partial class ServiceProgressDisplay(Shell shell)
         var screen = shell.Screen!;
         foreach (var service in services)
         {
-            var (mark, severity) = (service.HasCaveat ? ConvergenceState.Waiting : service.Outcome) switch // no green tick with a caveat
+            var (mark, severity) = (service.HasCaveat ? VerdictState.Progressing : service.State) switch // no green tick with a caveat
             {
-                ConvergenceState.Running => ("✔", Severity.Good),
-                ConvergenceState.Failed => ("✘", Severity.Bad),
+                VerdictState.Running => ("✔", Severity.Good),
+                VerdictState.Failed => ("✘", Severity.Bad),
                 _ => ("…", Severity.Plain),
             };
             var line = DisplayText.Clean($"{mark} {service.Name.PadRight(width)}  {Describe(service)}");
@@ -50,7 +51,7 @@ internal sealed partial class ServiceProgressDisplay(Shell shell)
     }
 
     /// <summary>The cause of a failure would be cut here. The verdict below the lines gives it in full.</summary>
-    internal static string Describe(ServiceProgress service) => service.Outcome == ConvergenceState.Failed
+    internal static string Describe(ProgressLine service) => service.State == VerdictState.Failed
         ? "failed"
         : ErrorText.Simplify(AllFinished().Replace(service.Text, "${count}/${count} completed"));
 

@@ -3,6 +3,7 @@ using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Progress;
@@ -12,7 +13,7 @@ internal sealed class ServiceWaiter(Invocation call)
 {
     private const string PeriodVariable = "ORCH_MONITOR";
 
-    /// <summary>The interval at which conditions that depend on time are evaluated, also while nothing changes.</summary>
+    /// <summary>The interval at which the monitor period is checked, also while nothing changes.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly WaitBaseline baseline = new();
@@ -74,7 +75,11 @@ internal sealed class ServiceWaiter(Invocation call)
     private async Task<bool> RunAsync(IReadOnlyList<string> ids, CancellationToken stop)
     {
         var lines = new ServiceProgressDisplay(call.Shell);
-        var monitor = new ServiceMonitor(baseline) { IsRollback = IsRollback, IsScaling = IsScaling, Period = Period ?? usersPeriod };
+        var scope = new ChangeScope(baseline.Index, call.Now)
+        {
+            IsRollback = IsRollback, IsScaling = IsScaling, Monitor = Period ?? usersPeriod,
+        };
+        var monitor = new ServiceMonitor(baseline, scope);
         var verdict = new VerdictWriter(call, baseline) { IsRollback = IsRollback, Stack = Stack, Quiet = Quiet };
         var time = call.Shell.Time;
         var began = time.GetTimestamp();
@@ -83,7 +88,7 @@ internal sealed class ServiceWaiter(Invocation call)
             new Dictionary<string, IReadOnlyList<string>> { ["id"] = ids },
             new Dictionary<string, IReadOnlyList<string>> { ["service"] = ids, ["_up-to-date"] = ["true"] })
         {
-            WithNodes = true, NodesOnlyForConditions = true,
+            WithNodes = true, NodesOnlyForConditions = true, Change = scope,
         };
         var poll = new VolumePoll(call.Client, time);
         IReadOnlyList<VolumeOverview> volumes = [];
@@ -118,14 +123,12 @@ internal sealed class ServiceWaiter(Invocation call)
             return false;
         }
 
-        bool IsOver(IReadOnlyList<ServiceProgress> seen) => monitor.IsDone || seen.Any(s => s.Outcome == ConvergenceState.Failed);
+        bool IsOver(IReadOnlyList<ProgressLine> seen) => monitor.IsDone || seen.Any(s => s.State == VerdictState.Failed);
 
-        async Task<IReadOnlyList<ServiceProgress>> EvaluateAsync()
+        async Task<IReadOnlyList<ProgressLine>> EvaluateAsync()
         {
             volumes = await VolumeQueries.UsedByAsync(watch.Services, poll.ReadAsync, stop);
-            var now = time.GetElapsedTime(began);
-            monitor.Volumes.Update(volumes, now);
-            return monitor.Evaluate(watch.Services, watch.Tasks, now);
+            return monitor.Evaluate(watch.Services, watch.Tasks, volumes, time.GetElapsedTime(began));
         }
     }
 }

@@ -7,6 +7,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Progress;
@@ -37,15 +38,15 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
             .Select(s => $"WARNING: {s.Spec.Name} keeps its old version on paused nodes, until they are active. See: orch node ls"));
         var silent = services.Where(s => tasksOf[s.Id].All(t => t.Status.PortMismatch is { IsTotal: true }));
         await call.WarnAsync(silent.Select(s => $"{s.Spec.Name} runs, but does NOT answer yet. {Remedy(s, watch)}"));
-        var blocked = services.FindAll(s => ServiceAddressPlan.IsBlocked(s, nodes));
+        var blocked = services.FindAll(s => s.ServiceStatus?.Verdict?.Problem?.Type == ProblemTypes.PortsBlocked);
         await call.WarnAsync(blocked.Select(s => $"{s.Spec.Name} is DOWN: no node can publish its ports. {Remedy(s, watch)}"));
         return blocked.Count == 0;
     }
 
-    internal async Task WriteFailureAsync(ClusterWatch watch, IReadOnlyList<ServiceProgress> seen, CancellationToken stop)
+    internal async Task WriteFailureAsync(ClusterWatch watch, IReadOnlyList<ProgressLine> seen, CancellationToken stop)
     {
         var byName = watch.Services.ToDictionary(s => s.Spec.Name, StringComparer.Ordinal);
-        var open = seen.Where(s => s.Outcome != ConvergenceState.Running).OrderBy(s => s.Outcome == ConvergenceState.Failed)
+        var open = seen.Where(s => s.State != VerdictState.Running).OrderBy(s => s.State == VerdictState.Failed)
             .Select(s => (Progress: s, Service: byName[s.Name])).ToList();
 
         // The watch has only the tasks of the current specs. Older ones may still serve, and after a rollback the failed one is among them.
@@ -53,9 +54,9 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
         var all = await call.Client.GetAsync<IReadOnlyList<ServiceTask>>(
             EngineClient.Query("/tasks", ("filters", EngineClient.Filters(filters))), stop);
         var tasksOf = watch.Tasks.UnionBy(all, t => t.Id).ToLookup(t => t.ServiceId);
-        foreach (var (progress, service) in open.Where(o => o.Progress.Outcome == ConvergenceState.Failed))
-            await ExplainAsync(service, progress.Reason!, OutagePlan.FindCulprit([.. tasksOf[service.Id]], baseline.Ended), stop);
-        await call.WarnAsync(open.Select(o => o.Progress.Outcome == ConvergenceState.Failed
+        foreach (var (progress, service) in open.Where(o => o.Progress.State == VerdictState.Failed))
+            await ExplainAsync(service, progress, OutagePlan.FindCulprit([.. tasksOf[service.Id]], baseline.Ended), stop);
+        await call.WarnAsync(open.Select(o => o.Progress.State == VerdictState.Failed
             ? $"{OutagePlan.Describe(baseline.WithoutOldUpdate(o.Service), [.. tasksOf[o.Service.Id]])} {Remedy(o.Service, watch)}"
             : $"{o.Progress.Name} has not settled yet: {o.Progress.Text}"));
     }
@@ -71,20 +72,22 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
         foreach (var line in Quiet ? [] : routes.GroupBy(route => route.ServiceId).SelectMany(own => ServiceAddressPlan.Describe([.. own])))
             await call.Shell.Out.WriteLineAsync($"{line}");
         await call.WarnAsync(
-            routes.SelectMany(route => route.Problems.Where(p => !RouteRow.IsAboutLabel(p)).Select(p => $"WARNING: {route.Url}: {p}")));
+            routes.SelectMany(route => route.Problems.Except(route.LabelProblems).Select(p => $"WARNING: {route.Url}: {p}")));
     }
 
     private string Remedy(Service service, ClusterWatch watch) => IsRollback
         ? $"See: orch service ps {ShellQuoting.Quote(service.Spec.Name)}"
         : OutagePlan.Remedy(service, watch.Services.Any(s => s.Id != service.Id && baseline.WasUpdated(s)) ? Stack : null);
 
-    private async Task ExplainAsync(Service service, string reason, ServiceTask? culprit, CancellationToken stop)
+    private async Task ExplainAsync(Service service, ProgressLine progress, ServiceTask? culprit, CancellationToken stop)
     {
-        if (culprit is not null && Convergence.Ended(culprit) && TaskFaults.FailureReason(culprit) is var cause
+        var reason = progress.Reason!;
+        if (culprit is not null && ProgressLine.Ended(culprit) && TaskFaults.FailureReason(culprit) is var cause
             && !reason.Contains(cause, StringComparison.Ordinal))
             reason += $": {cause}";
         await call.WarnAsync([reason]);
-        if (call.Shell.ErrorIsTerminal && reason.Contains("out of memory", StringComparison.Ordinal)
+        var type = culprit?.Status.Err is { Length: > 0 } ? SlotJudge.CauseOf(culprit.Status) : progress.Problem?.Type;
+        if (call.Shell.ErrorIsTerminal && type == ProblemTypes.TaskOutOfMemory
             && culprit?.Spec.Resources?.Limits is { MemoryBytes: > 0 and var limit })
             await call.WarnAsync([$"Its limit is {Humanized.BinarySize(limit)}: raise deploy.resources.limits.memory, or --limit-memory."]);
         // A full disk or a missing folder is on one host.
@@ -96,7 +99,7 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
         }
 
         var image = (culprit?.Spec ?? service.Spec.TaskTemplate).ContainerSpec?.Image;
-        if (image is not null && reason.Contains("No such image", StringComparison.Ordinal)
+        if (image is not null && type == ProblemTypes.TaskImageMissing
             && await FindSimilarImageAsync(CellFormat.Image(image, noTrunc: false), stop) is { } similar)
             await call.WarnAsync([$"Did you mean {similar}?"]);
         if (culprit?.Status.ContainerStatus is not { ContainerId.Length: > 0 }

@@ -12,12 +12,17 @@ internal sealed class WaitBaseline
 
     internal IReadOnlySet<TaskId> Ended => ended;
 
+    /// <summary>The highest log index in them; null without any.</summary>
+    internal ulong? Index { get; private set; }
+
     internal void Add(IEnumerable<Service> found, IReadOnlyList<ServiceTask> tasks)
     {
         ended.UnionWith(tasks.Where(t => t.Status.State.IsTerminal()).Select(t => t.Id));
         running.UnionWith(tasks.Where(t => t.Status.State == TaskState.Running).Select(t => t.Id));
         foreach (var service in found)
             services[service.Id] = service;
+        var highest = tasks.Select(t => t.Version.Index).Concat(services.Values.Select(s => s.Version.Index)).DefaultIfEmpty().Max();
+        Index = highest > (Index ?? 0) ? highest : Index;
     }
 
     /// <param name="tasks">Running tasks of global services.</param>

@@ -36,7 +36,7 @@ internal static class RouteCommands
             var unrouted = wanted.Count > 0
                 ? []
                 : await call.Client.LabelWarningsAsync((await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec.Proxy, stop);
-            var routed = rows.SelectMany(row => row.Problems.Where(RouteRow.IsAboutLabel).Select(p => $"WARNING: {row.ServiceName}: {p}"));
+            var routed = rows.SelectMany(row => row.LabelProblems.Select(p => $"WARNING: {row.ServiceName}: {p}"));
             await call.WarnAsync(unrouted.Union(routed, StringComparer.Ordinal));
             return 0;
         });

@@ -39,14 +39,11 @@ internal static class RouteRow
     /// <summary>A route for exactly one path may stand beside the route for the paths below it.</summary>
     internal static string Address(RouteOverview row) => row.Route.Match == PathMatch.Exact ? $"{row.Url} (exact)" : row.Url;
 
-    /// <summary>Whether the problem is about a label of the service, and so the same for all of its routes.</summary>
-    internal static bool IsAboutLabel(string problem) => problem.StartsWith("label '", StringComparison.Ordinal);
-
     /// <summary>The problems in one cell. Those of labels are long, so they are only counted.</summary>
-    internal static string Problem(RouteOverview row) => string.Join("; ", row.Problems.Count(IsAboutLabel) switch
+    internal static string Problem(RouteOverview row) => string.Join("; ", row.LabelProblems.Count switch
     {
         0 => Problems(row),
-        var count => Problems(row).Where(p => !IsAboutLabel(p)).Append($"{count} {(count == 1 ? "label" : "labels")} not understood"),
+        var count => Problems(row).Except(row.LabelProblems).Append($"{count} {(count == 1 ? "label" : "labels")} not understood"),
     });
 
     private static IEnumerable<string> Problems(RouteOverview row) =>

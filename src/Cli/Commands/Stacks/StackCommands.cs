@@ -3,9 +3,9 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.History;
 using Orchestrator.Cli.Commands.Logs;
 using Orchestrator.Cli.Commands.Names;
+using Orchestrator.Cli.Commands.Problems;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Commands.Tasks;
-using Orchestrator.Cli.Commands.Top;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
@@ -44,13 +44,10 @@ internal static class StackCommands
         {
             var filters = Flags.Filters(null, ("label", StackSpec.NamespaceLabel));
             var services = await call.ServicesAsync(filters, stop);
-            var snapshot = services.Count == 0 || call.TableScreen(call.Get(format)) is null
-                ? new ClusterSnapshot([], services, [])
-                : new(
-                    await call.Client.GetAsync<IReadOnlyList<Node>>("/nodes", stop), services,
-                    await call.Client.GetAsync<IReadOnlyList<ServiceTask>>(
-                        EngineClient.Query("/tasks", ("filters", EngineClient.Filters(filters))), stop));
-            await call.WriteAsync(StackRow.Listing, StackRow.From(snapshot, call.Now), call.Get(format));
+            var found = services.Count == 0 || call.TableScreen(call.Get(format)) is null
+                ? null
+                : await ProblemCommands.ReadAsync(call.Client, all: false, stop);
+            await call.WriteAsync(StackRow.Listing, StackRow.From(services, found?.Problems ?? []), call.Get(format));
             return 0;
         });
     }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Failures;
 
@@ -16,20 +15,17 @@ internal static class PortWarningPlan
     /// <summary>One line for each port of the routing mesh that another program holds on a node.</summary>
     internal static IEnumerable<string> Conflicts(Service service, IEnumerable<Node> nodes)
     {
-        var subjects = service.Endpoint.Ports.Where(p => p.PublishMode == "ingress").Select(Subject).ToHashSet(StringComparer.Ordinal);
+        var mesh = service.Endpoint.Ports.Where(p => p.PublishMode == "ingress").ToList();
         List<string> lines =
         [
             .. nodes.Where(n => n.Status.State != NodeState.Down).OrderBy(NodeFaults.NameOf, StringComparer.Ordinal)
-                .SelectMany(n => n.Status.Conditions.Where(c => c.Type == ConditionTypes.PortConflict && subjects.Contains(c.Subject))
+                .SelectMany(n => n.Status.Conditions.Where(c => mesh.Exists(c.IsConflictAt))
                     .Select(c => $"{service.Spec.Name} does not answer on {NodeFaults.NameOf(n)}: {c.Message}")),
         ];
         return lines.Count <= MaxLines
             ? lines
-            : [.. lines[..MaxLines], $"{service.Spec.Name} has {lines.Count - MaxLines} more such conflicts: \"orch top\" lists them"];
+            : [.. lines[..MaxLines], $"{service.Spec.Name} has {lines.Count - MaxLines} more such conflicts: \"orch problems\" lists them"];
     }
-
-    internal static bool IsHeldOn(Node node, PortConfig port) =>
-        node.Status.Conditions.Any(c => c.Type == ConditionTypes.PortConflict && c.Subject == Subject(port));
 
     private static IEnumerable<string> Mismatches(Service service, IEnumerable<ServiceTask> tasks)
     {
@@ -41,8 +37,4 @@ internal static class PortWarningPlan
                 ? $"{service.Spec.Name} {same.Key}"
                 : $"{service.Spec.Name}.{TaskSlotKey.From(same.First())} {same.Key} ({same.Count()} of {running.Count} tasks)");
     }
-
-    /// <summary>The subject of a <see cref="ConditionTypes.PortConflict"/>.</summary>
-    private static string Subject(PortConfig port) => (string.IsNullOrEmpty(port.HostIp) ? "" : port.HostIp + ":")
-        + string.Create(CultureInfo.InvariantCulture, $"{port.PublishedPort}/{port.Protocol}");
 }

@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Failures;
-using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Cli.Commands.Top;
 
@@ -9,7 +9,8 @@ internal sealed record ClusterSnapshot(IReadOnlyList<Node> Nodes, IReadOnlyList<
 {
     private readonly Dictionary<NodeId, string> names = Nodes.ToDictionary(n => n.Id, NodeFaults.NameOf);
 
-    internal IReadOnlyList<VolumeOverview> Volumes { get; init; } = [];
+    /// <summary>Null: the manager is of a released version.</summary>
+    internal IReadOnlyList<ClusterProblem>? Problems { get; init; } = [];
 
     internal IReadOnlyList<RouteLoad> Routes { get; init; } = [];
 

@@ -1,9 +1,10 @@
-using System.Collections.Immutable;
 using System.Globalization;
+using Orchestrator.Cli.Commands.Problems;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Cli.Commands.Top;
 
@@ -23,18 +24,21 @@ internal static class OverviewPlan
     internal static Overview Build(
         ClusterSnapshot snapshot, IReadOnlyDictionary<NodeId, NodeLoad> loads, DateTimeOffset now, Screen? screen = null)
     {
-        var failures = ClusterFailurePlan.Find(snapshot, now);
-        var failing = failures.Select(t => t.OwnerId).ToHashSet(StringComparer.Ordinal);
+        var failures = (snapshot.Problems ?? []).Where(problem => problem.NeedsPerson).ToList();
+        var failing = failures.Select(problem => problem.SubjectId).ToHashSet(StringComparer.Ordinal);
         var live = snapshot.Tasks.Where(t => t.Status.State == TaskState.Running).ToLookup(t => t.NodeId);
         return new(
             snapshot,
-            Summary(snapshot, failures, screen),
-            new(["FAILING", "SINCE", "REASON"], [.. failures.Select((t, i) => RowForFailure(t, i, now, screen))], "Nothing fails."),
+            Summary(snapshot, failures.Where(IsOfWorkload).DistinctBy(problem => problem.SubjectId).Count(), screen),
+            new(
+                ["FAILING", "SINCE", "REASON"], [.. failures.Select(problem => RowForProblem(problem, snapshot, now, screen))],
+                snapshot.Problems is null ? ProblemText.OlderManager : "Nothing fails."),
             new(
                 ["NODES", "STATE", "ROLE", "TASKS", "CPU", "MEMORY", "CPU RESERVED", "MEMORY RESERVED"],
                 [.. snapshot.Nodes.Select(
                     n => RowForNode(
-                        n, [.. live[n.Id]], loads.TryGetValue(n.Id, out var load) ? load : live.Contains(n.Id) ? null : new NodeLoad()))],
+                        n, [.. live[n.Id]], loads.TryGetValue(n.Id, out var load) ? load : live.Contains(n.Id) ? null : new NodeLoad(),
+                        failing.Contains(n.Id.Value)))],
                 "No node matches."),
             new(
                 ["SERVICES", "REPLICAS", "UPDATE", "PORTS", "IMAGE"],
@@ -44,10 +48,9 @@ internal static class OverviewPlan
                     : "There are no services yet: run 'orch stack deploy' or 'orch service create'."));
     }
 
-    private static string Summary(ClusterSnapshot snapshot, ImmutableArray<ClusterFailure> failures, Screen? screen)
+    private static string Summary(ClusterSnapshot snapshot, int failing, Screen? screen)
     {
         var up = snapshot.Nodes.Count(n => n.Status.State == NodeState.Ready);
-        var failing = failures.Where(t => !t.IsNode).DistinctBy(t => t.OwnerId).Count();
         var services = screen is null ? $"{snapshot.Services.Count} services" : Humanized.Count(snapshot.Services.Count, "service");
         return $"{up}/{snapshot.Nodes.Count} nodes ready   {CountTasks(snapshot.Services)} tasks running   {services}, {failing} failing";
     }
@@ -61,19 +64,26 @@ internal static class OverviewPlan
     private static ulong DesiredCount(ServiceStatus status) =>
         Math.Max(status.RunningTasks, status.DesiredTasks - Math.Min(status.DesiredTasks, status.CompletedTasks));
 
-    private static TopRow RowForFailure(ClusterFailure failure, int index, DateTimeOffset now, Screen? screen) => new(
-        $"trouble {failure.Name} {index}",
-        new(failure.IsNode ? SubjectKind.Node : SubjectKind.Service, failure.OwnerId, failure.Owner),
-        [
-            DisplayText.Clean(failure.Tasks.Count > 1 ? $"{failure.Name} ({failure.Tasks.Count} tasks)" : failure.Name),
-            Age(failure.Since, now),
-            DisplayText.Clean(screen is null ? failure.Describe(now) : ErrorText.Simplify(failure.Describe(now))),
-        ])
-    {
-        Severity = Severity.Bad,
-    };
+    private static bool IsOfWorkload(ClusterProblem problem) => problem.Kind is not (ProblemSubject.Node or ProblemSubject.Cluster);
 
-    private static TopRow RowForNode(Node node, ServiceTask[] tasks, NodeLoad? load)
+    /// <summary>A route's row leads to its service, and a volume's to the first service that mounts it.</summary>
+    private static TopRow RowForProblem(ClusterProblem problem, ClusterSnapshot snapshot, DateTimeOffset now, Screen? screen)
+    {
+        var service = !IsOfWorkload(problem) ? null : snapshot.Services.FirstOrDefault(s => s.Id.Value == problem.SubjectId
+            || (problem.Kind == ProblemSubject.Volume
+                && s.Spec.TaskTemplate.ContainerSpec?.Mounts.Any(m => m.Source == problem.Subject) == true));
+        return new(
+            $"problem {problem.Key}",
+            service is null
+                ? new(SubjectKind.Node, problem.SubjectId, problem.Subject)
+                : new(SubjectKind.Service, service.Id.Value, service.Spec.Name),
+            [DisplayText.Clean(ProblemText.Name(problem)), Age(problem.Since, now), ProblemText.Cell(problem, now, screen)])
+        {
+            Severity = Severity.Bad,
+        };
+    }
+
+    private static TopRow RowForNode(Node node, ServiceTask[] tasks, NodeLoad? load, bool isFailing)
     {
         var (total, name) = (node.Description?.Resources ?? new(), NodeFaults.NameOf(node));
         var reserved = tasks.Select(t => t.Spec.Resources?.Reservations).OfType<ResourceAmounts>().ToList();
@@ -95,7 +105,7 @@ internal static class OverviewPlan
                 $"{Humanized.BinarySize(reserved.Sum(r => r.MemoryBytes))} of {Humanized.BinarySize(total.MemoryBytes)}",
             ])
         {
-            Severity = !isReady || node.Status.Conditions.Count > 0 ? Severity.Bad
+            Severity = !isReady || isFailing ? Severity.Bad
                 : node.Spec.Availability != NodeAvailability.Active ? Severity.Busy : Severity.Good,
             Search = string.Join('\n', tasks.Select(t => t.ServiceName).Distinct(StringComparer.Ordinal)),
             Tasks = tasks.Length,

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Containers;
-using Orchestrator.Cli.Commands.Volumes;
 
 namespace Orchestrator.Cli.Commands.Top;
 
@@ -22,14 +21,13 @@ internal static class TopCommand
             await using var watch = new ClusterWatch(
                 call.Client, new Dictionary<string, IReadOnlyList<string>>(), new Dictionary<string, IReadOnlyList<string>>())
             {
-                WithNodes = true,
+                WithNodes = true, WithProblems = true,
             };
             await watch.WaitForChangeAsync(Timeout.InfiniteTimeSpan, shell.Time, stop);
-            var volumes = new VolumePoll(call.Client, shell.Time);
-            var snapshot = await SnapshotAsync(watch, volumes, stop);
+            var snapshot = Snapshot(watch);
             if (shell is { Redraws: true, InputIsTerminal: true })
             {
-                await new TopLoop(call, watch, volumes, snapshot).RunAsync(stop);
+                await new TopLoop(call, watch, snapshot).RunAsync(stop);
                 return 0;
             }
 
@@ -41,6 +39,6 @@ internal static class TopCommand
         });
     }
 
-    internal static async Task<ClusterSnapshot> SnapshotAsync(ClusterWatch watch, VolumePoll volumes, CancellationToken stop) =>
-        new([.. watch.Nodes], [.. watch.Services], [.. watch.Tasks]) { Volumes = await volumes.ReadAsync(stop) };
+    internal static ClusterSnapshot Snapshot(ClusterWatch watch) =>
+        new([.. watch.Nodes], [.. watch.Services], [.. watch.Tasks]) { Problems = watch.Problems };
 }

@@ -2,7 +2,6 @@ using System.Collections.Frozen;
 using System.Runtime.InteropServices;
 using System.Threading.Channels;
 using Orchestrator.Cli.Client;
-using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model;
 
@@ -12,7 +11,7 @@ namespace Orchestrator.Cli.Commands.Top;
 /// Shows a cluster until the user quits. This loop owns what is shown; keys, the terminal's size, the cluster and a log reach it as
 /// messages.
 /// </summary>
-internal sealed class TopLoop(Invocation call, ClusterWatch watch, VolumePoll volumes, ClusterSnapshot first)
+internal sealed class TopLoop(Invocation call, ClusterWatch watch, ClusterSnapshot first)
 {
     private const int Output = 1;
 
@@ -98,7 +97,7 @@ internal sealed class TopLoop(Invocation call, ClusterWatch watch, VolumePoll vo
                 try
                 {
                     await watch.WaitForChangeAsync(RedrawInterval, call.Shell.Time, stop);
-                    snapshot = await TopCommand.SnapshotAsync(watch, volumes, stop) with { Routes = routes };
+                    snapshot = TopCommand.Snapshot(watch) with { Routes = routes };
                     await inbox.Writer.WriteAsync(
                         new TopMessage.OverviewUpdated(OverviewPlan.Build(snapshot, loads, call.Now, call.Shell.Screen)), stop);
                     await Task.Delay(MinUpdateInterval, call.Shell.Time, stop);

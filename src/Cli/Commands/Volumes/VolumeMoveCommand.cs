@@ -3,6 +3,7 @@ using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Volumes;
@@ -64,7 +65,7 @@ internal static class VolumeMoveCommand
         {
             while ((seen.Volume.Move?.Target ?? seen.Volume.Primary) == target && VolumeText.Progress(seen) is { } step)
             {
-                await lines.ShowAsync([new(name, ConvergenceState.Waiting, step, null, Blocked: false)]);
+                await lines.ShowAsync([new(name, VerdictState.Progressing, step)]);
                 if (VolumeText.Warnings([seen]).Where(warned.Add).ToList() is { Count: > 0 } warnings)
                 {
                     await call.WarnAsync(warnings);
@@ -87,7 +88,7 @@ internal static class VolumeMoveCommand
         var result = hasMoved
             ? $"moved to {begun.NameOf(target)}; {begun.NameOf(begun.Volume.Primary)} keeps the former copy for 24 hours"
             : $"the move to {begun.NameOf(target)} has ended early; the volume is on {VolumeText.Node(seen)}";
-        await lines.ShowAsync([new(name, hasMoved ? ConvergenceState.Running : ConvergenceState.Failed, result, null, Blocked: false)]);
+        await lines.ShowAsync([new(name, hasMoved ? VerdictState.Running : VerdictState.Failed, result)]);
         await call.WarnAsync(VolumeText.Warnings([seen]).Where(warned.Add));
         return hasMoved ? 0 : 1;
     }

@@ -54,7 +54,7 @@ internal static class VolumeText
         var lines = volumes.SelectMany(v => v.Problems).Select(problem => $"WARNING: {problem}").ToList();
         return lines.Count <= MaxWarnings
             ? lines
-            : [.. lines[..MaxWarnings], $"WARNING: the volumes have {lines.Count - MaxWarnings} more problems: \"orch top\" lists them"];
+            : [.. lines[..MaxWarnings], $"WARNING: the volumes have {lines.Count - MaxWarnings} more problems. See: orch problems"];
     }
 
     internal static string Ago(DateTimeOffset then, DateTimeOffset now) => Humanized.Ago(then, now).ToLowerInvariant();

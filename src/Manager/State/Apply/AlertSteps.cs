@@ -22,16 +22,45 @@ internal static class AlertSteps
             draft.Remove(StoredKinds.Alerts, ended.Key);
         }
 
-        foreach (var alert in command.Firing)
+        foreach (var planned in command.Firing)
         {
+            var alert = draft.Has(ClusterCapabilities.ProblemCodes)
+                ? planned
+                : planned with { Code = null, Advice = null, Command = null, IsConfidential = false, IsEvent = false };
             var stored = draft.State.Alerts.GetValueOrDefault(alert.Key);
-            if (stored is not null && (stored.IsCritical || !alert.IsCritical))
+            if (!IsNew(stored, alert.Code, alert.IsCritical))
                 continue;
             firing.Add(alert with { Since = stored?.Since ?? alert.Since });
             draft.Put(StoredKinds.Alerts, firing[^1]);
         }
 
         Enqueue(draft, firing, resolved, ReceiverIds(config));
+    }
+
+    /// <summary>
+    /// Whether a problem with the alert's key is announced: the first time, when it becomes critical, and with another cause.
+    /// </summary>
+    internal static bool IsNew(Alert? stored, string? code, bool isCritical) =>
+        stored is null || (isCritical && !stored.IsCritical) || (stored.Code is not null && stored.Code != code);
+
+    internal static void Edit(Draft draft, EditProblems command)
+    {
+        foreach (var record in command.Removed)
+        {
+            if (draft.State.ProblemRecords.TryGetValue(record.Key, out var stored) && stored.SilencedUntil == record.SilencedUntil)
+                draft.Remove(StoredKinds.ProblemRecords, record.Key);
+        }
+
+        var events = command.Events.Where(alert => !draft.State.ProblemRecords.ContainsKey(alert.Key)).ToList();
+        foreach (var record in command.Added.Where(record => !draft.State.ProblemRecords.ContainsKey(record.Key)))
+            draft.Put(StoredKinds.ProblemRecords, record);
+        Enqueue(draft, events, [], ReceiverIds(draft.Swarm!.Spec.Notifications));
+    }
+
+    internal static void Mark(Draft draft, MarkProblems command)
+    {
+        foreach (var record in command.Records)
+            draft.Put(StoredKinds.ProblemRecords, record);
     }
 
     internal static void Confirm(Draft draft, ConfirmNotification command)

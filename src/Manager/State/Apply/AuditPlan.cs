@@ -37,6 +37,7 @@ internal static class AuditPlan
         RebalanceRun r => ("swarm", change.Before is RebalanceRun { IsActive: true } ? "rebalance-cancel" : "rebalance", r.Id, ""),
         VolumeAction v => ("volume", v.Action, v.Name, v.Name),
         ClusterUser u => ("user", Action(change), u.Id, u.Spec.Name),
+        ProblemRecord r => ("problem", r.IsAcknowledged ? "ack" : "silence", r.Key, r.Problem?.Subject ?? ""),
         Swarm s => ("swarm", Action(change), s.Id, s.Spec.Name),
         _ => null,
     };

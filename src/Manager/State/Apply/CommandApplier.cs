@@ -183,6 +183,8 @@ internal static class CommandApplier
             case EditCertificates edit: CertificateSteps.Edit(draft, edit); break;
             case SetPrivateCa set: CertificateSteps.SetCa(draft, set); break;
             case EditAlerts edit: AlertSteps.Edit(draft, edit); break;
+            case EditProblems edit: AlertSteps.Edit(draft, edit); break;
+            case MarkProblems mark: AlertSteps.Mark(draft, mark); break;
             case ConfirmNotification confirm: AlertSteps.Confirm(draft, confirm); break;
             case RecordImages record: ImageSteps.Record(draft, record); break;
             case AddPart add: PartSteps.Add(draft, add.Part); break;

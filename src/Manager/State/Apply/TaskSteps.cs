@@ -96,8 +96,9 @@ internal static class TaskSteps
     {
         foreach (var plan in command.Tasks)
         {
+            var cause = draft.Has(ClusterCapabilities.ProblemCodes) ? plan.Cause : null;
             if (draft.FindTask(plan.Id) is { } task && MayExplain(task))
-                draft.Put(task, task with { Status = task.Status with { Timestamp = draft.At, Err = plan.Error } });
+                draft.Put(task, task with { Status = task.Status with { Timestamp = draft.At, Err = plan.Error, Cause = cause } });
         }
     }
 
@@ -164,6 +165,7 @@ internal static class TaskSteps
         {
             ContainerStatus = reported.ContainerStatus ?? stored.ContainerStatus,
             Listens = !hasNetworkStatus ? [] : reported.Listens.Count > 0 ? reported.Listens : stored.Listens,
+            Cause = draft.Has(ClusterCapabilities.ProblemCodes) ? reported.Cause : null,
             RangeTaken = reported.RangeTaken && hasNetworkStatus,
             AwaitsListener = reported.AwaitsListener && draft.Has(ClusterCapabilities.ListenerStatus),
             NotReady = reported.NotReady && draft.Has(ClusterCapabilities.ReadinessChecks),

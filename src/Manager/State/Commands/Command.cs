@@ -66,6 +66,8 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(EditCertificates), "certificates-edit")]
 [JsonDerivedType(typeof(SetPrivateCa), "private-ca-set")]
 [JsonDerivedType(typeof(EditAlerts), "alerts-edit")]
+[JsonDerivedType(typeof(EditProblems), "problems-edit")]
+[JsonDerivedType(typeof(MarkProblems), "problems-mark")]
 [JsonDerivedType(typeof(ConfirmNotification), "notification-confirm")]
 [JsonDerivedType(typeof(RecordImages), "images-record")]
 [JsonDerivedType(typeof(AddPart), "part-add")]

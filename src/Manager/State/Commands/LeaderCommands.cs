@@ -83,7 +83,8 @@ internal sealed record ExplainTasks(IReadOnlyList<TaskExplanation> Tasks) : Comm
 }
 
 /// <summary>The reason why one task waits, as an item of <c>ExplainTasks</c>.</summary>
-internal sealed record TaskExplanation(TaskId Id, string Error);
+/// <param name="Cause">See <see cref="ServiceTaskStatus.Cause"/>.</param>
+internal sealed record TaskExplanation(TaskId Id, string Error, string? Cause = null);
 
 /// <summary>Deletes tasks whose containers are gone.</summary>
 internal sealed record DeleteTasks(IReadOnlyList<TaskId> Ids) : Command

@@ -38,6 +38,7 @@ internal static class Preflight
             UpdateNode { Spec.Role: NodeRole.Manager } update when state.Nodes.TryGetValue(update.Id, out var node) =>
                 ClusterCapability.CountsAsManager(node) ? [] : NewManager(state, node),
             ForgetVolume => ClusterCapabilities.VolumeInventory.Check(state.NodeIndex.Outdated.Values),
+            MarkProblems => ClusterCapabilities.ProblemCodes.Check(state.NodeIndex.Outdated.Values),
             ControlUpdate => ClusterCapabilities.ResumableUpdates.Check(state.NodeIndex.Outdated.Values),
             BeginRebalance or CancelRebalance => ClusterCapabilities.Rebalancing.Check(state.NodeIndex.Outdated.Values),
             PromoteVolume => ClusterCapabilities.BoundedFailover.Check(state.NodeIndex.Outdated.Values),

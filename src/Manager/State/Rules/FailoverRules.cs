@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -74,7 +75,7 @@ internal static class FailoverRules
             return isDown || volume.HasLostData ? $"the failover of volume {volume.Name} is manual" : null;
         var lastWrite = isDown ? status?.SilentSince ?? volume.Loss?.NoticedAt ?? now : now;
         return volume.CopyOn(standby)!.SnapshotTime is { } instant && lastWrite - instant > maxAge
-            ? $"the copy on node {VolumeReasons.Hostname(state, standby)} is of {VolumeProblems.Time(instant)}, "
+            ? $"the copy on node {VolumeReasons.Hostname(state, standby)} is of {ProblemType.Time(instant)}, "
                 + FormattableString.Invariant($"which is older than failover.max_age ({maxAge.TotalSeconds:0}s) allows")
             : null;
     }

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Rules;
@@ -18,15 +19,15 @@ internal static class ImageProblems
     }
 
     /// <summary>The images of the volume's users that the node of a standby has failed to get.</summary>
-    internal static IEnumerable<string> ListStandbys(ClusterState state, OwnedVolume volume) =>
+    internal static IEnumerable<ClusterProblem> ListStandbys(ClusterState state, OwnedVolume volume) =>
         from node in volume.Standbys
         from use in ImageNames.For(state, volume)
         let image = state.Images.GetValueOrDefault(use.Image)
         let reason = image?.FailureOn(node)
         where reason is not null
-        select $"service {use.Service.Spec.Name} could not start at the standby copy of volume {volume.Name}: "
-            + $"node {VolumeReasons.Hostname(state, node)} cannot get the image {ImageNames.Shorten(use.Image)} ({reason}). "
-            + Advise(image, use.Service);
+        select ProblemTypes.StandbyImageMissing.On(
+            VolumeReasons.Subject(volume), ("part", $"{node}/{use.Service.Id}"), ("service", use.Service.Spec.Name), ("error", reason),
+            ("node", VolumeReasons.Hostname(state, node)), ("image", ImageNames.Shorten(use.Image)), ("local", image.IsLocal));
 
     /// <summary>Null unless the image is on exactly one ready node of several, and in no registry.</summary>
     internal static string? DescribeSingleCopy(ClusterState state, ReplicatedImage image)
@@ -46,8 +47,4 @@ internal static class ImageProblems
             ? $"no node and no registry has the image {ImageNames.Shorten(image.Name)} of service {service.Spec.Name}: "
                 + "load it on a manager, or build and deploy it again"
             : null;
-
-    private static string Advise(ReplicatedImage image, Service service) => image.IsLocal
-        ? "Repair that node, or load the image there"
-        : $"If the registry's login has expired, run \"orch login\" and \"orch service update --with-registry-auth {service.Spec.Name}\"";
 }

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -39,14 +40,14 @@ internal static class SeededVolumes
     }
 
     /// <summary>A problem for each node with files under the volume's name that no task has seen.</summary>
-    internal static IEnumerable<string> ListPassedOver(ClusterState state, OwnedVolume volume) =>
+    internal static IEnumerable<ClusterProblem> ListPassedOver(ClusterState state, OwnedVolume volume) =>
         from holder in volume.Users.Count == 0 ? [] : Holders(state, volume.Name)
         let id = holder.Node.Id
         where holder.Volume.HasFiles && holder.Volume.FormerOwner != volume.Id && id != volume.Primary
             && !WasUsedByTasks(state, holder.Node, volume.Name)
-        let node = VolumeReasons.Hostname(state, id)
-        select $"node {node} has a volume {volume.Name} with other files than the one in use on node "
-            + $"{VolumeReasons.Hostname(state, volume.Primary)}: {Remedy(volume.Name, node)}";
+        select ProblemTypes.VolumeFilesPassedOver.On(
+            VolumeReasons.Subject(volume), ("part", id.Value), ("node", VolumeReasons.Hostname(state, id)),
+            ("primary", VolumeReasons.Hostname(state, volume.Primary)));
 
     private static IEnumerable<(Node Node, PlainVolume Volume)> Holders(ClusterState state, string name) =>
         from node in state.NodeIndex.WithPlainVolumes.Values
@@ -63,10 +64,7 @@ internal static class SeededVolumes
     private static string Exclusion(ClusterState state, Node holder, SlotVolume mounted)
     {
         var node = VolumeReasons.Hostname(state, holder.Id);
-        return $"volume {mounted.Name} has files on node {node}, which the service's placement excludes: {Remedy(mounted.Name, node)}";
+        return $"volume {mounted.Name} has files on node {node}, which the service's placement excludes: go on from them with "
+            + $"\"orch volume promote {mounted.Name} --from {node}\", or delete them with \"orch volume rm --node {node} {mounted.Name}\"";
     }
-
-    private static string Remedy(string volume, string node) =>
-        $"go on from them with \"orch volume promote {volume} --from {node}\", "
-        + $"or delete them with \"orch volume rm --node {node} {volume}\"";
 }

@@ -1,12 +1,12 @@
 using System.Globalization;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
+using static Orchestrator.Shared.Model.Problems.ProblemTypes;
 
 namespace Orchestrator.Manager.State.Rules;
 
-/// <summary>
-/// The sentences that say why tasks wait for a volume, and what to do. Tasks and <see cref="VolumeProblems"/> show the same.
-/// </summary>
+/// <summary>Finds the reasons why tasks wait for a volume. Tasks and <see cref="VolumeProblems"/> show the same.</summary>
 internal static class VolumeReasons
 {
     /// <summary>Each other percentage costs a log entry.</summary>
@@ -18,58 +18,70 @@ internal static class VolumeReasons
     internal static string NotOwned(string name) =>
         $"volume {name} not found: the cluster knows only local volumes that one replica writes, or that have the slot in their name";
 
+    internal static ProblemSubject Subject(OwnedVolume volume) =>
+        new(ProblemSubject.Volume, volume.Name, volume.Name, volume.Options?.Labels.GetValueOrDefault(StackSpec.NamespaceLabel));
+
     /// <summary>Null if tasks wait only for a moment, or not at all.</summary>
-    internal static string? Explain(ClusterState state, OwnedVolume volume)
+    internal static WaitReason? Explain(ClusterState state, OwnedVolume volume)
     {
         if (volume.Reset is { } reset)
         {
             var change = reset.Origin.Kind == VolumeOriginKind.Restore ? "restored" : reset.Origin.IsRequested ? "promoted" : "emptied";
-            return $"volume {volume.Name} is about to be {change}: that needs its tasks to have ended, and a node that is ready for them";
+            return new(
+                $"volume {volume.Name} is about to be {change}: that needs its tasks to have ended, and a node that is ready for them",
+                TaskVolumeUnavailable);
         }
 
-        return ExplainLoss(state, volume) ?? ExplainError(state, volume)
-            ?? (volume.TargetNode != volume.Primary ? ExplainMoveFailure(state, volume) ?? ExplainProgress(state, volume) : null)
-            ?? (volume is { IsActive: false, Origin.Kind: VolumeOriginKind.Restore } ? $"volume {volume.Name} is being restored" : null);
+        var isMoving = volume.TargetNode != volume.Primary;
+        return FindLoss(state, volume) is { } loss ? new(loss.Line, TaskVolumeUnavailable)
+            : (FindError(state, volume) ?? (isMoving ? FindMoveFailure(state, volume) : null)) is { } failure
+                ? new(failure.Line, TaskVolumeFailing)
+            : isMoving ? new(ExplainProgress(state, volume), TaskAwaitsCopy)
+            : volume is { IsActive: false, Origin.Kind: VolumeOriginKind.Restore }
+                ? new($"volume {volume.Name} is being restored", TaskAwaitsCopy)
+            : null;
     }
 
-    internal static string? ExplainLoss(ClusterState state, OwnedVolume volume)
+    internal static ClusterProblem? FindLoss(ClusterState state, OwnedVolume volume)
     {
         if (volume.PrimaryIfUp(state) is not null)
             return null;
-        var isRemoved = !state.Nodes.ContainsKey(volume.Primary);
-        var where = $"volume {volume.Name} is on node {Hostname(state, volume.Primary)}, which {(isRemoved ? "was removed" : "is down")}";
-        if (!FailoverRules.Candidates(state, volume).Any())
-            return $"{where}: {BringBack(state, volume)}, or {GiveUp(volume)}";
-        if (FailoverRules.FindBlocker(state, volume, now: default) is { } blocker)
-            return $"{where}, and no standby copy takes over: {blocker}. Either {BringBack(state, volume)}, or {Promote(volume)}";
-        return $"{where}: a standby copy takes over when "
-            + (volume.Tasks(state).Any(task => task.IsLive) ? "the node counts as lost" : "a task needs the volume");
+        var hasCopy = FailoverRules.Candidates(state, volume).Any();
+        var blocker = hasCopy ? FailoverRules.FindBlocker(state, volume, now: default) : null;
+        return (!hasCopy ? VolumeNodeLost : blocker is null ? VolumeFailoverWaits : VolumeFailoverBlocked).On(
+            Subject(volume), ("node", Hostname(state, volume.Primary)), ("removed", !state.Nodes.ContainsKey(volume.Primary)),
+            ("reason", blocker), ("rejoin", volume.MayRejoin(state)), ("backup", volume.Policy.Backup is not null),
+            ("idle", !volume.Tasks(state).Any(task => task.IsLive)));
     }
 
-    internal static string? ExplainError(ClusterState state, OwnedVolume volume) => volume.Status.Error is { } error
-        ? $"volume {volume.Name} is not in place on node {Hostname(state, volume.Primary)}: {error.TrimEnd('.')}"
-            + (VolumeEdits.FindReplaced(volume) is null ? ""
-                : $". \"orch volume move {volume.Name} {Hostname(state, volume.Primary)}\" goes back to the former data")
+    /// <summary>The error of a restore may name the repository.</summary>
+    internal static ClusterProblem? FindError(ClusterState state, OwnedVolume volume) => volume.Status.Error is { } error
+        ? VolumeNotInPlace.On(
+            Subject(volume), ("node", Hostname(state, volume.Primary)), ("error", error.TrimEnd('.')),
+            ("replaced", VolumeEdits.FindReplaced(volume) is not null), ("backup", volume.Policy.Backup is not null))
+            with { IsConfidential = true }
         : null;
 
-    internal static string? ExplainMoveFailure(ClusterState state, OwnedVolume volume)
+    internal static ClusterProblem? FindMoveFailure(ClusterState state, OwnedVolume volume)
     {
         if (volume.Move is not { IsCancelled: false } move)
             return null;
         if (volume.Progress is { IsBlocked: true, Error: var cause })
-            return $"volume {volume.Name} cannot leave node {Hostname(state, volume.Primary)}: {cause}";
+            return VolumeCannotLeave.On(Subject(volume), ("node", Hostname(state, volume.Primary)), ("error", cause));
         var reason = state.Nodes.GetValueOrDefault(move.Target) is not { Status.State: NodeState.Ready } ? "that node is not ready"
             : volume.Progress?.Error
                 ?? (move is { FailingSince: null, StalledUntil: null } ? null : "the move has failed there, and is tried again");
-        return reason is null
-            ? null : $"volume {volume.Name} cannot be moved to node {Hostname(state, move.Target)}: {reason.TrimEnd('.')}. "
-            + ListKept(state, volume, move.Target) + $"\"orch volume move {volume.Name} NODE\" chooses another node";
+        return reason is null ? null : VolumeMoveFailing.On(
+            Subject(volume), ("target", Hostname(state, move.Target)), ("error", reason.TrimEnd('.')),
+            ("kept", ListKept(state, volume, move.Target)));
     }
 
     /// <summary>The reason why the volume stays on a primary that its tasks have to leave.</summary>
     internal static string ExplainStay(ClusterState state, OwnedVolume volume) =>
         $"volume {volume.Name} is on node {Hostname(state, volume.Primary)}" + (volume.IsOnOlderNode(state)
-            ? $", whose release cannot move it: upgrade that node, or {GiveUp(volume)}"
+            ? $", whose release cannot move it: upgrade that node, or "
+                + (volume.Policy.Backup is null ? "" : $"go on from a backup with \"orch volume restore {volume.Name}\", or ")
+                + $"give the data up with \"orch volume abandon {volume.Name}\""
             : ", and moves only to an active node of release 0.11.0 or later that can take all its tasks");
 
     /// <summary>The name is not repeated: it may be the password itself.</summary>
@@ -78,22 +90,12 @@ internal static class VolumeReasons
         : policy.Env is { } env && state.SecretNamed(env) is null ? "the secret that backup.env names does not exist: create it"
         : null;
 
-    internal static string Promote(OwnedVolume volume) => $"go on without the last writes with \"orch volume promote {volume.Name}\"";
-
-    private static string BringBack(ClusterState state, OwnedVolume volume) => volume.MayRejoin(state)
-        ? $"join its host again and run \"orch volume move {volume.Name} NODE\" with the id of the new node"
-        : "bring the node back";
-
-    private static string GiveUp(OwnedVolume volume) =>
-        (volume.Policy.Backup is null ? "" : $"go on from a backup with \"orch volume restore {volume.Name}\", or ")
-        + $"give the data up with \"orch volume abandon {volume.Name}\"";
-
     /// <summary>The copies that take space on the target of a copy that fails.</summary>
-    private static string ListKept(ClusterState state, OwnedVolume volume, NodeId target) => volume.Progress?.Error is not null
+    private static string? ListKept(ClusterState state, OwnedVolume volume, NodeId target) => volume.Progress?.Error is not null
         && state.VolumeIndex.OnNode(target).SelectMany(name => state.Volumes[name].FormerCopies).Where(copy => copy.Node == target)
             .Select(copy => copy.KeptAs).OfType<string>().ToList() is [_, ..] kept
-        ? $"That node keeps former copies: {OnlyCopyText.Join(kept)}. "
-        : "";
+        ? OnlyCopyText.Join(kept)
+        : null;
 
     private static string ExplainProgress(ClusterState state, OwnedVolume volume)
     {

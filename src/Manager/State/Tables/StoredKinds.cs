@@ -134,6 +134,12 @@ internal static class StoredKinds
         ToRecord = a => new() { Alert = a }, FromRecord = record => record.Alert, IsWatched = true,
     };
 
+    internal static readonly StoredKind<string, ProblemRecord> ProblemRecords = new()
+    {
+        Key = r => r.Key, Get = state => state.ProblemRecords, Set = (state, table) => state with { ProblemRecords = table },
+        ToRecord = r => new() { ProblemRecord = r }, FromRecord = record => record.ProblemRecord, IsWatched = true,
+    };
+
     internal static readonly StoredKind<ulong, Notification> Notifications = new()
     {
         Key = n => n.Number, Get = state => state.Notifications, Set = (state, table) => state with { Notifications = table },
@@ -169,6 +175,6 @@ internal static class StoredKinds
     [
         Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins, CommandParts,
         RetiredPayloads, ServiceHistories, StackHistories, Volumes, ClusterVolumes, SiteCertificates, AcmeAccounts, PrivateCas, Rebalances,
-        Users, UserAuthorities, Alerts, Notifications, Images,
+        Users, UserAuthorities, Alerts, Notifications, Images, ProblemRecords,
     ];
 }

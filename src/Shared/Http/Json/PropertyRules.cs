@@ -1,6 +1,7 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Shared.Http.Json;
 
@@ -19,6 +20,7 @@ internal sealed class PropertyRules
 {
     private static readonly Dictionary<Type, string> Lines = new()
     {
+        [typeof(ProblemOverview)] = "Problems=[]",
         [typeof(InstalledPlugin)] = "*",
         [typeof(PluginSettings)] = "*",
         [typeof(PluginConfig)] = "* DockerVersion=\"\" -rootfs",

@@ -5,6 +5,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Shared.Http.Json;
 
@@ -22,7 +23,10 @@ public static class ResponseJson
 
     /// <summary>The contract of a response for the caller's version and role.</summary>
     internal static JsonTypeInfo<T> For<T>(HttpContext http, ApiVersion version) =>
-        (JsonTypeInfo<T>)Contract(typeof(T), version, http.Features.Get<ApiUser>()?.IsRedacted ?? false);
+        (JsonTypeInfo<T>)Contract(typeof(T), version, IsRedacted(http));
+
+    internal static bool IsRedacted(HttpContext http) =>
+        http.Features.Get<ApiUser>()?.IsRedacted == true || http.Request.Headers.ContainsKey(ApiRequest.RedactHeader);
 
     internal static JsonTypeInfo Contract(Type type, ApiVersion version, bool isRedacted = false)
     {
@@ -36,8 +40,12 @@ public static class ResponseJson
     {
         if (type.Kind != JsonTypeInfoKind.Object)
             return;
-        if (isRedacted)
-            RedactedProperties.Apply(type);
+        foreach (var property in isRedacted ? type.Properties : [])
+        {
+            if (property.Get is { } get && Confidential.Find(type.Type, property) is { } hide)
+                property.Get = owner => get(owner) is { } value ? hide(owner, value) : null;
+        }
+
         var rules = PropertyRules.For(type.Type, version);
         foreach (var property in type.Properties)
         {

@@ -20,6 +20,18 @@ public sealed record Alert
     /// <summary>The cause, as the cluster reported it when the alert fired.</summary>
     public string Reason { get => field ?? ""; init; } = "";
 
+    /// <summary>That of its problem, like the three members below. Null if a released version has stored the alert.</summary>
+    public string? Code { get; init; }
+
+    public string? Advice { get; init; }
+
+    public string? Command { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsConfidential { get; init; }
+
+    /// <summary>It announces a past event. It is only in one notification: it does not fire, and is not resolved.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsEvent { get; init; }
+
     public DateTimeOffset Since { get; init; }
 
     /// <summary>Set in notifications about its end.</summary>

@@ -24,7 +24,7 @@ public static class TaskFaults
     public static bool IsLost(ServiceTask task, IReadOnlyDictionary<NodeId, Node> downNodes) =>
         task.DesiredState < TaskState.Shutdown && !task.Status.State.IsTerminal() && downNodes.ContainsKey(task.NodeId);
 
-    /// <summary>Only a slot with such a task can have a <see cref="SlotFailure"/>.</summary>
+    /// <summary>Only a slot with such a task can have a <see cref="Problems.SlotFailure"/>.</summary>
     public static bool IsSuspect(ServiceTask task, ServiceSpec service, IReadOnlyDictionary<NodeId, Node> downNodes) =>
         Describe(task.Status) is not null || HasFailed(task, service) || IsLost(task, downNodes);
 }

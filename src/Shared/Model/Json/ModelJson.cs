@@ -109,6 +109,7 @@ public static class ModelJson
     /// </summary>
     private static bool IsNullMeaningful(object owner, Func<object, object?> get) => owner switch
     {
+        WatchedChanges changes when ReferenceEquals(get(changes), changes.Problems) => true, // no problems: all have ended
         Protocol.HeartbeatRequest => true, // no conditions: all were cleared
         Protocol.VolumeReport => true, // no former copies: all were deleted
         ContainerConfig config =>
@@ -255,6 +256,8 @@ internal sealed partial class ShortJsonContext : JsonSerializerContext;
 [JsonSerializable(typeof(string))]
 [JsonSerializable(typeof(IReadOnlyList<Users.ClusterUser>))]
 [JsonSerializable(typeof(Alerts.AlertOverview))]
+[JsonSerializable(typeof(Problems.ProblemOverview))]
+[JsonSerializable(typeof(Problems.ProblemRequest))]
 [JsonSerializable(typeof(Users.UserRequest))]
 [JsonSerializable(typeof(Users.UserCredentials))]
 [JsonSerializable(typeof(RegistrySpec))]

@@ -26,6 +26,9 @@ public sealed record RouteOverview
 
     /// <summary>The reasons why the route is not served, or not as it was written.</summary>
     public IReadOnlyList<string> Problems { get; init => field = value ?? []; } = [];
+
+    /// <summary>Those of <see cref="Problems"/> that are about labels of the service, and so the same for all of its routes.</summary>
+    public IReadOnlyList<string> LabelProblems { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>The public facts about a host name's certificate.</summary>
@@ -41,6 +44,9 @@ public sealed record CertificateOverview
 
     /// <summary>The reason why the name has no certificate, or why its renewal fails.</summary>
     public string? Problem { get; init; }
+
+    /// <summary>The order only waits for its turn, which ends by itself.</summary>
+    [JsonIgnore] public bool IsQueued { get; init; }
 }
 
 /// <summary>The origin of a host name's certificate.</summary>

@@ -61,6 +61,17 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Verdict", "Header.PolicyIndex"],
     });
 
+    /// <summary>Tasks' errors and alerts have codes, and the cluster keeps past events, acknowledgements and silences.</summary>
+    public static ClusterCapability ProblemCodes { get; } = Add(new("an acknowledgement or a silence", Release12, Managers)
+    {
+        StoredProperties =
+        [
+            "Status.Cause", "(kind=tasks-explain).Tasks[].Cause", "ServiceStatus.Verdict", "ProblemRecord", "(kind=problems-edit)",
+            "(kind=problems-mark)", "Alert.Code", "Firing[].Code", "Resolved[].Code", "Alert.Command", "Firing[].Command",
+            "Resolved[].Command", "Advice", "IsConfidential", "IsEvent",
+        ],
+    });
+
     private static ClusterCapability Add(ClusterCapability capability)
     {
         entries ??= [];

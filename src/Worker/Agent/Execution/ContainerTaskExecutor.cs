@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent.ClusterVolumes;
 using Orchestrator.Worker.Containers;
@@ -136,7 +137,7 @@ internal sealed class ContainerTaskExecutor(
 
             // The slot's old task is stopped on the report that this one is prepared.
             if (task.Task.Handover is not null && await containers.Content.FindStartProblemAsync(name, stop) is { } problem)
-                throw new TaskFailedException(problem);
+                throw new TaskFailedException(problem) { Cause = ProblemTypes.TaskProgramMissing };
         }
         catch (Exception e) when (e is ImageException or InvalidContainerException or ContainerConflictException or NetworkException
             or IOException or UnauthorizedAccessException)
@@ -190,6 +191,7 @@ internal sealed class ContainerTaskExecutor(
             {
                 throw new TaskFailedException($"starting container failed: {e.Message}", e)
                 {
+                    Cause = e is ContainerStartException { ExitCode: 127 } ? ProblemTypes.TaskProgramMissing : null,
                     Container = new TaskContainerStatus
                     {
                         ContainerId = found.Id, ExitCode = e is ContainerStartException start ? start.ExitCode : 128,

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Network;
@@ -151,4 +152,7 @@ internal sealed record ProbeResult(string? FailureOutput);
 internal sealed class TaskFailedException(string message, Exception? inner = null) : Exception(message, inner)
 {
     public TaskContainerStatus? Container { get; init; }
+
+    /// <summary>Null unless the cause is more specific than a rejection or a failure.</summary>
+    public ProblemType? Cause { get; init; }
 }

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Worker.Images;
 
 namespace Orchestrator.Worker.Agent.Execution;
@@ -10,7 +11,10 @@ namespace Orchestrator.Worker.Agent.Execution;
 /// <summary>A pull backoff: a task waits because its image could not be downloaded a short time ago.</summary>
 /// <param name="Reason">The message that <c>service ps</c> shows.</param>
 /// <param name="Until">The time of the next attempt.</param>
-internal sealed record ImageWait(string Reason, DateTimeOffset? Until);
+internal sealed record ImageWait(string Reason, DateTimeOffset? Until)
+{
+    internal ProblemType Cause { get; init; } = ProblemTypes.TaskImageMissing;
+}
 
 /// <summary>Downloads the images of tasks.</summary>
 internal sealed class TaskImages(ImageSource source, PullBackoff pulls, ILogger log)
@@ -51,7 +55,7 @@ internal sealed class TaskImages(ImageSource source, PullBackoff pulls, ILogger 
         }
         catch (PullFailedException e)
         {
-            throw new TaskFailedException(Missing(task, e.Failure), e);
+            throw new TaskFailedException(Missing(task, e.Failure), e) { Cause = ProblemTypes.TaskImageMissing };
         }
 
         Task PullAsync(TaskPullRequest pullRequest, CancellationToken ends)

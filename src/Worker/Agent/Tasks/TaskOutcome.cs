@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Network;
 
@@ -7,6 +8,12 @@ namespace Orchestrator.Worker.Agent.Tasks;
 /// <summary>Builds the status of a task that has ended, with Swarm's messages where Swarm has any.</summary>
 internal static class TaskOutcome
 {
+    /// <summary>The exit code of a shell that does not find a program.</summary>
+    private const int NotFound = 127;
+
+    internal static ServiceTaskStatus With(this ServiceTaskStatus status, string? error, ProblemType? cause) =>
+        status with { Err = error, Cause = cause?.Code };
+
     internal static ServiceTaskStatus FromExit(TaskExit exit, DateTimeOffset now)
     {
         var code = exit.Container.ExitCode;
@@ -20,6 +27,11 @@ internal static class TaskOutcome
                 : exit.OutOfMemory ? $"task: non-zero exit ({code}): out of memory, the limit was reached"
                 : failed ? $"task: non-zero exit ({code})"
                 : null,
+            Cause = (exit.Unknown is not null ? ProblemTypes.TaskFailed
+                : exit.OutOfMemory ? ProblemTypes.TaskOutOfMemory
+                : code == NotFound ? ProblemTypes.TaskProgramMissing
+                : failed ? ProblemTypes.TaskExited
+                : null)?.Code,
             ContainerStatus = exit.Container,
             OomKills = exit.OomKills,
         };
@@ -42,6 +54,7 @@ internal static class TaskOutcome
         State = during < TaskState.Starting ? TaskState.Rejected : TaskState.Failed,
         Message = during < TaskState.Starting ? "preparing" : "starting",
         Err = failure.Message,
+        Cause = (failure.Cause ?? (during < TaskState.Starting ? ProblemTypes.TaskRejected : ProblemTypes.TaskFailed)).Code,
         ContainerStatus = failure.Container,
         RangeTaken = failure.InnerException is NetworkException { RangeTaken: true },
     };

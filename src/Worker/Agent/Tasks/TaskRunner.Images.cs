@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Worker.Agent.Execution;
 
 namespace Orchestrator.Worker.Agent.Tasks;
@@ -29,7 +30,7 @@ internal sealed partial class TaskRunner
         ends.Cancel();
         await ended;
         if (ended == lasts)
-            await ReportAsync(Status(TaskState.Ready, "prepared") with { Err = reason }, stop);
+            await ReportAsync(Status(TaskState.Ready, "prepared").With(reason, ProblemTypes.TaskVolumeUnavailable), stop);
 
         // A bare delay that is cancelled would complete the wait on the thread pool.
         async Task DelayAsync(TimeSpan delay) => await Task.Delay(delay, services.Time, ends.Token);
@@ -60,7 +61,9 @@ internal sealed partial class TaskRunner
         async Task MountAsync(Func<ImageWait?, ValueTask> notify, CancellationToken ends)
         {
             var volumes = services.Options.ClusterVolumes ?? throw new TaskFailedException("this node cannot mount cluster volumes");
-            await volumes.MountAsync(assignment.Task, reason => notify(reason is null ? null : new(reason, null)), ends);
+            await volumes.MountAsync(
+                assignment.Task, reason => notify(reason is null ? null : new(reason, null) { Cause = ProblemTypes.TaskVolumeUnavailable }),
+                ends);
         }
     }
 
@@ -80,7 +83,8 @@ internal sealed partial class TaskRunner
                     return false;
                 if (imageWait != reported)
                     await ReportAsync(
-                        status with { Timestamp = services.Time.GetUtcNow(), Err = imageWait?.Reason, NextAttempt = imageWait?.Until },
+                        status.With(imageWait?.Reason, imageWait?.Cause)
+                            with { Timestamp = services.Time.GetUtcNow(), NextAttempt = imageWait?.Until },
                         stop);
             }
 

@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Agent.Readiness;
@@ -227,16 +228,17 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
     private async Task FailAsync(CancellationToken stop)
     {
         var why = hookState == HookState.Failed ? hookFailure ?? TaskHookPlan.InterruptedMessage : TaskOutcome.Unhealthy(health);
+        var cause = hookState == HookState.Failed ? ProblemTypes.TaskFailed : ProblemTypes.TaskUnhealthy;
         if (status.State == TaskState.Running)
         {
-            await ReportAsync(Status(TaskState.Running, "started") with { Err = why }, stop);
+            await ReportAsync(Status(TaskState.Running, "started").With(why, cause), stop);
             if (await services.Backends.UntilUnusedAsync(Addresses, DeregistrationTimeout, stop))
                 await ConnectionDrain.RunAsync(services, assignment, Addresses, stop);
         }
 
         var container = await StopContainerAsync(stop);
         await ReportAsync(
-            Status(TaskState.Failed, "started") with { Err = why, ContainerStatus = container ?? status.ContainerStatus }, stop);
+            Status(TaskState.Failed, "started").With(why, cause) with { ContainerStatus = container ?? status.ContainerStatus }, stop);
     }
 
     /// <summary>Reports why a task does not get traffic yet, but not after every probe.</summary>
@@ -255,7 +257,8 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
             || (status.Err is not null && now - notReadyReportedAt < NotReadyReportInterval))
             return;
         notReadyReportedAt = now;
-        await ReportAsync(Status(TaskState.Starting, "starting") with { Err = waitReason }, stop);
+        var cause = health.FailureOutput is null ? ProblemTypes.TaskNotListening : ProblemTypes.TaskUnhealthy;
+        await ReportAsync(Status(TaskState.Starting, "starting").With(waitReason, cause), stop);
     }
 
     private async Task<TaskHealth> HealthAsync(CancellationToken stop)
@@ -307,7 +310,7 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         }
 
         if (mismatch != status.PortMismatch || status.AwaitsListener)
-            await ReportAsync(Status(TaskState.Starting, "starting") with { Err = mismatch.Describe() }, stop);
+            await ReportAsync(Status(TaskState.Starting, "starting").With(mismatch.Describe(), ProblemTypes.TaskWrongPort), stop);
         await Task.Delay(ReadinessProbe.WrongPortInterval, services.Time, stop);
     }
 

@@ -73,7 +73,8 @@ internal sealed class DatabaseLab : ILogger, IDisposable
     internal void CheckDisks() => Assert.Empty(acknowledged.Except(Stored));
 
     internal string Describe() => string.Join('\n', History.DistinctBy(line => line[9..]).TakeLast(80)
-        .Concat(Lab.State.Volumes.Values.SelectMany(volume => VolumeProblems.List(Lab.State, volume, Lab.Now)))
+        .Concat(
+            Lab.State.Volumes.Values.SelectMany(volume => VolumeProblems.List(Lab.State, volume, Lab.Now), (_, problem) => problem.Line))
         .Concat(Lab.State.Tasks.Scan().Where(t => !t.IsGone).Select(t => $"{t.NodeId} {t.Status.State}/{t.DesiredState} {t.Status.Err}")));
 
     internal void SnapshotDisk(SimulatedNode node) => Replace($"{root}/snapshots/{node.Number}", node.Disk);

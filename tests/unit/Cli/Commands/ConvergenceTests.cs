@@ -1,16 +1,17 @@
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 
 public sealed class ConvergenceTests
 {
     private static readonly DateTimeOffset Then = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
-    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
 
     private static Service Service(ulong replicas, RestartPolicy? policy = null) => new()
     {
         Id = new ServiceId("s"),
+        SpecVersion = new(2),
         Spec = new ServiceSpec
         {
             Name = "web",
@@ -23,22 +24,26 @@ public sealed class ConvergenceTests
         new()
     {
         Id = new TaskId(id),
+        Version = new(id == "old" ? 1ul : 2ul),
         Slot = slot,
         Spec = new TaskSpec(),
         DesiredState = desired,
         Status = new ServiceTaskStatus { State = state, Err = error, Timestamp = Then.AddSeconds(id.Length) },
     };
 
-    private static ServiceProgress Judge(Service service, TimeSpan blocked, params ServiceTask[] tasks) =>
-        Convergence.Evaluate(service, tasks, new(new HashSet<TaskId> { new("old") }, blocked, Grace));
+    private static ProgressLine Judge(Service service, TimeSpan blocked, params ServiceTask[] tasks) =>
+        Judge(service, new ChangeScope(Since: 1, Then), Then + blocked, tasks);
+
+    private static ProgressLine Judge(Service service, ChangeScope scope, DateTimeOffset now, ServiceTask[] tasks) => ProgressLine.From(
+        service, new ReleasedVerdicts().Judge(service, tasks, scope, now), tasks, new HashSet<TaskId> { new("old") }, now);
 
     [Fact]
     public void All_replicas_running_is_the_end() =>
         Assert.Equal(
-            ConvergenceState.Running, Judge(Service(2), default, Task("a", 1, TaskState.Running), Task("b", 2, TaskState.Running)).Outcome);
+            VerdictState.Running, Judge(Service(2), default, Task("a", 1, TaskState.Running), Task("b", 2, TaskState.Running)).State);
 
     [Fact]
-    public void No_replicas_wanted_is_the_end_at_once() => Assert.Equal(ConvergenceState.Running, Judge(Service(0), default).Outcome);
+    public void No_replicas_wanted_is_the_end_at_once() => Assert.Equal(VerdictState.Running, Judge(Service(0), default).State);
 
     [Fact]
     public void A_task_that_is_being_stopped_does_not_count() =>
@@ -56,9 +61,9 @@ public sealed class ConvergenceTests
         var former = Task("old1", 2, TaskState.Complete, TaskState.Complete) with { JobIteration = new(3) };
         var first = Task("a", 1, TaskState.Complete, TaskState.Complete) with { JobIteration = run };
         var second = Task("b", 2, TaskState.Running, TaskState.Complete) with { JobIteration = run };
-        Assert.Equal((ConvergenceState.Waiting, "1/2 completed, 1 running"), Both(Judge(job, default, former, first, second)));
+        Assert.Equal((VerdictState.Progressing, "1/2 completed, 1 running"), Both(Judge(job, default, former, first, second)));
         second = second with { Status = second.Status with { State = TaskState.Complete } };
-        Assert.Equal((ConvergenceState.Running, "2/2 completed, 0 running"), Both(Judge(job, default, former, first, second)));
+        Assert.Equal((VerdictState.Running, "2/2 completed, 0 running"), Both(Judge(job, default, former, first, second)));
         var policy = job with
         {
             Spec = job.Spec with { TaskTemplate = new() { RestartPolicy = new() { Condition = RestartCondition.None } } },
@@ -69,7 +74,7 @@ public sealed class ConvergenceTests
         };
         Assert.Equal("web.2: task: non-zero exit (1)", Judge(policy, default, first, second).Reason);
 
-        static (ConvergenceState, string) Both(ServiceProgress progress) => (progress.Outcome, progress.Text);
+        static (VerdictState, string) Both(ProgressLine progress) => (progress.State, progress.Text);
     }
 
     [Fact]
@@ -77,7 +82,7 @@ public sealed class ConvergenceTests
     {
         var none = new RestartPolicy { Condition = RestartCondition.None };
         var seen = Judge(Service(1, none), default, Task("a", 1, TaskState.Failed, TaskState.Shutdown, "task: non-zero exit (1)"));
-        Assert.Equal((ConvergenceState.Failed, "web.1: task: non-zero exit (1)"), (seen.Outcome, seen.Reason));
+        Assert.Equal((VerdictState.Failed, "web.1: task: non-zero exit (1)"), (seen.State, seen.Reason));
     }
 
     [Fact]
@@ -85,9 +90,9 @@ public sealed class ConvergenceTests
     {
         var two = new RestartPolicy { Condition = RestartCondition.OnFailure, MaxAttempts = 1 };
         Assert.Equal(
-            ConvergenceState.Waiting, Judge(Service(1, two), default, Task("a", 1, TaskState.Failed, TaskState.Shutdown, "x")).Outcome);
-        Assert.Equal(ConvergenceState.Failed, Judge(Service(1, two), default,
-            Task("a", 1, TaskState.Failed, TaskState.Shutdown, "x"), Task("bb", 1, TaskState.Failed, TaskState.Shutdown, "x")).Outcome);
+            VerdictState.Progressing, Judge(Service(1, two), default, Task("a", 1, TaskState.Failed, TaskState.Shutdown, "x")).State);
+        Assert.Equal(VerdictState.Failed, Judge(Service(1, two), default,
+            Task("a", 1, TaskState.Failed, TaskState.Shutdown, "x"), Task("bb", 1, TaskState.Failed, TaskState.Shutdown, "x")).State);
     }
 
     [Fact]
@@ -102,9 +107,9 @@ public sealed class ConvergenceTests
     [Fact]
     public void Failures_from_before_the_wait_are_ignored() =>
         Assert.Equal(
-            ConvergenceState.Waiting,
+            VerdictState.Progressing,
             Judge(Service(1, new RestartPolicy { Condition = RestartCondition.None }), default,
-                Task("old", 1, TaskState.Failed, TaskState.Shutdown, "x")).Outcome);
+                Task("old", 1, TaskState.Failed, TaskState.Shutdown, "x")).State);
 
     [Fact]
     public void A_task_that_ended_well_and_is_not_restarted_has_done_its_work() =>
@@ -114,23 +119,22 @@ public sealed class ConvergenceTests
                 Task("a", 1, TaskState.Complete, TaskState.Shutdown)).Text);
 
     [Theory]
-    [InlineData(UpdateState.Paused, "update paused due to failure", false, ConvergenceState.Failed, "update paused due to failure")]
-    [InlineData(UpdateState.RollbackPaused, "rollback paused", true, ConvergenceState.Failed, "rollback paused")]
-    [InlineData(UpdateState.RollbackStarted, "update rolled back", false, ConvergenceState.Waiting,
+    [InlineData(UpdateState.Paused, "update paused due to failure", false, VerdictState.Failed, "update paused due to failure")]
+    [InlineData(UpdateState.RollbackPaused, "rollback paused", true, VerdictState.Failed, "rollback paused")]
+    [InlineData(UpdateState.RollbackStarted, "update rolled back", false, VerdictState.Progressing,
         "rolling back, 1/1 running: update rolled back")]
-    [InlineData(UpdateState.RollbackCompleted, "rollback completed", false, ConvergenceState.Failed, "update failed, rolled back")]
-    [InlineData(UpdateState.RollbackStarted, "manually requested rollback", true, ConvergenceState.Waiting,
+    [InlineData(UpdateState.RollbackCompleted, "rollback completed", false, VerdictState.Failed, "update failed, rolled back")]
+    [InlineData(UpdateState.RollbackStarted, "manually requested rollback", true, VerdictState.Progressing,
         "1/1 running, verifying that they keep running")]
-    [InlineData(UpdateState.RollbackCompleted, "rollback completed", true, ConvergenceState.Running, "1/1 running")]
+    [InlineData(UpdateState.RollbackCompleted, "rollback completed", true, VerdictState.Running, "1/1 running")]
     [InlineData(
-        UpdateState.Updating, "update in progress", false, ConvergenceState.Waiting, "1/1 running, verifying that they keep running")]
-    [InlineData(UpdateState.Completed, "update completed", false, ConvergenceState.Running, "1/1 running")]
+        UpdateState.Updating, "update in progress", false, VerdictState.Progressing, "1/1 running, verifying that they keep running")]
+    [InlineData(UpdateState.Completed, "update completed", false, VerdictState.Running, "1/1 running")]
     public void An_update_is_waited_for_to_its_end(UpdateState state, string message, bool asked, object outcome, string text)
     {
         var service = Service(1) with { UpdateStatus = new UpdateStatus { State = state, Message = message } };
-        var seen = Convergence.Evaluate(
-            service, [Task("a", 1, TaskState.Running)], new(new HashSet<TaskId>(), default, Grace) { IsRollback = asked });
-        Assert.Equal(((ConvergenceState)outcome, text), (seen.Outcome, seen.Text));
+        var seen = Judge(service, new ChangeScope { IsRollback = asked }, Then, [Task("a", 1, TaskState.Running)]);
+        Assert.Equal(((VerdictState)outcome, text), (seen.State, seen.Text));
     }
 
     [Fact]
@@ -144,8 +148,8 @@ public sealed class ConvergenceTests
     }
 
     [Theory]
-    [InlineData(0, ConvergenceState.Running)]
-    [InlineData(300, ConvergenceState.Waiting)]
+    [InlineData(0, VerdictState.Running)]
+    [InlineData(300, VerdictState.Progressing)]
     public void The_wait_ends_at_a_canary_that_only_an_operator_ends(int seconds, object outcome)
     {
         var service = Service(2);
@@ -155,7 +159,7 @@ public sealed class ConvergenceTests
             UpdateStatus = new() { State = UpdateState.Updating, CanarySince = DateTimeOffset.UnixEpoch, Message = "update waits for it" },
         };
         var seen = Judge(service, default, Task("a", 1, TaskState.Running));
-        Assert.Equal((ConvergenceState)outcome, seen.Outcome);
+        Assert.Equal((VerdictState)outcome, seen.State);
         Assert.EndsWith("waits for it", seen.Text, StringComparison.Ordinal);
     }
 
@@ -170,21 +174,21 @@ public sealed class ConvergenceTests
     {
         var waiting = Task("a", 1, TaskState.Pending, error: "no suitable node (scheduling constraints not satisfied on 1 node)");
         var early = Judge(Service(1), TimeSpan.FromSeconds(3), waiting);
-        Assert.Equal((ConvergenceState.Waiting, true), (early.Outcome, early.Blocked));
+        Assert.Equal(VerdictState.Progressing, early.State);
         Assert.Contains("no suitable node", early.Text, StringComparison.Ordinal);
         var late = Judge(Service(1), TimeSpan.FromSeconds(11), waiting);
         Assert.Equal(
-            (ConvergenceState.Failed, "web.1: no suitable node (scheduling constraints not satisfied on 1 node)"),
-            (late.Outcome, late.Reason));
+            (VerdictState.Failed, "web.1: no suitable node (scheduling constraints not satisfied on 1 node)"),
+            (late.State, late.Reason));
     }
 
     [Theory]
-    [InlineData("update in progress", ConvergenceState.Waiting)]
-    [InlineData("update waits for a node for web.1 (no suitable node)", ConvergenceState.Failed)]
+    [InlineData("update in progress", VerdictState.Progressing)]
+    [InlineData("update waits for a node for web.1 (no suitable node)", VerdictState.Failed)]
     public void A_task_without_a_place_does_not_end_the_wait_while_the_update_goes_on_with_the_others(string message, object outcome)
     {
         var service = Service(2) with { UpdateStatus = new() { State = UpdateState.Updating, Message = message } };
         var seen = Judge(service, TimeSpan.FromSeconds(11), Task("a", 1, TaskState.Pending, error: "no suitable node"));
-        Assert.Equal((ConvergenceState)outcome, seen.Outcome);
+        Assert.Equal((VerdictState)outcome, seen.State);
     }
 }

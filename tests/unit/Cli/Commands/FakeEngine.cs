@@ -23,6 +23,9 @@ public sealed class FakeEngine : IAsyncDisposable
     /// <summary><c>METHOD /path?query</c>, decoded, with the body when it is text.</summary>
     internal List<(string Call, string Body)> Calls { get; } = [];
 
+    /// <summary>Responds to the calls that have no response of their own.</summary>
+    internal Func<HttpContext, Task>? Otherwise { get; set; }
+
     internal static async Task<FakeEngine> StartAsync()
     {
         var socket = Path.Combine(Path.GetTempPath(), $"orch-fake-{Guid.NewGuid():N}.sock");
@@ -75,6 +78,12 @@ public sealed class FakeEngine : IAsyncDisposable
         if (handlers.TryGetValue(call, out var response))
         {
             await response(http, text);
+            return;
+        }
+        if (Otherwise is { } respond)
+        {
+            (http.Request.Body, body.Position) = (body, 0);
+            await respond(http);
             return;
         }
         if (call.StartsWith("GET /images/", StringComparison.Ordinal))

@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 
@@ -11,7 +12,7 @@ public sealed class ServiceMonitorTests
     private readonly ServiceMonitor monitor;
     private Service service = new() { Id = new("s"), Spec = new() { Name = "web", Mode = new() { Replicated = new() } } };
 
-    public ServiceMonitorTests() => monitor = new(baseline);
+    public ServiceMonitorTests() => monitor = new(baseline, new(Began: DateTimeOffset.UnixEpoch));
 
     [Theory]
     [InlineData(0, 5)]
@@ -20,7 +21,7 @@ public sealed class ServiceMonitorTests
     {
         service = service with { Spec = service.Spec with { UpdateConfig = new() { Monitor = TimeSpan.FromSeconds(stated) } } };
         Assert.Equal("1/1 running, verifying that they keep running", At(2, Running("a")).Text);
-        Assert.Equal((ConvergenceState.Waiting, false), (At(1.9 + period, Running("a")).Outcome, monitor.IsDone));
+        Assert.Equal((VerdictState.Progressing, false), (At(1.9 + period, Running("a")).State, monitor.IsDone));
         Assert.Equal(("1/1 running", true), (At(2 + period, Running("a")).Text, monitor.IsDone));
     }
 
@@ -37,10 +38,10 @@ public sealed class ServiceMonitorTests
     public void A_task_that_ran_before_the_deploy_is_watched_if_its_slot_has_failed_or_the_ports_have_changed()
     {
         baseline.Add([service], [Ended("a"), Running("b")]);
-        Assert.Equal(ConvergenceState.Waiting, At(0, Ended("a"), Running("b")).Outcome);
-        Assert.Equal(ConvergenceState.Running, At(1, Running("b")).Outcome);
+        Assert.Equal(VerdictState.Progressing, At(0, Ended("a"), Running("b")).State);
+        Assert.Equal(VerdictState.Running, At(1, Running("b")).State);
         service = service with { Spec = service.Spec with { EndpointSpec = new() { Ports = [new() { TargetPort = 8000 }] } } };
-        Assert.Equal(ConvergenceState.Waiting, At(2, Running("b")).Outcome);
+        Assert.Equal(VerdictState.Progressing, At(2, Running("b")).State);
     }
 
     [Fact]
@@ -49,7 +50,7 @@ public sealed class ServiceMonitorTests
         foreach (var (id, start) in new[] { ("a", 0), ("b", 8) })
         {
             At(start, Running(id));
-            Assert.Equal(ConvergenceState.Waiting, At(start + 2.9, Running(id)).Outcome);
+            Assert.Equal(VerdictState.Progressing, At(start + 2.9, Running(id)).State);
             Assert.Equal("0/1 running, failed: non-zero exit (3)", At(start + 3, Ended(id)).Text);
         }
 
@@ -76,15 +77,22 @@ public sealed class ServiceMonitorTests
     }
 
     [Fact]
+    public void The_managers_verdict_decides_whatever_the_tasks_show()
+    {
+        var problem = ProblemTypes.TaskRejected.On(ProblemSubject.For(service), ("slot", 2), ("error", "no such directory"));
+        service = service with { ServiceStatus = new() { Verdict = new(VerdictState.Failed, new(1, 0, 2)) { Problem = problem } } };
+        Assert.Equal("web.2: no such directory", At(0, Running("a")).Reason);
+    }
+
+    [Fact]
     public void A_job_s_task_may_wait_for_a_node_as_long_as_another_one_runs()
     {
         service = service with { Spec = service.Spec with { Mode = new() { ReplicatedJob = new() { TotalCompletions = 2 } } } };
         var waiting = Running("b") with { Slot = 2, Status = new() { State = TaskState.Pending, Err = "no suitable node" } };
         var completed = Running("a") with { Status = new() { State = TaskState.Complete } };
         At(0, Running("a"), waiting);
-        Assert.Equal(ConvergenceState.Waiting, At(60, Running("a"), waiting).Outcome);
-        Assert.Equal(ConvergenceState.Waiting, At(61, completed, waiting).Outcome);
-        Assert.Equal(ConvergenceState.Failed, At(72, completed, waiting).Outcome);
+        Assert.Equal(VerdictState.Progressing, At(60, Running("a"), waiting).State);
+        Assert.Equal(VerdictState.Failed, At(72, completed, waiting).State);
     }
 
     [Fact]
@@ -112,15 +120,15 @@ public sealed class ServiceMonitorTests
     public void Rejections_fail_the_deploy_only_when_a_node_repeats_its_own()
     {
         ServiceTask On(string id, string node) => Ended(id, TaskState.Rejected) with { NodeId = new(node) };
-        Assert.Equal(ConvergenceState.Waiting, At(0, On("a", "1"), On("b", "2"), On("c", "3")).Outcome);
-        Assert.Equal(ConvergenceState.Failed, At(1, On("a", "1"), On("b", "2"), On("c", "3"), On("d", "1")).Outcome);
+        Assert.Equal(VerdictState.Progressing, At(0, On("a", "1"), On("b", "2"), On("c", "3")).State);
+        Assert.Equal(VerdictState.Failed, At(1, On("a", "1"), On("b", "2"), On("c", "3"), On("d", "1")).State);
     }
 
     [Fact]
     public void A_program_that_stays_on_another_port_fails_the_deploy()
     {
         Assert.Equal("started, but listens on 80/tcp, not on 8000/tcp", At(0, Running("a", WrongPort)).Text);
-        Assert.Equal((ConvergenceState.Waiting, false), (At(19, Running("a", WrongPort)).Outcome, monitor.IsDone));
+        Assert.Equal((VerdictState.Progressing, false), (At(19, Running("a", WrongPort)).State, monitor.IsDone));
         Assert.Equal("web listens on 80/tcp, not on 8000/tcp", At(20, Running("a", WrongPort)).Reason);
     }
 
@@ -129,7 +137,7 @@ public sealed class ServiceMonitorTests
     {
         service = service with { UpdateStatus = new() { State = UpdateState.Updating } };
         var held = Running("a") with { Status = new() { State = TaskState.Starting, PortMismatch = WrongPort } };
-        Assert.Equal(ConvergenceState.Waiting, At(0, held).Outcome);
+        Assert.Equal(VerdictState.Progressing, At(0, held).State);
         Assert.Equal("web: the new task listens on 80/tcp, not on 8000/tcp", At(20, held).Reason);
     }
 
@@ -138,6 +146,7 @@ public sealed class ServiceMonitorTests
     {
         At(0, Running("a", WrongPort));
         At(15, Running("a"));
+        At(16, Running("a"));
         Assert.True(monitor.IsDone);
     }
 
@@ -164,12 +173,12 @@ public sealed class ServiceMonitorTests
             Status = new() { State = state, NotReady = true, Err = "not ready: no quorum" },
         };
         Assert.Equal("0/1 running, not ready: no quorum", At(0, task).Text);
-        Assert.Equal(ConvergenceState.Waiting, At(limit - 1, task).Outcome);
+        Assert.Equal(VerdictState.Progressing, At(limit - 1, task).State);
         Assert.StartsWith("web.1: not ready: no quorum (for ", At(limit, task).Reason, StringComparison.Ordinal);
     }
 
-    private ServiceProgress At(double seconds, params ServiceTask[] tasks) =>
-        monitor.Evaluate([service], tasks, TimeSpan.FromSeconds(seconds)).Single();
+    private ProgressLine At(double seconds, params ServiceTask[] tasks) =>
+        monitor.Evaluate([service], tasks, [], TimeSpan.FromSeconds(seconds)).Single();
 
     private static ServiceTask Running(string id, PortMismatch? mismatch = null) => new()
     {

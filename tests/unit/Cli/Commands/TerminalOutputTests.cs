@@ -73,6 +73,9 @@ public sealed class TerminalOutputTests
     public async Task The_list_of_stacks_shows_which_one_fails_and_why()
     {
         await using var engine = await StartAsync();
+        engine.On(
+            "GET /orch/problems",
+            $$"""{"Problems":[{"Code":"TaskOutOfMemory","Subject":"hello_web","Stack":"hello","Arguments":{"slot":"1"},"Message":"{{Error}}"}]}""");
         var lines = (await engine.RunOnTerminalAsync(100, "stack", "ls")).Out.Split('\n');
         Assert.Matches("^hello +1 +1/1 +failing ", lines[1]);
         Assert.Equal("  └ hello_web.1: out of memory: killed at its memory limit", lines[2]);

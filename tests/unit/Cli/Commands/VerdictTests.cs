@@ -29,9 +29,6 @@ public sealed class VerdictTests
             ["web answers at 10.0.0.2:8090 (not on every node)"], ServiceAddressPlan.Describe(Web(Http), [Running(1)], [Held, Free]));
         Assert.Equal(
             ["WARNING: web does not answer on host1: nginx (pid 7) has it"], PortWarningPlan.Find(Web(Http), [Running(1)], [Held, Free]));
-        Assert.False(ServiceAddressPlan.IsBlocked(Web(Http), [Held, Free]));
-        Assert.False(ServiceAddressPlan.IsBlocked(Web(Http, Http with { PublishedPort = 8091 }), [Held]));
-        Assert.True(ServiceAddressPlan.IsBlocked(Web(Http), [Held]));
     }
 
     [Fact]

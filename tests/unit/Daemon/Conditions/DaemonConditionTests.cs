@@ -5,6 +5,7 @@ using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Daemon.Conditions;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Tests.Unit.Architecture;
 
 namespace Orchestrator.Tests.Unit.Daemon.Conditions;
@@ -66,7 +67,7 @@ public sealed class DaemonConditionTests
     {
         var types = typeof(ConditionTypes).GetFields().Where(f => f.IsLiteral).Select(f => f.Name).ToList();
         var manual = File.ReadAllText(Checkout.At("docs/monitoring.md"));
-        Assert.Equal(types, ConditionTypes.All);
+        Assert.Equal(types.Order(StringComparer.Ordinal), ProblemTypes.Conditions.Select(type => type.Code).Order(StringComparer.Ordinal));
         Assert.All(types, type => Assert.Contains($"| `{type}` |", manual, StringComparison.Ordinal));
     }
 }

@@ -1,16 +1,19 @@
 using Orchestrator.Manager.Alerts;
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Tests.Unit.Manager.Problems;
 
 namespace Orchestrator.Tests.Unit.Manager.Alerts;
 
 /// <summary>The problems that fire alerts, and those that do not.</summary>
 public sealed class AlertTests
 {
-    private readonly AlertScene alerts = new();
+    private readonly ProblemScene alerts = new();
 
     private Scene Scene => alerts.Scene;
 
@@ -106,7 +109,7 @@ public sealed class AlertTests
     {
         var node = Scene.State.Nodes[new("node-2")];
         var full = node.Status with { Conditions = [new() { Type = ConditionTypes.DiskPressure, Subject = "/data", Message = "full" }] };
-        foreach (var status in new[] { full, full with { State = NodeState.Down }, node.Status })
+        foreach (var status in new[] { full, full with { State = NodeState.Down, SilentSince = Scene.Now }, node.Status })
         {
             for (var i = 0; i < 20; i++, Scene.Advance(5))
                 alerts.Evaluate(Scene.State with { Nodes = Scene.State.Nodes.SetItem(node.Id, node with { Status = status }) });
@@ -114,8 +117,8 @@ public sealed class AlertTests
 
         Assert.Equal(
             [
-                "warning: node host-2 reports DiskPressure", "warning: node host-2 is down", "resolved: node host-2 is down",
-                "resolved: node host-2 reports DiskPressure",
+                "warning: node host-2 is running out of disk space", "warning: node host-2 is down", "resolved: node host-2 is down",
+                "resolved: node host-2 is running out of disk space",
             ],
             alerts.Lines);
     }
@@ -148,12 +151,14 @@ public sealed class AlertTests
     [Fact]
     public void Thousands_of_problems_at_once_are_one_notification_and_a_bounded_state()
     {
-        Symptom[] symptoms = [.. Enumerable.Range(0, 3000).Select(i => new Symptom($"service/{i}", $"web{i}", "down", new('x', 5000)))];
+        var problems = Enumerable.Range(0, 3000)
+            .Select(i => ProblemTypes.TaskFailed.On(new("service", $"{i}", $"web{i}"), ("error", new string('x', 5000)))).ToList();
         var timers = AlertTimers.None;
         for (var second = 0; second < 600; second += 5)
         {
-            var present = symptoms.Take(second < 300 ? (second + 5) * 200 : 0);
-            (var command, timers) = AlertPlan.Plan(Scene.State, present, timers, TimeSpan.FromSeconds(second), Scene.Now);
+            var report = new ProblemReport(
+                Scene.State, Scene.Now, [.. problems.Take(second < 300 ? (second + 5) * 200 : 0)], [], new HashSet<string>());
+            (var command, timers) = AlertPlan.Plan(report, timers, TimeSpan.FromSeconds(second));
             if (command is not null)
                 alerts.Do(command);
             Assert.InRange(Scene.State.Alerts.Count, 0, AlertPlan.MaxAlerts + 1);
@@ -174,6 +179,6 @@ public sealed class AlertTests
         var reads = new Counter();
         alerts.Evaluate(Scene.State with { Tasks = Scene.State.Tasks with { Reads = reads } });
 
-        Assert.InRange(reads.Value, 1, 3 * ServiceSymptoms.MaxSlots);
+        Assert.InRange(reads.Value, 1, 3 * ServiceProblemPlan.MaxSlots);
     }
 }

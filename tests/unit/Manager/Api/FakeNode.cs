@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tables;
@@ -35,7 +36,15 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
 
     public ClusterState Current { get; set; } = ClusterState.Empty;
 
-    public RunningManager? Manager => IsManager ? new(new NodeId("self"), this, this) { Managers = this } : null;
+    public RunningManager? Manager => IsManager ? new(new NodeId("self"), this, this) { Managers = this, Problems = Problems } : null;
+
+    internal TimeProvider Time { get; init; } = TimeProvider.System;
+
+    internal ProblemFinder Problems { get => field ??= CreateFinder(); set; }
+
+    internal bool HasLeader { get; set; } = true;
+
+    public IReadOnlyList<NodeCondition> Conditions { get; set; } = [];
 
     public string NoManagerReason => ClusterAccess.NoManager;
 
@@ -62,10 +71,12 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
 
     public Task HandOverAsync(CancellationToken stop) => throw new ManagersException("not here");
 
+    internal ProblemFinder CreateFinder() => new(() => Current, () => View, Time);
+
     internal ApiRouter Router()
     {
         var router = ApiCall.Router();
-        ClusterApi.Map(router, this, new(this, Pin), TimeProvider.System, NullLoggerFactory.Instance);
+        ClusterApi.Map(router, this, new(this, Pin), Time, NullLoggerFactory.Instance);
         return router;
     }
 
@@ -78,7 +89,9 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
     }
 
     public Task<ClusterState> FreshAsync(CancellationToken stop) =>
-        IsBroken ? throw new InvalidOperationException("broken") : Task.FromResult(Current);
+        IsBroken ? throw new InvalidOperationException("broken")
+        : HasLeader ? Task.FromResult(Current)
+        : throw new ClusterUnavailableException("no leader");
 
     public IAsyncEnumerable<StateChange> WatchAsync(CancellationToken stop) => Changes.Reader.ReadAllAsync(stop);
 

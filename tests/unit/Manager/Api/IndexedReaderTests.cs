@@ -1,5 +1,6 @@
 using Orchestrator.Manager;
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Json;
@@ -37,7 +38,10 @@ public sealed class IndexedReaderTests
     [InlineData("/services?status=true", 2)]
     public async Task A_list_reads_only_the_tasks_that_it_concerns(string path, int length)
     {
-        Assert.Equal(length, (await new FakeNode { Current = State }.SendAsync("GET", path)).Json.GetArrayLength());
+        var node = new FakeNode { Current = Unread };
+        node.Problems.Report(); // a manager's finder has followed the state
+        node.Current = State;
+        Assert.Equal(length, (await node.SendAsync("GET", path)).Json.GetArrayLength());
         Assert.InRange(reads.Value, 0, 10);
     }
 

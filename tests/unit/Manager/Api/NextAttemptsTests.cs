@@ -1,4 +1,4 @@
-using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Problems;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.Api;

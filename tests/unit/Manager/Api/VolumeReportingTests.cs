@@ -31,7 +31,7 @@ public sealed class VolumeReportingTests : AppliedApiScene
     public void The_metrics_have_a_sample_for_each_value_that_a_volume_has()
     {
         var metrics = new MetricList();
-        VolumeMetrics.Write(metrics, Node.Current, Scene.Now);
+        VolumeMetrics.Write(metrics, Node.Problems.Report());
         Assert.Equal(
             [("size_bytes", 4096.0), ("problems", 1), ("moving", 0), ("standbys", 0), ("standbys_desired", 0)],
             metrics.All.SelectMany(m => m.Points, (m, point) => (m.Name["orch_volume_".Length..], point.Value)));

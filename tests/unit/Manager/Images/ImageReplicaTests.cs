@@ -140,7 +140,7 @@ public sealed class ImageReplicaTests : ImageScene
         DeployDatabase();
         Assert.True(CannotFailOver);
         Assert.Contains(
-            VolumeProblems.List(State, Volume, Cluster.Scene.Now),
+            VolumeProblems.List(State, Volume, Cluster.Scene.Now).Select(problem => problem.Line),
             problem => problem.Contains("orch service update --with-registry-auth app", StringComparison.Ordinal));
         Assert.Contains(
             await FailuresWithoutAsync(Volume.Primary), failure => failure.Contains("cannot get the image", StringComparison.Ordinal));

@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 

@@ -1,4 +1,4 @@
-using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 

@@ -31,7 +31,7 @@ public sealed class GroupPlacementTests
                 decision.Commands.OfType<PlaceTasks>().SelectMany(c => c.Tasks));
             Assert.Equal(
                 expected.Where(e => e.Node is null && e.Reason != e.Task.Status.Err).Select(e => new TaskExplanation(e.Task.Id, e.Reason!)),
-                decision.Commands.OfType<ExplainTasks>().SelectMany(c => c.Tasks));
+                decision.Commands.OfType<ExplainTasks>().SelectMany(c => c.Tasks).Select(found => found with { Cause = null }));
             Assert.Equal(expected.Min(e => VolumeAffinity.Find(state, e.Task, Now)?.Until), decision.WakeAt);
             reasons.UnionWith(expected.Select(e => e.Reason).OfType<string>());
             pinnedToDownNodes += decision.WakeAt is null ? 0 : 1;

@@ -80,7 +80,7 @@ internal sealed class ReferenceScheduler(ClusterState state, IEnumerable<Service
         var reasons = verdicts.OrderByDescending(v => v.Count()).ThenBy(v => v.Key)
             .Select(v => Filter.All[v.Key].Explain(task, [.. v])).ToList();
         if (pin is not null)
-            reasons.Add(pin.Explanation);
+            reasons.Add(pin.Reason.Text);
         return reasons.Count == 0 ? "no suitable node" : $"no suitable node ({string.Join("; ", reasons)})";
     }
 

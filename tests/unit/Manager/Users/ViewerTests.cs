@@ -4,6 +4,7 @@ using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Json;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Tests.Unit.Compatibility;
 using static Orchestrator.Tests.Unit.Manager.Users.UserScene;
 
@@ -60,7 +61,7 @@ public sealed class ViewerTests
         Assert.DoesNotContain("SWMTKN", (await scene.SucceedAsync(user, "GET", "/swarm")).Text, StringComparison.Ordinal);
     }
 
-    /// <summary>Hide the new member in <see cref="RedactedProperties"/>, or list it here if it holds no such value.</summary>
+    /// <summary>Hide the new member in <see cref="Confidential"/>, or list it here if it holds no such value.</summary>
     [Fact]
     public void Every_member_of_a_viewers_responses_that_is_named_like_a_secret_is_hidden_or_known()
     {
@@ -73,7 +74,7 @@ public sealed class ViewerTests
 
             // public, or never stored
             "TlsInfo.CertIssuerPublicKey", "NodeDescription.TunnelKey", "ContainerNetworkSettings.SandboxKey", "ImageInspect.Author",
-            "Node.DataPathAddr", "SwarmCaOptions.SigningCAKey", "Alert.Key", "WireGuardKey.PublicKey",
+            "Node.DataPathAddr", "SwarmCaOptions.SigningCAKey", "Alert.Key", "ClusterProblem.Key", "WireGuardKey.PublicKey",
         ];
         var allowed = RouteList.All().Where(route => ApiUser.Has(Orchestrator.Shared.Model.Users.UserRole.Viewer, route.Permission))
             .Select(route => RouteList.Describe(route).Replace("{name*}", "{name}", StringComparison.Ordinal));
@@ -89,7 +90,7 @@ public sealed class ViewerTests
                 return [];
             return contract.Kind != JsonTypeInfoKind.Object
                 ? contract.ElementType is { } item ? Shown(item) : []
-                : [.. contract.Properties.Where(member => member.Get is not null && RedactedProperties.Find(type, member) is null)
+                : [.. contract.Properties.Where(member => member.Get is not null && Confidential.Find(type, member) is null)
                     .SelectMany(member => HoldsText(member.PropertyType) ? [$"{type.Name}.{member.Name}"] : Shown(member.PropertyType))];
         }
 

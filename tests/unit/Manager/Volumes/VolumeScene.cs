@@ -17,7 +17,8 @@ public abstract class VolumeScene
     private protected OwnedVolume Volume => Scene.State.Volumes["data"];
     private protected ServiceTask Running => Serving("db").Single();
     private protected ServiceTask Waiting => Scene.Tasks.Single(t => t.DesiredState == TaskState.Ready);
-    private protected string Problems => string.Join('\n', VolumeProblems.List(Scene.State, Volume, Scene.Now));
+    private protected string Problems =>
+        string.Join('\n', VolumeProblems.List(Scene.State, Volume, Scene.Now).Select(problem => problem.Line));
 
     private protected IEnumerable<ServiceTask> Serving(string service) => Scene.Tasks.Where(t => t.ServiceName == service && t.IsServing);
 

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Orchestrator.Manager.Alerts;
 using Orchestrator.Manager.Webhooks;
 using Orchestrator.Shared.Model.Alerts;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Tests.Unit.Manager.Webhooks;
 
@@ -10,8 +11,10 @@ public sealed class WebhookRequestTests
 {
     private const string Hostile = "<!channel> @everyone *b* [x](https://evil.example) &\r\nX-Click: y\u202e\u001b[2J é";
 
-    private static readonly Alert Down = new Symptom("service/1/tasks", "web", "service web is down", Hostile) { IsCritical = true }
-        .ToAlert(Scene.Start);
+    private static readonly Alert Down = AlertText.From(
+        ProblemTypes.TaskFailed.On(new("service", "1", "web"), ("error", Hostile), ("down", true))
+            with { Severity = ProblemSeverity.Critical },
+        Scene.Start) with { Command = null };
 
     [Fact]
     public async Task Plain_JSON_has_the_documented_members()
@@ -23,7 +26,7 @@ public sealed class WebhookRequestTests
             {"id":"swarm-7","time":"2026-01-01T00:00:00Z","cluster":"prod","clusterId":"swarm",
             "title":"[prod] Resolved: service web is down","test":false,"alerts":[{"key":"service/1/tasks","status":"resolved",
             "severity":"critical","kind":"service","name":"web","summary":"service web is down","reason":"exit 1",
-            "since":"2026-01-01T00:00:00Z","until":"2026-01-01T00:05:00Z"}],"omitted":0}
+            "code":"TaskFailed","advice":null,"command":null,"since":"2026-01-01T00:00:00Z","until":"2026-01-01T00:05:00Z"}],"omitted":0}
             """.ReplaceLineEndings(""),
             await BodyAsync(WebhookFormat.Json, new("swarm-7", "swarm", "prod", new(7, Scene.Start) { Resolved = [ended] })));
     }

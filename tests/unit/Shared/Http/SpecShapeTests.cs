@@ -15,7 +15,7 @@ public sealed class SpecShapeTests
     [InlineData("Task", typeof(ServiceTask),
         "NetworksAttachments HostPorts SpecVersion Run ServiceName NotBefore RunningSince Relief Handover Penalties Volumes")]
     [InlineData("TaskStatus", typeof(ServiceTaskStatus),
-        "NextAttempt GivenUp RunsHooks AwaitsListener RangeTaken Listens PortMismatch RanFor NotReady OomKills")]
+        "NextAttempt GivenUp RunsHooks AwaitsListener RangeTaken Listens PortMismatch RanFor NotReady OomKills Cause")]
     [InlineData("Node", typeof(Node), "WireGuardAddr ClusterAddr BoundAddr Number DataPathAddr")]
     [InlineData("NodeSpec", typeof(NodeSpec), "")]
     [InlineData("NodeDescription", typeof(NodeDescription),

@@ -11,7 +11,8 @@ public sealed class RouteCommandTests
          {"Route":{"Host":"shop.example"},"ServiceName":"web","URL":"https://shop.example","Backends":["a:80","b:80","c:80"],
           "Certificate":{"Source":"acme","NotAfter":"2026-03-01T00:00:00Z"}},
          {"Route":{"Host":"old.test","Path":"/x","Match":"exact"},"ServiceName":"old","URL":"https://old.test/x",
-          "Certificate":{"Source":"secret","NotAfter":"2025-12-01T00:00:00Z"},"Problems":["\u001b[2Jno\ntask","label 'traefik.x': ignored"]}]
+          "Certificate":{"Source":"secret","NotAfter":"2025-12-01T00:00:00Z"},"Problems":["\u001b[2Jno\ntask","label 'traefik.x': ignored"],
+          "LabelProblems":["label 'traefik.x': ignored"]}]
         """;
 
     private const string Logged = """

@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Commands.Top;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Top;
 
@@ -37,7 +38,17 @@ internal static class SnapshotBuilder
         Status = new() { State = state, Err = error, Timestamp = Now.AddSeconds(-age) },
     };
 
+    /// <summary>With the problems of its nodes that are down, and of its tasks.</summary>
     internal static ClusterSnapshot Snapshot(
-        IEnumerable<Node>? nodes = null, IEnumerable<Service>? services = null, params ServiceTask[] tasks) =>
-        new([.. nodes ?? [Node("one")]], [.. services ?? []], tasks);
+        IEnumerable<Node>? nodes = null, IEnumerable<Service>? services = null, params ServiceTask[] tasks)
+    {
+        var snapshot = new ClusterSnapshot([.. nodes ?? [Node("one")]], [.. services ?? []], tasks);
+        var ofNodes = snapshot.DownNodes.Values
+            .Select(node => ProblemTypes.NodeDown.On(ProblemSubject.For(node), ("down", true)) with { Since = node.Status.SilentSince });
+        var ofTasks = snapshot.Services.SelectMany(service => ServiceProblemPlan.ListTasks(
+            service,
+            snapshot.TasksOf[service.Id].GroupBy(task => task.Slot)
+                .Select(slot => new SlotJudge($"{slot.Key}").Find([.. slot], service, snapshot.DownNodes, Now)).OfType<SlotFailure>()));
+        return snapshot with { Problems = [.. ofNodes.Concat(ofTasks).Select(problem => problem.Rendered())] };
+    }
 }

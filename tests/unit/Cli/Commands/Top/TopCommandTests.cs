@@ -6,12 +6,20 @@ public sealed class TopCommandTests
     public async Task Without_a_terminal_the_cluster_is_printed_once()
     {
         await using var engine = (await FakeEngine.StartAsync()).OnWatch(
-            """{"Services":[{"ID":"s","Spec":{"Name":"web"},"ServiceStatus":{"RunningTasks":0,"DesiredTasks":1}}],"Nodes":[{"ID":"n","Description":{"Hostname":"one"},"Status":{"State":"ready"}}],"Tasks":[{"ID":"t","ServiceID":"s","ServiceName":"web","Slot":1,"Spec":{},"DesiredState":"running","Status":{"State":"pending","Err":"no suitable node"}}]}""");
+            """{"Services":[{"ID":"s","Spec":{"Name":"web"},"ServiceStatus":{"RunningTasks":0,"DesiredTasks":1}}],"Nodes":[{"ID":"n","Description":{"Hostname":"one"},"Status":{"State":"ready"}}],"Tasks":[{"ID":"t","ServiceID":"s","ServiceName":"web","Slot":1,"Spec":{},"DesiredState":"running","Status":{"State":"pending","Err":"no suitable node"}}],"Problems":[{"Kind":"service","Subject":"web","SubjectID":"s","Message":"no suitable node"}]}""");
         var ran = await engine.RunAsync("top");
         Assert.Equal((0, ""), (ran.Code, ran.Error));
         Assert.StartsWith("1/1 nodes ready   0/1 tasks running   1 services, 1 failing\n\nFAILING", ran.Out, StringComparison.Ordinal);
         Assert.Contains("no suitable node\n", ran.Out, StringComparison.Ordinal);
-        Assert.Equal(["GET /orch/watch?services={}&tasks={}&nodes={}", "GET /orch/volumes"], engine.Calls.Select(c => c.Call));
+        Assert.Equal(["GET /orch/watch?services={}&tasks={}&nodes={}&problems=1"], engine.Calls.Select(c => c.Call));
+    }
+
+    [Fact]
+    public async Task A_manager_that_finds_no_problems_is_not_taken_for_one_that_has_none()
+    {
+        await using var engine = (await FakeEngine.StartAsync()).OnWatch("{}");
+        Assert.Contains("older than 0.12.0", (await engine.RunAsync("top")).Out, StringComparison.Ordinal);
+        Assert.Contains("older than 0.12.0", (await engine.RunAsync("problems")).Error, StringComparison.Ordinal);
     }
 
     [Fact]

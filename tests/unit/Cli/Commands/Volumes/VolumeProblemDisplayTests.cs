@@ -1,12 +1,13 @@
 using Orchestrator.Cli.Commands.Progress;
-using Orchestrator.Cli.Commands.Top;
+using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
 using static Orchestrator.Tests.Unit.Cli.Commands.Volumes.OwnedVolumeSamples;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Volumes;
 
-/// <summary>The volumes in a waiting deploy, in <c>service ps</c> and in <c>top</c>.</summary>
+/// <summary>The volumes in a waiting deploy and in <c>service ps</c>.</summary>
 public sealed class VolumeProblemDisplayTests
 {
     private const string Db = """
@@ -17,14 +18,14 @@ public sealed class VolumeProblemDisplayTests
     private const string Running =
         """{"ID":"t","ServiceID":"s","Slot":1,"Spec":{},"DesiredState":"running","Status":{"State":"running"}}""";
 
-    private readonly ServiceMonitor monitor = new(new()) { Period = TimeSpan.Zero };
+    private readonly ServiceMonitor monitor = new(new(), new(Began: DateTimeOffset.UnixEpoch) { Monitor = TimeSpan.Zero });
 
     [Fact]
     public void A_deploy_that_waits_for_a_copy_shows_it_and_does_not_give_up()
     {
         At(0, TaskState.Pending, Moving().Shown());
         var progress = At(3600, TaskState.Pending, Moving(copied: 1_000_000).Shown());
-        Assert.Equal(ConvergenceState.Waiting, progress.Outcome);
+        Assert.Equal(VerdictState.Progressing, progress.State);
         Assert.EndsWith("; volume data: copying to one, 1MB of 2MB", progress.Text, StringComparison.Ordinal);
     }
 
@@ -32,12 +33,8 @@ public sealed class VolumeProblemDisplayTests
     public void A_deploy_fails_when_the_copy_has_failed_for_a_minute()
     {
         var failing = Moving(error: "no space on one").Shown();
-        At(0, TaskState.Ready, failing);
-        At(30, TaskState.Ready, Moving().Shown());
-        At(40, TaskState.Ready, failing);
-        Assert.Equal(ConvergenceState.Waiting, At(99, TaskState.Ready, failing).Outcome);
-        Assert.Equal(
-            "volume data: copying to one, 500kB of 2MB: no space on one (orch keeps trying)", At(100, TaskState.Ready, failing).Reason);
+        Assert.Equal(VerdictState.Progressing, At(59, TaskState.Ready, failing).State);
+        Assert.Equal("db.1: no space on one (orch keeps trying)", At(60, TaskState.Ready, failing).Reason);
     }
 
     [Fact]
@@ -64,24 +61,16 @@ public sealed class VolumeProblemDisplayTests
         Assert.Equal((0, "WARNING: the backup fails\n"), (ran.Code, ran.Error));
     }
 
-    [Fact]
-    public void Top_and_the_dashboard_list_a_volumes_problem_under_its_service_or_else_its_node()
-    {
-        var snapshot = new ClusterSnapshot([], [], []) { Volumes = [Data.Shown("a"), (Data with { Users = [] }).Shown("b")] };
-        Assert.Equal(
-            [("volume data", "a", "db", false), ("volume data", "b", "two", true)],
-            ClusterFailurePlan.Find(snapshot, DateTimeOffset.UnixEpoch).Select(f => (f.Name, f.Reason, f.Owner, f.IsNode)));
-    }
-
-    private ServiceProgress At(int seconds, TaskState state, VolumeOverview volume)
+    private ProgressLine At(int seconds, TaskState state, VolumeOverview volume)
     {
         var service = new Service { Id = new("s"), Spec = new() { Name = "db", Mode = new() { Replicated = new() } } };
         var task = new ServiceTask
         {
             Id = new("t"), ServiceId = service.Id, Slot = 1, Spec = new(), DesiredState = TaskState.Running,
-            Status = new() { State = state, Err = state == TaskState.Pending ? "waits for its volume" : null },
+            Status = state == TaskState.Running ? new() { State = state }
+                : VolumeText.Error(volume.Volume) is { } error ? new() { State = state, Err = error, Cause = "TaskVolumeFailing" }
+                : new() { State = state, Err = "waits for its volume", Cause = "TaskAwaitsCopy" },
         };
-        monitor.Volumes.Update([volume], TimeSpan.FromSeconds(seconds));
-        return monitor.Evaluate([service], [task], TimeSpan.FromSeconds(seconds)).Single();
+        return monitor.Evaluate([service], [task], [volume], TimeSpan.FromSeconds(seconds)).Single();
     }
 }

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;

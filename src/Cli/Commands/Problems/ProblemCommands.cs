@@ -1,0 +1,124 @@
+using System.CommandLine;
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Problems;
+
+namespace Orchestrator.Cli.Commands.Problems;
+
+/// <summary><c>orch problems …</c></summary>
+internal static class ProblemCommands
+{
+    private const string Route = "/orch/problems";
+
+    internal static Command Create(Shell shell)
+    {
+        var (format, all) = (Flags.Format(), Flags.Switch("--all", "Also show notices and silenced problems", "-a"));
+        var command = new Command("problems", "Show what is wrong, and exit with 1 if something needs a person")
+            .WithAction(shell, [format, all], (call, stop) => ListAsync(call, call.Get(format), call.Get(all), stop));
+        command.Subcommands.Add(Acknowledge(shell));
+        command.Subcommands.Add(Silence(shell));
+        return command;
+    }
+
+    /// <summary>Null if the daemon is of a released version.</summary>
+    internal static async Task<ProblemOverview?> ReadAsync(EngineClient client, bool all, CancellationToken stop)
+    {
+        try
+        {
+            return await client.GetAsync<ProblemOverview>(EngineClient.Query(Route, ("all", all ? "1" : null)), stop);
+        }
+        catch (EngineException e) when (e.Status == 404)
+        {
+            return null;
+        }
+    }
+
+    private static async Task<int> ListAsync(Invocation call, string? format, bool all, CancellationToken stop)
+    {
+        var list = await ReadAsync(call.Client, all, stop) ?? throw new CommandException(ProblemText.OlderManager);
+        if (format is not null)
+            await call.WriteAsync(Listing(call.Now), list.Problems, format);
+        else
+            await WriteAsync(call, list);
+        await call.WarnAsync(list.Incomplete is { } reason ? [$"WARNING: {reason}"] : []);
+        return list.Problems.Any(problem => problem.NeedsPerson) ? 1 : 0;
+    }
+
+    /// <summary>
+    /// A heading with the words for <c>ack</c> and <c>silence</c>; then the cause, one sentence of advice and one command.
+    /// </summary>
+    private static async Task WriteAsync(Invocation call, ProblemOverview list)
+    {
+        var (screen, output) = (call.Shell.Screen, call.Shell.Out);
+        foreach (var problem in list.Problems)
+        {
+            var since = problem.Since is { } start ? $", {Humanized.Ago(start, call.Now).ToLowerInvariant()}" : "";
+            var heading =
+                DisplayText.Clean($"{ProblemText.SeverityWord(problem)}: {problem.Summary} ({problem.Code} {problem.Subject}{since})");
+            await output.Raw.WriteLineAsync(screen?.Paint(heading, ProblemText.Colour(problem)) ?? heading);
+            string?[] lines =
+                [ProblemText.Cause(problem, call.Now, screen), problem.Advice, problem.Command is { } command ? $"$ {command}" : null];
+            foreach (var line in lines.OfType<string>())
+                await output.WriteLineAsync($"  {DisplayText.Clean(line)}");
+        }
+
+        if (list.Problems.Count == 0)
+            await output.WriteLineAsync($"Nothing needs a person.");
+        if (list.Omitted > 0)
+            await output.WriteLineAsync($"Notices and silenced problems: {list.Omitted}. See: orch problems --all");
+    }
+
+    private static Listing<ClusterProblem> Listing(DateTimeOffset now) => new(
+        [
+            new("Key", "KEY", problem => problem.Key),
+            new("Code", "CODE", problem => problem.Code),
+            new("Kind", "KIND", problem => problem.Kind),
+            new("Subject", "SUBJECT", problem => problem.Subject),
+            new("Severity", "SEVERITY", problem => problem.Severity.ToWireName())
+            {
+                InTable = ProblemText.SeverityWord, Severity = ProblemText.Colour,
+            },
+            new("Since", "SINCE", problem => Time(problem.Since)) { InTable = problem => Humanized.Ago(problem.Since ?? now, now) },
+            new("SilencedUntil", "SILENCED UNTIL", problem => Time(problem.SilencedUntil)),
+            new("Summary", "SUMMARY", problem => problem.Summary ?? ""),
+            new("Message", "MESSAGE", problem => problem.Message ?? ""),
+            new("Advice", "ADVICE", problem => problem.Advice ?? ""),
+            new("Command", "COMMAND", problem => problem.Command ?? ""),
+        ],
+        ["Severity", "Code", "Subject", "Since", "Message"]);
+
+    private static string Time(DateTimeOffset? time) => time is { } known ? ProblemType.Time(known) : "";
+
+    private static Command Acknowledge(Shell shell)
+    {
+        var (code, subject) = (new Argument<string>("CODE"), new Argument<string>("SUBJECT"));
+        return new Command("ack", "Acknowledge a past problem, such as lost writes, so that it is no longer listed")
+            .WithAction(shell, [code, subject], (call, stop) =>
+                SendAsync(call, "ack", new() { Code = call.Get(code), Subject = call.Get(subject) }, "is acknowledged", stop));
+    }
+
+    private static Command Silence(Shell shell)
+    {
+        var (code, subject) = (new Argument<string>("CODE"), new Argument<string?>("SUBJECT") { Arity = ArgumentArity.ZeroOrOne });
+        var period = Flags.Text("--for", "Length of the silence, such as 2h; 0 ends it");
+        return new Command("silence", "Keep a problem of one subject, or of all, out of alerts and lists for a time")
+            .WithAction(shell, [code, subject, period], (call, stop) =>
+        {
+            var length = GoDuration.Parse(call.Get(period) ?? throw new CommandException("--for is required: a duration such as 2h"))
+                ?? throw new CommandException($"--for: '{call.Get(period)}' is not a duration such as 2h");
+            var until = TimeText.Round(ProblemType.Time(call.Now + length), TimeZoneInfo.Local, call.Now);
+            return SendAsync(
+                call, "silence", new() { Code = call.Get(code), Subject = call.Get(subject) ?? "", For = length },
+                length == TimeSpan.Zero ? "is no longer silenced" : $"is silenced until {until}", stop);
+        });
+    }
+
+    private static async Task<int> SendAsync(Invocation call, string action, ProblemRequest request, string result, CancellationToken stop)
+    {
+        await call.Client.SendAsync(HttpMethod.Post, $"{Route}/{action}", request, stop);
+        await call.Shell.Out.WriteLineAsync($"{request.Code}{(request.Subject.Length > 0 ? $" of {request.Subject}" : "")} {result}.");
+        return 0;
+    }
+}

@@ -1,0 +1,140 @@
+using Orchestrator.Manager.Problems;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Manager.Api;
+
+/// <summary><c>/orch/problems</c>: what is wrong, and a person's acknowledgements and silences.</summary>
+internal sealed class ProblemApi(ISwarmNode node, ClusterAccess access, TimeProvider time)
+{
+    internal static readonly TimeSpan MaxSilence = TimeSpan.FromDays(365);
+
+    /// <summary>Longer than an election. After it the manager responds with what it knows.</summary>
+    private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>
+    /// The problems as the caller may see them. They were found in the whole state. A deployer gets those of its stacks, and those of
+    /// nodes without what they say about other stacks.
+    /// </summary>
+    internal static IEnumerable<ClusterProblem> Visible(IEnumerable<ClusterProblem> problems, ApiRequest request) =>
+        from problem in problems
+        let isShared = problem.Kind is ProblemSubject.Cluster or ProblemSubject.Node
+        where request.Deployer is not { } deployer || isShared || (problem.Stack is { } stack && deployer.Spec.HasStack(stack))
+        select request.IsRedacted || (request.Deployer is not null && isShared) ? Confidential.Redact(problem) : problem;
+
+    /// <summary>The lines that the volumes' own responses have, by the volume's name.</summary>
+    internal static ILookup<string, string> VolumeLines(RunningManager manager, ApiRequest request) =>
+        Visible(manager.Problems.Report().Problems.Where(problem => problem.Kind == ProblemSubject.Volume), request)
+            .ToLookup(problem => problem.Subject, problem => problem.Line, StringComparer.Ordinal);
+
+    /// <summary>The verdict as the caller may see it, with its problem's texts.</summary>
+    internal static ServiceVerdict? Shown(ServiceVerdict? verdict, ApiRequest request) => verdict is { Problem: { } problem }
+        ? verdict with { Problem = (request.IsRedacted ? Confidential.Redact(problem) : problem).Rendered() }
+        : verdict;
+
+    internal void Map(ApiRouter router, ClusterRoutes routes)
+    {
+        router.Map("GET", "/orch/problems", Permission.ReadStack, ListAsync);
+        routes.Map("POST", "/orch/problems/ack", Permission.Admin, AcknowledgeAsync);
+        routes.Map("POST", "/orch/problems/silence", Permission.Admin, SilenceAsync);
+    }
+
+    private async Task ListAsync(ApiRequest request)
+    {
+        var manager = node.Manager;
+        var incomplete = manager is null ? "no manager runs on this node, so it knows only its own problems"
+            : await IsFreshAsync(request) ? null
+            : "this manager reaches no leader, so the problems of other nodes and of services are those that it last knew";
+        IEnumerable<ClusterProblem> found = manager?.Problems.Report().Problems ?? [];
+
+        // Without a leader, the node's conditions do not reach the state.
+        if (incomplete is not null)
+            found = found.UnionBy(node.Conditions.Select(condition => NodeProblems.From(node.Subject, condition)), problem => problem.Key);
+        var visible = Visible(found, request).ToList();
+        var listed = request.Flag("all") ? visible : visible.FindAll(problem => problem.NeedsPerson);
+        await request.ReplyAsync(new ProblemOverview
+        {
+            Problems = listed.ConvertAll(problem => problem.Rendered()), Omitted = visible.Count - listed.Count, Incomplete = incomplete,
+        });
+    }
+
+    private async Task<bool> IsFreshAsync(ApiRequest request)
+    {
+        using var deadline = new Deadline(LeaderTimeout, time, request.Stop);
+        try
+        {
+            await access.FreshAsync(deadline.Token);
+            return true;
+        }
+        catch (Exception e) when (e is ClusterUnavailableException || (e is OperationCanceledException && deadline.HasPassed))
+        {
+            return false;
+        }
+    }
+
+    private async Task AcknowledgeAsync(ApiRequest request)
+    {
+        var wanted = await ReadAsync(request);
+        var report = access.Manager.Problems.Report();
+        var past = report.Past.Where(Matches)
+            .Select(problem => new ProblemRecord(problem.Key) { Problem = problem, IsAcknowledged = true });
+        if (past.ToList() is not [_, ..] records)
+        {
+            throw report.Problems.Any(Matches)
+                ? new ApiException(
+                    409, $"{wanted.Code} of {wanted.Subject} is a present state, which ends with its cause: silence it instead")
+                : new ApiException(404, $"'{wanted.Subject}' has no problem {wanted.Code}: \"orch problems --all\" lists them");
+        }
+
+        await MarkAsync(request, records);
+
+        bool Matches(ClusterProblem problem) => problem.Code == wanted.Code && problem.Subject == wanted.Subject;
+    }
+
+    /// <summary>A problem can be silenced before it begins, as for a maintenance, but its subject must exist.</summary>
+    private async Task SilenceAsync(ApiRequest request)
+    {
+        var wanted = await ReadAsync(request);
+        var (state, name) = (access.State, wanted.Subject);
+        var key = ProblemRecord.SilenceKey(wanted.Code, name);
+        if (!state.ProblemRecords.ContainsKey(key))
+        {
+            if (name.Length > 0 && !state.Volumes.ContainsKey(name) && state.ServiceIndex.Named(name) is null
+                && !state.RouteIndex.OfHost(name).Any() && !state.Nodes.Values.Any(known => NodeFaults.NameOf(known) == name)
+                && !access.Manager.Problems.Report().Problems.Any(problem => problem.Subject == name))
+                throw new ApiException(404, $"no node, volume, service or route has the name '{name}'");
+            if (state.ProblemRecords.Count >= ProblemRecord.MaxCount)
+                throw new ApiException(409, $"the cluster keeps at most {ProblemRecord.MaxCount} silences and past problems");
+        }
+
+        await MarkAsync(request, [new(key) { SilencedUntil = access.Now + wanted.For }]);
+    }
+
+    private async Task MarkAsync(ApiRequest request, List<ProblemRecord> records)
+    {
+        await access.ProposeAsync(new MarkProblems(records) { At = access.Now }, request);
+        await request.ReplyAsync(204);
+    }
+
+    private static async Task<ProblemRequest> ReadAsync(ApiRequest request)
+    {
+        var wanted = await request.StrictBodyAsync<ProblemRequest>();
+        var problems = new List<Problem>();
+        if (!ProblemTypes.Contains(wanted.Code))
+        {
+            var similar = Spelling.Nearest(wanted.Code, ProblemTypes.All.Select(type => type.Code));
+            problems.Add(
+                new("Code", $"'{wanted.Code}' is not the code of a problem" + (similar is null ? "" : $"; did you mean {similar}?")));
+        }
+
+        if (wanted.For < TimeSpan.Zero || wanted.For > MaxSilence)
+            problems.Add(new("For", $"expected a duration from 0 to {MaxSilence.Days} days"));
+        return problems.Count == 0 ? wanted : throw ClusterAccess.Refused(new(RefusalKind.Invalid, problems));
+    }
+}

@@ -1,0 +1,126 @@
+using System.Globalization;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Problems;
+
+/// <summary>The problems of one state.</summary>
+/// <param name="Problems">Those that are not acknowledged, not rendered, causes first.</param>
+/// <param name="Past">The past problems, also those that are acknowledged.</param>
+/// <param name="Unknown">
+/// The keys of problems that are not found, and have not been seen to end. Each also stands for the keys below it.
+/// </param>
+internal sealed record ProblemReport(
+    ClusterState State, DateTimeOffset At, IReadOnlyList<ClusterProblem> Problems, IReadOnlyList<ClusterProblem> Past,
+    IReadOnlySet<string> Unknown);
+
+/// <summary>
+/// The one judge of what is wrong. Every manager has one, which the API, the metrics and the alerts ask. It always reads the whole, newest
+/// state, and its cost follows the changes since the last call and the number of problems.
+/// </summary>
+public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView> managers, TimeProvider time)
+{
+    private readonly Lock guard = new();
+    private readonly ServiceProblems services = new();
+    private readonly TableSweep<string, OwnedVolume> volumes = new();
+    private readonly TableSweep<ServiceId, RoutedService> routes = new();
+
+    /// <summary>The problems of the last report by key, with those that are not shown.</summary>
+    private Dictionary<string, ClusterProblem> known = new(StringComparer.Ordinal);
+    private ProblemReport? last;
+    private long lastAt;
+
+    /// <param name="maxAge">A report of this age is good enough, so many watchers cost no more than one.</param>
+    internal ProblemReport Report(TimeSpan maxAge = default)
+    {
+        lock (guard)
+        {
+            if (last is null || time.GetElapsedTime(lastAt) >= maxAge)
+                (last, lastAt) = (Evaluate(current(), time.GetUtcNow()), time.GetTimestamp());
+            return last;
+        }
+    }
+
+    /// <summary>The verdicts of those services that still exist, in the newest state.</summary>
+    /// <param name="scope">Null for each service's last change.</param>
+    internal Dictionary<ServiceId, ServiceVerdict> Judge(IEnumerable<ServiceId> ids, ChangeScope? scope)
+    {
+        lock (guard)
+        {
+            var (state, now) = (current(), time.GetUtcNow());
+            var statuses = new ServiceStatuses(state);
+            return ids.Select(state.Services.GetValueOrDefault).OfType<Service>().ToDictionary(
+                service => service.Id,
+                service => services.Judge(state, service with { ServiceStatus = statuses.For(service) }, scope, now));
+        }
+    }
+
+    private ProblemReport Evaluate(ClusterState state, DateTimeOffset now)
+    {
+        var unknown = new HashSet<string>(StringComparer.Ordinal);
+        var onChangedNodes = state.Volumes.Count == 0 ? []
+            : state.Nodes.ChangesSince((last?.State ?? state).Nodes).SelectMany(change => state.VolumeIndex.OnNode(change.Key));
+        List<ClusterProblem> found =
+        [
+            .. NodeProblems.List(state, managers(), unknown),
+            .. volumes.Evaluate(state.Volumes, onChangedNodes, volume => VolumeProblems.List(state, volume, now)),
+            .. services.List(state, now, unknown),
+            .. routes.Evaluate(state.RouteIndex.ByService, [], service => RouteProblems.List(state, service, now)),
+        ];
+        var before = known;
+        known = new(StringComparer.Ordinal);
+        foreach (var problem in found)
+        {
+            var key = FreeKey(problem);
+            known[key] = problem with { Key = key, Since = Start(problem, before.GetValueOrDefault(key), now) };
+        }
+
+        // An event outlasts its evidence, until it is acknowledged or its volume is removed.
+        foreach (var record in state.ProblemRecords.Values)
+        {
+            if (record is { IsAcknowledged: false, Problem: { Type.IsEvent: true } kept } && state.Volumes.ContainsKey(kept.SubjectId))
+                known.TryAdd(kept.Key, kept);
+        }
+
+        // The delay of a task's wait has passed already: it counts for each task.
+        var early = known.Values.Where(problem => problem.Tasks.Count == 0 && !problem.IsPast && now - problem.Since < problem.Type.Delay
+            && problem.Type.Delay > TimeSpan.Zero).Select(problem => problem.Key).ToHashSet(StringComparer.Ordinal);
+        unknown.UnionWith(early);
+        var shown = known.Values
+            .Where(problem => !early.Contains(problem.Key)
+                && !(state.ProblemRecords.GetValueOrDefault(problem.Key) is { IsAcknowledged: true } record && record.IsAbout(problem)))
+            .Select(problem => Silenced(state, problem, now))
+            .OrderBy(problem => ProblemSubject.Rank(problem.Kind)).ThenBy(problem => (int)problem.Severity)
+            .ThenBy(problem => problem.Subject, StringComparer.Ordinal).ThenBy(problem => problem.Key, StringComparer.Ordinal);
+        return new(state, now, [.. shown], [.. known.Values.Where(problem => problem.IsPast)], unknown);
+    }
+
+    /// <summary>
+    /// No problem hides another one: of several with one key, such as two causes of a service's tasks, only the first gets it.
+    /// </summary>
+    private string FreeKey(ClusterProblem problem)
+    {
+        var key = known.ContainsKey(problem.Key) ? $"{problem.Key}/{problem.Code}" : problem.Key;
+        for (var number = 2; known.ContainsKey(key); number++)
+            key = string.Create(CultureInfo.InvariantCulture, $"{problem.Key}/{problem.Code}/{number}");
+        return key;
+    }
+
+    /// <summary>Each failure of a crash loop has a time, and the problem began with the first one.</summary>
+    private static DateTimeOffset Start(ClusterProblem problem, ClusterProblem? before, DateTimeOffset now) =>
+        before?.Code == problem.Code && before.Since is { } earlier
+            && (problem.Since is null || (problem.Tasks.Count > 0 && earlier < problem.Since))
+            ? earlier
+            : problem.Since ?? now;
+
+    private static ClusterProblem Silenced(ClusterState state, ClusterProblem problem, DateTimeOffset now) =>
+        new[] { problem.Subject, "" }
+            .Max(subject => state.ProblemRecords.GetValueOrDefault(ProblemRecord.SilenceKey(problem.Code, subject))?.SilencedUntil)
+            is { } until && until > now
+            ? problem with { SilencedUntil = until }
+            : problem;
+}

@@ -1,0 +1,129 @@
+using Orchestrator.Manager.Acme;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Protocol;
+using static Orchestrator.Shared.Model.Problems.ProblemTypes;
+
+namespace Orchestrator.Manager.Problems;
+
+/// <summary>A route with the tasks that serve it.</summary>
+/// <param name="Problem">A route without tasks has none: that is the problem of its service.</param>
+internal sealed record RouteState(HttpRoute Route, IReadOnlyList<string> Backends, ClusterProblem? Problem = null)
+{
+    /// <summary>It leads to the tasks of its service.</summary>
+    internal bool Forwards { get; init; }
+}
+
+/// <summary>Finds the backends and the problems of one service's routes, from the replicated state alone.</summary>
+internal static class RouteProblems
+{
+    /// <summary>The tasks of a service run one program, so a few show its ports.</summary>
+    private const int MaxTasks = 20;
+
+    internal static IEnumerable<ClusterProblem> List(ClusterState state, RoutedService service, DateTimeOffset now)
+    {
+        var (hosts, hasProxy) = (new HashSet<string>(StringComparer.Ordinal), ProxyNodes.List(state).Any());
+        foreach (var (route, _, own) in Describe(state, service, MaxTasks))
+        {
+            if ((own ?? (hasProxy ? null : FindNoProxy(state, service, route))) is { } problem)
+                yield return problem;
+            if (CertificateOverviews.Build(state, route, now) is { Problem: { } error, IsQueued: false } certificate
+                && hosts.Add(route.Host))
+            {
+                var type = certificate.NotAfter is not { } end ? CertificateMissing
+                    : end <= now ? CertificateExpired
+                    : CertificateNotRenewed;
+                yield return type.On(
+                    Subject(state, service, route), ("part", $"{route.Host}/certificate"), ("error", error),
+                    ("nextAttempt", certificate.NextOrder), (certificate.Source.ToWireName(), true));
+            }
+        }
+
+        // The text repeats the label's value.
+        if (service.Problems is [var first, ..] && state.Services.TryGetValue(service.Id, out var stored))
+            yield return RouteLabelIgnored.On(ProblemSubject.For(stored), ("error", first)) with { IsConfidential = true };
+    }
+
+    internal static ClusterProblem FindNoProxy(ClusterState state, RoutedService service, HttpRoute route) =>
+        Found(RouteWithoutProxy, state, service, route, ("label", state.RouteIndex.Config.NodeLabel));
+
+    /// <param name="maxTasks">The number of serving tasks that are read.</param>
+    internal static IEnumerable<RouteState> Describe(ClusterState state, RoutedService service, int maxTasks)
+    {
+        var tasks = ServingTasks(state, service.Id, maxTasks);
+        var unreachable = state.Services.TryGetValue(service.Id, out var stored) ? RouteTargets.FindProblem(state, stored) : null;
+        foreach (var route in service.Routes)
+        {
+            if (route.BasicAuth is { } auth && ServedRoutes.UsersOf(state, auth).Count == 0)
+                yield return new(route, [], Found(RouteWithoutUsers, state, service, route, ("secret", auth.Secret)));
+            else if (route.Redirect is not null)
+                yield return new(route, []);
+            else if (service.Id == RoutedService.RegistryId)
+                yield return new(route, [FormattableString.Invariant($"{RouteTargets.Loopback}:{route.Port}")]);
+            else
+                yield return Forwarding(route, BackendRule.MovesPort(service) ? null : route.Port);
+        }
+
+        foreach (var route in service.Withheld)
+            yield return new(route, [], Found(RouteWithheld, state, service, route, ("error", null)));
+
+        RouteState Forwarding(HttpRoute route, int? own) => new(
+            route,
+            [
+                .. tasks.Select(task => task.Backend with { Port = own ?? task.Backend.Port }).Where(backend => backend.Port is not null)
+                    .Order(TableOrder.Backends).Select(backend => FormattableString.Invariant($"{backend.Address}:{backend.Port}")),
+            ],
+            unreachable is null ? FindPortProblem(route, own) : Found(RouteUnreachable, state, service, route, ("error", unreachable)))
+        {
+            Forwards = true,
+        };
+
+        // Without a port of its own, the route takes that of each backend.
+        ClusterProblem? FindPortProblem(HttpRoute route, int? own)
+        {
+            foreach (var (task, backend) in tasks)
+            {
+                if ((own ?? backend.Port) is not { } port)
+                {
+                    var open = string.Join(", ", RouteTargets.TcpPorts(task.Status.Listens));
+                    return Found(RoutePortUnknown, state, service, route, ("ports", open));
+                }
+
+                if (task.Status.PortMismatch is { } mismatch
+                    && mismatch.Closed.Contains(FormattableString.Invariant($"{port}/tcp"), StringComparer.Ordinal))
+                    return Found(RoutePortClosed, state, service, route, ("error", mismatch.Describe()));
+            }
+
+            return null;
+        }
+    }
+
+    private static ClusterProblem Found(
+        ProblemType type, ClusterState state, RoutedService service, HttpRoute route, (string Name, object? Value) argument) =>
+        type.On(Subject(state, service, route), ("part", route.Host), ("path", route.Path), argument);
+
+    private static ProblemSubject Subject(ClusterState state, RoutedService service, HttpRoute route) => new(
+        ProblemSubject.Route, service.Id.Value, route.Host,
+        state.Services.GetValueOrDefault(service.Id)?.Spec.Labels.GetValueOrDefault(StackSpec.NamespaceLabel));
+
+    private static List<(ServiceTask Task, RouteBackend Backend)> ServingTasks(ClusterState state, ServiceId id, int max)
+    {
+        var tasks = state.RouteIndex.Forwards(id)
+            ? state.Tasks.OfService(id)
+                .Where(task => task.IsServing && state.Nodes.GetValueOrDefault(task.NodeId) is { Status.State: not NodeState.Down })
+                .Take(max).ToList()
+            : [];
+        var newest = tasks.Where(task => task.Status.Listens.Count > 0).MaxBy(task => task.RunningSince);
+        return BackendRule.For(state, id, newest?.Status.Listens ?? []) is not { } rule ? [] :
+        [
+            .. from task in tasks
+               let backend = rule.ToBackend(state, task, TunnelAddress.From(state.Nodes[task.NodeId]))
+               where backend is not null
+               select (task, backend),
+        ];
+    }
+}

@@ -1,0 +1,121 @@
+using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
+
+namespace Orchestrator.Shared.Model.Problems;
+
+/// <summary>One thing that is wrong. Decisions read its code and its arguments, and never its texts.</summary>
+public sealed record ClusterProblem
+{
+    /// <summary>Unique among the present problems, and the same for as long as the problem lasts: <c>KIND/ID/…</c>.</summary>
+    public string Key { get => field ?? ""; init; } = "";
+
+    /// <summary>A code of <see cref="ProblemTypes"/>. It is text, so that a client passes on the codes of later releases.</summary>
+    public string Code { get => field ?? ""; init; } = "";
+
+    /// <summary>One of the kinds of <see cref="ProblemSubject"/>.</summary>
+    public string Kind { get => field ?? ""; init; } = "";
+
+    /// <summary>The name of the node, volume or service, or the host of the route.</summary>
+    public string Subject { get => field ?? ""; init; } = "";
+
+    /// <summary>The id of the node or service, also of a route's service; the name of a volume.</summary>
+    [JsonPropertyName("SubjectID")] public string SubjectId { get => field ?? ""; init; } = "";
+
+    public string? Stack { get; init; }
+
+    public ProblemSeverity Severity { get; init; }
+
+    /// <summary>The values in its texts. Times are in RFC 3339. <c>error</c> is the text of a node or of another program.</summary>
+    public IReadOnlyDictionary<string, string> Arguments { get; init => field = value ?? Empty.Map; } = Empty.Map;
+
+    /// <summary>Its start if the cluster has recorded that, else the time at which this manager found it.</summary>
+    public DateTimeOffset? Since { get; init; }
+
+    /// <summary>The newest task of each slot that has the problem, for a bounded number of slots.</summary>
+    public IReadOnlyList<TaskId> Tasks { get; init => field = value ?? []; } = [];
+
+    /// <summary>It has happened, and no repair undoes it. It ends when it is acknowledged.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsPast { get; init; }
+
+    /// <summary>Its <c>error</c> and <c>part</c> may repeat a value that roles hide (<see cref="Confidential"/>).</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsConfidential { get; init; }
+
+    public DateTimeOffset? SilencedUntil { get; init; }
+
+    /// <summary>The effect in a few words. This member and those below are filled in by <see cref="Rendered"/>, and never stored.</summary>
+    public string? Summary { get; init; }
+
+    /// <summary>The cause, in one sentence.</summary>
+    public string? Message { get; init; }
+
+    public string? Advice { get; init; }
+
+    /// <summary>The one command that helps most, quoted for a shell.</summary>
+    public string? Command { get; init; }
+
+    /// <summary>The actions that a user interface offers, the most likely one first.</summary>
+    public IReadOnlyList<string> Remedies { get; init => field = value ?? []; } = [];
+
+    [JsonIgnore] public bool NeedsPerson => Severity != ProblemSeverity.Notice && SilencedUntil is null;
+
+    [JsonIgnore] public ProblemType Type => ProblemTypes.Find(Code);
+
+    /// <summary>The cause and the advice in one line, for fields and messages that have only text.</summary>
+    [JsonIgnore] public string Line => Type.Fill(Type.Advice, this) is { } advice
+        ? $"{Type.Fill(Type.Message, this)?.TrimEnd('.')}: {advice}"
+        : Type.Fill(Type.Message, this) ?? "";
+
+    public string? Argument(string name) => Arguments.GetValueOrDefault(name);
+
+    /// <summary>The texts follow from the members that are compared.</summary>
+    public bool Equals(ClusterProblem? other) => other is not null && Key == other.Key && Code == other.Code && Subject == other.Subject
+        && Severity == other.Severity && Since == other.Since && SilencedUntil == other.SilencedUntil && Tasks.SequenceEqual(other.Tasks)
+        && Arguments.Count == other.Arguments.Count && Arguments.All(argument => other.Argument(argument.Key) == argument.Value);
+
+    public override int GetHashCode() => HashCode.Combine(Key, Code);
+
+    public ClusterProblem Rendered() => this with
+    {
+        Summary = Type.Fill(Type.Summary, this), Message = Type.Fill(Type.Message, this), Advice = Type.Fill(Type.Advice, this),
+        Command = Type.FillCommand(this),
+        Remedies = Type.Fill(Type.Remedies, this)?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [],
+    };
+}
+
+[JsonConverter(typeof(StrictEnumConverter<ProblemSeverity>))]
+public enum ProblemSeverity
+{
+    /// <summary>Users or data are affected now.</summary>
+    [JsonStringEnumMemberName("critical")] Critical,
+
+    /// <summary>They may be soon.</summary>
+    [JsonStringEnumMemberName("warning")] Warning,
+
+    /// <summary>A person has asked for this state.</summary>
+    [JsonStringEnumMemberName("notice")] Notice,
+}
+
+/// <summary>Response of <c>GET /orch/problems</c>.</summary>
+public sealed record ProblemOverview
+{
+    /// <summary>Causes come before their effects: the cluster, nodes, volumes, services, routes.</summary>
+    public IReadOnlyList<ClusterProblem> Problems { get; init => field = value ?? []; } = [];
+
+    /// <summary>The number of notices and silenced problems that were left out.</summary>
+    public int Omitted { get; init; }
+
+    /// <summary>The reason why the responding node may not know all problems.</summary>
+    public string? Incomplete { get; init; }
+}
+
+/// <summary>Request of <c>POST /orch/problems/ack</c> and <c>POST /orch/problems/silence</c>.</summary>
+public sealed record ProblemRequest
+{
+    public string Code { get => field ?? ""; init; } = "";
+
+    /// <summary>Empty for a silence of all subjects.</summary>
+    public string Subject { get => field ?? ""; init; } = "";
+
+    /// <summary>The length of a silence; zero ends it.</summary>
+    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan For { get; init; }
+}

@@ -1,0 +1,186 @@
+using System.Runtime.CompilerServices;
+using static Orchestrator.Shared.Model.Problems.ProblemSeverity;
+
+namespace Orchestrator.Shared.Model.Problems;
+
+// The problems of tasks, services and routes. A task's code is also the Cause in its status.
+public static partial class ProblemTypes
+{
+    /// <summary>The aspect of all problems of a service's tasks.</summary>
+    public const string TasksAspect = "tasks";
+
+    private const string Logs = "[task?orch service logs {task}][task!orch service logs {name}]", Ps = "orch service ps {name}";
+
+    public static ProblemType TaskExited { get; } = OfTasks("the program exits with an error", "log variable", Logs);
+
+    public static ProblemType TaskEnded { get; } =
+        OfTasks("give the service a command that keeps running, or make it a job", "command log", Logs);
+
+    public static ProblemType TaskOutOfMemory { get; } =
+        OfTasks("raise the memory limit, or find out why the program needs more", "resources log", Logs);
+
+    public static ProblemType TaskProgramMissing { get; } = OfTasks("the image lacks the program of the command", "command image");
+
+    public static ProblemType TaskUnhealthy { get; } = OfTasks("the program runs, but its health check fails", "log healthCheck", Logs, 10);
+
+    public static ProblemType TaskNotReady { get; } =
+        OfTasks("the program gets no traffic while its readiness check fails", "log", Logs, 10);
+
+    public static ProblemType TaskNotListening { get; } = OfTasks("the program has not opened its port yet", "log ports", Logs, 10);
+
+    public static ProblemType TaskWrongPort { get; } =
+        OfTasks("a published port or a route leads to a port on which the program does not listen", "routePort ports log", Logs);
+
+    public static ProblemType TaskOnLocalhost { get; } = OfTasks("make the program listen on 0.0.0.0", "variable command", Logs);
+
+    public static ProblemType TaskImageMissing { get; } =
+        OfTasks("check the image's name and tag. If its registry needs a login, deploy with --with-registry-auth", "image");
+
+    public static ProblemType TaskRejected { get; } = OfTasks("the node cannot prepare the task", "file constraints");
+
+    public static ProblemType TaskFailed { get; } = OfTasks("", "log restart", Logs);
+
+    public static ProblemType TaskNodeDown { get; } =
+        OfTasks("tasks start on other nodes when their node counts as lost, unless their data is there", "nodes");
+
+    public static ProblemType TaskNodesUnavailable { get; } =
+        Unplaced("the nodes are drained, paused or down. Activate one, or add a node", "activate");
+
+    public static ProblemType TaskLacksResources { get; } = Unplaced("lower the reservation, or add a node", "resources scale");
+
+    public static ProblemType TaskConstraintsUnmet { get; } = Unplaced("change the constraints, or label a node", "constraints nodes");
+
+    public static ProblemType TaskReplicaLimit { get; } = Unplaced("scale down, or add a node", "scale");
+
+    public static ProblemType TaskPortTaken { get; } = Unplaced("another task has this port. Choose another one", "ports scale");
+
+    public static ProblemType TaskPlatformUnsupported { get; } = Unplaced("the image is for another CPU architecture", "image");
+
+    public static ProblemType TaskPluginMissing { get; } = Unplaced("install the plugin on a node, or use another driver", "file nodes");
+
+    public static ProblemType TaskUnplaced { get; } = Unplaced("", "nodes");
+
+    public static ProblemType TaskAwaitsService { get; } = OfTasks("", "file", Ps, 10);
+
+    public static ProblemType TaskVolumeUnavailable { get; } = OfTasks("", "volumes", "orch volume ls", 10);
+
+    public static ProblemType TaskVolumeFailing { get; } = OfTasks("", "volumes", "orch volume ls", 10);
+
+    /// <summary>A copy may take any time.</summary>
+    public static ProblemType TaskAwaitsCopy { get; } = Add(new(Notice, "service {name} waits for its data", "{error}")
+    {
+        Command = "orch volume ls", Remedies = "volumes", Aspect = "copy", Delay = TimeSpan.FromSeconds(10),
+    });
+
+    public static ProblemType PortsBlocked { get; } = Add(new(Critical, "service {name} is down", "no node can publish its ports")
+    {
+        Advice = "stop the program that holds them, or publish others", Command = "orch node ls", Remedies = "ports nodes",
+        Delay = TimeSpan.FromSeconds(10),
+    });
+
+    public static ProblemType UpdateFailed { get; } = Add(new(Warning, "the update of service {name} has failed", "it is paused: {error}")
+    {
+        Advice = "roll it back, or resume it if the cause is fixed",
+        Command = "[rollback!orch service rollback {name}][rollback?" + Ps + "]",
+        Remedies = "[rollback!rollBack] resume", Aspect = "update",
+    });
+
+    public static ProblemType UpdateRolledBack { get; } = Add(new(
+        Warning, "the update of service {name} has failed", "it was rolled back: {error}")
+    {
+        Advice = "the service runs its previous version", Remedies = "versions acknowledge", Aspect = "update", IsPast = true,
+    });
+
+    public static ProblemType UpdatesPaused { get; } = Add(new(Notice, "updates of service {name} are paused", "an operator paused them")
+    {
+        Command = "orch service resume {name}", Remedies = "resume", Aspect = "update",
+    });
+
+    public static ProblemType CanaryWaits { get; } = Add(new(Notice, "service {name} runs a canary", "the other tasks wait for it")
+    {
+        Command = "orch service promote {name}", Remedies = "promote rollBack", Aspect = "update",
+    });
+
+    public static ProblemType JobRunFailed { get; } = Add(new(Warning, "job {name} fails", "{error}")
+    {
+        Command = "orch service runs {name}", Remedies = "log run acknowledge", Aspect = TasksAspect, IsPast = true,
+    });
+
+    public static ProblemType JobRunsOverlap { get; } = Add(new(
+        Warning, "job {name} does not finish", "no run has finished since {since}, although it was due twice or more")
+    {
+        Advice = "give the schedule a timeout, or a longer interval", Command = "orch service runs {name}", Remedies = "log file",
+    });
+
+    public static ProblemType JobScheduleStopped { get; } = Add(new(Warning, "job {name} does not run", "its schedule is stopped: {error}")
+    {
+        Remedies = "file run", Aspect = "schedule",
+    });
+
+    public static ProblemType AutoscalingBlocked { get; } = Add(new(Warning, "service {name} cannot follow its load", "{error}")
+    {
+        Remedies = "file nodes", Aspect = "autoscaling",
+    });
+
+    public static ProblemType RouteWithoutUsers { get; } =
+        Route("it is not served, because secret {secret} has no line of the form NAME:HASH", "", "secrets");
+
+    public static ProblemType RouteWithheld { get; } =
+        Route("it is not served, because a label that may protect it is not understood", "", "file");
+
+    public static ProblemType RouteUnreachable { get; } = Route("{error}", "", "file");
+
+    public static ProblemType RoutePortUnknown { get; } = Route(
+        "the program listens on [ports?the ports {ports}][ports!no TCP port below 32768 at 0.0.0.0]",
+        "name [ports?one][ports!its port] in the route", "routePort file");
+
+    public static ProblemType RoutePortClosed { get; } = Route("the program {error}", "", "routePort file");
+
+    public static ProblemType RouteWithoutProxy { get; } =
+        Route("no node runs a proxy: none of release 0.11.0 or later has the label {label}", "", "nodes");
+
+    public static ProblemType RouteLabelIgnored { get; } = Add(new(Warning, "service {name} has a label that is not understood", "{error}")
+    {
+        Command = "orch route ls --no-trunc", Remedies = "file",
+    });
+
+    public static ProblemType CertificateMissing { get; } = Certificate(Critical, "{name} has no certificate");
+
+    public static ProblemType CertificateExpired { get; } = Certificate(Critical, "the certificate of {name} has expired");
+
+    public static ProblemType CertificateNotRenewed { get; } = Certificate(Warning, "the certificate of {name} is not renewed");
+
+    /// <summary>The summary says what users notice. Exactly one of its arguments is set.</summary>
+    private static ProblemType OfTasks(
+        string advice, string remedies, string command = Ps, int delay = 0, [CallerMemberName] string code = "") => Add(
+        new(
+            Warning,
+            "[job?job {name} fails][down?service {name} is down][closed?service {name} does not respond]"
+            + "[running?service {name} runs {running} of {desired} tasks][restarting?service {name} keeps failing]"
+            + "[idle?service {name} failed before it was scaled to zero]",
+            "{error}")
+        {
+            Advice = advice, Command = command, Aspect = TasksAspect, Delay = TimeSpan.FromSeconds(delay),
+            Remedies = $"[updating?rollBack] {remedies} [updated?rollBack] [givenUp?restart] [idle?acknowledge]",
+        },
+        code);
+
+    private static ProblemType Unplaced(string advice, string remedies, [CallerMemberName] string code = "") =>
+        OfTasks(advice, remedies, Ps, 10, code);
+
+    private static ProblemType Route(string message, string advice, string remedies, [CallerMemberName] string code = "") => Add(
+        new(Critical, "route {name}{path} is not served", message)
+        {
+            Advice = advice, Command = "orch route ls", Remedies = $"{remedies} route", Aspect = "",
+        },
+        code);
+
+    private static ProblemType Certificate(ProblemSeverity severity, string summary, [CallerMemberName] string code = "") => Add(
+        new(severity, summary, "{error}")
+        {
+            Advice = "[secret?it comes from a secret, so the cluster does not renew it]"
+                + "[acme?the name must lead to this cluster, and the certificate authority must reach it on port 80]",
+            Command = "orch route ls", Remedies = "[secret?certificate] route", Aspect = "",
+        },
+        code);
+}

@@ -1,0 +1,145 @@
+using System.Runtime.CompilerServices;
+using static Orchestrator.Shared.Model.Problems.ProblemSeverity;
+
+namespace Orchestrator.Shared.Model.Problems;
+
+// The problems of owned volumes. Each message names the volume, because waiting tasks and warnings show it without a subject.
+public static partial class ProblemTypes
+{
+    private const string OnLostNode = "volume {name} is on node {node}, which [removed?was removed][removed!is down]";
+
+    private const string BringBack = "[rejoin?join its host again and run \"orch volume move {name} NODE\" with the id of the new node]"
+        + "[rejoin!bring the node back]";
+
+    private const string GiveUp = "[backup?go on from a backup with \"orch volume restore {name}\", or ]"
+        + "give the data up with \"orch volume abandon {name}\"";
+
+    private const string Promote = "go on without the last writes with \"orch volume promote {name}\"";
+    private const string Upgrade = "upgrade node {node} to release 0.11.0 or later";
+    private const string LastBackup = "[last?the last one is of {last}][last!it has none]";
+    private const string Inspect = "orch volume inspect {name}";
+
+    public static ProblemType VolumeNodeLost { get; } =
+        Unavailable(OnLostNode, $"{BringBack}, or {GiveUp}", "[backup?restore] [rejoin?move] abandon");
+
+    public static ProblemType VolumeFailoverBlocked { get; } =
+        Unavailable(OnLostNode + ", and no standby copy takes over: {reason}", $"{BringBack}, or {Promote}", "[rejoin?move]");
+
+    public static ProblemType VolumeFailoverWaits { get; } =
+        Unavailable(OnLostNode, "a standby copy takes over when [idle!the node counts as lost][idle?a task needs the volume]", "");
+
+    public static ProblemType VolumeNotInPlace { get; } = Add(new(
+        Critical, "volume {name} is not available", "volume {name} is not in place on node {node}: {error}")
+    {
+        Advice = "[replaced?\"orch volume move {name} {node}\" goes back to the former data]",
+        Remedies = "[replaced?move] [backup?restore] volume",
+    });
+
+    public static ProblemType VolumeCannotFailOver { get; } =
+        Volume("cannot fail over", "volume {name} cannot fail over: {reason}", $"[lost?{Promote}]", "");
+
+    public static ProblemType VolumeCannotLeave { get; } =
+        Volume("cannot move", "volume {name} cannot leave node {node}: {error}", "", "");
+
+    public static ProblemType VolumeMoveFailing { get; } = Volume(
+        "cannot move",
+        "volume {name} cannot be moved to node {target}: {error}[kept?. That node keeps former copies: {kept}]",
+        "\"orch volume move {name} NODE\" chooses another node", "move");
+
+    public static ProblemType VolumeHoldsTasks { get; } = Volume(
+        "cannot move", "the tasks have to leave their node, but {reason}", "", "nodes [older?abandon]");
+
+    public static ProblemType VolumeReaderExcluded { get; } = Volume(
+        "cannot be read", "a service that reads volume {name} cannot run on node {node}, which has the data",
+        "change its constraints", "");
+
+    public static ProblemType VolumeWritesLost { get; } = Event(
+        Critical, "has lost its last writes",
+        "volume {name} went on from a standby copy: the writes between {from} and {until} are missing", "");
+
+    public static ProblemType VolumeCopyDamaged { get; } = Event(
+        Critical, "may have damaged data", "volume {name} went on from a standby copy that is damaged, at least in {damage}",
+        "check the data and the disk of node {node}, or use \"orch volume promote\" or \"orch volume restore\"");
+
+    public static ProblemType VolumeCopyRepaired { get; } = Event(
+        Warning, "had a damaged copy", "the copy of volume {name} on node {node} was damaged, and was repaired at {at}",
+        "check that node's disk and memory");
+
+    public static ProblemType BackupSecretMissing { get; } = Backup("volume {name} cannot be backed up: {reason}", "", "secrets");
+
+    public static ProblemType BackupUnsupported { get; } = Backup("volume {name} gets no backups", Upgrade, "nodes");
+
+    public static ProblemType BackupFailed { get; } =
+        Backup($"the backup of volume {{name}} has failed, and {LastBackup}: {{error}}", "", "backUp");
+
+    public static ProblemType BackupOverdue { get; } =
+        Backup($"the backup of volume {{name}} is overdue, and {LastBackup}", "run \"orch volume backup {name}\"", "backUp");
+
+    public static ProblemType StandbyImpossible { get; } = Volume(
+        "lacks a standby copy", "volume {name} has {count} of {copies} standby copies",
+        $"[older?{Upgrade}][older!add an active node of release 0.11.0 or later that satisfies the constraints of its services]", "nodes");
+
+    /// <summary>Enough nodes qualify, so the leader normally adds one at once.</summary>
+    public static ProblemType StandbyMissing { get; } = Add(new(
+        Warning, "volume {name} lacks a standby copy", "volume {name} has {count} of {copies} standby copies, and no node takes another")
+    {
+        Advice = "check the free resources of the other nodes, and their former copies of the volume", Command = Inspect,
+        Remedies = "nodes volume", Delay = TimeSpan.FromMinutes(1),
+    });
+
+    public static ProblemType StandbyStale { get; } = Volume(
+        "has an outdated standby copy",
+        "the standby copy of volume {name} on node {node} [last?is of {last}][last!is not complete]: "
+        + "[away?that node is not ready]{error}[slow?the copies do not keep up]",
+        "[slow?check the network and the disks, or make \"every\" longer]", "");
+
+    public static ProblemType StandbyImageMissing { get; } = Volume(
+        "has a standby without an image",
+        "service {service} could not start at the standby copy of volume {name}: node {node} cannot get the image {image} ({error})",
+        "[local?repair that node, or load the image there]"
+        + "[local!if the registry's login has expired, run \"orch login\" and \"orch service update --with-registry-auth {service}\"]", "");
+
+    public static ProblemType VolumeDiverged { get; } = Add(new(
+        Warning, "volume {name} has a second history",
+        "node {node} has other data of volume {name}, which may hold writes that no other copy has")
+    {
+        Advice = "[kept?take what you need from its volume {kept}, then remove that with \"orch volume rm --node {node} {kept}\"; "
+            + "or go on from it with \"orch volume promote {name} --from {node}:{kept}\"]"
+            + "[kept!it becomes a volume with another name when that node reports]",
+        Remedies = "[kept?keptCopy] volume",
+    });
+
+    public static ProblemType VolumeLeftBehind { get; } = Add(new(
+        Critical, "volume {name} lacks data",
+        "a task started on an empty or older volume {name}: the data on node {primary} lacks what was written on node {node}")
+    {
+        Advice = "place the task there again, or accept this with \"orch volume abandon {name}\". "
+            + "After \"orch swarm update --volumes follow\", data moves with its task",
+        Remedies = "abandon volume",
+    });
+
+    public static ProblemType VolumeNameShared { get; } = Volume(
+        "shares its name", "service {service} has its own volume {name} on node {node}, which does not move with it",
+        "give that volume another name, or set \"data: local\"", "");
+
+    public static ProblemType VolumeFilesPassedOver { get; } = Volume(
+        "has unused files on another node",
+        "node {node} has a volume {name} with other files than the one in use on node {primary}",
+        "go on from them with \"orch volume promote {name} --from {node}\", or delete them with \"orch volume rm --node {node} {name}\"",
+        "");
+
+    private static ProblemType Volume(string effect, string message, string advice, string remedies, [CallerMemberName] string code = "") =>
+        Add(new(Warning, $"volume {{name}} {effect}", message) { Advice = advice, Remedies = $"{remedies} volume" }, code);
+
+    private static ProblemType Unavailable(string message, string advice, string remedies, [CallerMemberName] string code = "") => Add(
+        new(Critical, "volume {name} is not available", message) { Advice = advice, Remedies = $"{remedies} volume", Aspect = "data" },
+        code);
+
+    private static ProblemType Backup(string message, string advice, string remedies, [CallerMemberName] string code = "") => Add(
+        new(Warning, "volume {name} is not backed up", message) { Advice = advice, Remedies = $"{remedies} volume", Aspect = "backup" },
+        code);
+
+    private static ProblemType Event(
+        ProblemSeverity severity, string effect, string message, string advice, [CallerMemberName] string code = "") => Add(
+        new(severity, $"volume {{name}} {effect}", message) { Advice = advice, Remedies = "volume acknowledge", IsEvent = true }, code);
+}

@@ -1,0 +1,102 @@
+using System.Runtime.CompilerServices;
+using static Orchestrator.Shared.Model.Problems.ProblemSeverity;
+
+namespace Orchestrator.Shared.Model.Problems;
+
+/// <summary>The table of problems. A row's name is its code, which scripts read: a released code stays.</summary>
+public static partial class ProblemTypes
+{
+    // It has no initialiser, because those of the three files run in no defined order. Only the rows' initialisers change it.
+    private static Dictionary<string, ProblemType>? rows;
+
+    public static ProblemType NoLeader { get; } = Add(new(
+        Critical, "manager {name} finds no leader", "it reaches {reachable} of {managers} managers")
+    {
+        Advice = "without a majority, tasks keep running, but none is replaced and nothing can be deployed. Start the other managers, or "
+            + "go on without them with \"orch swarm init --force-new-cluster\"",
+        Remedies = "nodes", Aspect = "leader",
+    });
+
+    public static ProblemType QuorumAtRisk { get; } = Add(new(
+        Critical, "the quorum has no manager to spare", "{reachable} of {managers} managers remain")
+    {
+        Advice = "the loss of another one stops all changes", Command = "orch node ls", Remedies = "nodes", Aspect = "quorum",
+    });
+
+    public static ProblemType TooManyProblems { get; } = Add(new(
+        Critical, "the cluster has {count} problems", "only {limit} of them get an alert")
+    {
+        Command = "orch problems", Aspect = "overflow",
+    });
+
+    /// <summary>
+    /// A loss passes through these stages within seconds. They share a code, so that one silence and one alert cover them.
+    /// </summary>
+    public static ProblemType NodeDown { get; } = Add(new(
+        Warning, "node {name} is [down?down][down!unreachable]",
+        "[down?the node is down: the managers no longer hear from it][disconnected?the node has lost its connection to the managers]"
+        + "[unknown?the node has not connected to the leader yet][ready?the other managers do not reach this manager]")
+    {
+        Advice = "[down?start the host or its daemon, or remove the node if it is gone for good][down!check its daemon and the network]",
+        Command = "orch node ps {name}", Remedies = "[down?removeNode] node", Aspect = "",
+    });
+
+    public static ProblemType NodeLeft { get; } = Add(new(Notice, "node {name} has left", "the node has left the cluster")
+    {
+        Command = "orch node rm {name}", Remedies = "removeNode node", Aspect = "",
+    });
+
+    /// <summary>The conditions of nodes. Each node words the cause and the remedy itself.</summary>
+    public static IReadOnlyList<ProblemType> Conditions { get; } =
+    [
+        Condition(ConditionTypes.AddressConflict, "has a container with a foreign address"),
+        Condition(ConditionTypes.AddressNotLocal, "lacks the address that it advertises"),
+        Condition(ConditionTypes.AppArmorFailed, "runs containers without AppArmor", "drain"),
+        Condition(ConditionTypes.BackupFailing, "cannot back up the cluster", "[part?backUpCluster]"),
+        Condition(ConditionTypes.BehindNat, "is behind NAT, and other nodes cannot reach it"),
+        Condition(ConditionTypes.CdiSpecInvalid, "has a CDI file that cannot be used"),
+        Condition(ConditionTypes.CertificateStale, "cannot renew or use its certificate"),
+        Condition(ConditionTypes.CleanupBlocked, "cannot free its disk"),
+        Condition(ConditionTypes.ClockSkew, "has a wrong clock"),
+        Condition(ConditionTypes.CsiPluginDown, "has a CSI plugin that does not respond"),
+        Condition(ConditionTypes.DiskPressure, "is running out of disk space", "images"),
+        Condition(ConditionTypes.EncryptionFailing, "cannot encrypt its traffic to other nodes", "drain"),
+        Condition(ConditionTypes.ExportFailing, "cannot export metrics or logs"),
+        Condition(ConditionTypes.FirewallBlocks, "has a firewall that drops traffic", "drain"),
+        Condition(ConditionTypes.ManagerDegraded, "has a manager that cannot do all its work"),
+        Condition(ConditionTypes.ManagerUnreachable, "reaches no manager"),
+        Condition(ConditionTypes.NetworkBroken, "has a broken container network", "drain"),
+        Condition(ConditionTypes.NotificationFailing, "cannot send alerts"),
+        Condition(ConditionTypes.PluginDown, "cannot start a plugin"),
+        Condition(ConditionTypes.PortConflict, "cannot open a published port", "ports"),
+        Condition(ConditionTypes.ProxyFailing, "has a failing proxy", "routes"),
+        Condition(ConditionTypes.RecordsUnreadable, "runs without records that it could not read"),
+        Condition(ConditionTypes.RecoveryIncomplete, "has not taken over everything from its previous daemon"),
+        Condition(ConditionTypes.RegistryDown, "cannot serve the cluster's registry"),
+        Condition(ConditionTypes.RepeatedFailure, "has work that keeps failing"),
+        Condition(ConditionTypes.SettingsNotApplied, "runs with other settings than its file has"),
+        Condition(ConditionTypes.SocketLost, "has a container that has lost the daemon's socket"),
+        Condition(ConditionTypes.TunnelDown, "has no tunnels to other nodes", "drain"),
+        Condition(ConditionTypes.UserPortClosed, "cannot open the port for users"),
+        Condition(ConditionTypes.VolumeStillMounted, "cannot unmount a cluster volume"),
+        Condition(ConditionTypes.VolumeStuck, "cannot retire its former copy of a volume"),
+        Condition(ConditionTypes.VolumeWriteMissed, "has found a write that earlier copies of a volume lack"),
+    ];
+
+    public static IEnumerable<ProblemType> All => rows!.Values;
+
+    public static bool Contains(string code) => rows!.ContainsKey(code);
+
+    /// <summary>A node of a later release may report a condition or a cause that this table lacks.</summary>
+    public static ProblemType Find(string code) =>
+        rows!.GetValueOrDefault(code) ?? new(Warning, "{name} reports {code}", "{error}") { Code = code };
+
+    private static ProblemType Condition(string type, string effect, string remedy = "") =>
+        Add(new(Warning, $"node {{name}} {effect}", "{error}") { Remedies = $"{remedy} node" }, type);
+
+    private static ProblemType Add(ProblemType row, [CallerMemberName] string code = "")
+    {
+        (rows ??= new(StringComparer.Ordinal)).Add(code, row with { Code = code });
+        return rows[code];
+    }
+}

@@ -1,0 +1,107 @@
+using Orchestrator.Shared.Model.Failures;
+using static Orchestrator.Shared.Model.Problems.ProblemTypes;
+
+namespace Orchestrator.Shared.Model.Problems;
+
+/// <summary>The reason why one slot of a service does not run as it should.</summary>
+/// <param name="Slot">Its number, or the id of its node.</param>
+/// <param name="Since">The start of the newest task's wait, or the time of the last failure.</param>
+/// <param name="Failures">The failed tasks of the newest task's spec, the last one first.</param>
+public sealed record SlotFailure(
+    ProblemType Type, string Error, string Slot, ServiceTask Newest, DateTimeOffset Since, IReadOnlyList<ServiceTask> Failures);
+
+/// <summary>
+/// Decides whether one slot fails. It remembers what the state forgets: failed tasks, which a short task history deletes before they add up
+/// to a crash loop, and the time at which a wait began.
+/// </summary>
+public sealed class SlotJudge(string slot)
+{
+    /// <summary>A task that runs still counts as failing if its slot failed <see cref="CrashLoop"/> times within this time.</summary>
+    public static readonly TimeSpan CrashLoopWindow = TimeSpan.FromMinutes(5);
+
+    private const int CrashLoop = 2, MaxFailures = 10;
+
+    private List<ServiceTask> failures = [];
+    private SlotFailure? wait;
+
+    /// <summary>The newest task waits, and that becomes a failure with time alone.</summary>
+    public bool IsWaiting { get; private set; }
+
+    /// <summary>The cause of a task's error.</summary>
+    public static ProblemType CauseOf(ServiceTaskStatus status) => status switch
+    {
+        { State: TaskState.Complete, Err: null or "" } => TaskEnded,
+        { State: <= TaskState.Running, NotReady: true } => TaskNotReady,
+        { Cause: { } code } => ProblemTypes.Find(code),
+        _ => ReleasedTexts.CauseOf(status),
+    };
+
+    /// <param name="tasks">All tasks of the slot, the history included; not empty.</param>
+    public SlotFailure? Find(
+        IReadOnlyList<ServiceTask> tasks, Service service, IReadOnlyDictionary<NodeId, Node> downNodes, DateTimeOffset now)
+    {
+        // An update that starts first and is rolled back leaves the older task running, and the failed one as the slot's newest.
+        var isPaused = service.UpdateStatus is { IsPaused: true };
+        var newest = tasks.MaxBy(t => (!isPaused && t.DesiredState <= TaskState.Running, t.CreatedAt, t.Version.Index))!;
+        Remember(tasks, newest, service);
+        IsWaiting = false;
+        if (TaskFaults.IsLost(newest, downNodes) && !service.Spec.Mode.IsGlobal)
+        {
+            var node = downNodes[newest.NodeId];
+            return new(TaskNodeDown, $"its node {NodeFaults.NameOf(node)} is down", slot, newest, node.Status.SilentSince ?? now, []);
+        }
+
+        if (FindWait(newest, now) is { } found)
+        {
+            // A flapping check counts from its first failure, so it cannot prolong a deploy for ever.
+            wait = wait is not null && wait.Newest.Id == newest.Id && wait.Type == found.Type ? found with { Since = wait.Since } : found;
+            IsWaiting = true;
+            if (newest.Status.State == TaskState.Running || now - wait.Since - found.Type.Delay >= StartPeriod(wait))
+                return wait;
+        }
+
+        var recent = newest.Status.State == TaskState.Running
+            ? failures.FindAll(t => now - t.Status.Timestamp < CrashLoopWindow)
+            : failures;
+
+        // A newest task that has ended without a failure was stopped on purpose, or has done its work.
+        return recent is [var last, ..] && (newest.Status.State == TaskState.Running ? recent.Count >= CrashLoop
+            : !newest.Status.State.IsTerminal() || recent.Exists(t => t.Id == newest.Id))
+            ? new(CauseOf(last.Status), TaskFaults.FailureReason(last), slot, newest, last.Status.Timestamp, recent)
+            : null;
+    }
+
+    /// <summary>The time for which the failing check is expected to fail.</summary>
+    internal static TimeSpan StartPeriod(SlotFailure wait) =>
+        (wait.Type == TaskNotReady ? wait.Newest.Spec.ContainerSpec?.Orch?.Readiness
+            : wait.Type == TaskUnhealthy ? wait.Newest.Spec.ContainerSpec?.Healthcheck
+            : null)?.StartPeriod ?? TimeSpan.Zero;
+
+    /// <summary>Failures of an older spec say nothing about the present one, nor those before a periodic task's last success.</summary>
+    private void Remember(IReadOnlyList<ServiceTask> tasks, ServiceTask newest, Service service)
+    {
+        var isPeriodic = ServiceProgress.IsPeriodic(service);
+        failures =
+        [
+            .. failures.Concat(tasks).Where(t => t.SpecVersion == newest.SpecVersion && t.JobIteration == newest.JobIteration
+                    && TaskFaults.HasFailed(t, service.Spec))
+                .DistinctBy(t => t.Id).OrderByDescending(t => t.Status.Timestamp)
+                .TakeWhile(t => !(isPeriodic && t.Status.State == TaskState.Complete)).Take(MaxFailures),
+        ];
+    }
+
+    private SlotFailure? FindWait(ServiceTask task, DateTimeOffset now)
+    {
+        var (type, error) = task.Status switch
+        {
+            { State: > TaskState.Running } => (null, null),
+            { State: >= TaskState.Starting, PortMismatch: { IsWrongPort: true } ports } =>
+                (ports.LocalOnly.Count > 0 ? TaskOnLocalhost : TaskWrongPort, ports.Describe()),
+            { State: TaskState.Running, NotReady: false, PortMismatch: { IsTotal: true } ports } => (TaskNotListening, ports.Describe()),
+            { State: < TaskState.Running, Err.Length: > 0 } or { NotReady: true, Err: not null } =>
+                (CauseOf(task.Status), ReleasedTexts.WithoutNextAttempt(task.Status.Err!)),
+            _ => ((ProblemType?)null, (string?)null),
+        };
+        return type is null ? null : new(type, error!, slot, task, task.UpdatedAt < now ? task.UpdatedAt : now, failures);
+    }
+}

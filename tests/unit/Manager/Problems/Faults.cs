@@ -1,0 +1,162 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Volumes;
+using static Orchestrator.Shared.Model.Problems.ProblemTypes;
+
+namespace Orchestrator.Tests.Unit.Manager.Problems;
+
+/// <summary>A fault in a cluster of three nodes.</summary>
+/// <param name="Problems">The problems that it causes, as <c>CODE SUBJECT</c>.</param>
+/// <param name="Verdict">The problem that fails the last change of the service <c>web</c>; null if none does.</param>
+/// <param name="Begin">Causes it, and returns its repair.</param>
+internal sealed record Fault(string[] Problems, ProblemType? Verdict, Func<ProblemScene, Action> Begin);
+
+/// <summary>Faults of different kinds, by name.</summary>
+internal static class Faults
+{
+    private static readonly ServiceId Web = new("web");
+    private static readonly PortConfig Port = new() { TargetPort = 80, PublishedPort = 8080, PublishMode = "ingress", Protocol = "tcp" };
+
+    internal static Dictionary<string, Fault> All { get; } = new()
+    {
+        ["a crash loop"] = OfTasks(TaskExited, TaskState.Failed, "task: non-zero exit (1)"),
+        ["too little memory"] = OfTasks(TaskOutOfMemory, TaskState.Failed, "killed"),
+        ["a failing health check"] = OfTasks(TaskUnhealthy, TaskState.Failed, "no response"),
+        ["a missing image"] = OfTasks(TaskImageMissing, TaskState.Preparing, "denied"),
+        ["a rejected task"] = OfTasks(TaskRejected, TaskState.Rejected, "no such directory"),
+        ["a failing readiness check"] = OfTasks(TaskNotReady, new() { State = TaskState.Starting, NotReady = true, Err = "no quorum" }),
+        ["a wrong port"] = OfTasks(
+            TaskWrongPort,
+            new() { State = TaskState.Running, PortMismatch = new() { Closed = ["80/tcp"], Open = ["81/tcp"], IsTotal = true } }),
+        ["a crash on a released node"] = OfTasks(
+            TaskOutOfMemory, new() { State = TaskState.Failed, Err = "task: non-zero exit (137): out of memory, the limit was reached" }),
+        ["an unmet constraint"] = Unplaced(TaskConstraintsUnmet, new() { Placement = new() { Constraints = ["node.labels.a==b"] } }),
+        ["too large a reservation"] =
+            Unplaced(TaskLacksResources, new() { Resources = new() { Reservations = new() { MemoryBytes = 1L << 40 } } }),
+        ["two causes in one service"] = new(["TaskExited web", "TaskOutOfMemory web"], TaskExited, scene =>
+        {
+            scene.Create(Scene.Spec("web", 2));
+            scene.RunFor(200, scene.Failing(task => task.Slot == 2, "killed", TaskOutOfMemory) + scene.Failing(_ => true));
+            return () => scene.Update(Web, spec => Scene.WithImage(spec, "web:2"));
+        }),
+        ["a paused update"] = OfUpdate("pause", UpdateFailed, "TaskExited web", "UpdateFailed web"),
+        ["an update that was rolled back"] = OfUpdate("rollback", UpdateRolledBack, "UpdateRolledBack web"),
+        ["a failed run"] = OfJob("JobRunFailed", scene => scene.Failing(_ => true)),
+        ["a run that hangs"] = OfJob("JobRunsOverlap", scene => () => scene.Scene.Obey()),
+        ["a lost node"] = new(["NodeDown host-3"], null, scene =>
+        {
+            scene.Lose(new("node-3"));
+            return () => scene.Register(3);
+        }),
+        ["a full disk"] = new(["DiskPressure host-2"], null, scene =>
+        {
+            scene.Register(2, new NodeCondition { Type = ConditionTypes.DiskPressure, Subject = "/data", Message = "the disk is full" });
+            return () => scene.Register(2);
+        }),
+        ["a port that is held on every node"] = new(
+            ["PortConflict host-1", "PortConflict host-2", "PortConflict host-3", "PortsBlocked web"], PortsBlocked, scene =>
+        {
+            scene.Create(Scene.Publishing(Scene.Spec("web"), Port));
+            int[] nodes = [1, 2, 3];
+            var held = new NodeCondition { Type = ConditionTypes.PortConflict, Subject = "8080/tcp", Message = "nginx has it" };
+            Array.ForEach(nodes, node => scene.Register(node, held));
+            scene.Obey();
+            return () => Array.ForEach(nodes, node => scene.Register(node));
+        }),
+        ["no manager to spare"] = new(["QuorumAtRisk managers"], null, scene =>
+        {
+            var alone = scene.Node.View;
+            scene.Node.View = alone
+                with { Members = [.. new ulong[] { 1, 2, 3 }.Select(n => new ManagerMember(new(n), null, true, n < 3))] };
+            return () => scene.Node.View = alone;
+        }),
+        ["a site without a certificate"] = OfRoute("CertificateMissing", new() { Host = "shop.example", Redirect = "www.example" }),
+        ["a password file without users"] = OfRoute(
+            "RouteWithoutUsers",
+            new() { Host = "shop.example", Redirect = "www.example", Schemes = RouteSchemes.Http,
+                BasicAuth = new() { Secret = "password" } }),
+        ["a volume on a lost node"] =
+            new(["NodeDown host-1", "TaskVolumeUnavailable web", "VolumeNodeLost data"], TaskVolumeUnavailable, scene =>
+        {
+            Deploy(scene, "orch.copies=0");
+            scene.Lose(new("node-1"));
+            scene.RunFor(300);
+            return () => scene.Register(1);
+        }),
+        ["a failing backup"] = new(["BackupFailed data"], null, scene =>
+        {
+            Deploy(scene, "orch.backup.to=/backups,orch.backup.password=password");
+            Report(scene, status => status with { Backup = new() { Error = "/backups is full" } });
+            return () => Report(scene, status => status with { Backup = new() { SnapshotTime = scene.Scene.Now } });
+        }),
+        ["too few nodes for the standby copies"] = new(["StandbyImpossible data"], null, scene =>
+        {
+            Deploy(scene, "orch.copies=3");
+            return () => scene.Do(new JoinNode(Scene.NodeOf(4)) { At = scene.Scene.Now });
+        }),
+    };
+
+    /// <summary>Runs the service <c>web</c> with the volume <c>data</c> on node 1.</summary>
+    internal static void Deploy(ProblemScene scene, string labels)
+    {
+        scene.Do(new CreateSecret("secret", new() { Name = "password", Data = [1] }) { At = scene.Scene.Now });
+        var options = new VolumeOptions { Labels = labels.Split(',').Select(label => label.Split('=')).ToDictionary(p => p[0], p => p[1]) };
+        Mount mount = new() { Type = "volume", Source = "data", Target = "/data", VolumeOptions = options };
+        scene.Create(Scene.Spec("web") with { TaskTemplate = new() { ContainerSpec = new() { Image = "web:1", Mounts = [mount] } } });
+        scene.Obey(15);
+    }
+
+    internal static void Report(ProblemScene scene, Func<VolumeStatus, VolumeStatus> change) =>
+        scene.Scene.Report(scene.Scene.State.Volumes["data"], change(scene.Scene.State.Volumes["data"].Status));
+
+    private static Fault OfTasks(ProblemType cause, TaskState state, string error) =>
+        OfTasks(cause, new() { State = state, Err = error, Cause = cause.Code });
+
+    private static Fault OfTasks(ProblemType cause, ServiceTaskStatus status) => new([$"{cause.Code} web"], cause, scene =>
+    {
+        scene.Create(Scene.Spec("web"));
+        scene.RunFor(200, scene.Reporting(_ => true, status));
+        return () => scene.Update(Web, spec => Scene.WithImage(spec, "web:2"));
+    });
+
+    private static Fault Unplaced(ProblemType cause, TaskSpec template) => new([$"{cause.Code} web"], cause, scene =>
+    {
+        scene.Create(Scene.Spec("web") with { TaskTemplate = template with { ContainerSpec = new() { Image = "web:1" } } });
+        return () => scene.Update(Web, _ => Scene.Spec("web"));
+    });
+
+    private static Fault OfUpdate(string action, ProblemType verdict, params string[] problems) => new(problems, verdict, scene =>
+    {
+        scene.Create(Scene.Spec("web") with { UpdateConfig = new() { FailureAction = action } });
+        scene.Obey(20);
+        scene.Update(Web, spec => Scene.WithImage(spec, "web:2"));
+        scene.RunFor(200, scene.Failing(task => task.Spec.ContainerSpec!.Image == "web:2"));
+        return () => scene.Update(Web, spec => Scene.WithImage(spec, "web:3"));
+    });
+
+    private static Fault OfJob(string code, Func<ProblemScene, Action> nodes) => new([$"{code} web"], null, scene =>
+    {
+        scene.Create(Scene.Spec("web")
+            with { Mode = new() { ReplicatedJob = new() }, Orch = new() { Schedule = new() { Cron = "0 * * * *" } } });
+        for (var hour = 0; hour < 4; hour++, scene.Scene.Advance(3600 - 20))
+            scene.RunFor(20, nodes(scene));
+        scene.RunFor(20, nodes(scene));
+        return () =>
+        {
+            var completing = scene.Reporting(_ => true, new() { State = TaskState.Complete });
+            scene.RunFor(30, completing);
+            scene.Do(new RunJob(Web) { At = scene.Scene.Now });
+            scene.RunFor(30, completing);
+        };
+    });
+
+    private static Fault OfRoute(string code, HttpRoute route) => new([$"{code} shop.example"], null, scene =>
+    {
+        scene.Do(new CreateSecret("secret", new() { Name = "password", Data = [1] }) { At = scene.Scene.Now });
+        scene.Create(Scene.Spec("web", 0) with { Orch = new() { Routes = [route] } });
+        return () => scene.Do(new RemoveService(Web) { At = scene.Scene.Now });
+    });
+}

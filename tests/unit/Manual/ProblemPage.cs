@@ -1,0 +1,49 @@
+using System.Text.RegularExpressions;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
+
+namespace Orchestrator.Tests.Unit.Manual;
+
+/// <summary>The reference of problems, from their table.</summary>
+internal static partial class ProblemPage
+{
+    /// <summary>The optional parts of the texts that the page shows.</summary>
+    private static readonly string[] Options = ["down", "kept", "last", "acme", "ports", "task", "backup", "slow", "replaced"];
+
+    internal static string Build()
+    {
+        var groups = ProblemTypes.All.OrderBy(type => type.Code, StringComparer.Ordinal).ToLookup(type =>
+            ProblemTypes.Conditions.Contains(type) ? "Conditions of nodes"
+            : type.Summary.StartsWith("volume", StringComparison.Ordinal) ? "Volumes"
+            : type.Code.StartsWith("Task", StringComparison.Ordinal) ? "Tasks"
+            : "The cluster, nodes, services and routes");
+        return Markdown.Title("Problems")
+            + "These are the codes that [`orch problems`](../problems.md) shows. Words in capitals stand for arguments, and ERROR for\n"
+            + "the text of a node or a program. A problem of tasks is critical while no task of its service serves. A past problem ends\n"
+            + "when it is acknowledged, and an event is a past problem that is announced once.\n"
+            + "[Monitoring](../monitoring.md#conditions) says when a node raises each condition.\n\n"
+            + string.Concat(groups.OrderBy(group => group.Key, StringComparer.Ordinal).Select(
+                group => $"## {group.Key}\n\n"
+                    + Markdown.Table(["code", "severity", "summary", "message", "advice", "command"], group.Select(Row))));
+    }
+
+    private static string[] Row(ProblemType type)
+    {
+        var texts = string.Concat(type.Summary, type.Message, type.Advice, type.Command);
+        (string, object?)[] arguments =
+        [
+            .. Argument().Matches(texts).Select(match => match.Groups[1].Value).Where(name => name is not ("running" or "error" or "path"))
+                .Concat(Options).Append("error").Select(name => (name, (object?)name.ToUpperInvariant())),
+        ];
+        var problem = type.On(new("", "", "NAME"), arguments).Rendered();
+        return
+        [
+            $"`{type.Code}`", type.Severity.ToWireName() + (type.IsEvent ? ", event" : type.IsPast ? ", past" : ""),
+            Markdown.Escape(problem.Summary), Markdown.Escape(problem.Message), Markdown.Escape(problem.Advice),
+            problem.Command is { } command ? $"`{command}`" : "",
+        ];
+    }
+
+    [GeneratedRegex(@"\{(\w+)\}")]
+    private static partial Regex Argument();
+}
