@@ -11,7 +11,8 @@ internal static class AllowedCalls
     internal static readonly string[] ReadOnly =
     [
         "GET /api/version", "GET /api/info", "GET /api/events", "GET /api/system/df",
-        "GET /api/orch/watch", "GET /api/orch/health", "GET /api/orch/audit", "GET /api/orch/storage", "GET /api/orch/usage",
+        "GET /api/orch/watch", "GET /api/orch/problems", "GET /api/orch/health", "GET /api/orch/audit", "GET /api/orch/storage",
+        "GET /api/orch/usage",
         "GET /api/orch/stacks", "GET /api/orch/stacks/{name}", "GET /api/orch/stacks/{name}/history",
         "GET /api/services", "GET /api/services/{id}", "GET /api/services/{id}/logs", "GET /api/orch/services/{id}/history",
         "GET /api/tasks", "GET /api/tasks/{id}", "GET /api/tasks/{id}/logs",
@@ -23,7 +24,7 @@ internal static class AllowedCalls
         "GET /api/images/json",
         "GET /api/volumes", "GET /api/volumes/{name}", "GET /api/orch/volumes",
         "GET /api/secrets", "GET /api/secrets/{id}", "GET /api/configs", "GET /api/configs/{id}",
-        "GET /own/session", "GET /own/troubles", "GET /own/stacks/{name}/file",
+        "GET /own/session", "GET /own/stacks/{name}/file",
     ];
 
     /// <summary>The other calls of the Engine API that the pages make.</summary>
@@ -35,6 +36,8 @@ internal static class AllowedCalls
         "POST /api/orch/services/{id}/rollback", "POST /api/orch/stacks/{name}/rollback",
         "POST /api/orch/services/{id}/pause", "POST /api/orch/services/{id}/resume", "POST /api/orch/services/{id}/promote",
         "POST /api/orch/services/{id}/run",
+        "POST /api/orch/problems/ack", "POST /api/orch/problems/silence",
+        "GET /api/orch/what-if", "DELETE /api/orch/nodes/{id}/volumes/{name}",
         "POST /api/nodes/{id}/update", "DELETE /api/nodes/{id}", "POST /api/orch/rebalance", "DELETE /api/orch/rebalance",
         "POST /api/orch/volumes/{name}/move", "POST /api/orch/volumes/{name}/abandon", "POST /api/orch/volumes/{name}/backup",
         "GET /api/orch/volumes/{name}/snapshots", "POST /api/orch/volumes/{name}/restore", "POST /api/orch/swarm/snapshots",

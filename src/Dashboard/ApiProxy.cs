@@ -8,6 +8,7 @@ using Orchestrator.Shared.Http.Hijacking;
 namespace Orchestrator.Dashboard;
 
 /// <summary>Proxies the pages' requests to the daemon, and streams its responses back as they arrive.</summary>
+/// <remarks>Of a browser's headers, only the type and length of the body are passed on. Others could change the caller's rights.</remarks>
 internal sealed class ApiProxy(DaemonClient daemon, TimeProvider time)
 {
     private const int ChunkSize = 64 << 10;

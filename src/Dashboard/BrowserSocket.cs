@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.IO.Pipelines;
 using System.Net.WebSockets;
 using Orchestrator.Shared.Http.Hijacking;
 
@@ -19,34 +18,6 @@ internal static class BrowserSocket
         await CopyOutputAsync(first, output, browser, over.Token);
         await over.CancelAsync();
         await typing;
-    }
-
-    /// <summary>The same for a response that this process writes.</summary>
-    internal static async Task StreamAsync(
-        HijackedConnection browser, ReadOnlyMemory<byte> first, Func<PipeWriter, CancellationToken, Task> write)
-    {
-        using var over = new CancellationTokenSource();
-        var pipe = new Pipe();
-        var writing = WriteAsync();
-        await RelayAsync(browser, first, pipe.Reader.AsStream(), keys: null);
-        await over.CancelAsync();
-        await writing;
-
-        async Task WriteAsync()
-        {
-            try
-            {
-                await write(pipe.Writer, over.Token);
-            }
-            catch (OperationCanceledException) when (over.IsCancellationRequested)
-            {
-                // The browser has left.
-            }
-            finally
-            {
-                await pipe.Writer.CompleteAsync();
-            }
-        }
     }
 
     private static async Task CopyOutputAsync(ReadOnlyMemory<byte> first, Stream output, HijackedConnection browser, CancellationToken stop)

@@ -1,9 +1,7 @@
-using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Orchestrator.Shared.Http;
-using Orchestrator.Shared.Http.Hijacking;
 
 namespace Orchestrator.Dashboard;
 
@@ -15,11 +13,9 @@ public sealed class DashboardRoutes
     private readonly DashboardOptions options;
     private readonly DashboardAuthenticator authenticator;
     private readonly DaemonClient daemon;
-    private readonly TimeProvider time;
 
-    internal DashboardRoutes(
-        ApiRouter router, DashboardOptions options, DashboardAuthenticator authenticator, DaemonClient daemon, TimeProvider time) =>
-        (this.router, this.options, this.authenticator, this.daemon, this.time) = (router, options, authenticator, daemon, time);
+    internal DashboardRoutes(ApiRouter router, DashboardOptions options, DashboardAuthenticator authenticator, DaemonClient daemon) =>
+        (this.router, this.options, this.authenticator, this.daemon) = (router, options, authenticator, daemon);
 
     /// <summary>Maps <c>METHOD /path</c>. A read-only dashboard refuses it, unless <see cref="AllowedCalls.ReadOnly"/> has it.</summary>
     public void Map(string call, ApiHandler handler) => MapPublic(call, async request =>
@@ -33,14 +29,6 @@ public sealed class DashboardRoutes
         if (await Task.WhenAny(handling, session.End.Task) != handling)
             request.Http.Features.GetRequiredFeature<IConnectionLifetimeFeature>().Abort();
         await handling;
-    });
-
-    /// <summary>Maps a route with a streaming response: lines of JSON over a WebSocket.</summary>
-    /// <param name="write">Writes the lines, until the browser leaves. If it ends before, the page reconnects.</param>
-    public void MapStream(string call, Func<PipeWriter, CancellationToken, Task> write) => Map(call, async request =>
-    {
-        await using var browser = await WebSocketClient.TakeAsync(request, time);
-        await BrowserSocket.StreamAsync(browser.Connection, "application/json"u8.ToArray(), write);
     });
 
     /// <summary>Maps a route without authentication: it shows nothing of the cluster.</summary>

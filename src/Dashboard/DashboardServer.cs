@@ -53,7 +53,7 @@ public sealed class DashboardServer : IAsyncDisposable
         var server = new DashboardServer(options, daemon, time);
         server.self = await daemon.IdentifyAsync(stop) ?? server.self;
         var router = new ApiRouter(Release.Version, time, logs.CreateLogger<ApiRouter>());
-        server.Map(new DashboardRoutes(router, options, server.authenticator, daemon, time), router, more);
+        server.Map(new DashboardRoutes(router, options, server.authenticator, daemon), router, more);
         ListenOptions? endpoint = null;
         server.host = await HttpHost.StartAsync(
             kestrel => kestrel.Listen(options.Listen, own => server.Configure(endpoint = own, logs)),

@@ -13,6 +13,8 @@ namespace Orchestrator.Cli.Client;
 /// </summary>
 internal sealed class EngineClient : IDisposable
 {
+    private const string RedactHeader = "Orch-Redact";
+
     private readonly BlockingHttpClient wire;
     private readonly EngineTls[] managers;
     private readonly AsyncLocal<string?> actingToken = new();
@@ -42,9 +44,13 @@ internal sealed class EngineClient : IDisposable
     /// </summary>
     internal string? ActingToken { get => actingToken.Value; set => actingToken.Value = value; }
 
+    /// <summary>Every call asks the daemon to hide what it hides from viewers.</summary>
+    internal bool IsRedacted { get; set; }
+
     private string? Authorization => (ActingToken ?? Address.Token?.Text) is { } token ? $"Bearer {token}" : null;
 
-    private string AuthorizationLine => Authorization is { } value ? $"Authorization: {value}\r\n" : "";
+    private string AccessLines =>
+        (Authorization is { } value ? $"Authorization: {value}\r\n" : "") + (IsRedacted ? $"{RedactHeader}: 1\r\n" : "");
 
     public void Dispose()
     {
@@ -98,7 +104,7 @@ internal sealed class EngineClient : IDisposable
         AsTask<Stream>(() => TranslateErrors(() =>
         {
             var request = BlockingHttpClient.Request(
-                HttpMethod.Post, path, archive, AuthorizationLine + credentials.Line, "application/x-tar");
+                HttpMethod.Post, path, archive, AccessLines + credentials.Line, "application/x-tar");
             var (wireResponse, refusal) = StreamingResponse.Open(Dial(stop), request, stop);
             Trace?.Invoke($"POST {path}: {(wireResponse is null ? refusal.Status : 200)}");
             return wireResponse ?? throw Error(refusal.Status, refusal.Reason, refusal.Body);
@@ -107,7 +113,7 @@ internal sealed class EngineClient : IDisposable
     /// <summary>A call after which the connection carries a program's stdio instead of HTTP.</summary>
     internal Task<UpgradedConnection> HijackAsync(string path, byte[] body, CancellationToken stop) => AsTask(() => TranslateErrors(() =>
     {
-        var (connection, refusal) = UpgradedConnection.Open(Dial(stop), path, body, stop, AuthorizationLine);
+        var (connection, refusal) = UpgradedConnection.Open(Dial(stop), path, body, stop, AccessLines);
         Trace?.Invoke($"POST {path}: {refusal.Status}");
         return connection ?? throw Error(refusal.Status, refusal.Reason, refusal.Body);
     }));
@@ -182,7 +188,7 @@ internal sealed class EngineClient : IDisposable
     private byte[] Send(HttpMethod method, string path, byte[]? body, CancellationToken stop, RegistryHeader? credentials = null)
     {
         var wireResponse = TranslateErrors(
-            () => wire.Send(method, path, body, stop, AuthorizationLine + credentials?.Line));
+            () => wire.Send(method, path, body, stop, AccessLines + credentials?.Line));
         Trace?.Invoke($"{method} {path}: {wireResponse.Status}");
         return wireResponse.Status is (>= 200 and < 300) or 304
             ? wireResponse.Body
@@ -213,6 +219,8 @@ internal sealed class EngineClient : IDisposable
             request.Headers.Add(credentials.Name, credentials.Value);
         if (Authorization is { } authorization)
             request.Headers.TryAddWithoutValidation("Authorization", authorization);
+        if (IsRedacted)
+            request.Headers.Add(RedactHeader, "1");
         HttpResponseMessage response;
         try
         {

@@ -12,7 +12,6 @@
 import { changed, follow, live, onChange } from './lib/live.js';
 import { go } from './lib/navigation.js';
 import { loadSession, session } from './lib/session.js';
-import { followTroubles } from './lib/troubles.js';
 import { h } from './lib/view.js';
 import { drawFrame, drawTitle } from './parts/frame.js';
 
@@ -108,5 +107,4 @@ onChange(() => drawFrame(current));
 onChange(() => live.status === 401 && live.isKnown && session.hasLogin && location.reload());
 setInterval(() => document.hidden && drawTitle(current), hiddenTitleInterval);
 follow();
-followTroubles();
 loadSession().finally(enter); // pages ask only for what the role may read

@@ -76,20 +76,22 @@ public sealed partial class DashboardTests : IAsyncLifetime
     public async Task A_read_only_dashboard_gives_no_secret_token_key_or_login()
     {
         const string secret = "the-bytes-of-the-secret", password = "the-password-of-the-registry";
+        const string variable = "the-value-of-the-variable", key = "the-key-of-the-webhook";
         await EnterAsync("--read-only");
         Directory.CreateDirectory(Path.Combine(host.Root, "config"));
         await CliHost.WriteAsync(host, "secret", secret);
         await CliHost.WriteAsync(
             host, "config/config.json", $$"""{"auths": {"docker.io": {"username": "ann", "password": "{{password}}"} } }""");
         var file = await CliHost.WriteAsync(host, "s.yml",
-            "services: {web: {image: busybox, command: sleep 1000, secrets: [word]}}\nsecrets: {word: {file: ./secret}}\n");
+            "services: {web: {image: busybox, command: sleep 1000, secrets: [word], environment: [WORD=" + variable + "]}}\n"
+            + "secrets: {word: {file: ./secret}}\n");
         await OrchAsync(
             "--config", Path.Combine(host.Root, "config"), "stack", "deploy", "-q", "--resolve-image", "never", "--with-registry-auth",
             "-c", file, "s");
-        await OrchAsync("swarm", "update", "--autolock");
+        await OrchAsync("swarm", "update", "--autolock", "--notify", $"http://127.0.0.1:1/{key}");
         string[] hidden =
         [
-            secret, Convert.ToBase64String(Encoding.UTF8.GetBytes(secret)), password, "PRIVATE KEY",
+            secret, Convert.ToBase64String(Encoding.UTF8.GetBytes(secret)), password, variable, key, "PRIVATE KEY",
             await OrchAsync("swarm", "unlock-key", "-q"), await OrchAsync("swarm", "join-token", "-q", "worker"),
             await OrchAsync("swarm", "join-token", "-q", "manager"), await OrchAsync("registry", "token", "create", "ci"),
         ];
@@ -97,7 +99,7 @@ public sealed partial class DashboardTests : IAsyncLifetime
 
         string[] allowed =
         [
-            "api/info", "api/system/df", "api/orch/audit", "api/orch/health", "api/orch/storage",
+            "api/info", "api/system/df", "api/orch/audit", "api/orch/health", "api/orch/problems?all=1", "api/orch/storage",
             "api/orch/stacks/s", "own/stacks/s/file", "api/services", "api/services/s_web?insertDefaults=1", "api/tasks", "api/nodes",
             "api/secrets", "api/secrets/s_word", "api/containers/json", $"api/containers/{container}/json",
             $"api/events?since=1&until={TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() + 1}",

@@ -1,4 +1,3 @@
-using System.IO.Pipelines;
 using System.Net;
 using System.Net.WebSockets;
 using System.Text;
@@ -11,7 +10,6 @@ namespace Orchestrator.Tests.Unit.Dashboard;
 public sealed class DashboardServerTests : IAsyncLifetime
 {
     private readonly List<string> calls = [];
-    private readonly TaskCompletionSource left = new();
     private readonly HttpClient browser = new(new SocketsHttpHandler { AllowAutoRedirect = false });
     private DashboardServer server = null!;
 
@@ -88,16 +86,20 @@ public sealed class DashboardServerTests : IAsyncLifetime
             [await MessageAsync(socket), await MessageAsync(socket), await MessageAsync(socket)]);
     }
 
-    [Fact]
-    public async Task A_response_that_goes_on_is_written_only_while_the_browser_stays()
+    [Theory]
+    [InlineData("GET", "orch/problems?all=1")]
+    [InlineData("POST", "orch/problems/ack")]
+    [InlineData("POST", "orch/problems/silence")]
+    [InlineData("GET", "orch/what-if?drain=host2")]
+    [InlineData("DELETE", "orch/nodes/host2/volumes/data")]
+    public async Task The_calls_for_problems_predictions_and_other_nodes_volumes_are_passed_on(string method, string path)
     {
-        using var socket = await FollowAsync("own/lines");
-        Assert.Equal(["application/json", "[1]\n"], [await MessageAsync(socket), await MessageAsync(socket)]);
-        Assert.False(left.Task.IsCompleted);
+        await EnterAsync();
+        using var request = new HttpRequestMessage(new(method), $"{server.Address}api/{path}");
 
-        await socket.CloseAsync(WebSocketCloseStatus.NormalClosure, null, CancellationToken.None);
+        (await browser.SendAsync(request)).Dispose();
 
-        await left.Task;
+        Assert.Equal([$"{method} /{path} "], calls);
     }
 
     [Theory]
@@ -226,19 +228,6 @@ public sealed class DashboardServerTests : IAsyncLifetime
         return socket;
     }
 
-    private async Task StreamEventsAsync(PipeWriter page, CancellationToken stop)
-    {
-        await page.WriteAsync("[1]\n"u8.ToArray(), stop);
-        try
-        {
-            await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, stop);
-        }
-        finally
-        {
-            left.SetResult();
-        }
-    }
-
     private static async Task<string> MessageAsync(ClientWebSocket socket)
     {
         var buffer = new byte[256];
@@ -251,8 +240,8 @@ public sealed class DashboardServerTests : IAsyncLifetime
     private Task<DashboardServer> StartAsync(DashboardOptions options) =>
         DashboardServer.StartAsync(
             options, new DaemonClient("unix:///test", RespondAsync, (_, _, _) => throw new IOException("no program")),
-            (routes, _) => routes.MapStream("GET /own/lines", StreamEventsAsync), TimeProvider.System, NullLoggerFactory.Instance,
-            CancellationToken.None);
+            (routes, _) => routes.Map("GET /own/lines", request => request.ReplyAsync(204)), TimeProvider.System,
+            NullLoggerFactory.Instance, CancellationToken.None);
 
     private async Task<HttpResponseMessage> RespondAsync(HttpMethod method, string path, HttpContent? body, CancellationToken stop)
     {

@@ -45,6 +45,7 @@ internal static class DashboardCommand
                     Certificate = call.Get(selfSigned) ? SignOwnCertificate(call.Now) : null,
                 },
                 call.Get(listen), (call.Get(certificate), call.Get(key)), call.Get(password));
+            call.Client.IsRedacted = options.ReadOnly;
             await call.Client.SendAsync(HttpMethod.Get, "/_ping", stop); // reports a wrong address here, not in the browser
             using var log = new ConsoleLog(shell.Error, shell.Time);
             using var logs = log.Factory(new LogFilter(Microsoft.Extensions.Logging.LogLevel.Error));

@@ -6,6 +6,7 @@ import { quote } from '../lib/shell.js';
 import { nodeName } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
 import { act, ask, field } from '../parts/dialog.js';
+import { prediction } from '../parts/prediction.js';
 
 /** A manager leaves the Raft membership a moment after its demotion, and cannot be removed before. */
 const demotionPolls = 50;
@@ -22,6 +23,7 @@ export const activate = node => act(`${nodeName(node.ID)} takes tasks again`,
 export const drain = node => ask({
     title: `Drain ${nodeName(node.ID)}?`, action: 'Drain', done: `${nodeName(node.ID)} is drained`,
     text: 'Its tasks move to other nodes that have the capacity, and it gets no new ones until you activate it.',
+    fields: () => prediction({ drain: node.ID }),
     same: `orch node update --availability drain ${quote(nodeName(node.ID))}`,
     run: () => update(node, () => ({ Availability: 'drain' })),
 });
@@ -39,10 +41,17 @@ export function removeNode(node) {
     const removal = force => force ? `orch node rm --force ${quote(name)}` : `orch node rm ${quote(name)}`;
     ask({
         title: `Remove ${name} from the cluster?`, name, action: 'Remove', done: `${name} is removed`,
-        text: 'Do this only if the host is gone for good: it can return only as a new node. Volumes without a copy stay on it.',
-        fields: () => h('label.option', h('input', { type: 'checkbox', name: 'force' }), 'Give up data that only this node has'),
+        text: ['Do this only if the host is gone for good: it can return only as a new node.',
+            node.ManagerStatus && ' It is a manager, so it is demoted first.'],
+        fields: () => [
+            prediction({ lose: node.ID }),
+            h('label.option', h('input', { type: 'checkbox', name: 'force' }), 'Give up data that only this node has'),
+        ],
         same: ({ force }) => node.ManagerStatus ? `orch node demote ${quote(name)}`.concat(' && ', removal(force)) : removal(force),
         run: async ({ force }) => {
+            // The manager checks this only after the role, and not at all with force.
+            if ((await get(`/nodes/${node.ID}`)).Status.State !== 'down')
+                throw new Error(`${name} is back, so it is not removed.`);
             const send = () => remove(`/nodes/${node.ID}`, { query: { force } });
             // A refusal because of data comes first, so a manager that has to stay is not demoted.
             await send().catch(async refusal => {

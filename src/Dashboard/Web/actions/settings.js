@@ -77,8 +77,10 @@ export function setPorts(service) {
     const { Ports: present } = service.Spec.EndpointSpec;
     const wanted = values => present.map((port, i) =>
         ({ ...port, PublishedPort: Number(values[`published${i}`]) || undefined, TargetPort: Number(values[`target${i}`]) }));
-    const text = ({ PublishedPort: published, TargetPort: target, Protocol: protocol = 'tcp', PublishMode: mode = 'ingress' }) =>
-        `${published ? `published=${published},` : ''}target=${target},protocol=${protocol},mode=${mode}`;
+    const text = port => [
+        port.PublishedPort && `published=${port.PublishedPort}`, `target=${port.TargetPort}`, `protocol=${port.Protocol ?? 'tcp'}`,
+        `mode=${port.PublishMode ?? 'ingress'}`, port.HostIp && `host_ip=${port.HostIp}`,
+    ].filter(Boolean).join(',');
     askToUpdate(service, {
         title: `Change the ports of ${service.Spec.Name}`,
         fields: () => h('div.pairs', present.map((port, i) => [

@@ -88,5 +88,6 @@ const valueText = (path, value) => typeof value === 'string' ? shortDigest(value
     : /(Delay|Monitor|Window|Interval|Timeout|Period)$/.test(path) ? duration(value) : String(value);
 
 const text = one => one.TargetPort
-    ? `${one.PublishedPort ?? 'any port'}:${one.TargetPort}${one.PublishMode === 'host' ? ' on the node of each task' : ''}`
+    ? `${one.PublishedPort ?? 'any port'}:${one.TargetPort}${one.HostIp ? ` at ${one.HostIp}` : ''}`
+        + (one.PublishMode === 'host' ? ' on the node of each task' : '')
     : Object.entries(one).filter(([, value]) => value && typeof value !== 'object').map(([name, value]) => `${name}: ${value}`).join(', ');

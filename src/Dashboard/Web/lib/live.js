@@ -1,5 +1,6 @@
 // The cluster as it is now. One answer of the manager (GET /orch/watch) brings everything once, and then only what changes.
 import { follow as begin, lines } from './api.js';
+import { byHarm } from './problems.js';
 
 const shortestPause = 500;
 const longestPause = 15_000;
@@ -18,6 +19,9 @@ export const live = {
     nodes: new Map(),
     services: new Map(),
     tasks: new Map(),
+
+    /** The manager's problems, the most harmful first: a new list after each change. Null if it is too old to report them. */
+    problems: null,
 
     /** Grows with every change of a node. */
     nodeChanges: 0,
@@ -119,13 +123,15 @@ export async function follow() {
         const before = live.state;
         try {
             const all = '{}';
-            const answer = await begin('/orch/watch', { query: { services: all, tasks: all, nodes: all, brief: 1 } });
+            const answer = await begin('/orch/watch', { query: { services: all, tasks: all, nodes: all, brief: 1, problems: 1 } });
             live.status = undefined;
             let isFirst = true;
             for await (const news of lines(answer)) {
-                if (isFirst)
+                if (isFirst) {
+                    live.problems = null;
                     for (const kind of [live.nodes, live.services, live.tasks, byService, byNode])
                         kind.clear();
+                }
                 isFirst = false;
                 apply(news);
                 const isNew = live.state !== 'live';
@@ -150,6 +156,8 @@ export async function follow() {
 }
 
 function apply(news) {
+    if (news.Problems)
+        live.problems = byHarm(news.Problems);
     live.nodeChanges += news.Nodes?.length ?? 0;
     for (const node of news.Nodes ?? [])
         live.nodes.set(node.ID, node);

@@ -23,6 +23,9 @@ export async function logOut() {
 /** What spans all stacks: the audit trail, the nodes' disks and usage, and the requests of routes. */
 export const mayReadCluster = () => session.role === 'admin' || session.role === 'viewer';
 
+/** The daemon hides confidential values, such as the data of configs. */
+export const isRedacted = () => session.readOnly || session.role === 'viewer';
+
 /** Nodes, hosts' containers, images and all that belongs to no stack. */
 export const mayAdminister = () => !session.readOnly && session.role === 'admin';
 

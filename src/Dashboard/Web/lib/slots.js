@@ -20,7 +20,7 @@ const isNewer = (a, b) => (Date.parse(a.CreatedAt) - Date.parse(b.CreatedAt) || 
  *   look    'runs', 'starts', 'waits', 'fails', 'stops' or 'ended', which is also the class of its tile
  *   reason  why it does not run as it should, in the manager's or the node's words
  */
-export function findSlots(tasks, { service, troubleOf, isNodeDown }) {
+export function findSlots(tasks, { service, problemOf, isNodeDown }) {
     const run = service?.JobStatus?.JobIteration?.Index;
     const bySlot = new Map();
     for (const task of tasks) {
@@ -30,8 +30,8 @@ export function findSlots(tasks, { service, troubleOf, isNodeDown }) {
     }
     return [...bySlot.values()].flatMap(all => currentTasks(all, isNodeDown)).map(task => {
         const isLost = !hasEnded(task) && isNodeDown(task.NodeID);
-        const trouble = isLost ? 'its node is down' : troubleOf(task.ID)?.Reason;
-        return { task, number: slotNumber(task, service), look: lookOf(task, trouble), reason: trouble ?? task.Status.Err ?? '' };
+        const cause = isLost ? 'its node is down' : problemOf(task.ID)?.Message;
+        return { task, number: slotNumber(task, service), look: lookOf(task, cause), reason: cause ?? task.Status.Err ?? '' };
     }).sort((a, b) => a.number - b.number);
 }
 
@@ -44,11 +44,11 @@ function currentTasks(tasks, isNodeDown) {
     return isShown ? [newest] : [];
 }
 
-function lookOf(task, trouble) {
+function lookOf(task, cause) {
     const { State: state, Err: error } = task.Status;
     if (state === 'new' || state === 'pending')
         return 'waits';
-    if (hasFailed(task) || trouble || (error && state === 'preparing')) // a node that cannot get the image stays in "preparing"
+    if (hasFailed(task) || cause || (error && state === 'preparing')) // a node that cannot get the image stays in "preparing"
         return 'fails';
     return state === 'complete' ? 'ended' : !isWanted(task) ? 'stops' : state === 'running' ? 'runs' : 'starts';
 }

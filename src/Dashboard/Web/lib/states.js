@@ -14,17 +14,18 @@ export function replicasOf(services) {
     return sum;
 }
 
-/** { word, tone }. The tone is a class of tags. `problem` is the service's own from diagnose(), if it has one. */
+/** { word, tone }. The tone is a class of tags. `problem` is the worst one that the service has now. */
 export function serviceState(service, problem) {
     const [running, wanted] = replicasOf([service]);
     const update = service.UpdateStatus?.State;
     const idle = idleState(service);
     if (idle)
         return idle;
-    if (problem?.severity === 'critical')
-        return { word: running === 0 ? 'Down' : 'Failing', tone: 'fails' };
-    if (problem?.severity === 'warning')
-        return { word: /paused$/.test(update) ? 'Update stopped' : isJob(service) ? 'Failing' : 'Degraded', tone: 'waits' };
+    if (problem) {
+        const [word, tone] = problem.Severity === 'critical' ? [running === 0 ? 'Down' : 'Failing', 'fails']
+            : [problem.Code === 'UpdateFailed' ? 'Update stopped' : isJob(service) || running === 0 ? 'Failing' : 'Degraded', 'waits'];
+        return { word, tone: problem.SilencedUntil ? 'ended' : tone };
+    }
     if (update === 'updating' || update === 'rollback_started')
         return { word: update === 'updating' ? 'Updating' : 'Rolling back', tone: 'starts' };
     if (running < wanted)

@@ -1,50 +1,35 @@
 // The state of the cluster beyond its watch, and its problems. Every page needs them, for the menu and the title of the tab.
 import { get } from './api.js';
-import { diagnose } from './diagnosis.js';
 import { live } from './live.js';
 import { poll } from './poll.js';
+import { byHarm, problemsOf } from './problems.js';
 import { serviceState } from './states.js';
-import { troublesError, troublesNow } from './troubles.js';
 
 const ofManager = (load, every) => poll(load, { every, isWanted: () => live.isKnown });
 
-/** The status 503 arrives without its report. It comes from a worker, or from a manager that cannot serve; /info says which. */
-async function readHealth() {
-    try {
-        return await get('/orch/health');
-    } catch (failure) {
-        const swarm = failure.status === 503 && (await get('/info')).Swarm;
-        if (!swarm?.ControlAvailable)
-            throw failure;
-        const managers = swarm.RemoteManagers ?? [];
-        const reachable = managers.filter(manager => manager.Seen?.State !== 'unreachable').length;
-        const problem = reachable > managers.length / 2 ? 'this manager knows no leader, or cannot write its journal'
-            : `only ${reachable} of ${managers.length} managers can be reached, which is not a majority`;
-        return { Problem: problem, Peers: managers };
-    }
-}
-
 /** Each is { value, error }, as poll() describes it. */
 export const status = {
-    info: poll(() => get('/info'), { every: 60_000 }),
-    health: poll(readHealth, { every: 10_000, isWanted: () => live.state !== 'connecting' }),
+    info: poll(() => get('/info'), { every: () => live.isKnown ? 60_000 : 10_000 }),
+    health: ofManager(() => get('/orch/health'), 10_000),
     routes: ofManager(() => get('/orch/routes'), 5_000),
     volumes: ofManager(() => get('/orch/volumes'), 5_000),
+
+    /** Unlike the watch, this call works without a leader, and says whether the list is incomplete. */
+    problems: poll(() => get('/orch/problems', { query: { all: 1 } }), { every: 10_000, isWanted: () => live.state !== 'connecting' }),
 };
 
-export const problems = () => diagnose({
-    troubles: troublesNow() ?? [], services: live.services, nodes: live.nodes, routes: status.routes.value ?? [],
-    health: status.health.value, now: Date.now(),
-});
+/** The problem of a manager that has no leader. Its watch is then refused, or out of date. */
+export const noLeader = () => status.problems.error ? undefined : status.problems.value?.Problems?.find(one => one.Code === 'NoLeader');
 
-export const withoutNotices = all => all.filter(problem => problem.severity !== 'notice');
+/** With notices and silenced problems, the most harmful first. */
+export const problems = () => noLeader() ? byHarm(status.problems.value.Problems) : live.problems ?? [];
 
-/** Whether problems() is complete and current. Only then does an empty list mean that all is well. */
-export const isDiagnosed = () => live.state === 'live' && troublesNow() !== null && !troublesError()
-    && [status.health, status.routes].every(one => one.value !== undefined && !one.error);
+/** The reason why problems() may lack some; '' if it is complete. */
+export const problemsGap = () => status.problems.error || (status.problems.value?.Incomplete ?? '');
 
 /** Returns a function from a service to its { word, tone }. */
-export function serviceStates(all = problems()) {
-    const byId = new Map(all.map(problem => [problem.id, problem]));
-    return service => serviceState(service, byId.get(`service ${service.ID}`));
+export function serviceStates() {
+    const present = problemsOf(problems(), 'service').filter(one => one.Severity !== 'notice' && !one.IsPast);
+    const byService = Map.groupBy(present, one => one.SubjectID);
+    return service => serviceState(service, byService.get(service.ID)?.[0]);
 }

@@ -30,5 +30,14 @@ export const containerPage = container => container.Labels?.['com.docker.swarm.t
     : `/containers/${encodeURIComponent(containerName(container))}`;
 
 export const usersOfImage = (image, containers) => containers.filter(container => container.ImageID === image.Id);
+
+/** Whether a task's template names the image: by its digest if it has one, else by its tag. */
+export function namesImage({ ContainerSpec: container, ImageDigest: pinned }, image) {
+    const [name, digest = pinned] = (container?.Image ?? '').split('@');
+    const tag = name.replace(/^docker\.io\//, '').replace(/^library\//, '') + (/:[^/]+$/.test(name) ? '' : ':latest');
+    return [digest, name].includes(image.Id)
+        || Boolean(digest ? image.RepoDigests?.some(one => one.endsWith(`@${digest}`)) : image.RepoTags?.includes(tag));
+}
+
 export const usersOfVolume = (volume, containers) =>
     containers.filter(container => (container.Mounts ?? []).some(mount => mount.Type === 'volume' && mount.Name === volume.Name));

@@ -1,19 +1,28 @@
 // The slots and names of the live cluster's tasks.
 import { live } from './live.js';
 import { findSlots, slotNumber } from './slots.js';
-import { troubleOf, troublesNow } from './troubles.js';
 import { compareNames, short } from './words.js';
 
 const known = new WeakMap(); // by the list of tasks, which is a new one after each change
 
 const isNodeDown = id => live.nodes.get(id)?.Status.State === 'down';
 
+let indexed = { problems: null, byTask: new Map() };
+
+function problemOf(taskId) {
+    if (indexed.problems !== live.problems) {
+        const failures = (live.problems ?? []).filter(problem => problem.Severity !== 'notice');
+        indexed = { problems: live.problems, byTask: new Map(failures.flatMap(problem => (problem.Tasks ?? []).map(id => [id, problem]))) };
+    }
+    return indexed.byTask.get(taskId);
+}
+
 /** The slots of a service, as findSlots() describes them. */
 export function slotsOf(service) {
     const tasks = live.tasksOf(service.ID);
-    const inputs = [service, troublesNow(), live.nodeChanges];
+    const inputs = [service, live.problems, live.nodeChanges];
     if (!known.get(tasks)?.inputs.every((one, i) => one === inputs[i]))
-        known.set(tasks, { inputs, slots: findSlots(tasks, { service, troubleOf, isNodeDown }) });
+        known.set(tasks, { inputs, slots: findSlots(tasks, { service, problemOf, isNodeDown }) });
     return known.get(tasks).slots;
 }
 

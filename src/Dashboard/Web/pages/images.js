@@ -1,8 +1,10 @@
 // The images of all nodes: where they are, what they take, who uses them, and what may go.
 import { post, remove } from '../lib/api.js';
+import { live } from '../lib/live.js';
+import { servicePath } from '../lib/paths.js';
 import { mayAdminister } from '../lib/session.js';
 import { quote } from '../lib/shell.js';
-import { usersOfImage } from '../lib/storage.js';
+import { namesImage, usersOfImage } from '../lib/storage.js';
 import { h } from '../lib/view.js';
 import { count, short, size } from '../lib/words.js';
 import { command } from '../parts/command.js';
@@ -32,7 +34,11 @@ function everywhere({ here, others }) {
     return [...rows.values()];
 }
 
-const isUnused = image => image.Containers === 0;
+/** A prune keeps the images of services on every node, also those of their previous versions. */
+const servicesOf = image => [...live.services.values()]
+    .filter(({ Spec: spec, PreviousSpec: previous }) => [spec, previous].some(one => one && namesImage(one.TaskTemplate, image)));
+
+const unusedOf = node => node.images.filter(image => image.Containers === 0 && servicesOf(image).length === 0);
 
 const totalOf = images => images.reduce((sum, image) => sum + ownSize(image), 0);
 
@@ -51,16 +57,14 @@ export function open(view) {
 }
 
 /** The dashboard can remove images only on the node that it is connected to. */
-const unusedByNode = ({ here, others }) => table('unused images', [here, ...others].filter(node => !node.problem), [
+const unusedByNode = ({ here, others }) => table('unused images', [here, ...others].filter(node => !node.problem)
+    .map(node => ({ ...node, isHere: node === here, unused: unusedOf(node) })), [
     { name: 'Node', by: node => node.node, show: node => node.id ? nodeLink(node.id, node.node) : node.node },
-    { name: 'Unused', class: 'end', show: node => `${node.images.filter(isUnused).length} of ${node.images.length}` },
-    {
-        name: 'Size', class: 'end', by: node => -totalOf(node.images.filter(isUnused)),
-        show: node => size(totalOf(node.images.filter(isUnused))),
-    },
+    { name: 'Unused', class: 'end', show: node => `${node.unused.length} of ${node.images.length}` },
+    { name: 'Size', class: 'end', by: node => -totalOf(node.unused), show: node => size(totalOf(node.unused)) },
     mayAdminister() && {
-        name: 'Actions', isPlain: true, class: 'wide', show: node => node.images.some(isUnused) && (node === here
-            ? button('Remove unused images', () => prune(node.images.filter(isUnused), node.node), 'risky')
+        name: 'Actions', isPlain: true, class: 'wide', show: node => node.unused.length > 0 && (node.isHere
+            ? button('Remove unused images', () => prune(node.unused, node.node), 'risky')
             : command(`orch -H ssh://${quote(node.node)} image prune --all`)),
     },
 ], { key: node => node.node, label: 'Unused images by node' });
@@ -79,7 +83,9 @@ const columns = ({ here, others }) => [
     {
         name: 'Used by',
         by: ({ image, nodes }) => -nodes.reduce((sum, node) => sum + node.users, usersOfImage(image, here.containers).length),
-        show: ({ image, nodes }) => usedBy(usersOfImage(image, here.containers), nodes),
+        show: ({ image, nodes }) => usersOfImage(image, here.containers).length > 0 || nodes.some(node => node.users > 0)
+            ? usedBy(usersOfImage(image, here.containers), nodes)
+            : users(servicesOf(image).map(({ Spec: { Name: name } }) => ({ name, href: servicePath(name) }))),
     },
     {
         name: 'Created', by: ({ image }) => -image.Created,
@@ -87,7 +93,7 @@ const columns = ({ here, others }) => [
     },
     mayAdminister() && {
         name: 'Actions', isPlain: true, class: 'end',
-        show: ({ image, isHere }) => isHere && usersOfImage(image, here.containers).length === 0
+        show: ({ image, isHere }) => isHere && usersOfImage(image, here.containers).length + servicesOf(image).length === 0
             && h('button.risky', { 'aria-label': `Remove ${nameOf(image)}`, onclick: () => removeImage(image) }, 'Remove'),
     },
 ];
@@ -107,6 +113,7 @@ function removeImage(image) {
 const prune = (unused, node) => ask({
     title: `Remove ${count(unused.length, 'unused image')} on ${node}?`, name: count(unused.length, 'image'), action: 'Remove',
     text: `This frees about ${size(totalOf(unused))}: ${unused.map(nameOf).join(', ')}. Images that no registry has are lost.`,
+    note: live.isKnown && 'An image stays if a rollback to an older version of a service or stack needs it.',
     same: 'orch image prune --all', done: 'The unused images are removed',
     run: () => post('/images/prune', undefined, { query: { filters: { dangling: ['false'] } } }),
 });

@@ -8,7 +8,7 @@ import { quote } from '../lib/shell.js';
 import { isRunning } from '../lib/slots.js';
 import { slotsOf } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
-import { portAddress } from '../parts/addresses.js';
+import { openOn, portAddress } from '../parts/addresses.js';
 import { command } from '../parts/command.js';
 import { ask } from '../parts/dialog.js';
 import { card, errorNote, head, serviceLink } from '../parts/layout.js';
@@ -37,17 +37,14 @@ const link = service => serviceLink(service.Spec.Name);
 
 const ports = () => table('published', published(), [
     { name: 'Address', by: ({ port }) => port.PublishedPort, show: ({ port, service }) => portAddress(service, port) },
-    {
-        name: 'Open on', by: ({ port }) => port.PublishMode,
-        show: ({ port }) => port.PublishMode === 'host' ? 'the nodes that run a task' : 'every node',
-    },
+    { name: 'Open on', by: ({ port }) => openOn(port), show: ({ port }) => openOn(port) },
     {
         name: 'Service', by: ({ service }) => service.Spec.Name,
         show: ({ port, service }) => h('span', link(service), `, port ${port.TargetPort}`),
     },
     { name: 'Replicas', show: ({ service }) => replicas([service]) },
 ], {
-    key: ({ port, service }) => `${service.ID} ${port.PublishedPort} ${port.Protocol}`, label: 'Published ports',
+    key: ({ port, service }) => `${service.ID} ${port.PublishedPort} ${port.Protocol} ${port.HostIp}`, label: 'Published ports',
     empty: 'No service publishes a port.',
 });
 

@@ -1,6 +1,7 @@
 // A node: its usage, its tasks, and whether it takes new ones.
 import { activate, addLabel, drain, removeNode } from '../actions/node.js';
 import { live } from '../lib/live.js';
+import { problemsOf } from '../lib/problems.js';
 import { mayAdminister } from '../lib/session.js';
 import { hasEnded } from '../lib/slots.js';
 import { problems } from '../lib/status.js';
@@ -39,7 +40,7 @@ export function open(view) {
                     status.State === 'down' && button('Remove', () => removeNode(node), 'risky'),
                 ],
             }),
-            problemList(problems().filter(problem => problem.owner === node.ID)),
+            problemList(problemsOf(problems(), 'node', [node.ID])),
             nodeCharts(usage, node.ID), usageNote(usage, [node.ID]),
             card('Tasks', tally(slots), slots.length > 0
                 ? h('div.body', tiles(slots, { label: `Tasks on ${nodeName(node.ID)}` })) : h('p.empty', 'It has no tasks.')),

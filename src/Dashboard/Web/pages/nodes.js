@@ -1,7 +1,7 @@
 // All nodes: their usage, and the tasks on each.
 import { cancelRebalance, rebalance } from '../actions/rebalance.js';
 import { live } from '../lib/live.js';
-import { quorumOf } from '../lib/quorum.js';
+import { pathOf } from '../lib/problems.js';
 import { mayAdminister } from '../lib/session.js';
 import { problems } from '../lib/status.js';
 import { nodeName, slotsByNode, sortedNodes } from '../lib/tasks.js';
@@ -10,7 +10,7 @@ import { h } from '../lib/view.js';
 import { count } from '../lib/words.js';
 import { button, card, dotted, head, nodeLink } from '../parts/layout.js';
 import { followRebalance, isActive, moveTable } from '../parts/moves.js';
-import { nodeTable } from '../parts/nodes.js';
+import { managerCount, nodeTable } from '../parts/nodes.js';
 import { problemList } from '../parts/problems.js';
 import { tally, tiles } from '../parts/tile.js';
 import { periodText, usageNote } from '../parts/usage.js';
@@ -33,15 +33,14 @@ export function open(view) {
     view.show(() => {
         if (!live.isKnown)
             return waiting();
-        const { total, reachable } = quorumOf(live.nodes.values());
         return [
             head({
                 title,
-                about: dotted(count(live.nodes.size, 'node'), `${reachable} of ${count(total, 'manager')} reachable`, periodText(usage)),
+                about: dotted(count(live.nodes.size, 'node'), `${managerCount()} reachable`, periodText(usage)),
                 actions: [mayAdminister() && run.value && live.nodes.size > 1
                     && (isActive(run.value) ? button('Stop rebalancing', cancelRebalance) : button('Rebalance', rebalance))],
             }),
-            problemList(problems().filter(problem => problem.href.startsWith('/nodes'))),
+            problemList(problems().filter(problem => pathOf(problem).startsWith('/nodes'))),
             nodeTable('nodes', sortedNodes(), usage, columns),
             usageNote(usage),
             placement(),

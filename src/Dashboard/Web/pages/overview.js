@@ -1,12 +1,12 @@
 // The first page: whether all is well, and what runs where.
 import { followActivity } from '../lib/activity.js';
 import { live } from '../lib/live.js';
+import { needsPerson } from '../lib/problems.js';
 import { mayDeployAny, session } from '../lib/session.js';
 import { stackOf } from '../lib/stacks.js';
 import { rankOf, replicasOf } from '../lib/states.js';
-import { isDiagnosed, problems, serviceStates, status, withoutNotices } from '../lib/status.js';
+import { noLeader, problems, problemsGap, serviceStates } from '../lib/status.js';
 import { sortedNodes, sortedServices } from '../lib/tasks.js';
-import { troublesError } from '../lib/troubles.js';
 import { followUsage } from '../lib/usage.js';
 import { h } from '../lib/view.js';
 import { count } from '../lib/words.js';
@@ -17,7 +17,7 @@ import { card, errorNote, stackLink } from '../parts/layout.js';
 import { nodeState, nodeTable } from '../parts/nodes.js';
 import { problemList } from '../parts/problems.js';
 import { briefHeadings, serviceTable } from '../parts/services.js';
-import { followSurvey, survivalCard } from '../parts/survival.js';
+import { followSurvey, survivalCard, worstNodes } from '../parts/survival.js';
 import { periodText, usageNote } from '../parts/usage.js';
 import { vitals } from '../parts/vitals.js';
 import { waiting } from '../parts/waiting.js';
@@ -43,15 +43,14 @@ export function open(view) {
         if (!live.isKnown)
             return waiting();
         const found = problems();
-        const stateOf = serviceStates(found);
-        const error = troublesError() || (live.state === 'live' && (status.health.error || status.routes.error));
+        const stateOf = serviceStates();
         return [
-            verdict(withoutNotices(found), stateOf),
-            errorNote(error && `Problems may be missing here. ${error}`),
+            verdict(found, stateOf, survey),
+            errorNote(live.state === 'live' && problemsGap() && `Problems may be missing here: ${problemsGap()}`),
             problemList(showsAll ? found : found.slice(0, maxProblems)),
             !showsAll && found.length > maxProblems
                 && h('p', h('button.quiet', { onclick: showAll }, `Show ${found.length - maxProblems} more`)),
-            vitals(found),
+            vitals(),
             h('div.split', { key: 'split' },
                 h('div.rows', survivalCard(survey), stackCard(stateOf, usage), nodeCard(usage)),
                 session.role !== 'deployer' && card('Recent changes', h('a', { href: '/changes' }, 'All changes'),
@@ -60,17 +59,21 @@ export function open(view) {
     });
 }
 
-function verdict(found, stateOf) {
+function verdict(all, stateOf, survey) {
+    const found = all.filter(needsPerson);
     const services = [...live.services.values()];
     const changing = services.filter(service => stateOf(service).tone === 'starts');
     const [running] = replicasOf(services);
     const nodes = [...live.nodes.values()];
     const ready = nodes.filter(node => node.Status.State === 'ready').length;
-    const [severity, text] = live.state !== 'live' ? ['warning', 'No connection to the cluster']
-        : found.length > 0 ? [found[0].severity, `${count(found.length, 'problem')} ${found.length === 1 ? 'needs' : 'need'} attention`]
-        : !isDiagnosed() ? ['notice', 'Checking the cluster…']
+    const [severity, text] = found.length > 0 && (live.state === 'live' || noLeader())
+        ? [found[0].Severity, `${count(found.length, 'problem')} ${found.length === 1 ? 'needs' : 'need'} attention`]
+        : live.state !== 'live' ? ['warning', 'No connection to the cluster']
+        : !live.problems || problemsGap() ? ['notice', 'The problems are not known']
         : changing.length > 1 ? ['notice', `${changing.length} services are changing`]
         : changing.length > 0 ? ['notice', `${changing[0].Spec.Name} is ${stateOf(changing[0]).word.toLowerCase()}`]
+        : all.some(problem => problem.SilencedUntil) ? ['notice', 'All problems are silenced']
+        : survey.value?.Verdict === 'fails' ? ['notice', `No problems, but the cluster depends on ${worstNodes(survey.value)}`]
         : ['well', 'All is well'];
     return h('header.head.verdict', { class: severity },
         h('span.emblem', icon(severity)),

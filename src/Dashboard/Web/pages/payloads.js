@@ -4,7 +4,7 @@ import { get, post, remove } from '../lib/api.js';
 import { followed } from '../lib/events.js';
 import { live } from '../lib/live.js';
 import { routePath, servicePath, volumePath } from '../lib/paths.js';
-import { mayAdminister, mayDeploy, session } from '../lib/session.js';
+import { isRedacted, mayAdminister, mayDeploy } from '../lib/session.js';
 import { quote } from '../lib/shell.js';
 import { stackOf } from '../lib/stacks.js';
 import { status } from '../lib/status.js';
@@ -66,7 +66,7 @@ const columns = (kind, view, page) => [
             && h('pre.content', { tabindex: 0, role: 'region', 'aria-label': `Content of ${one.Spec.Name}` }, contentOf(one))),
     },
     { name: 'Used by', by: one => -usersOf(kind, one).length, show: one => users(usersOf(kind, one)) },
-    kind.noun === 'config' && session.role !== 'viewer' && { name: 'Size', class: 'end', by: bytesOf, show: one => size(bytesOf(one)) },
+    kind.noun === 'config' && !isRedacted() && { name: 'Size', class: 'end', by: bytesOf, show: one => size(bytesOf(one)) },
     { name: 'Stack', by: one => stackOf(one.Spec.Labels), show: one => stackLink(stackOf(one.Spec.Labels)) },
     { name: 'Created', by: one => one.CreatedAt, show: one => time(one.CreatedAt) },
     { name: 'Actions', isPlain: true, class: 'end', show: one => actions(kind, view, page, one) },
@@ -80,7 +80,7 @@ function actions(kind, view, page, one) {
         view.refresh();
     };
     return h('div.actions',
-        kind.noun === 'config' && session.role !== 'viewer'
+        kind.noun === 'config' && !isRedacted()
             && h('button', { 'aria-expanded': String(isShown), onclick: toggle }, isShown ? 'Hide' : 'Show'),
         mayDeploy(stackOf(labels)) && [
             h('button', { 'aria-label': `Replace ${name}`, onclick: () => replaceData(kind.noun, name) }, 'Replace'),

@@ -26,7 +26,8 @@ export function open(view) {
             return waiting() ?? head({
                 parents, title: host, about: status.routes.error || (rows ? 'No route has this host name.' : 'Loading…'),
             });
-        const found = problems().filter(problem => problem.owner === host || rows.some(row => row.ServiceID === problem.owner));
+        const found = problems().filter(({ Kind: kind, Subject: name, SubjectID: id }) =>
+            kind === 'route' ? name === host : rows.some(row => row.ServiceID === id));
         return [
             head({ parents, title: host, about: routeAddress(rows[0]) }),
             problemList(found),

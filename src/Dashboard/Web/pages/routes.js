@@ -1,4 +1,5 @@
 // Routes: the host names that the cluster serves, and their requests.
+import { problemsOf } from '../lib/problems.js';
 import { problems, status } from '../lib/status.js';
 import { command } from '../parts/command.js';
 import { errorNote, head } from '../parts/layout.js';
@@ -16,7 +17,7 @@ export function open(view) {
         return waiting() ?? [
             head({ title, about: 'Requests count from the start of the proxies. An error is a status of 500 or more.' }),
             errorNote(error),
-            problemList(problems().filter(problem => problem.href.startsWith('/routes'))),
+            problemList(problemsOf(problems(), 'route')),
             value !== undefined && routeTable(rows, traffic, 'No service has a route. This gives one a name with HTTPS:'),
             value?.length === 0 && command('orch service update --route-add shop.localhost SERVICE'),
         ];

@@ -2,7 +2,6 @@
 import { rollBack } from '../actions/rollback.js';
 import { pause, removeService, restart, runNow, scale, setImage } from '../actions/service.js';
 import { get } from '../lib/api.js';
-import { awaitsPromotion } from '../lib/diagnosis.js';
 import { live } from '../lib/live.js';
 import { outputLog } from '../lib/logsources.js';
 import { stackPath, taskPath } from '../lib/paths.js';
@@ -16,7 +15,7 @@ import { findService, nodeName, slotsOf, taskName, withTaskNames } from '../lib/
 import { followUsage } from '../lib/usage.js';
 import { h } from '../lib/view.js';
 import { capitalized, count, short } from '../lib/words.js';
-import { addresses, portAddress, publishedPorts, routesOf } from '../parts/addresses.js';
+import { addresses, openOn, portAddress, publishedPorts, routesOf } from '../parts/addresses.js';
 import { autoscaling } from '../parts/autoscale.js';
 import { facts } from '../parts/facts.js';
 import { button, card, dotted, head, nodeLink, tabs, tag } from '../parts/layout.js';
@@ -50,11 +49,10 @@ export function open(view) {
             return waiting() ?? head({
                 parents: [['Services', '/services']], title: name, about: 'This service does not exist. It may have been removed.',
             });
-        const found = problems();
         const hosts = routesOf(service).map(row => row.Route.Host);
         return [
-            top(service, serviceStates(found)(service)),
-            problemList(found.filter(problem => problem.owner === service.ID || hosts.includes(problem.owner))),
+            top(service, serviceStates()(service)),
+            problemList(problems().filter(one => one.SubjectID === service.ID || (one.Kind === 'route' && hosts.includes(one.Subject)))),
             progress(service),
             tabs(view, [
                 ['overview', 'Overview', () => overview(service, usage, traffic, networkName)],
@@ -94,17 +92,19 @@ const isNew = (service, slot) => slot.task.SpecVersion?.Index === service.SpecVe
 function progress(service) {
     if (!isUpdating(service))
         return null;
-    const { State: state, Message: message } = service.UpdateStatus;
+    const { State: state, Message: message = '', CanarySince: canarySince, IsPromoted: isPromoted } = service.UpdateStatus;
     const [isStopped, isRollback] = [state.endsWith('paused'), state.startsWith('rollback')];
     const ready = slotsOf(service).filter(slot => isNew(service, slot) && slot.look === 'runs').length;
     const wanted = Math.max(ready, replicasOf([service])[1]);
+    const heading = `${isRollback ? 'Rollback' : 'Update'} ${!isStopped ? 'in progress' : service.UpdatesPaused ? 'paused' : 'stopped'}`;
+    const awaitsPromotion = state === 'updating' && canarySince && !isPromoted;
     return h('section.card.update', { key: 'update', class: isStopped ? 'stopped' : null, 'aria-live': 'polite' },
         h('div',
-            h('h2', `${isRollback ? 'Rollback' : 'Update'} ${!isStopped ? 'in progress' : service.UpdatesPaused ? 'paused' : 'stopped'}`),
+            h('h2', heading),
             h('span.gauge', h('span', { style: { width: `${100 * ready / (wanted || 1)}%` } })),
             h('p', `The ${isRollback ? 'previous' : 'new'} version runs in ${ready} of ${count(wanted, 'replica')}.`),
-            !isStopped && message && !/in progress$/.test(message) && h('p.soft', capitalized(withTaskNames(message)))),
-        !isStopped && !awaitsPromotion(service) && mayChange(service) && button('Pause', () => pause(service)));
+            !isStopped && message && capitalized(message) !== heading && h('p.soft', capitalized(withTaskNames(message)))),
+        !isStopped && !awaitsPromotion && mayChange(service) && button('Pause', () => pause(service)));
 }
 
 function overview(service, usage, traffic, networkName) {
@@ -127,8 +127,7 @@ function overview(service, usage, traffic, networkName) {
 function network(service, networkName) {
     const rows = [
         ...publishedPorts(service).map(port => [`Port ${port.PublishedPort}/${port.Protocol ?? 'tcp'}`, [
-            portAddress(service, port), ` leads to port ${port.TargetPort}. It is open on `,
-            port.PublishMode === 'host' ? 'the nodes that run a task.' : 'every node.',
+            portAddress(service, port), ` leads to port ${port.TargetPort}. It is open on ${openOn(port)}.`,
         ]]),
         ...(service.Endpoint?.VirtualIPs ?? []).filter(address => networkName(address.NetworkID) !== 'ingress').map(address => [
             networkName(address.NetworkID),

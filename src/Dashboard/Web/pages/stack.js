@@ -29,8 +29,7 @@ export function open(view) {
         const services = stacks().get(name);
         if (!services)
             return waiting() ?? head({ parents, title: name, about: 'This stack has no services. It may have been removed.' });
-        const found = problems();
-        const stateOf = serviceStates(found);
+        const stateOf = serviceStates();
         const [running, wanted] = replicasOf(services);
         return [
             head({
@@ -40,7 +39,7 @@ export function open(view) {
             }),
             tabs(view, [
                 ['services', 'Services', () => [
-                    problemList(found.filter(problem => services.some(service => service.ID === problem.owner))),
+                    problemList(problems().filter(one => one.Stack === name || services.some(({ ID: id }) => id === one.SubjectID))),
                     serviceTable(`stack ${name}`, services, { stateOf, usage, stack: name }), usageNote(usage),
                 ]],
                 ['versions', 'Versions', () => versions(mayDeploy(name))],

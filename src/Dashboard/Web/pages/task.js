@@ -35,7 +35,7 @@ export function open(view) {
         const current = service && slotsOf(service).map(slot => slot.task)
             .filter(other => task.Slot ? other.Slot === task.Slot : other.NodeID === task.NodeID);
         const next = !current?.includes(task) && current?.[0];
-        const history = usage.value?.services.has(task.ServiceID) ? serviceCharts(usage, task.ServiceID, spec?.Resources?.Limits, 1) : [];
+        const history = serviceCharts(usage, task.ServiceID, spec?.Resources?.Limits, 1);
         return [
             head({
                 parents: [['Services', '/services'], ...service ? [[service.Spec.Name, servicePath(service.Spec.Name)]] : []],

@@ -2,6 +2,7 @@
 import { backUp, move, restore } from '../actions/volume.js';
 import { get } from '../lib/api.js';
 import { poll } from '../lib/poll.js';
+import { problemsOf } from '../lib/problems.js';
 import { mayAdminister, mayReadCluster } from '../lib/session.js';
 import { problems, status } from '../lib/status.js';
 import { h } from '../lib/view.js';
@@ -39,7 +40,7 @@ export function open(view) {
                 actions: row && mayAdminister()
                     ? [hasBackups && button('Back up now', () => backUp(row)), button('Move', () => move(row))] : [],
             }),
-            problemList(problems().filter(problem => problem.id === `volume ${name}`)),
+            problemList(problemsOf(problems(), 'volume', [name])),
             [...duplicates(rows)].map(duplicateNote),
             row && h('div.columns', { key: 'record' }, data(row, rows), backups(row)),
             hasBackups && mayAdminister() && card('Snapshots', null, snapshotTable(row, snapshots)),

@@ -3,6 +3,7 @@ import { backUpCluster } from '../actions/node.js';
 import { post } from '../lib/api.js';
 import { live } from '../lib/live.js';
 import { volumePath } from '../lib/paths.js';
+import { problemsOf } from '../lib/problems.js';
 import { mayAdminister, mayReadCluster } from '../lib/session.js';
 import { problems, status } from '../lib/status.js';
 import { usersOfVolume } from '../lib/storage.js';
@@ -48,7 +49,7 @@ export function open(view) {
                 ],
             }),
             errorNote(status.volumes.error),
-            problemList(problems().filter(problem => problem.href.startsWith('/volumes'))),
+            problemList(problemsOf(problems(), 'volume')),
             [...duplicates(rows)].map(duplicateNote),
             (owned.length > 0 || !mayReadCluster()) && card('Volumes of services', null,
                 table('owned volumes', owned, ownedColumns(rows), {

@@ -23,10 +23,20 @@ export function hostPort(address, published, target, protocol = 'tcp') {
         : externalLink(`${target === 443 || target === 8443 ? 'https' : 'http'}://${text}`, text);
 }
 
-/** A port of the routing mesh is open on every node, so it is shown on the one that the dashboard is connected to. */
+/** The one address on which a service's port is open; undefined if it is open on all. */
+const boundAddress = ({ HostIp: address = '' }) => ['', '0.0.0.0', '::'].includes(address) ? undefined : address;
+
+export function openOn(port) {
+    const address = boundAddress(port);
+    const nodes = port.PublishMode === 'host' ? 'the nodes that run a task' : 'every node';
+    return !address ? nodes : address === '::1' || address.startsWith('127.') ? `the loopback address of ${nodes}, for that node only`
+        : `the node with the address ${address}${port.PublishMode === 'host' ? ', if it runs a task' : ''}`;
+}
+
+/** A port that is open on every node is shown on the one that the dashboard is connected to. */
 export function portAddress(service, port) {
     const node = port.PublishMode === 'host' ? live.tasksOf(service.ID).find(isRunning)?.NodeID : status.info.value?.Swarm?.NodeID;
-    return hostPort(live.nodes.get(node)?.Status.Addr, port.PublishedPort, port.TargetPort, port.Protocol);
+    return hostPort(boundAddress(port) ?? live.nodes.get(node)?.Status.Addr, port.PublishedPort, port.TargetPort, port.Protocol);
 }
 
 export const publishedPorts = service => (service.Endpoint?.Ports ?? []).filter(port => port.PublishedPort);

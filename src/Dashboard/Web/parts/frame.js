@@ -1,7 +1,8 @@
 // The frame around every page: the menu, the title of the tab, and a sentence while the manager is away.
 import { live } from '../lib/live.js';
+import { needsPerson, pathOf } from '../lib/problems.js';
 import { logOut, session } from '../lib/session.js';
-import { problems, status, withoutNotices } from '../lib/status.js';
+import { problems, status } from '../lib/status.js';
 import { draw, h } from '../lib/view.js';
 import { icon } from './icon.js';
 import { drawMessages } from './message.js';
@@ -20,7 +21,7 @@ const isOffered = name => session.role !== 'deployer' || !['Changes', 'Images'].
 const entries = { '': 'overview', tasks: 'services', deploy: 'stacks' };
 
 /** The tab shows the number of problems, also while it is in the background. */
-export function drawTitle(page, found = withoutNotices(problems())) {
+export function drawTitle(page, found = problems().filter(needsPerson)) {
     const title = typeof page.view?.title === 'function' ? page.view.title(page.view) : page.view?.title;
     document.title = `${found.length > 0 ? `(${found.length}) ` : ''}${title ? `${title} · ` : ''}orch`;
     const [link, file] = [document.querySelector('link[rel=icon]'), found.length > 0 || live.state === 'away' ? 'alert' : 'icon'];
@@ -29,7 +30,7 @@ export function drawTitle(page, found = withoutNotices(problems())) {
 }
 
 export function drawFrame(page) {
-    const found = withoutNotices(problems());
+    const found = problems().filter(needsPerson);
     drawTitle(page, found);
     draw(document.body,
         h('a.skip', { href: '#page' }, 'Skip to the page'),
@@ -58,15 +59,17 @@ function clusterName() {
 function entry(name, found) {
     const id = name.toLowerCase();
     const [, first] = location.pathname.split('/');
-    const own = found.filter(problem => id === 'overview' || problem.href.startsWith(`/${id}`));
+    const own = found.filter(problem => id === 'overview' || pathOf(problem).startsWith(`/${id}`));
     return h('li', { key: id },
         h('a', { href: id === 'overview' ? '/' : `/${id}`, 'aria-current': (entries[first] ?? first) === id ? 'page' : null },
         icon(id), name,
-        own.length > 0 && h('span.badge', { class: own[0].severity }, own.length,
+        own.length > 0 && h('span.badge', { class: own[0].Severity }, own.length,
             h('span.unseen', own.length === 1 ? ' problem' : ' problems'))));
 }
 
 function connection() {
+    if (live.state === 'live' && !live.problems)
+        return h('p.away', { key: 'old', role: 'status' }, 'This manager is older than 0.12.0. It must be upgraded to list problems.');
     if (live.state !== 'away' || (!live.isKnown && live.status === 503))
         return null; // a node without a cluster has pages of its own, and the others say so
     return h('p.away', { key: 'away', role: 'status' }, live.problem, ![0, 401, 403].includes(live.status)

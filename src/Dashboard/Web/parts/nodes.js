@@ -1,7 +1,8 @@
 // The states and roles of nodes, and a table of them.
+import { live } from '../lib/live.js';
 import { nodeName } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
-import { capitalized } from '../lib/words.js';
+import { capitalized, count } from '../lib/words.js';
 import { nodeLink, tag } from './layout.js';
 import { table } from './table.js';
 import { nodeUsageColumns } from './usage.js';
@@ -19,6 +20,13 @@ export function nodeState({ Status: status, Spec: spec, ManagerStatus: manager }
 }
 
 export const roleOf = ({ ManagerStatus: manager }) => !manager ? 'Worker' : manager.Leader ? 'Leader' : 'Manager';
+
+/** '2 of 3 managers': those that are reachable. */
+export function managerCount() {
+    const managers = [...live.nodes.values()].filter(node => node.ManagerStatus);
+    const reachable = managers.filter(node => node.ManagerStatus.Reachability !== 'unreachable' && node.Status.State !== 'down');
+    return `${reachable.length} of ${count(managers.length, 'manager')}`;
+}
 
 /** Keeps the order of the nodes. `more` are further columns. */
 export const nodeTable = (id, nodes, usage, more = []) => table(id, nodes, [

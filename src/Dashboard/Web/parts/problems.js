@@ -1,23 +1,40 @@
-// Problems, each with its advice, the cluster's own words and the buttons that fix it.
+// The manager's problems, each with its cause, its advice and the buttons that fix it.
+import { needsPerson, pathOf, worded } from '../lib/problems.js';
 import { withTaskNames } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
-import { fixButtons } from './fixes.js';
+import { capitalized } from '../lib/words.js';
+import { command } from './command.js';
+import { dismissButton, fixButtons } from './fixes.js';
 import { icon } from './icon.js';
+import { lastLines } from './lastlines.js';
+import { dotted } from './layout.js';
 import { due, time } from './time.js';
 
-const severityWords = { critical: 'Critical', warning: 'Warning', notice: 'Notice' };
-const maxDetails = 3;
+/** Each log is a call to a node, so only the first problems of a list show one. */
+const maxLogs = 6;
 
-/** The problems are from diagnose(). */
 export const problemList = problems =>
     problems.length > 0 && h('ul.problems', { key: 'problems', 'aria-label': 'Problems' }, problems.map(row));
 
-const row = ({ id, severity, title, href, since, advice, details, next, givenUp, fixes }) => h('li', { key: id, class: severity },
-    icon(severity),
-    h('div',
-        h('p.what', h('span.unseen', `${severityWords[severity]}: `),
-            href === location.pathname ? h('b', title) : h('a', { href }, title), since && h('span.soft', time(since))),
-        advice && h('p', advice),
-        details.slice(0, maxDetails).map(text => h('p.reason', withTaskNames(text))),
-        givenUp ? h('p.soft', `It is not tried again: ${givenUp}.`) : next && h('p.soft', 'Next attempt ', due(next))),
-    h('div.actions', fixButtons(fixes, severity !== 'notice')));
+export const sentence = (text, problem) => text && withTaskNames(worded(text, problem)).replace(/\.?$/, '.');
+
+function row(problem, index) {
+    const { Severity: severity, SilencedUntil: silencedUntil, Arguments: { task, times, givenUp, nextAttempt } = {} } = problem;
+    const [title, href, buttons] = [worded(problem.Summary, problem), pathOf(problem), fixButtons(problem)];
+    const notes = dotted(
+        times > 1 && `Failed ${times} times`,
+        givenUp ? `It is not tried again: ${givenUp}` : nextAttempt && ['Next attempt ', due(nextAttempt)],
+        silencedUntil && ['The silence ends ', due(silencedUntil)],
+        dismissButton(problem));
+    return h('li', { key: problem.Key, class: silencedUntil ? 'ended' : severity },
+        icon(severity),
+        h('div',
+            h('p.what', h('span.unseen', `${capitalized(severity)}: `),
+                href === location.pathname ? h('b', title) : h('a', { href }, title),
+                silencedUntil && h('span.tag', 'silenced'), problem.Since && h('span.soft', time(problem.Since))),
+            h('p', sentence(problem.Message, problem), ' ', h('span.soft', sentence(problem.Advice, problem))),
+            task && index < maxLogs && needsPerson(problem) && problem.Remedies?.includes('log') && lastLines(problem.Key, task),
+            buttons.length === 0 && problem.Command && command(problem.Command),
+            notes.length > 0 && h('p.soft', { key: 'notes' }, notes)),
+        h('div.actions', buttons));
+}

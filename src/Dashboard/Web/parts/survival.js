@@ -34,8 +34,11 @@ export function survivalCard({ value: survey, error }) {
         ]));
 }
 
-function summary({ Verdict: verdict, Nodes: nodes = [], Unchecked: unchecked }) {
-    const worst = count(nodes.filter(node => node.Verdict === verdict).length, 'node');
+/** '2 nodes': those whose loss has the survey's verdict. */
+export const worstNodes = ({ Verdict: verdict, Nodes: nodes = [] }) => count(nodes.filter(node => node.Verdict === verdict).length, 'node');
+
+function summary(survey) {
+    const [{ Verdict: verdict, Unchecked: unchecked }, worst] = [survey, worstNodes(survey)];
     const text = verdict === 'fails' ? `The cluster depends on ${worst}.`
         : verdict === 'degraded' ? `Every service outlasts the loss of a node. For ${worst}, tasks or data would then be missing.`
         : `The cluster survives the loss of any one ${unchecked > 0 ? `of ${worst}` : 'node'}.`;

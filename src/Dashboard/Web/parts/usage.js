@@ -1,5 +1,5 @@
 // The usage of nodes and services in the last hour, as columns of tables and as charts. `usage` is the result of followUsage().
-import { latest } from '../lib/series.js';
+import { latest, peak } from '../lib/series.js';
 import { mayReadCluster } from '../lib/session.js';
 import { nodeName } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
@@ -43,11 +43,11 @@ export function usageNote({ value, error }, nodeIds) {
     return text ? h('p.note', text) : null;
 }
 
-/** The charts of a service, or of one of its `tasks`. `limits` are those of one task. */
+/** The charts of a service, or of one of its `tasks`. `limits` are those of one task. Tasks that end before a sample have no charts. */
 export function serviceCharts({ value }, serviceId, limits, tasks) {
-    if (!value)
+    const { MilliCpus: cpus, MemoryBytes: bytes = [] } = value?.services.get(serviceId) ?? {};
+    if (peak(bytes) === 0)
         return [];
-    const { MilliCpus: cpus = [null, null], MemoryBytes: bytes = [null, null] } = value.services.get(serviceId) ?? {};
     const limit = (amount, format) => amount * tasks > 0 && `of a limit of ${format(amount * tasks)}`;
     const { period } = value;
     return [

@@ -1,21 +1,31 @@
 // The four facts at the top of the overview: nodes, quorum, certificates and backups.
 import { live } from '../lib/live.js';
-import { quorumOf } from '../lib/quorum.js';
-import { status } from '../lib/status.js';
+import { needsPerson, worded } from '../lib/problems.js';
+import { problems, status } from '../lib/status.js';
 import { h } from '../lib/view.js';
 import { capitalized, count, memory } from '../lib/words.js';
 import { icon } from './icon.js';
+import { managerCount } from './nodes.js';
 import { time } from './time.js';
 
-export const vitals = problems => h('ul.vitals', { key: 'vitals' },
+export const vitals = () => h('ul.vitals', { key: 'vitals' },
     vital('Nodes', 'nodes', '/nodes', nodes()),
     vital('Quorum', 'quorum', '/nodes', quorum()),
-    vital('Certificates', 'secrets', '/routes', certificates(problems)),
+    vital('Certificates', 'secrets', '/routes', certificates()),
     vital('Backups', 'backups', '/volumes', backups()));
 
 /** A fact is [tone, value, explanation]. */
 const vital = (name, symbol, href, [tone, value, explanation]) => h('li', { key: name },
     h('a.card', { href, class: tone }, h('span.name', icon(symbol), name), h('b', value), h('span.soft', explanation)));
+
+const backupCodes = ['BackupFailing', 'BackupFailed', 'BackupOverdue', 'BackupSecretMissing', 'BackupUnsupported'];
+
+/** The worst problem that has one of these codes. */
+const problemWith = (...codes) => problems().find(problem => codes.includes(problem.Code));
+
+/** A fact has the tone of its problem. It is grey if that is silenced, or if the manager reports no problems. */
+const toneOf = (problem, otherwise) => !problem ? live.problems ? otherwise : 'ended'
+    : !needsPerson(problem) ? 'ended' : problem.Severity === 'critical' ? 'fails' : 'waits';
 
 const unknown = ({ value, error }) => ['ended', value === undefined && !error ? '…' : 'Not known', error];
 
@@ -31,24 +41,23 @@ function nodes() {
 }
 
 function quorum() {
-    const { total, reachable, spare } = quorumOf(live.nodes.values());
-    const value = `${reachable} of ${count(total, 'manager')}`;
-    return spare < 0 ? ['fails', value, 'The majority is lost']
-        : spare > 0 ? [reachable < total ? 'waits' : 'runs', value, `Survives the loss of ${spare}`]
-        : reachable < total ? ['fails', value, 'The next loss stops the cluster']
-        : ['ended', value, 'Three would survive a loss'];
+    const problem = problemWith('NoLeader', 'QuorumAtRisk');
+    const managers = [...live.nodes.values()].filter(node => node.ManagerStatus).length;
+    const explanation = problem ? worded(problem.Summary, problem)
+        : managers < 3 ? 'Three would survive a loss' : `Changes need ${Math.floor(managers / 2) + 1} of them`;
+    return [toneOf(problem, managers < 3 ? 'ended' : 'runs'), managerCount(), explanation];
 }
 
-function certificates(problems) {
+function certificates() {
     if (!status.routes.value)
         return unknown(status.routes);
     const all = [...new Map(status.routes.value.filter(row => row.Certificate).map(row => [row.Route.Host, row.Certificate])).values()];
     if (all.length === 0)
         return ['ended', 'None', 'No route uses HTTPS'];
     const ends = all.map(one => one.NotAfter).filter(end => Date.parse(end) > Date.now()).sort();
-    const worst = problems.find(problem => problem.id.startsWith('certificate '));
+    const problem = problemWith('CertificateMissing', 'CertificateExpired', 'CertificateNotRenewed');
     return [
-        worst ? { critical: 'fails' }[worst.severity] ?? 'waits' : ends.length < all.length ? 'starts' : 'runs',
+        toneOf(problem, ends.length < all.length ? 'starts' : 'runs'),
         ends.length < all.length ? `${ends.length} of ${all.length} valid` : `${all.length} valid`,
         ends.length > 0 ? ['The next expires ', time(ends[0])] : 'None has been issued',
     ];
@@ -74,11 +83,13 @@ function backups() {
         volumes.length > 0 && (saved.length < volumes.length ? `${saved.length} of ` : '') + count(volumes.length, 'volume'),
         `cluster state ${!cluster.isSetUp ? 'not saved' : cluster.newest ? 'included' : cluster.error ? 'failing' : 'scheduled'}`,
     ].filter(Boolean).join(', '));
-    if (cluster.error || saved.some(backup => backup.Error || backup.IsOverdue))
-        return ['fails', 'Failing', covered];
-    if (saved.some(backup => !backup.Instant))
-        return ['starts', 'None yet', covered];
+    const problem = problemWith(...backupCodes);
+    if (problem)
+        return [toneOf(problem), 'Failing', covered];
+    const made = saved.filter(backup => backup.Instant).length;
+    if (made < saved.length)
+        return ['starts', `${made} of ${count(saved.length, 'volume')}`, `The first backup of ${saved.length - made} is to come`];
     // Everything that has backups is at least as recent as the oldest of them.
     const [oldest] = [...saved.map(backup => backup.Instant), cluster.newest].filter(Boolean).sort();
-    return [saved.length < volumes.length ? 'ended' : 'runs', oldest ? time(oldest) : 'Scheduled', covered];
+    return [saved.length < volumes.length || !live.problems ? 'ended' : 'runs', oldest ? time(oldest) : 'Scheduled', covered];
 }

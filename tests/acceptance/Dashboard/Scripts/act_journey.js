@@ -55,7 +55,7 @@ step('the usage of a service is there when its page opens', async () => {
 step('a failing service is repaired with the button of its problem', async () => {
     const dialog = page.getByRole('dialog');
     const setCommand = async (from, text) => {
-        await from.getByRole('button', { name: 'Change command' }).click();
+        await from.getByRole('button', { name: 'Change command' }).first().click();
         await dialog.getByRole('textbox').fill(text);
         await dialog.getByRole('button', { name: 'Update', exact: true }).click();
     };
@@ -98,7 +98,8 @@ step('files are listed, uploaded and downloaded', async () => {
     if (process.env.SHOTS) await page.screenshot({ path: `${process.env.SHOTS}/files.png` });
 });
 step('no page had a fault', async () => {
-    assert.deepEqual(page.faults.filter((fault) => !/status of 4\d\d/.test(fault)), []); // a refused call is noted by the browser, too
+    // The browser notes each refused call, such as that for the log of a task that is gone.
+    assert.deepEqual(page.faults.filter((fault) => !/status of 4\d\d|WebSocket connection/.test(fault)), []);
 });
 step('the dashboard ends', async () => {
     server.end();

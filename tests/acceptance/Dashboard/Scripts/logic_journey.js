@@ -1,4 +1,4 @@
-// The modules of the pages that decide without a browser.
+// The modules of the pages that need no browser.
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const os = require('node:os');
@@ -13,7 +13,7 @@ step('the modules load without a document', async () => {
     try {
         fs.cpSync(path.join(__dirname, '../../../../src/Dashboard/Web/lib'), folder, { recursive: true });
         fs.writeFileSync(path.join(folder, 'package.json'), '{"type": "module"}');
-        for (const name of 'diagnosis logbuffer masking quorum runs series shell slots states versions yaml'.split(' '))
+        for (const name of 'logbuffer masking problems runs series shell slots states storage versions yaml'.split(' '))
             Object.assign(lib, await import(path.join(folder, `${name}.js`)));
     } finally {
         fs.rmSync(folder, { recursive: true });
@@ -25,7 +25,7 @@ const task = (ID, State, DesiredState, more) => ({
     ID, Slot: 1, NodeID: 'a', DesiredState, Status: { State }, Version: { Index: ++made },
     CreatedAt: new Date(made * 1000).toISOString(), ...more,
 });
-const slots = (tasks, service) => lib.findSlots(tasks, { service, troubleOf: () => undefined, isNodeDown: (id) => id === 'lost' })
+const slots = (tasks, service) => lib.findSlots(tasks, { service, problemOf: () => undefined, isNodeDown: (id) => id === 'lost' })
     .map((slot) => `${slot.task.ID} ${slot.look}`);
 
 step('a slot shows the task that runs, although a newer replacement was stopped again', () =>
@@ -99,56 +99,32 @@ step('lines that come again after a reconnection are left out, and repeated line
 
 const service = (ID, RunningTasks, DesiredTasks, more) =>
     ({ ID, Spec: { Name: ID, Mode: { Replicated: {} } }, ServiceStatus: { RunningTasks, DesiredTasks }, ...more });
-const manager = (ID, State) => ({ ID, Status: { State }, ManagerStatus: { Reachability: State === 'down' ? 'unreachable' : 'reachable' } });
-const trouble = (ID, Cause, Reason = '') => ({ ID, Name: ID, Cause, Reason, Tasks: Cause === 'Task' ? ['t'] : [] });
-const byId = (all) => new Map(all.map((one) => [one.ID, one]));
-const diagnose = (troubles, services, { nodes = [], routes = [] } = {}) =>
-    lib.diagnose({ troubles, services: byId(services), nodes: byId(nodes), routes, now: 0 });
-const kinds = (problem) => problem.fixes.map((fix) => fix.kind);
 
-step('problems are ordered by harm, with one for each subject', () => {
-    const found = diagnose(
-        [trouble('old', 'Rollback'), trouble('api', 'UpdatePaused'), trouble('api', 'Task', 'No such image'), trouble('db', 'Task'),
-            trouble('c', 'NodeUnreachable')],
-        [service('old', 1, 1), service('api', 2, 3, { PreviousSpec: {}, UpdateStatus: { State: 'paused' } }), service('db', 0, 1)],
-        { nodes: [manager('a', 'ready'), manager('b', 'ready'), manager('c', 'down')] });
-    assert.deepEqual(found.map((one) => `${one.severity}: ${one.title}`),
-        ['critical: c is down', 'critical: db is down', 'warning: The update of api has stopped', 'notice: old was rolled back']);
-    assert.match(found[0].advice, /2 of 3 managers remain: the loss of another one stops the cluster/);
-    assert.deepEqual(kinds(found[2]), ['rollBack', 'image']);
+step('problems are ordered by harm, causes first among equals, and silenced ones last', () => assert.deepEqual(lib.byHarm([
+    { Key: 'silenced', Severity: 'critical', SilencedUntil: '2026-01-01T00:00:00Z' }, { Key: 'notice', Severity: 'notice' },
+    { Key: 'node', Severity: 'warning' }, { Key: 'service', Severity: 'warning' }, { Key: 'route', Severity: 'critical' },
+]).map((one) => `${one.Key} ${lib.needsPerson(one)}`), ['route true', 'node true', 'service true', 'notice false', 'silenced false']));
+
+step('the texts of a problem get local times, and its subject keeps its spelling', () => {
+    const [today, earlier] = [new Date(2026, 2, 9, 14, 5, 9, 123), new Date(2026, 1, 3, 8, 7, 59)];
+    assert.equal(lib.worded(`from ${earlier.toISOString()} to ${today.toISOString()}`, { Subject: 'data' }, today),
+        `From ${earlier.toLocaleString([], { dateStyle: 'medium', timeStyle: 'short' })} to ${today.toLocaleTimeString()}`);
+    assert.equal(lib.worded('shop.example has no certificate', { Subject: 'shop.example' }), 'shop.example has no certificate');
 });
 
-step('each failure gets the fix for its cause first', () => {
-    for (const [reason, kind] of [
-        ['No such image: hello:lates', 'image'], ['task: non-zero exit (137): out of memory', 'resources'],
-        ['task: non-zero exit (3)', 'log'],
-        ['unhealthy container: exec: "curl": executable file not found in $PATH', 'healthCheck'], ['task: non-zero exit (127)', 'command'],
-        ['unhealthy container: the health check needs curl, which the image lacks', 'healthCheck'],
-        ['no suitable node (scheduling constraints not satisfied on 3 nodes)', 'constraints'],
-        ['listens on 80/tcp, not on 8000/tcp', 'ports'],
-        ['volume data is on node b, which is down: go on from a backup with "orch volume restore data"', 'restore'],
-        ['something new', 'log'],
-    ])
-        assert.equal(kinds(diagnose([trouble('web', 'Task', reason)], [service('web', 0, 1)])[0])[0], kind, reason);
-});
+step('a service whose problem is silenced is still down, but not red', () => assert.deepEqual(
+    [undefined, '2026-01-01T00:00:00Z'].map((SilencedUntil) =>
+        lib.serviceState(service('a', 0, 1), { Severity: 'critical', SilencedUntil })),
+    [{ word: 'Down', tone: 'fails' }, { word: 'Down', tone: 'ended' }]));
 
-step('no rollback is offered after a rollback, because it would lead to the version that failed', () => {
-    const [found] = diagnose([trouble('web', 'Task')],
-        [service('web', 0, 1, { PreviousSpec: {}, UpdateStatus: { State: 'rollback_paused' } })]);
-    assert.ok(!kinds(found).includes('rollBack'));
+step('a service names an image by its digest, or else by its tag', () => {
+    const image = { Id: 'sha256:1d', RepoTags: ['nginx:latest', 'registry:5000/web:latest'], RepoDigests: ['nginx@sha256:d1'] };
+    const names = (Image, ImageDigest) => lib.namesImage({ ContainerSpec: { Image }, ImageDigest }, image);
+    for (const name of ['nginx', 'docker.io/library/nginx:latest', 'registry:5000/web', 'nginx:1@sha256:d1', 'web@sha256:1d', 'sha256:1d'])
+        assert.ok(names(name), name);
+    assert.deepEqual([names('nginx:1'), names('nginx@sha256:d2'), names('nginx', 'sha256:d2'), names('nginx:1', 'sha256:d1')],
+        [false, false, false, true]);
 });
-
-step('a certificate is a problem if it has expired, or expires soon and is not renewed by the cluster', () => {
-    const routes = [['soon', 'secret', 3], ['renewed', 'acme', 3], ['late', 'secret', 90], ['over', 'acme', -1]]
-        .map(([Host, Source, days]) => ({ Route: { Host }, Certificate: { Source, NotAfter: new Date(days * 864e5).toISOString() } }));
-    assert.deepEqual(diagnose([], [], { routes }).map((one) => one.title),
-        ['The certificate of over has expired', 'The certificate of soon expires in 3 days']);
-});
-
-step('the quorum counts the managers that may still fail', () => assert.deepEqual(
-    ['r', 'rr', 'rrr', 'rrd', 'rdd', 'rrrrd'].map((states) =>
-        lib.quorumOf([...states].map((one) => manager('', one === 'r' ? 'ready' : 'down'))).spare),
-    [0, 0, 1, 0, -1, 1]));
 
 step('a finished service is completed, and one scaled to zero is stopped', () => assert.deepEqual(
     [{ CompletedTasks: 1 }, {}, { DesiredTasks: 2, RunningTasks: 1 }].map((ServiceStatus) =>

@@ -61,6 +61,8 @@ async function show(cluster, options, act) {
 /** Opens a page as a link does, without loading the document again. */
 const visit = (page, path) => page.evaluate(async (to) => (await import('/web/lib/navigation.js')).go(to), path);
 
+const problemOn = (page, text) => page.getByRole('list', { name: 'Problems' }).getByRole('listitem').filter({ hasText: text });
+
 for (const [look, options] of Object.entries(looks)) {
     step(`every page in ${look}`, () => show({}, options, async (page) => {
         await page.getByText('node-5 is down').waitFor();
@@ -96,20 +98,107 @@ step('the first page of a healthy cluster says so, with addresses, usage, quorum
         await picture(page, `${folder}/healthy.png`);
     }));
 
-step('every problem has a button, the worst is first, and the tab counts them', () => show({}, {}, async (page) => {
+step('every problem has a button, the worst is first, and the tab counts those that need a person', () => show({}, {}, async (page) => {
     await page.getByText('node-5 is down').waitFor();
     await page.getByRole('button', { name: /^Show \d+ more/ }).click();
-    await page.getByText('The volume data is not backed up').waitFor();
+    await page.getByText('Volume data is not backed up').waitFor();
     const rows = await page.locator('.problems > li')
         .evaluateAll((all) => all.map((row) => [row.className, row.querySelectorAll('.actions > *').length]));
     assert.deepEqual(rows.filter(([, buttons]) => buttons === 0), []);
-    assert.match(rows.map(([severity]) => severity[0]).join(''), /^c+w+$/);
-    assert.equal(await page.title(), `(${rows.length}) Overview · orch`);
+    assert.equal(rows.map(([severity]) => severity[0]).join(''), 'ccccwwwwwne');
+    assert.equal(await page.title(), '(9) Overview · orch');
+    assert.doesNotMatch(await page.locator('.problems').innerText(), /\dT\d\d:/);
+    await picture(page, `${folder}/problems.png`);
+}));
+
+step('a crash shows its last lines as text, and a button for each known remedy', () => show({}, {}, async (page) => {
+    await visit(page, '/services/mail_smtp');
+    const crash = problemOn(page, 'mail_smtp runs 7 of 8 tasks');
+    const lines = (await crash.locator('pre').innerText()).split('\n');
+    assert.deepEqual(lines.slice(1), ['connected to redis://:••••••@cache', 'info cache filled with 1,204 entries',
+        'error upstream <b>timed out</b>', 'GET /index.html 200 3 ms']);
+    assert.deepEqual(await crash.locator('.actions > *').allTextContents(), ['Change resources', 'Show logs']);
+    assert.equal(await crash.getByRole('link', { name: 'Show logs' }).getAttribute('href'), pages.failed);
+    await page.locator('figure').first().waitFor();
+    await picture(page, `${folder}/crash.png`);
+    await visit(page, '/services/batch_import');
+    await page.getByRole('heading', { level: 1, name: 'batch_import' }).waitFor();
+    assert.equal(await page.locator('figure').count(), 0); // none of its tasks was sampled
+}));
+
+step('a past event is acknowledged, and a problem is silenced and counts again', () => show({}, {}, async (page) => {
+    const counts = (number) => page.waitForFunction((start) => document.title.startsWith(start), `(${number})`);
+    await visit(page, pages.volume);
+    await problemOn(page, 'has lost its last writes').getByRole('button', { name: 'Acknowledge' }).click();
+    await counts(8);
+    const backup = problemOn(page, 'is not backed up');
+    await backup.getByRole('button', { name: 'Silence', exact: true }).click();
+    await page.getByRole('dialog').getByRole('combobox').selectOption('8 hours');
+    await page.getByRole('dialog').getByRole('button', { name: 'Silence', exact: true }).click();
+    await backup.getByText('The silence ends in 7 hours').waitFor();
+    await counts(7);
+    await backup.getByRole('button', { name: 'End silence' }).click();
+    await counts(8);
+}));
+
+for (const [cluster, heading, note] of [
+    [{ isOld: true }, 'The problems are not known', 'It must be upgraded to list problems'],
+    [{ incomplete: 'node-2 runs an older release' }, 'The problems are not known', 'node-2 runs an older release'],
+    [{ survives: false }, 'No problems, but the cluster depends on 1 node', 'Does not survive'],
+]) {
+    step(`not all is well above "${note}"`, () => show({ isHealthy: true, ...cluster }, {}, async (page) => {
+        await page.getByText(note).waitFor();
+        assert.equal(await page.getByRole('heading', { level: 1 }).innerText(), heading);
+        page.faults = page.faults.filter((fault) => !(cluster.isOld && fault.includes('404'))); // the browser notes each refused call
+    }));
+}
+
+step('a drain says what stops and moves', () => show({}, {}, async (page) => {
+    await visit(page, pages.node);
+    await page.getByRole('button', { name: 'Drain' }).click();
+    const dialog = page.getByRole('dialog');
+    await dialog.getByText('volume data would be copied from node-2 to node-3').waitFor();
+    assert.match(await dialog.innerText(), /shop_db would be down[^]*3 tasks would move: shop_db, shop_web\s+1 task would stop: metrics/);
+    await page.screenshot({ path: `${folder}/drain.png` });
+}));
+
+step('a manager is not demoted if it has the only copy of data, or is back', () => show({}, {}, async (page, _, manager) => {
+    const node = manager.cluster.nodes[4];
+    await page.getByText('node-5 is down').waitFor();
+    manager.tell({ Nodes: [Object.assign(node, { ManagerStatus: { Reachability: 'unreachable' } })] });
+    await page.getByText('3 of 4 managers').waitFor();
+    await page.getByRole('button', { name: 'Remove node' }).click();
+    const dialog = page.getByRole('dialog');
+    await dialog.getByText('volume shop_data would be away with <b>its node</b>').waitFor();
+    await dialog.getByLabel('Type node-5 to confirm').fill('node-5');
+    for (const [state, refusal] of [['down', 'the only up-to-date copy'], ['ready', 'node-5 is back']]) {
+        node.Status.State = state;
+        await dialog.getByRole('button', { name: 'Remove', exact: true }).click();
+        await dialog.getByRole('alert').getByText(refusal).waitFor();
+    }
+    assert.deepEqual(manager.requests, [`DELETE /nodes/${node.ID}`]);
+    page.faults = page.faults.filter((fault) => !fault.includes('409')); // the browser notes each refused call
+}));
+
+step('a port on one address is shown there, and the image of a service is not unused', () => show({}, {}, async (page) => {
+    await visit(page, '/networks');
+    await page.getByRole('row', { name: /^127\.0\.0\.1:5432 the loopback address/ }).waitFor();
+    await visit(page, pages.stored);
+    await page.getByRole('button', { name: 'Remove unused images' }).click();
+    assert.match(await page.getByRole('dialog').innerText(), /Remove 1 unused image[^]*: registry\.example\/shop\/web:0\.9\. /);
+}));
+
+step('the overview counts the volumes that have their first backup', () => show({ isHealthy: true }, {}, async (page) => {
+    await page.route('**/api/orch/volumes', (call) => call.fulfill({
+        json: [{ Instant: new Date() }, {}].map((Backup) => ({ Volume: { Users: [{}], Policy: { Backup: {} }, Status: { Backup } } })),
+    }));
+    await page.reload();
+    await page.getByRole('link', { name: /Backups 1 of 2 volumes/ }).waitFor();
 }));
 
 step('a stopped update names its task, and its rollback shows the difference without passwords', () => show({}, {}, async (page) => {
     await visit(page, pages.service);
-    const problem = page.getByRole('listitem').filter({ hasText: 'The update of shop_api has stopped' });
+    const problem = problemOn(page, 'The update of service shop_api has failed');
     await problem.getByText('termination of task shop_api.1').waitFor();
     await problem.getByRole('button', { name: 'Roll back' }).click();
     const text = await page.getByRole('dialog').innerText();
@@ -147,7 +236,7 @@ step('a role gets only the buttons that it may use', () => show({}, {}, async (p
         await page.goto(new URL(path, address).href);
         await page.locator('nav .badge').first().waitFor();
         await page.getByRole('heading', { level: 1 }).waitFor();
-        return page.locator('main .actions button').allTextContents();
+        return page.locator('main :is(.actions, .problems) button').allTextContents();
     };
     for (const [role, own] of [['viewer', false], ['deployer', true]]) {
         await page.route('**/own/session', (call) => call.fulfill({ json: { User: 'ci', Role: role, Stacks: own ? ['shop'] : [] } }));
@@ -158,7 +247,7 @@ step('a role gets only the buttons that it may use', () => show({}, {}, async (p
 }));
 
 step('a manager without a majority says so, and lists the managers', () => show({ hasLeader: false }, {}, async (page) => {
-    await page.getByRole('heading', { name: 'The cluster cannot make changes' }).waitFor();
+    await page.getByRole('heading', { name: 'Manager node-1 finds no leader' }).waitFor();
     await page.getByRole('row', { name: /10\.0\.0\.2:2377 Unreachable/ }).waitFor();
     await picture(page, `${folder}/no-majority.png`);
     page.faults = page.faults.filter((fault) => !fault.includes('503')); // the browser notes each refused call

@@ -1,6 +1,8 @@
 // A manager that plays a cluster: of any size, with failures of every kind, and with changes that never end.
 const fs = require('node:fs');
 const http = require('node:http');
+const { json } = require('node:stream/consumers');
+const problems = require('./problems.js');
 const reports = require('./reports.js');
 
 const names = ['shop_web', 'shop_api', 'shop_db', 'mail_smtp', 'mail_worker', 'blog_site', 'metrics', 'batch_import'];
@@ -14,8 +16,7 @@ const routes = [
         { Backends: ['10.0.1.5:80', '10.0.1.6:80'], Certificate: { Source: 'acme', NotAfter: ago(-5e6) } }),
     route({ Host: 'www.shop.example', Redirect: 'shop.example' },
         { Certificate: { Source: 'acme', Problem: 'the authority says: <b>refused</b>' } }),
-    route({ Host: '*.shop.test', Certificate: 'test_pem' }, { Certificate: { Source: 'secret', NotAfter: ago(9e4) },
-        Problems: ['the program listens on the ports 80, 81: name one in the route'] }),
+    route({ Host: '*.shop.test', Certificate: 'test_pem' }, { Certificate: { Source: 'secret', NotAfter: ago(9e4) } }),
 ];
 
 const healthyRoutes = [[0, 'shop.example'], [1, 'shop.example', '/api'], [5, 'blog.example']].map(([service, Host, Path]) =>
@@ -27,11 +28,13 @@ const healthyRoutes = [[0, 'shop.example'], [1, 'shop.example', '/api'], [5, 'bl
 
 /**
  * play(socket, { tasks: 60, nodes: 5 }): ten times a second, `changes` tasks change, and `replaced` tasks get a new one in their place.
- * With `isHealthy` it is a small cluster without failures.
+ * With `isHealthy` it is a small cluster without failures. A manager that `isOld` reports no problems.
  */
-exports.play = (socket, { tasks: many = 60, nodes: hosts = 5, changes = 0, replaced = 0, isHealthy = false, hasLeader = true } = {}) => {
+exports.play = (socket, options = {}) => {
+    const { tasks: many = 60, nodes: hosts = 5, changes = 0, replaced = 0, isHealthy = false, hasLeader = true, isOld = false } = options;
     fs.rmSync(socket, { force: true });
     const cluster = isHealthy ? makeHealthy() : make(many, hosts);
+    const requests = [];
     const watchers = new Set();
     const tell = (news) => watchers.forEach((watcher) => watcher.write(`${JSON.stringify({ Index: ++cluster.index, ...news })}\r\n`));
     const moving = changes && setInterval(() => {
@@ -39,24 +42,39 @@ exports.play = (socket, { tasks: many = 60, nodes: hosts = 5, changes = 0, repla
         tell({ Tasks: [...gone.map(([, next]) => next), ...Array.from({ length: changes }, () => move(cluster))],
             Gone: gone.map(([before]) => before.ID) });
     }, 100);
-    const server = http.createServer((request, response) => {
+    const server = http.createServer(async (request, response) => {
         const url = new URL(request.url, 'http://manager');
         const path = url.pathname.split('/').slice(1);
         const reply = (value, status = 200) =>
             response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(value));
         const replyLines = (all) =>
             response.writeHead(200, { 'Content-Type': 'application/json' }).write(all.map((one) => `${JSON.stringify(one)}\n`).join(''));
-        if (!hasLeader && url.pathname === '/orch/health') {
-            reply({ Problem: 'this manager knows no leader' }, 503);
+        if (request.method !== 'GET')
+            requests.push(`${request.method} ${url.pathname}`);
+        if (url.pathname === '/orch/problems' && !isOld) {
+            reply({ Problems: hasLeader ? cluster.problems : [problems.noLeader], Omitted: 0, Incomplete: options.incomplete });
         } else if (!hasLeader && url.pathname === '/info') {
             reply({ Name: 'node-1', Swarm: reports.withoutMajority(cluster) });
         } else if (!hasLeader && path[0] === 'orch' && path[1] !== 'whoami') {
             reply({ message: 'The swarm does not have a leader.' }, 503);
         } else if (url.pathname === '/orch/watch') {
             response.writeHead(200, { 'Content-Type': 'application/json' });
-            response.write(`${JSON.stringify({ Index: cluster.index, Services: cluster.services, Nodes: cluster.nodes, Tasks: cluster.tasks })}\r\n`);
+            response.write(`${JSON.stringify({
+                Index: cluster.index, Services: cluster.services, Nodes: cluster.nodes, Tasks: cluster.tasks,
+                Problems: url.searchParams.has('problems') && !isOld ? cluster.problems : undefined,
+            })}\r\n`);
             watchers.add(response);
             response.on('close', () => watchers.delete(response));
+        } else if (path[1] === 'problems' && request.method === 'POST') {
+            tell({ Problems: cluster.problems = problems.change(cluster.problems, path[2], await json(request)) });
+            response.writeHead(204).end();
+        } else if (url.pathname === '/orch/what-if') {
+            reply(reports.prediction(url.searchParams.has('drain')));
+        } else if (path[0] === 'nodes' && request.method === 'GET') {
+            reply(cluster.nodes.find((one) => one.ID === path[1]));
+        } else if (path[0] === 'nodes' && request.method === 'DELETE') {
+            const message = 'the node has the only up-to-date copy of the volume data';
+            reply({ message, Problems: [{ Where: 'force', Message: message }] }, 409);
         } else if (url.pathname === '/orch/routes/logs') {
             replyLines(reports.requests);
         } else if (path.at(-1) === 'logs') {
@@ -78,7 +96,7 @@ exports.play = (socket, { tasks: many = 60, nodes: hosts = 5, changes = 0, repla
         } else if (path.at(-1) === 'snapshots') {
             reply(reports.snapshots);
         } else if (url.pathname === '/orch/what-if/nodes') {
-            reply(reports.survey(cluster, isHealthy));
+            reply(reports.survey(cluster, options.survives ?? isHealthy));
         } else if (url.pathname === '/orch/rebalance') {
             reply(isHealthy ? {} : reports.rebalance);
         } else if (url.pathname === '/orch/health') {
@@ -120,7 +138,7 @@ exports.play = (socket, { tasks: many = 60, nodes: hosts = 5, changes = 0, repla
         }
     });
     return new Promise((ready) => server.listen(socket, () => ready({
-        cluster,
+        cluster, requests, tell,
         end: () => {
             clearInterval(moving);
             server.closeAllConnections();
@@ -130,7 +148,7 @@ exports.play = (socket, { tasks: many = 60, nodes: hosts = 5, changes = 0, repla
 };
 
 function make(many, hosts) {
-    const cluster = { index: 1000, replaced: 0, nodes: [], services: [], tasks: [] };
+    const cluster = { index: 1000, replaced: 0, nodes: [], services: [], tasks: [], problems: [] };
     for (let i = 0; i < hosts; i++) {
         const isDown = i === 4 && many < 1000;
         cluster.nodes.push({
@@ -141,7 +159,7 @@ function make(many, hosts) {
             },
             Description: {
                 Hostname: `node-${i + 1}`, Platform: { Architecture: 'x86_64', OS: 'linux' },
-                Resources: { NanoCPUs: 4e9, MemoryBytes: 2 ** 33 }, Engine: { EngineVersion: '0.11.0' },
+                Resources: { NanoCPUs: 4e9, MemoryBytes: 2 ** 33 }, Engine: { EngineVersion: '0.12.0' },
             },
             Status: {
                 State: isDown ? 'down' : 'ready', Addr: `10.0.0.${i + 1}`,
@@ -169,7 +187,8 @@ function make(many, hosts) {
         },
         Endpoint: {
             VirtualIPs: [{ NetworkID: 'net1', Addr: `10.0.1.${i + 2}/24` }],
-            Ports: i < 2 ? [{ Protocol: 'tcp', TargetPort: 80, PublishedPort: 8080 + i, PublishMode: 'ingress' }] : [],
+            Ports: i < 2 ? [{ Protocol: 'tcp', TargetPort: 80, PublishedPort: 8080 + i, PublishMode: 'ingress' }]
+                : i === 2 ? [{ Protocol: 'tcp', TargetPort: 5432, PublishedPort: 5432, PublishMode: 'ingress', HostIp: '127.0.0.1' }] : [],
         },
         UpdateStatus: i === 1
             ? { State: 'paused', StartedAt: ago(90), Message: 'update paused due to failure or early termination of task ' + id('t', 1) }
@@ -181,8 +200,10 @@ function make(many, hosts) {
     for (let i = 0; i < many; i++)
         cluster.tasks.push(task(cluster, i, i % names.length, Math.floor(i / names.length) + 1,
             hostsInUse[Math.floor(i / 3) % hostsInUse.length].ID));
-    if (many >= 40 && many < 1000)
+    if (many >= 40 && many < 1000) {
         fail(cluster);
+        cluster.problems = problems.list(cluster);
+    }
     for (const service of cluster.services) {
         const running = cluster.tasks.filter((one) => one.ServiceID === service.ID && one.Status.State === 'running').length;
         service.ServiceStatus = { RunningTasks: running, DesiredTasks: each, CompletedTasks: 0 };
@@ -248,8 +269,10 @@ const files = [['bin', 2 ** 31 + 2 ** 27, '/usr/bin'], ['etc', 2 ** 31], ['home'
 /** What a node holds on its disk. */
 const stored = (node) => ({
     Images: [['postgres:17', 4.2e8, 1], ['busybox', 4.4e6, 1], ['registry.example/shop/web:1.0', 9.1e7, 2],
-        ['registry.example/shop/web:0.9', 9e7, 0]].slice(node % 2).map(([name, size, users], i) => ({
+        ['registry.example/shop/web:0.9', 9e7, 0], ['registry.example/metrics:1.6', 3e7, 0]]
+        .slice(node % 2).map(([name, size, users], i) => ({
         Id: `sha256:${String(i + node % 2).repeat(64)}`, RepoTags: [name], Size: size, SharedSize: 4e6, Containers: users,
+        RepoDigests: name.includes('metrics') ? [`registry.example/metrics@sha256:${'ab'.repeat(32)}`] : [],
         Created: i === 1 ? 0 : Date.now() / 1000 - 1e6,
     })),
     Volumes: ['data', 'old-data', 'e'.repeat(64)].slice(0, 3 - node).map((name, i) => ({

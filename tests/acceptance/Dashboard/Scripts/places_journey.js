@@ -58,7 +58,7 @@ step('a read-only dashboard offers nothing that it refuses', async () => {
         const other = await open(browser, limited.address);
         other.setDefaultTimeout(60_000);
         await other.goto(new URL('/stacks/shop?show=file', limited.address).href);
-        await other.locator('pre', { hasText: 'MODE: fast' }).waitFor();
+        await other.locator('pre', { hasText: /MODE: .?\(hidden\)/ }).waitFor();
         assert.equal(await other.getByRole('button', { name: /Preview changes|edit|Remove/ }).count(), 0);
         const [task] = await other.evaluate(async () => (await fetch('/api/tasks')).json());
         await other.goto(new URL(`/tasks/${task.ID}?show=files`, limited.address).href);

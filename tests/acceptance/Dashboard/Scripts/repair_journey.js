@@ -49,9 +49,16 @@ async function openNode(name) {
     await page.getByRole('link', { name, exact: true }).first().click();
 }
 
+/** A certificate for 90 days, of which `days` are left. Only "openssl ca" takes a start in the past. */
 async function createCertificate(days) {
-    await execute('openssl', ['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-noenc', '-days', String(days),
-        '-subj', '/CN=shop.example', '-addext', 'subjectAltName=DNS:shop.example', '-keyout', 'key.pem', '-out', 'chain.pem']);
+    const date = offset => `${new Date(Date.now() + offset * 86_400_000).toISOString().replace(/\D/g, '').slice(0, 14)}Z`;
+    fs.writeFileSync(`${folder}/issued`, '');
+    fs.writeFileSync(`${folder}/ca.cnf`,
+        '[ca]\ndatabase = issued\nrand_serial = yes\npolicy = names\ncopy_extensions = copy\n[names]\ncommonName = supplied\n');
+    await execute('openssl', ['req', '-new', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-noenc',
+        '-subj', '/CN=shop.example', '-addext', 'subjectAltName=DNS:shop.example', '-keyout', 'key.pem', '-out', 'request.pem']);
+    await execute('openssl', ['ca', '-batch', '-config', 'ca.cnf', '-name', 'ca', '-selfsign', '-keyfile', 'key.pem', '-md', 'sha256',
+        '-startdate', date(days - 90), '-enddate', date(days), '-notext', '-outdir', '.', '-in', 'request.pem', '-out', 'chain.pem']);
     return ['chain.pem', 'key.pem'].map(file => fs.readFileSync(`${folder}/${file}`, 'utf8')).join('');
 }
 
@@ -81,7 +88,7 @@ step('a node gets a label, whose markup stays text', async () => {
 step('a service that no node fits gets other constraints', async () => {
     await deploy('picky', { deploy: { placement: { constraints: ['node.labels.disk == ssd'] } } });
     await visit('/');
-    await button('Change constraints', problem('picky_app')).click();
+    await button('Change constraints', problem('picky_app')).first().click();
     await dialog.getByRole('textbox').fill('disk is ssd');
     await button('Update', dialog).click();
     await dialog.getByRole('alert').getByText('disk is ssd').waitFor(); // fails if the reason is shown twice
@@ -90,13 +97,14 @@ step('a service that no node fits gets other constraints', async () => {
     await confirm('Update', 'constraints');
     await prints(/^host2 Running/, ...nodeOf('picky_app'));
 });
-step('a program that lacks a variable gets it', async () => {
-    await deploy('needy', { command: ['sh', '-c', '[ -n "$$MOTTO" ] || exit 3; echo "$$MOTTO"; sleep 1d'] });
-    await button('Set a variable', problem('needy_app')).click();
+step('a program that lacks a variable says so in its problem, and gets it', async () => {
+    await deploy('needy', { command: ['sh', '-c', '[ -n "$$MOTTO" ] || { echo no motto; exit 3; }; echo "$$MOTTO"; sleep 1d'] });
+    await problem('needy_app').getByText('no motto', { exact: true }).first().waitFor();
+    await button('Set a variable', problem('needy_app')).first().click();
     await dialog.getByRole('textbox', { name: 'Name' }).fill('MOTTO');
     await dialog.getByRole('textbox', { name: 'Value' }).fill(markup);
     await confirm('Update', 'variable');
-    await page.getByRole('heading', { name: 'All is well' }).waitFor();
+    await page.getByRole('heading', { name: 'No problems, but the cluster depends on' }).waitFor();
 });
 step('a log shows the lines between two times', async () => {
     await visit('/services/needy_app?show=logs');
@@ -136,7 +144,7 @@ step('a route to the wrong port gets the right one', async () => {
         command: 'httpd -f -p 8080 -h /etc', 'x-orch': { routes: [{ host: 'shop.example', port: 80, certificate: 'site' }] },
     }, { secrets: { site: { file: 'site.pem' } } });
     await visit('/');
-    await button('Set the port').click();
+    await button('Set the port').first().click(); // the service and its route may both have it
     await dialog.getByRole('spinbutton').fill('8080');
     await confirm('Update', 'port');
     await eventually('the route answers', () => lab('exec', 'switch', '--', 'curl', '-fsk', '--noproxy', '*', '--max-time', '5',
@@ -155,7 +163,7 @@ step('a certificate that ends soon is replaced, and other text is refused', asyn
     await button('Replace', dialog).click();
     await dialog.getByRole('alert').waitFor();
     await shoot('certificate-refused');
-    await dialog.getByRole('textbox').fill(await createCertificate(90));
+    await dialog.getByRole('textbox').fill(await createCertificate(89));
     await confirm('Replace', 'certificate');
     await problem('certificate').waitFor({ state: 'detached' });
 });
@@ -176,6 +184,7 @@ step('a drained node gives its task away, and is activated again', async () => {
     const [name] = (await orch(...nodeOf('db_app'))).split(' ');
     await openNode(name);
     await button('Drain').click();
+    await dialog.getByText('volume db_data would be copied').waitFor();
     await confirm('Drain', 'drain');
     await prints(new RegExp(`^(?!${name})host. Running`), ...nodeOf('db_app'));
     await shoot('drained');
@@ -187,9 +196,10 @@ step('the volume of a lost node is abandoned', async () => {
     const [name] = (await orch(...nodeOf('db_app'))).split(' ');
     await lab('stop', name);
     await visit('/');
-    await button('Abandon').waitFor();
+    const abandon = button('Abandon', problem('db_data is not available'));
+    await abandon.waitFor();
     await shoot('lost');
-    await button('Abandon').click();
+    await abandon.click();
     assert.ok(await button('Abandon', dialog).isDisabled());
     await dialog.getByRole('textbox').fill('db_data');
     await confirm('Abandon', 'abandon');

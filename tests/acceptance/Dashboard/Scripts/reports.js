@@ -17,7 +17,7 @@ exports.usage = ({ nodes, services }, step) => ({
         MilliCpus: series(1500 - 300 * (i % 3), 0.55, i, step), MemoryBytes: series(2 ** 30 * (3.4 - 0.6 * (i % 3)), 0.06, i, step),
         DiskBytes: series(160e9 * (0.41 - 0.09 * (i % 3)), 0, i, step),
     }),
-    Services: services.map(({ ID: id }, i) => ({
+    Services: services.map(({ ID: id }, i) => i === 7 ? { ServiceID: id, MilliCpus: [null], MemoryBytes: [null] } : ({
         ServiceID: id, MilliCpus: series([820, 460, 350, 20, 140, 60][i % 6], 0.7, i + 3, step),
         MemoryBytes: series(2 ** 20 * [610, 380, 1750, 42, 190, 96][i % 6], 0.12, i + 1, step),
     })),
@@ -65,7 +65,6 @@ exports.volumes = ({ nodes, services }, isHealthy) => [{
         },
     },
     Names: { [nodes[0].ID]: 'node-1', [nodes[2].ID]: 'node-3', [services[2].ID]: 'shop_db' },
-    Problems: isHealthy ? [] : ['the backup of volume data has failed, and the last one is of today: the disk is full'],
 }];
 
 const away = { Verdict: 'fails', Message: 'volume shop_data would be away with <b>its node</b>: no standby copy could take over' };
@@ -76,6 +75,15 @@ exports.survey = ({ nodes }, isHealthy) => ({
         ID: node.ID, Name: node.Description.Hostname, ...isHealthy || i > 0 ? { Verdict: 'survives' } : { ...away, Findings: [away] },
     })),
 });
+
+exports.prediction = (isDrain) => isDrain ? {
+    Findings: [
+        'shop_db would be down from the stop of its task until the new one has started',
+        'volume data would be copied from node-2 to node-3',
+    ].map((Message) => ({ Verdict: 'survives', Message })),
+    Tasks: [['shop_db', 'moves'], ['shop_web', 'moves'], ['shop_web', 'moves'], ['metrics', 'stops']]
+        .map(([Service, Outcome]) => ({ Service, Outcome })),
+} : { Findings: [away], Tasks: [] };
 
 exports.rebalance = {
     ID: 'run',

@@ -1,0 +1,43 @@
+// The last lines of the task whose end explains a problem.
+import { coloured } from '../lib/colours.js';
+import { changed } from '../lib/live.js';
+import { outputLog } from '../lib/logsources.js';
+import { mask } from '../lib/masking.js';
+import { problems } from '../lib/status.js';
+import { h } from '../lib/view.js';
+
+const maxLines = 5;
+const maxLineLength = 300;
+
+/** { task, lines, error } by the key of a problem. In a crash loop, the lines of a task stay until those of the next one are read. */
+const logs = new Map();
+
+export function lastLines(key, task) {
+    if (logs.get(key)?.task !== task)
+        read(key, task);
+    const { lines = [], error } = logs.get(key);
+    return error ? h('p.soft', { key: 'log error' }, `Its log cannot be read: ${error}`)
+        : lines.length > 0 && h('pre.output', { key: 'log' }, lines.join('\n'));
+}
+
+async function read(key, task) {
+    const present = new Set(problems().map(problem => problem.Key));
+    [...logs.keys()].filter(other => !present.has(other)).forEach(other => logs.delete(other));
+    const log = { task, lines: logs.get(key)?.lines };
+    logs.set(key, log);
+    try {
+        const lines = [];
+        for await (const { text } of await outputLog(`/tasks/${task}/logs`).read({ tail: maxLines }))
+            lines.push(plain(text));
+        log.lines = lines.slice(-maxLines);
+    } catch (failure) {
+        log.error = failure.message;
+    }
+    changed();
+}
+
+/** The line is masked before it is cut, because half a URL is not recognised. */
+function plain(line) {
+    const text = mask(coloured(line).map(chunk => chunk.text).join(''));
+    return text.length > maxLineLength ? `${text.slice(0, maxLineLength)}…` : text;
+}
