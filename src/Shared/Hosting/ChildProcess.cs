@@ -86,7 +86,8 @@ public sealed class ChildProcess(IReadOnlyList<string> command)
         var all = ChildEnvironment.FindProgram("setpriv") is { } setpriv ? [setpriv, "--pdeathsig=KILL", .. command] : command;
         var start = new ProcessStartInfo(all[0], all.Skip(1))
         {
-            WorkingDirectory = Folder, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = readsErrors,
+            WorkingDirectory = Folder, UseShellExecute = false,
+            RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = readsErrors,
         };
         start.Environment.Clear();
         foreach (var (name, value) in Environment)

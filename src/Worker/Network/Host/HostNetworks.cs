@@ -6,7 +6,6 @@ using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Network.Bridge;
 using Orchestrator.Worker.Network.Drivers;
-using Orchestrator.Worker.Network.Firewalls;
 using Orchestrator.Worker.Network.Kernel;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.Plan;

@@ -1,4 +1,3 @@
-using System.Net;
 using Orchestrator.Linux.Netlink;
 using Orchestrator.Worker.Network.Firewalls;
 using Orchestrator.Worker.Network.Overlay;
