@@ -78,7 +78,9 @@ internal sealed record Listing<T>(IReadOnlyList<Column<T>> Columns, IReadOnlyLis
     {
         var (isError, text) = (Terminal.Errors.Contains(column.Field), column.OnTerminal ?? column.InTable ?? column.Text);
         var cells = rows.ConvertAll(row => new TerminalCell(
-            isError ? ErrorText.Simplify(text(row).ReplaceLineEndings(" ")) : ControlCharacters.Escape(text(row)),
+            isError
+                ? TimeText.Round(ErrorText.Simplify(text(row).ReplaceLineEndings(" ")), TimeZoneInfo.Local, now: null)
+                : ControlCharacters.Escape(text(row)),
             column.Severity?.Invoke(row) ?? (isError ? Severity.Bad : Severity.Plain)));
         return new(column.Header, cells)
         {

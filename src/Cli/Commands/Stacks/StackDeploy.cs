@@ -69,7 +69,7 @@ internal static class StackDeploy
             await wait.RecordBaselineAsync(Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}")), stop);
         var spec = await images.ResolveAsync(StackConversion.Convert(file, stack, options.Prune), file, stack, stop);
         var reply = await WithLocationsAsync(file, stack, call.Client.SendAsync<StackSpec, StackReply>(
-            HttpMethod.Put, StackImages.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}", file, stack), spec, stop,
+            HttpMethod.Put, images.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}", file, stack), spec, stop,
             await images.CredentialsAsync(spec, stop)));
         foreach (var warning in reply.Warnings)
             await call.Shell.WriteErrorAsync(ControlCharacters.Escape(warning));

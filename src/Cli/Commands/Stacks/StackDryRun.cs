@@ -11,13 +11,14 @@ internal static class StackDryRun
     internal static async Task<int> RunAsync(
         Invocation call, ComposeFile file, string stack, StackImages images, DeployOptions options, CancellationToken stop)
     {
+        await images.SkipBuildsAsync(file, stack, stop);
         var spec = await images.ResolveAsync(StackConversion.Convert(file, stack, options.Prune), file, stack, stop);
-        var path = StackImages.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}/preview", file, stack);
+        var path = images.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}/preview", file, stack);
         var preview = await StackDeploy.WithLocationsAsync(file, stack, call.Client.SendAsync<StackSpec, StackPreview>(
             HttpMethod.Post, path, spec, stop, await images.CredentialsAsync(spec, stop)));
         await call.WarnAsync(preview.Warnings);
-        await call.WarnAsync(file.Services.Where(s => s.Build is not null)
-            .Select(s => $"A dry run builds nothing: a deploy may also change the image of service {s.Name}"));
+        if (file.Services.Where(s => s.Build is not null).Select(s => s.Name).ToList() is [_, ..] builds)
+            await call.WarnAsync([$"A dry run builds nothing: a deploy may also change the image of {string.Join(", ", builds)}"]);
         var names = (await call.Client.GetAsync<IReadOnlyList<Network>>("/networks", stop))
             .Select(n => (Id: n.Id.Value, n.Name)).Concat(preview.Changes.Where(c => c.Kind == "network").Select(c => (c.Id, c.Name)))
             .DistinctBy(n => n.Id, StringComparer.Ordinal).ToDictionary(n => n.Id, n => n.Name, StringComparer.Ordinal);

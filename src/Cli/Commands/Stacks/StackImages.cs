@@ -22,6 +22,19 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
 {
     private readonly HashSet<string> built = new(StringComparer.Ordinal);
 
+    /// <summary>The images that a deploy would build, and that do not exist yet. No registry is asked for them.</summary>
+    private readonly HashSet<string> unbuilt = new(StringComparer.Ordinal);
+
+    /// <summary>For a dry run: the last build of each image that every deploy builds stands for the next one.</summary>
+    internal async Task SkipBuildsAsync(ComposeFile file, string stack, CancellationToken stop)
+    {
+        foreach (var service in file.Services.Where(s => s.Build is not null && (s.Image is null || s.Pull == PullPolicy.Build)))
+        {
+            var image = StackConversion.ImageOf(service, stack);
+            (await call.FindLocalAsync(image, stop) is null ? unbuilt : built).Add(image);
+        }
+    }
+
     /// <summary>
     /// Builds the images of services with <c>build</c>. Uses an existing image instead if the file names it and it does not come from a
     /// build on this host.
@@ -91,8 +104,9 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
             var policy = isBuilt ? PullPolicy.Missing : policies[service.Name];
             if (isBuilt || !pinned.TryGetValue((service.Name, name), out var image))
             {
+                var isLeft = (resolve == "never" && !isBuilt) || unbuilt.Contains(name);
                 if (!images.TryGetValue((name, policy), out image))
-                    images[(name, policy)] = image = resolve == "never" && !isBuilt ? new(name) : await ResolveAsync(name, policy, stop);
+                    images[(name, policy)] = image = isLeft ? new(name) : await ResolveAsync(name, policy, stop);
             }
 
             services.Add(
@@ -103,10 +117,14 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
         return spec with { Services = services };
     }
 
-    /// <summary>Names the services with <c>pull_policy: never</c> in a deploy's path: the manager asks no registry for them.</summary>
-    internal static string WithUnresolved(string path, ComposeFile file, string stack) => EngineClient.Query(
+    /// <summary>Names the services for which the manager asks no registry in a deploy's path.</summary>
+    internal string WithUnresolved(string path, ComposeFile file, string stack) => EngineClient.Query(
         path,
-        [.. file.Services.Where(s => s.Pull == PullPolicy.Never).Select(s => ("unresolved", (string?)StackConversion.NameOf(s, stack)))]);
+        [
+            .. file.Services
+                .Where(s => s.Pull == PullPolicy.Never || (s.Build is not null && unbuilt.Contains(StackConversion.ImageOf(s, stack))))
+                .Select(s => ("unresolved", (string?)StackConversion.NameOf(s, stack))),
+        ]);
 
     /// <summary>Null if no credentials are sent.</summary>
     internal async Task<RegistryHeader?> CredentialsAsync(StackSpec spec, CancellationToken stop)

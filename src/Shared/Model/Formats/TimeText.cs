@@ -7,12 +7,12 @@ namespace Orchestrator.Shared.Model.Formats;
 public static partial class TimeText
 {
     /// <summary>To the second, with the date unless it is today's, and with the zone if that is UTC: <c>16:30:05 UTC</c>.</summary>
-    public static string Round(string message, TimeZoneInfo zone, DateTimeOffset now) => Exact().Replace(message, match =>
+    public static string Round(string message, TimeZoneInfo zone, DateTimeOffset? now) => Exact().Replace(message, match =>
     {
         if (!DateTimeOffset.TryParse(match.ValueSpan, CultureInfo.InvariantCulture, DateTimeStyles.None, out var exact))
             return match.Value;
         var time = TimeZoneInfo.ConvertTime(exact, zone);
-        var format = time.Date == TimeZoneInfo.ConvertTime(now, zone).Date ? "HH:mm:ss" : "yyyy-MM-dd HH:mm:ss";
+        var format = now is { } today && time.Date == TimeZoneInfo.ConvertTime(today, zone).Date ? "HH:mm:ss" : "yyyy-MM-dd HH:mm:ss";
         return time.ToString(format, CultureInfo.InvariantCulture) + (time.Offset == TimeSpan.Zero ? " UTC" : "");
     });
 
