@@ -1,5 +1,4 @@
 using Orchestrator.Manager.Problems;
-using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;

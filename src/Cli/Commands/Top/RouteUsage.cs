@@ -8,7 +8,11 @@ namespace Orchestrator.Cli.Commands.Top;
 /// <summary>A route with its requests.</summary>
 /// <param name="Traffic">Since the start of the proxies; null if it is not known.</param>
 /// <param name="PerSecond">Since the last measurement; null for the first one, and after a proxy has begun to count again.</param>
-internal sealed record RouteLoad(RouteOverview Overview, RouteTraffic? Traffic, double? PerSecond);
+internal sealed record RouteLoad(RouteOverview Overview, RouteTraffic? Traffic, double? PerSecond)
+{
+    /// <summary>The names of the nodes whose requests are not in the numbers.</summary>
+    internal IReadOnlyList<string> MissingNodes { get; init; } = [];
+}
 
 /// <summary>Measures the requests to the routes. The watch does not report them, so the manager asks the nodes.</summary>
 internal sealed class RouteUsage(EngineClient client, TimeProvider time)
@@ -24,6 +28,7 @@ internal sealed class RouteUsage(EngineClient client, TimeProvider time)
         var traffic = routes.Count > 0 ? await ReadAsync<RouteTraffic>($"{RouteQueries.All}/traffic", stop) : null;
         var (earlier, seconds) = (before, time.GetElapsedTime(measuredAt).TotalSeconds);
         var now = traffic?.DistinctBy(Key).ToDictionary(Key);
+        var missing = traffic?.Select(entry => entry.NodeId).OfType<NodeId>().Select(snapshot.NodeName).ToList() ?? [];
         (before, measuredAt) = (now, time.GetTimestamp());
         return
         [
@@ -32,7 +37,7 @@ internal sealed class RouteUsage(EngineClient client, TimeProvider time)
                 var key = (route.ServiceId, route.Route.Host, route.Route.Path);
                 var counted = now is null ? null : now.GetValueOrDefault(key) ?? new();
                 var added = earlier is null ? null : counted?.Requests - (earlier.GetValueOrDefault(key)?.Requests ?? 0);
-                return new RouteLoad(route, counted, added >= 0 && seconds > 0 ? added / seconds : null);
+                return new RouteLoad(route, counted, added >= 0 && seconds > 0 ? added / seconds : null) { MissingNodes = missing };
             }),
         ];
 

@@ -39,7 +39,8 @@ export const accessLog = host => ({
 
 async function* parseRequests(response) {
     for await (const entry of lines(response)) {
-        const words = [entry.Status, entry.Method, entry.Path, `${((entry.Duration ?? 0) / 1e6).toFixed(1)} ms`, entry.Client, entry.Error];
+        const words = entry.Problem ? [`The log of this node is missing: ${entry.Problem}`]
+            : [entry.Status, entry.Method, entry.Path, `${((entry.Duration ?? 0) / 1e6).toFixed(1)} ms`, entry.Client, entry.Error];
         yield {
             at: sortableTime(entry.Time), source: entry.Node ?? '', text: words.filter(Boolean).join('  '), isError: entry.Status >= 500,
         };

@@ -4,6 +4,7 @@ import { live } from '../lib/live.js';
 import { routePath } from '../lib/paths.js';
 import { poll } from '../lib/poll.js';
 import { mayReadCluster } from '../lib/session.js';
+import { nodeName } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
 import { count } from '../lib/words.js';
 import { externalLink } from './addresses.js';
@@ -23,7 +24,7 @@ export function followTraffic({ signal }, isWanted = () => true) {
         const counted = await get('/orch/routes/traffic', { signal });
         const at = performance.now();
         const routes = new Map(counted.map(one => {
-            const key = keyOf(one.ServiceID, one);
+            const key = one.NodeID ?? keyOf(one.ServiceID, one);
             // A proxy that starts again counts from zero, so there is no rate across that.
             const added = before ? one.Requests - (before.routes.get(key)?.Requests ?? 0) : -1;
             return [key, { ...one, perSecond: added >= 0 ? 1000 * added / (at - before.at) : undefined }];
@@ -52,6 +53,8 @@ export function routeTable(rows, traffic, empty = '') {
             ],
         ], { key: row => `${keyOf(row.ServiceID, row.Route)} ${row.Route.Match}`, label: 'Routes', empty }),
         traffic.error && h('p.note', `The requests are not known: ${traffic.error}`),
+        ...[...traffic.value?.values() ?? []].filter(one => one.NodeID)
+            .map(one => h('p.note', `The numbers lack the requests of ${nodeName(one.NodeID)}: ${one.Problem}`)),
     ];
 }
 

@@ -25,6 +25,16 @@ public sealed class RouteTableTests
             lines[^3..].Select(line => string.Join(' ', line.Split(' ', StringSplitOptions.RemoveEmptyEntries))));
     }
 
+    [Fact]
+    public async Task Top_names_a_node_whose_requests_are_missing()
+    {
+        await using var engine = (await FakeEngine.StartAsync())
+            .OnWatch("""{"Services":[{"ID":"s","Spec":{"Name":"web","Labels":{"orch.routes":"a.test"}}}]}""")
+            .On("GET /orch/routes", """[{"Route":{"Host":"a.test"},"ServiceID":"s","URL":"https://a.test"}]""")
+            .On("GET /orch/routes/traffic", """[{"NodeID":"two","Problem":"the node is down"}]""");
+        Assert.EndsWith("the numbers lack two\n", (await engine.RunAsync("top")).Out, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("", 0)]
     [InlineData("<2.5ms", 1, 99)]
