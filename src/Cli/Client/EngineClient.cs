@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 
@@ -13,8 +14,6 @@ namespace Orchestrator.Cli.Client;
 /// </summary>
 internal sealed class EngineClient : IDisposable
 {
-    private const string RedactHeader = "Orch-Redact";
-
     private readonly BlockingHttpClient wire;
     private readonly EngineTls[] managers;
     private readonly AsyncLocal<string?> actingToken = new();
@@ -50,7 +49,7 @@ internal sealed class EngineClient : IDisposable
     private string? Authorization => (ActingToken ?? Address.Token?.Text) is { } token ? $"Bearer {token}" : null;
 
     private string AccessLines =>
-        (Authorization is { } value ? $"Authorization: {value}\r\n" : "") + (IsRedacted ? $"{RedactHeader}: 1\r\n" : "");
+        (Authorization is { } value ? $"Authorization: {value}\r\n" : "") + (IsRedacted ? $"{ApiRequest.RedactHeader}: 1\r\n" : "");
 
     public void Dispose()
     {
@@ -220,7 +219,7 @@ internal sealed class EngineClient : IDisposable
         if (Authorization is { } authorization)
             request.Headers.TryAddWithoutValidation("Authorization", authorization);
         if (IsRedacted)
-            request.Headers.Add(RedactHeader, "1");
+            request.Headers.Add(ApiRequest.RedactHeader, "1");
         HttpResponseMessage response;
         try
         {
