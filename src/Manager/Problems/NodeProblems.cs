@@ -10,7 +10,7 @@ namespace Orchestrator.Manager.Problems;
 internal static class NodeProblems
 {
     /// <summary>Passes over all nodes only while one of them is neither ready nor down.</summary>
-    /// <param name="unknown">Gets the keys of the conditions of nodes that are down, which may or may not have ended.</param>
+    /// <param name="unknown">Gets the keys of the problems that a worse one hides, such as the conditions of a node that is down.</param>
     internal static List<ClusterProblem> List(ClusterState state, ManagersView view, ISet<string> unknown)
     {
         var index = state.NodeIndex;
@@ -18,6 +18,8 @@ internal static class NodeProblems
             ? state.Nodes.Values
             : index.Down.Values.Concat(index.Managers.Values).Concat(index.WithConditions.Values).DistinctBy(node => node.Id);
         List<ClusterProblem> problems = FindQuorum(state, view) is { } quorum ? [quorum] : [];
+        if (view.Leader is null)
+            unknown.Add($"{ProblemSubject.Cluster}/{QuorumAtRisk.Aspect}");
         foreach (var node in nodes)
         {
             if (FindAbsence(node, view) is { } absence)

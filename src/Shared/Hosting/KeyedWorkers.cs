@@ -44,7 +44,7 @@ public sealed class KeyedWorkers<TKey>(CancellationToken stop) : IAsyncDisposabl
             }
         }
 
-        Begin(key, run);
+        _ = Begin(key, run);
     }
 
     /// <summary>Cancels and awaits the workers of all other keys, and then starts those that are missing.</summary>

@@ -80,7 +80,7 @@ internal sealed class NodeAgent(
         }
 
         void Start(string name, Func<CancellationToken, Task> run) =>
-            workers.Start(name, token => work.UntilDoneAsync(name, () => run(token), token));
+            _ = workers.Start(name, token => work.UntilDoneAsync(name, () => run(token), token));
     }
 
     private async Task HoldSessionsAsync(TaskRunnerServices services, CancellationToken stop)

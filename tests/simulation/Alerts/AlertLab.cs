@@ -3,6 +3,7 @@ using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Manager.Alerts;
 using Orchestrator.Manager.Leadership;
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Webhooks;
@@ -24,12 +25,22 @@ internal sealed class AlertLab
     private readonly World world = new();
     private readonly SharedLog log;
     private readonly List<(SharedLog.Replica Seat, DeliveryLoop Deliveries)> managers = [];
+    private readonly List<Func<CancellationToken, Task>> starts = [];
+    private Action? stopLossLoops;
 
     internal AlertLab(params string[] hosts)
+        : this(null, hosts)
     {
+    }
+
+    /// <param name="root">It has a directory for each manager's number; null: the managers have no disks.</param>
+    internal AlertLab(DirectoryInfo? root, string[] hosts)
+    {
+        Root = root?.FullName;
         log = new(world.Time, new(1));
         Boot(1);
         Boot(2);
+        Restart();
         log.Elect(managers[0].Seat);
         Do(new InitSwarm(new() { Id = "swarm" }, Sites.Node(1)) { At = Now });
         foreach (var number in Enumerable.Range(2, 3))
@@ -70,9 +81,29 @@ internal sealed class AlertLab
 
     internal void RunFor(double seconds) => world.RunUntil(() => false, TimeSpan.FromSeconds(seconds));
 
+    /// <summary>Each manager's watch for a leader begins again, with only what is on its disk.</summary>
+    internal void Restart()
+    {
+        var (stopFormer, running) = (stopLossLoops, new CancellationTokenSource());
+        stopLossLoops = running.Cancel;
+        world.Post(_ => stopFormer?.Invoke(), null);
+        starts.ForEach(start => world.Post(_ => _ = CheckedAsync(start, running.Token), null));
+    }
+
+    /// <summary>Manager 2 goes on alone.</summary>
+    internal void ForceNewCluster() => IsAlone = true;
+
     internal void ChangeLeader() => world.Post(_ => log.Elect(managers.First(manager => manager.Seat != log.Leader).Seat), null);
 
-    private ManagersView View(int self) => new(
+    private string? Root { get; }
+
+    private bool IsAlone { get; set; }
+
+    private ManagersView View(int self) => !IsAlone ? ViewOfThree(self)
+        : self == 2 ? new(new("node-2"), new NodeId("node-2"), [new(new(2), new("node-2"), Votes: true, Reachable: true)])
+        : ViewOfThree(self) with { Leader = null };
+
+    private ManagersView ViewOfThree(int self) => new(
         new($"node-{self}"), Reachable > 1 ? new("node-1") : default(NodeId?),
         [.. Enumerable.Range(1, 3).Select(n => new ManagerMember(new((ulong)n), new($"node-{n}"), Votes: true, n <= Reachable))])
     {
@@ -87,13 +118,17 @@ internal sealed class AlertLab
         var sender = new WebhookSender(world.Time) { Connect = () => new Handler(this) };
         var deliveries = new DeliveryLoop(new(cluster, world.Time, NullLogger.Instance), sender);
         managers.Add((seat, deliveries));
-        var alerts = new AlertLoop(cluster, () => View(number), world.Time);
+        var finder = new ProblemFinder(() => cluster.Current, () => View(number), world.Time);
+        var alerts = new AlertLoop(new(cluster, world.Time, NullLogger.Instance), finder);
         var loops = new LeaderLoops(
             seat, [("alerts", s => CheckedAsync(alerts.RunAsync, s)), ("notifications", s => CheckedAsync(deliveries.RunAsync, s))],
             world.Time, NullLogger.Instance);
-        var leaderLoss = new LeaderLossLoop(cluster, () => View(number), sender, world.Time, NullLogger.Instance);
         world.Post(_ => _ = loops.RunAsync(CancellationToken.None), null);
-        world.Post(_ => _ = CheckedAsync(leaderLoss.RunAsync, CancellationToken.None), null);
+        var directory = Path.Combine(Root ?? "/nonexistent", $"{number}");
+        starts.Add(stop => new LeaderLossLoop(finder, () => View(number), sender, world.Time, NullLogger.Instance)
+        {
+            Announced = new(directory, NullLogger.Instance),
+        }.RunAsync(stop));
     }
 
     /// <summary>The leader would start a loop that throws again, and hide the fault.</summary>

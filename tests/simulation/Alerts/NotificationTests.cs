@@ -154,4 +154,32 @@ public sealed class NotificationTests
             ],
             lab.Lines());
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_alert_about_a_missing_leader_ends_after_a_restart_and_without_its_sender(bool isSenderLost)
+    {
+        var root = Directory.CreateTempSubdirectory("orch-alerts-");
+        try
+        {
+            root.CreateSubdirectory("1");
+            root.CreateSubdirectory("2");
+            var lab = new AlertLab(root, [First]) { Reachable = 1 };
+            lab.RunFor(60);
+            lab.Restart();
+            lab.RunFor(60);
+            if (isSenderLost)
+                lab.ForceNewCluster();
+            else
+                lab.Reachable = 3;
+            lab.RunFor(60);
+            Assert.Equal(
+                ["firing critical manager host-1 finds no leader", "resolved critical manager host-1 finds no leader"], lab.Lines());
+        }
+        finally
+        {
+            root.Delete(recursive: true);
+        }
+    }
 }

@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Manager.Alerts;
-using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;

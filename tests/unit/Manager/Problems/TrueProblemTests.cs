@@ -31,7 +31,7 @@ public sealed class TrueProblemTests
         scene.Obey();
         Assert.DoesNotContain("VolumeWritesLost", scene.Codes);
         Assert.Single(scene.Sent.SelectMany(sent => sent.Firing.Concat(sent.Resolved)), alert => alert.Code == "VolumeWritesLost");
-        Assert.Equal(0, scene.Scene.State.ProblemRecords.Count);
+        Assert.Empty(scene.Scene.State.ProblemRecords.Keys);
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class TrueProblemTests
         scene.Update(web, _ => Scene.Spec("web"));
         scene.Obey(100);
         Assert.Equal(["critical: service web is down", "resolved: service web is down"], scene.Lines);
-        Assert.Equal(0, scene.Scene.State.ProblemRecords.Count);
+        Assert.Empty(scene.Scene.State.ProblemRecords.Keys);
     }
 
     [Fact]
