@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Raft.Storage.Sidecar;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Journal;
@@ -11,20 +12,20 @@ internal sealed class JournalService(TimeProvider time) : IAsyncDisposable
     /// <summary>A message is sent when it has this many bytes of entries.</summary>
     private const int PartBytes = 1 << 20;
 
-    private readonly SemaphoreSlim requestLock = new(1);
+    private readonly AsyncLock requestLock = new();
     private MySqlServer? server;
     private StoredJournal? journal;
 
     internal RpcServer Map(RpcServer rpc) => rpc
         .MapServerStreaming(SidecarMethods.Open, RpcAccess.Anyone, (which, _) => OpenAsync(which))
-        .MapUnary(SidecarMethods.Commit, RpcAccess.Anyone, (rows, _) => InTurnAsync(async () =>
+        .MapUnary(SidecarMethods.Commit, RpcAccess.Anyone, (rows, _) => WithLockAsync(async () =>
         {
             await Opened.CommitAsync(rows);
             return ReadOnlyMemory<byte>.Empty;
         }))
         .MapUnary(SidecarMethods.ReadChunk, RpcAccess.Anyone,
-            (chunk, _) => InTurnAsync(async () => (ReadOnlyMemory<byte>)await Opened.ReadChunkAsync(chunk.Series, chunk.Number)))
-        .MapUnary(SidecarMethods.Erase, RpcAccess.Anyone, (which, _) => InTurnAsync(async () =>
+            (chunk, _) => WithLockAsync(async () => (ReadOnlyMemory<byte>)await Opened.ReadChunkAsync(chunk.Series, chunk.Number)))
+        .MapUnary(SidecarMethods.Erase, RpcAccess.Anyone, (which, _) => WithLockAsync(async () =>
         {
             await Server(which).EraseAsync(which.PersistenceId);
             return ReadOnlyMemory<byte>.Empty;
@@ -35,14 +36,13 @@ internal sealed class JournalService(TimeProvider time) : IAsyncDisposable
         await CloseAsync();
         if (server is not null)
             await server.DisposeAsync();
-        requestLock.Dispose();
     }
 
     private StoredJournal Opened => journal ?? throw new RpcException(RpcStatus.Aborted, "the journal is not open");
 
     private async IAsyncEnumerable<ReadOnlyMemory<byte>> OpenAsync(SidecarJournalRequest which)
     {
-        var rows = await InTurnAsync(async () =>
+        var rows = await WithLockAsync(async () =>
         {
             await CloseAsync();
             journal = await StoredJournal.OpenAsync(Server(which), which.PersistenceId);
@@ -63,9 +63,9 @@ internal sealed class JournalService(TimeProvider time) : IAsyncDisposable
 
     private MySqlServer Server(SidecarJournalRequest which) => server ??= new(MySqlUri.Read(which.Server), time);
 
-    private async Task<T> InTurnAsync<T>(Func<Task<T>> work)
+    private async Task<T> WithLockAsync<T>(Func<Task<T>> work)
     {
-        await requestLock.WaitAsync();
+        using var heldLock = await requestLock.AcquireAsync(CancellationToken.None);
         try
         {
             return await work();
@@ -74,10 +74,6 @@ internal sealed class JournalService(TimeProvider time) : IAsyncDisposable
         {
             await CloseAsync();
             throw e as RpcException ?? ServerFailure.ToRpcException(e);
-        }
-        finally
-        {
-            requestLock.Release();
         }
     }
 

@@ -8,8 +8,6 @@ namespace Orchestrator.Worker;
 
 public sealed partial class WorkerHost
 {
-    private readonly LeaseSuspension suspension;
-
     /// <summary>The steps by which this node shuts down, leaves its cluster, or prepares the end of its daemon.</summary>
     public StopSequence Stop { get; }
 

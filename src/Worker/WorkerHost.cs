@@ -98,7 +98,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
             Log = logs.CreateLogger<ContainerHost>(),
         });
         Containers = new ContainerHost(services);
-        suspension = OpenSuspension(options, new(shim));
+        var suspension = OpenSuspension(options, new(shim));
         var freezer = new FreezerShimClient(shim) { Suspension = suspension };
         OwnedVolumes = new VolumeAgent(new(
             Volumes, new ContainerAccess(Containers), freezer, conditions, Path.Combine(agentRoot, "volumes"),
@@ -318,9 +318,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         await Containers.DisposeAsync();
         await networks.DisposeAsync();
         plugins.Dispose();
-        Plugins.Dispose();
         clusterVolumes.Dispose();
-        suspension.Dispose();
         if (shimLink is not null)
             await shimLink.DisposeAsync();
     }

@@ -16,7 +16,6 @@ namespace Orchestrator.Daemon.Identity;
 /// <param name="file">The credentials for a restart. Written before the box.</param>
 /// <param name="managers">The CA of any manager, called with the credentials in the box.</param>
 internal sealed class CertificateRenewal(CredentialHolder box, NodeCredentialsFile file, ICertificates managers, LoopServices services)
-    : IDisposable
 {
     /// <summary>A timer does not notice that the clock was set.</summary>
     private static readonly TimeSpan MaxDelay = TimeSpan.FromDays(1);
@@ -31,7 +30,7 @@ internal sealed class CertificateRenewal(CredentialHolder box, NodeCredentialsFi
     private readonly ILogger log = services.Log;
     private readonly Backoff retryBackoff = new() { First = TimeSpan.FromSeconds(1), Max = TimeSpan.FromMinutes(5) };
     private readonly Wakeup wakeup = new();
-    private readonly SemaphoreSlim renewalLock = new(1);
+    private readonly AsyncLock renewalLock = new();
     private volatile string? roots;
     private volatile string? problem;
 
@@ -96,21 +95,12 @@ internal sealed class CertificateRenewal(CredentialHolder box, NodeCredentialsFi
     /// <exception cref="RpcException">No manager issued one.</exception>
     internal async Task RenewAsync(CancellationToken stop)
     {
-        await renewalLock.WaitAsync(stop);
-        try
-        {
-            using var request = SigningRequest.Create();
-            var reply = await AskAsync(request, stop);
-            Use(ClusterJoin.Take(reply, request, time.GetUtcNow()));
-            log.Renewed(box.Current.Role, box.Current.Validity.Ends);
-        }
-        finally
-        {
-            renewalLock.Release();
-        }
+        using var heldLock = await renewalLock.AcquireAsync(stop);
+        using var request = SigningRequest.Create();
+        var reply = await AskAsync(request, stop);
+        Use(ClusterJoin.Take(reply, request, time.GetUtcNow()));
+        log.Renewed(box.Current.Role, box.Current.Validity.Ends);
     }
-
-    public void Dispose() => renewalLock.Dispose();
 
     /// <summary>
     /// Limits the time, because a manager that accepts the call but never answers would block this node's change of role. The caller tries
@@ -131,15 +121,8 @@ internal sealed class CertificateRenewal(CredentialHolder box, NodeCredentialsFi
 
     private async Task TrustAsync(string rootsPem, CancellationToken stop)
     {
-        await renewalLock.WaitAsync(stop);
-        try
-        {
-            Use(box.Current.Trusting(rootsPem, time.GetUtcNow()));
-        }
-        finally
-        {
-            renewalLock.Release();
-        }
+        using var heldLock = await renewalLock.AcquireAsync(stop);
+        Use(box.Current.Trusting(rootsPem, time.GetUtcNow()));
     }
 
     /// <summary>Writes the file first, so that after a crash the node still has every certificate that it has shown to others.</summary>

@@ -202,7 +202,6 @@ internal sealed class ActiveNode : IAsyncDisposable
         catalog.Dispose();
         authority.Dispose();
         Managers.Dispose();
-        renewal.Dispose();
         leaving.Dispose();
     }
 

@@ -1,4 +1,3 @@
-using System.Threading.Channels;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 
@@ -9,28 +8,24 @@ internal sealed class PlanGate(TimeProvider time)
 {
     private static readonly TimeSpan QueueTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>Holds an item while a plan runs. Writers wait in their order.</summary>
-    private readonly Channel<bool> running = Channel.CreateBounded<bool>(1);
+    private readonly AsyncLock running = new();
 
     internal async Task<T> RunAsync<T>(Func<Task<T>> plan, CancellationToken stop)
+    {
+        using (await AcquireAsync(stop))
+            return await plan();
+    }
+
+    private async Task<IDisposable> AcquireAsync(CancellationToken stop)
     {
         using var deadline = new Deadline(QueueTimeout, time, stop);
         try
         {
-            await running.Writer.WriteAsync(true, deadline.Token);
+            return await running.AcquireAsync(deadline.Token);
         }
-        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        catch (OperationCanceledException) when (deadline.HasPassed)
         {
             throw new ApiException(503, "this manager is busy with other previews: try again, or ask another manager");
-        }
-
-        try
-        {
-            return await plan();
-        }
-        finally
-        {
-            running.Reader.TryRead(out _);
         }
     }
 }

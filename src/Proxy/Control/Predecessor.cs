@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
+using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Proxy.Control;
 
@@ -12,7 +13,7 @@ internal sealed class Predecessor(ControlConnection connection, TimeProvider tim
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    private readonly SemaphoreSlim callLock = new(1);
+    private readonly AsyncLock callLock = new();
     private bool hasEnded;
 
     /// <summary>Asks the running proxy for its table and its sockets. It accepts no change until the commit. Null: none runs.</summary>
@@ -44,7 +45,7 @@ internal sealed class Predecessor(ControlConnection connection, TimeProvider tim
     /// <summary>Null: the predecessor has ended, or it hangs and is given up.</summary>
     internal async Task<ControlReply?> CallAsync(ControlRequest request)
     {
-        await callLock.WaitAsync();
+        using var heldLock = await callLock.AcquireAsync(CancellationToken.None);
         using var timeout = new CancellationTokenSource(CallTimeout, time);
         try
         {
@@ -57,10 +58,6 @@ internal sealed class Predecessor(ControlConnection connection, TimeProvider tim
             log.PredecessorEnded(failure.Message);
             return null;
         }
-        finally
-        {
-            callLock.Release();
-        }
     }
 
     /// <summary>
@@ -72,11 +69,7 @@ internal sealed class Predecessor(ControlConnection connection, TimeProvider tim
             await Task.Delay(PollInterval, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    public void Dispose()
-    {
-        connection.Dispose();
-        callLock.Dispose();
-    }
+    public void Dispose() => connection.Dispose();
 
     /// <summary>Null: the proxy has just ended.</summary>
     private static async Task<ControlReply?> TryRequestAsync(ControlConnection connection, CancellationToken stop)

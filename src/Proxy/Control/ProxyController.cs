@@ -25,8 +25,8 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
 
     private static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly SemaphoreSlim changeLock = new(1);
-    private readonly SemaphoreSlim syncing = new(1);
+    private readonly AsyncLock changeLock = new();
+    private readonly AsyncLock syncing = new();
     private readonly CancellationTokenSource erased = new();
     private readonly TaskCompletionSource<RetireReason> retired = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly DateTimeOffset startedAt = parts.Clock.Time.GetUtcNow();
@@ -86,50 +86,36 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
 
     internal async Task<ControlReply> ExecuteAsync(ControlRequest request, ControlConnection connection, bool isSuccessor)
     {
-        await changeLock.WaitAsync();
-        try
+        using var heldLock = await changeLock.AcquireAsync(CancellationToken.None);
+        if (Retired.IsCompleted && !isSuccessor)
+            return new() { Moved = true };
+        return request.Call switch
         {
-            if (Retired.IsCompleted && !isSuccessor)
-                return new() { Moved = true };
-            return request.Call switch
+            ControlCall.Apply when request.Changes is { } changes => await ApplyAsync(request, changes),
+            ControlCall.Status or ControlCall.Listen => await ReportAsync(connection),
+            ControlCall.InFlight when IPAddress.TryParse(request.Address, out var address) =>
+                new() { InFlight = parts.Table.Backends.CountInFlight(address) + ((await PassOnAsync(request))?.InFlight ?? 0) },
+            ControlCall.RequestCounts => new()
             {
-                ControlCall.Apply when request.Changes is { } changes => await ApplyAsync(request, changes),
-                ControlCall.Status or ControlCall.Listen => await ReportAsync(connection),
-                ControlCall.InFlight when IPAddress.TryParse(request.Address, out var address) =>
-                    new() { InFlight = parts.Table.Backends.CountInFlight(address) + ((await PassOnAsync(request))?.InFlight ?? 0) },
-                ControlCall.RequestCounts => new()
-                {
-                    RequestCounts = [.. (await PassOnAsync(request))?.RequestCounts ?? [], .. parts.Table.Backends.TakeRequestCounts()],
-                },
-                ControlCall.Stop => await EraseAsync(request),
-                _ => new() { Error = $"the call is unknown to release {Release.Version}, or lacks its argument" },
-            };
-        }
-        finally
-        {
-            changeLock.Release();
-        }
+                RequestCounts = [.. (await PassOnAsync(request))?.RequestCounts ?? [], .. parts.Table.Backends.TakeRequestCounts()],
+            },
+            ControlCall.Stop => await EraseAsync(request),
+            _ => new() { Error = $"the call is unknown to release {Release.Version}, or lacks its argument" },
+        };
     }
 
     /// <summary>Runs after the reply and beside other calls, so that a slow disk delays neither a task's stop nor a change.</summary>
     internal async Task SyncAsync()
     {
-        await syncing.WaitAsync();
-        try
-        {
-            if (!Retired.IsCompleted)
-                files.Sync();
-        }
-        finally
-        {
-            syncing.Release();
-        }
+        using var heldLock = await syncing.AcquireAsync(CancellationToken.None);
+        if (!Retired.IsCompleted)
+            files.Sync();
     }
 
     /// <summary>Gives a successor the table and the sockets, and retires when it serves. Returns false if this proxy goes on.</summary>
     internal async Task<bool> HandOverAsync(ControlConnection successor, CancellationToken stop)
     {
-        await changeLock.WaitAsync(stop);
+        using var heldLock = await changeLock.AcquireAsync(stop);
         using var timeout = new CancellationTokenSource(CommitTimeout, parts.Clock.Time);
         try
         {
@@ -149,24 +135,13 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
             log.HandoverAbandoned(failure.Message);
             return false;
         }
-        finally
-        {
-            changeLock.Release();
-        }
     }
 
     /// <summary>Closes the listening sockets, and keeps the table for the next start.</summary>
     internal async Task StopAsync()
     {
-        await changeLock.WaitAsync();
-        try
-        {
-            await RetireAsync(RetireReason.Stopped);
-        }
-        finally
-        {
-            changeLock.Release();
-        }
+        using var heldLock = await changeLock.AcquireAsync(CancellationToken.None);
+        await RetireAsync(RetireReason.Stopped);
     }
 
     public void Dispose()
@@ -174,8 +149,6 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
         Predecessor?.Dispose();
         parts.Table.Backends.Clear();
         files.Dispose();
-        changeLock.Dispose();
-        syncing.Dispose();
         erased.Dispose();
     }
 

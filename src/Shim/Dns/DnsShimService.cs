@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Wire;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shim.Ports;
 
 namespace Orchestrator.Shim.Dns;
@@ -18,7 +19,7 @@ internal sealed class DnsShimService : IShimService, IAsyncDisposable
     private const int HighestPort = 60999;
     private const int PortAttempts = 16;
 
-    private readonly SemaphoreSlim changeLock = new(1, 1);
+    private readonly AsyncLock changeLock = new();
     private readonly ContainerSockets containers = new();
     private readonly Dictionary<string, SandboxResolver> resolvers = new(StringComparer.Ordinal);
     private readonly HostSockets host;
@@ -40,42 +41,35 @@ internal sealed class DnsShimService : IShimService, IAsyncDisposable
     public async Task HandleAsync(
         string operation, ReadOnlyMemory<byte> request, Func<ReadOnlyMemory<byte>, ValueTask> reply, CancellationToken stop)
     {
-        await changeLock.WaitAsync(stop);
-        try
+        using var heldLock = await changeLock.AcquireAsync(stop);
+        switch (operation)
         {
-            switch (operation)
-            {
-                case "listen":
-                    var port = await ListenAsync(Read(request, NetworkWireJson.Default.DnsListen));
-                    await reply(JsonSerializer.SerializeToUtf8Bytes(new DnsListening(port), NetworkWireJson.Default.DnsListening));
-                    break;
-                case "change":
-                    var changed = Read(request, NetworkWireJson.Default.DnsListen);
-                    if (resolvers.TryGetValue(changed.SandboxId, out var resolver))
-                        resolver.Change(changed);
-                    else
-                        await ListenAsync(changed);
-                    break;
-                case "table":
-                    index = new NameIndex(Read(request, NetworkWireJson.Default.DnsTable));
-                    break;
-                case "changes":
-                    index = index.After(Read(request, NetworkWireJson.Default.DnsChanges))
-                        ?? throw new ShimException("names: the changes belong to another table");
-                    break;
-                case "forget":
-                    await ForgetAsync(Read(request, NetworkWireJson.Default.DnsForget).SandboxId);
-                    break;
-                case "sync":
-                    await SyncAsync(Read(request, NetworkWireJson.Default.DnsSync));
-                    break;
-                default:
-                    throw new ShimException($"names: unknown operation '{operation}'");
-            }
-        }
-        finally
-        {
-            changeLock.Release();
+            case "listen":
+                var port = await ListenAsync(Read(request, NetworkWireJson.Default.DnsListen));
+                await reply(JsonSerializer.SerializeToUtf8Bytes(new DnsListening(port), NetworkWireJson.Default.DnsListening));
+                break;
+            case "change":
+                var changed = Read(request, NetworkWireJson.Default.DnsListen);
+                if (resolvers.TryGetValue(changed.SandboxId, out var resolver))
+                    resolver.Change(changed);
+                else
+                    await ListenAsync(changed);
+                break;
+            case "table":
+                index = new NameIndex(Read(request, NetworkWireJson.Default.DnsTable));
+                break;
+            case "changes":
+                index = index.After(Read(request, NetworkWireJson.Default.DnsChanges))
+                    ?? throw new ShimException("names: the changes belong to another table");
+                break;
+            case "forget":
+                await ForgetAsync(Read(request, NetworkWireJson.Default.DnsForget).SandboxId);
+                break;
+            case "sync":
+                await SyncAsync(Read(request, NetworkWireJson.Default.DnsSync));
+                break;
+            default:
+                throw new ShimException($"names: unknown operation '{operation}'");
         }
     }
 
@@ -85,7 +79,6 @@ internal sealed class DnsShimService : IShimService, IAsyncDisposable
             await ForgetAsync(id);
         containers.Dispose();
         host.Dispose();
-        changeLock.Dispose();
     }
 
     private async Task<int> ListenAsync(DnsListen listen)

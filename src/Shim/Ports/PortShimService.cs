@@ -5,6 +5,7 @@ using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Wire;
+using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Shim.Ports;
 
@@ -20,7 +21,7 @@ internal sealed class PortShimService(string? hostNetnsPath, TimeProvider time, 
 {
     private const int ChooseAttempts = 32;
 
-    private readonly SemaphoreSlim changeLock = new(1, 1);
+    private readonly AsyncLock changeLock = new();
     private readonly HostSockets host = new(hostNetnsPath);
     private readonly Dictionary<string, Dictionary<HeldPort, PortHolder>> held = new(StringComparer.Ordinal);
     private ILookup<HeldPort, RelayedPort> relays = Array.Empty<RelayedPort>().ToLookup(relay => relay.From);
@@ -30,31 +31,24 @@ internal sealed class PortShimService(string? hostNetnsPath, TimeProvider time, 
     public async Task HandleAsync(
         string operation, ReadOnlyMemory<byte> request, Func<ReadOnlyMemory<byte>, ValueTask> reply, CancellationToken stop)
     {
-        await changeLock.WaitAsync(stop);
-        try
+        using var heldLock = await changeLock.AcquireAsync(stop);
+        switch (operation)
         {
-            switch (operation)
-            {
-                case "hold":
-                    var result = await HoldAsync(Read(request, NetworkWireJson.Default.PortHold));
-                    await reply(JsonSerializer.SerializeToUtf8Bytes(result, NetworkWireJson.Default.PortHeld));
-                    break;
-                case "release":
-                    await ReleaseAsync(Read(request, NetworkWireJson.Default.PortRelease));
-                    break;
-                case "relay":
-                    await RelayAsync(Read(request, NetworkWireJson.Default.RelayedPorts).Relays);
-                    break;
-                case "sync":
-                    await SyncAsync(Read(request, NetworkWireJson.Default.PortSync));
-                    break;
-                default:
-                    throw new ShimException($"ports: unknown operation '{operation}'");
-            }
-        }
-        finally
-        {
-            changeLock.Release();
+            case "hold":
+                var result = await HoldAsync(Read(request, NetworkWireJson.Default.PortHold));
+                await reply(JsonSerializer.SerializeToUtf8Bytes(result, NetworkWireJson.Default.PortHeld));
+                break;
+            case "release":
+                await ReleaseAsync(Read(request, NetworkWireJson.Default.PortRelease));
+                break;
+            case "relay":
+                await RelayAsync(Read(request, NetworkWireJson.Default.RelayedPorts).Relays);
+                break;
+            case "sync":
+                await SyncAsync(Read(request, NetworkWireJson.Default.PortSync));
+                break;
+            default:
+                throw new ShimException($"ports: unknown operation '{operation}'");
         }
     }
 
@@ -63,7 +57,6 @@ internal sealed class PortShimService(string? hostNetnsPath, TimeProvider time, 
         foreach (var owner in held.Keys.ToList())
             await ReleaseAsync(new PortRelease(owner, null));
         host.Dispose();
-        changeLock.Dispose();
     }
 
     private async Task<PortHeld> HoldAsync(PortHold hold)

@@ -18,7 +18,6 @@ namespace Orchestrator.Worker.ManagedPlugins;
 /// <param name="root"><c>DATA-ROOT/plugins</c>.</param>
 /// <param name="userOf">Says what uses a plugin, as in <c>volume data</c>; null: nothing.</param>
 public sealed class InstalledPlugins(ContainerServices services, string root, string execRoot, Func<string, Task<string?>> userOf)
-    : IDisposable
 {
     /// <summary>Docker's client sends 0 for the default.</summary>
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
@@ -34,7 +33,7 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
     private readonly PluginPrograms programs = new(services, execRoot);
 
     /// <summary>One change at a time.</summary>
-    private readonly SemaphoreSlim changeLock = new(1);
+    private readonly AsyncLock changeLock = new();
 
     /// <summary>Replaced as a whole, so that any thread may read it.</summary>
     private volatile IReadOnlyList<InstalledPlugin> plugins = [];
@@ -184,19 +183,10 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
     /// <summary>Starts enabled plugins again that have ended, until cancelled.</summary>
     internal Task WatchAsync(CancellationToken stop) => new PluginRestarts(services, async id =>
     {
-        await changeLock.WaitAsync(stop);
-        try
-        {
-            if (FindOrNull(id) is { Enabled: true } plugin && !await programs.RunsAsync(plugin))
-                await RestartAsync(plugin);
-        }
-        finally
-        {
-            changeLock.Release();
-        }
+        using var heldLock = await changeLock.AcquireAsync(stop);
+        if (FindOrNull(id) is { Enabled: true } plugin && !await programs.RunsAsync(plugin))
+            await RestartAsync(plugin);
     }).WatchAsync(stop);
-
-    public void Dispose() => changeLock.Dispose();
 
     private async Task RestartAsync(InstalledPlugin plugin)
     {
@@ -252,17 +242,10 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
             Directory.CreateDirectory(folder.Path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
             var config = await fill(folder);
             plugin = plugin with { Config = config, Settings = SettingPlan.Initial(config) };
-            await changeLock.WaitAsync();
-            try
-            {
-                CheckFree(name);
-                folder.Write(plugin);
-                plugins = [.. plugins, plugin];
-            }
-            finally
-            {
-                changeLock.Release();
-            }
+            using var heldLock = await changeLock.AcquireAsync(CancellationToken.None);
+            CheckFree(name);
+            folder.Write(plugin);
+            plugins = [.. plugins, plugin];
         }
         catch
         {
@@ -282,19 +265,12 @@ public sealed class InstalledPlugins(ContainerServices services, string root, st
     /// <param name="change">Returns the changed plugin; null: it is gone.</param>
     private async Task ChangeAsync(string reference, Func<InstalledPlugin, Task<InstalledPlugin?>> change)
     {
-        await changeLock.WaitAsync();
-        try
-        {
-            var before = Find(reference);
-            var after = await change(before);
-            if (after is not null)
-                FolderOf(after).Write(after);
-            plugins = [.. plugins.Where(other => other.Id != before.Id), .. after is null ? Array.Empty<InstalledPlugin>() : [after]];
-        }
-        finally
-        {
-            changeLock.Release();
-        }
+        using var heldLock = await changeLock.AcquireAsync(CancellationToken.None);
+        var before = Find(reference);
+        var after = await change(before);
+        if (after is not null)
+            FolderOf(after).Write(after);
+        plugins = [.. plugins.Where(other => other.Id != before.Id), .. after is null ? Array.Empty<InstalledPlugin>() : [after]];
     }
 
     private async Task CheckUnusedAsync(InstalledPlugin plugin, bool force)

@@ -11,16 +11,16 @@ namespace Orchestrator.Worker.Shim;
 /// </summary>
 /// <param name="path">A file for the next daemon. It must end with a reboot, as the containers do.</param>
 /// <param name="send">Gives a lease to the shim, and returns the one in force.</param>
-internal sealed class LeaseSuspension(string path, Func<ContainerLease, Task<ContainerLease?>> send) : IDisposable
+internal sealed class LeaseSuspension(string path, Func<ContainerLease, Task<ContainerLease?>> send)
 {
-    private readonly SemaphoreSlim changeLock = new(1, 1);
+    private readonly AsyncLock changeLock = new();
     private readonly Dictionary<string, ContainerLease> leases = new(StringComparer.Ordinal);
 
     /// <summary>The promise that is in force; null: the shim has the leases. Only the caller that suspends and resumes reads it.</summary>
     internal DateTimeOffset? Since { get; private set; } =
         File.Exists(path) && DateTimeOffset.TryParse(File.ReadAllText(path), CultureInfo.InvariantCulture, out var since) ? since : null;
 
-    internal Task<ContainerLease?> SetAsync(ContainerLease lease) => InTurnAsync(async () =>
+    internal Task<ContainerLease?> SetAsync(ContainerLease lease) => WithLockAsync(async () =>
     {
         if (lease.Until is null)
             leases.Remove(lease.Volume);
@@ -30,7 +30,7 @@ internal sealed class LeaseSuspension(string path, Func<ContainerLease, Task<Con
     });
 
     /// <summary>The file comes first: a daemon that does not find it takes the promise back at once.</summary>
-    internal Task SuspendAsync(DateTimeOffset promise) => InTurnAsync(async () =>
+    internal Task SuspendAsync(DateTimeOffset promise) => WithLockAsync(async () =>
     {
         AtomicFile.ReplaceUnsynced(path, Encoding.ASCII.GetBytes(promise.ToString("O", CultureInfo.InvariantCulture)));
         Since = promise;
@@ -40,7 +40,7 @@ internal sealed class LeaseSuspension(string path, Func<ContainerLease, Task<Con
     });
 
     /// <summary>Gives the leases back to the shim, unless that of one of the volumes would end before this boot time.</summary>
-    internal Task<bool> TryResumeAsync(IEnumerable<string> volumes, TimeSpan minUntil) => InTurnAsync(async () =>
+    internal Task<bool> TryResumeAsync(IEnumerable<string> volumes, TimeSpan minUntil) => WithLockAsync(async () =>
     {
         if (!volumes.All(name => leases.GetValueOrDefault(name)?.Until >= minUntil))
             return false;
@@ -51,18 +51,9 @@ internal sealed class LeaseSuspension(string path, Func<ContainerLease, Task<Con
         return true;
     });
 
-    public void Dispose() => changeLock.Dispose();
-
-    private async Task<T> InTurnAsync<T>(Func<Task<T>> step)
+    private async Task<T> WithLockAsync<T>(Func<Task<T>> step)
     {
-        await changeLock.WaitAsync(CancellationToken.None);
-        try
-        {
-            return await step();
-        }
-        finally
-        {
-            changeLock.Release();
-        }
+        using var heldLock = await changeLock.AcquireAsync(CancellationToken.None);
+        return await step();
     }
 }

@@ -98,7 +98,6 @@ internal sealed class IdentityLab : IDisposable
         stop.Cancel();
         World.RunUntil(() => loops.TrueForAll(l => l.IsCompleted), TimeSpan.FromSeconds(1));
         Assert.All(loops, l => Assert.True(l.IsCanceled, l.Exception?.ToString()));
-        Members.ForEach(m => m.Renewal.Dispose());
         stop.Dispose();
         Directory.Delete(root, recursive: true);
     }

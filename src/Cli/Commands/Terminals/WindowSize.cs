@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using Orchestrator.Cli.Client;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Cli.Commands.Terminals;
 
@@ -10,7 +11,7 @@ internal sealed class WindowSize : IAsyncDisposable
 {
     private const int Output = 1;
     private readonly PosixSignalRegistration registration;
-    private readonly SemaphoreSlim changed = new(1);
+    private readonly Wakeup changed = new();
     private readonly CancellationTokenSource over = new();
     private readonly Task following;
 
@@ -19,11 +20,7 @@ internal sealed class WindowSize : IAsyncDisposable
     /// changes.</param>
     internal WindowSize(EngineClient client, string path, bool redraws = false)
     {
-        registration = PosixSignalRegistration.Create(PosixSignal.SIGWINCH, _ =>
-        {
-            if (changed.CurrentCount == 0)
-                changed.Release();
-        });
+        registration = PosixSignalRegistration.Create(PosixSignal.SIGWINCH, _ => changed.Set());
         following = FollowAsync(client, path, redraws ? 1 : 0);
     }
 
@@ -35,7 +32,6 @@ internal sealed class WindowSize : IAsyncDisposable
         registration.Dispose();
         await over.CancelAsync();
         await following;
-        changed.Dispose();
         over.Dispose();
     }
 
@@ -45,9 +41,8 @@ internal sealed class WindowSize : IAsyncDisposable
         var stop = over.Token;
         try
         {
-            while (true)
+            for (; ; await changed.WaitAsync(stop))
             {
-                await changed.WaitAsync(stop);
                 if (Now is not [var rows, var columns])
                     continue;
                 try

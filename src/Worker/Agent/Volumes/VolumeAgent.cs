@@ -57,7 +57,6 @@ public sealed class VolumeAgent
             }
             catch (Exception damaged) when (!LoopWork.EndsProcess(damaged))
             {
-                runner.Dispose();
                 unreadable.Move(file, $"volume {runner.Context.Name}", damaged.Message); // the leader sends the record again
             }
         }
@@ -229,7 +228,6 @@ public sealed class VolumeAgent
             runners = runners.Remove(name);
             services.Store.Guards.TryRemove(name, out _);
             services.Reporter.Set(name, () => null);
-            runner.Dispose();
             return true;
         }
     }

@@ -9,7 +9,7 @@ namespace Orchestrator.Worker.Agent.Volumes;
 /// Renews the lease of a primary with standbys, and passes it to the shim, which freezes the containers at its end. The standbys are only
 /// asked when the leader's lease runs low, so a healthy cluster makes no calls, and a standby has no lease to wait out after a power cut.
 /// </summary>
-internal sealed class VolumeLease(VolumeContext volume) : IDisposable
+internal sealed class VolumeLease(VolumeContext volume)
 {
     /// <summary>The length of a lease from the standbys.</summary>
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(15);
@@ -17,7 +17,7 @@ internal sealed class VolumeLease(VolumeContext volume) : IDisposable
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly VolumeServices services = volume.Services;
-    private readonly SemaphoreSlim changeLock = new(1, 1);
+    private readonly AsyncLock changeLock = new();
     private volatile InForce current = new("", TimeSpan.Zero, TimeSpan.Zero);
     private volatile string? problem;
 
@@ -59,20 +59,11 @@ internal sealed class VolumeLease(VolumeContext volume) : IDisposable
 
     internal async Task EndAsync()
     {
-        await changeLock.WaitAsync(CancellationToken.None);
-        try
-        {
-            await SetAsync(new(volume.Name, "", [], Until: null));
-            current = new("", TimeSpan.Zero, TimeSpan.Zero);
-            volume.State.Update(state => state with { IsLeased = false });
-        }
-        finally
-        {
-            changeLock.Release();
-        }
+        using var heldLock = await changeLock.AcquireAsync(CancellationToken.None);
+        await SetAsync(new(volume.Name, "", [], Until: null));
+        current = new("", TimeSpan.Zero, TimeSpan.Zero);
+        volume.State.Update(state => state with { IsLeased = false });
     }
-
-    public void Dispose() => changeLock.Dispose();
 
     private static string TermOf(VolumeRole role) => $"{role.Record.Id}/{role.Record.Epoch}";
 
@@ -122,27 +113,20 @@ internal sealed class VolumeLease(VolumeContext volume) : IDisposable
     /// <param name="granted">Called while no other extension is under way.</param>
     private async Task ExtendAsync(VolumeRole role, Func<TimeSpan> granted)
     {
-        await changeLock.WaitAsync(CancellationToken.None);
-        try
-        {
-            // In this order: a leader that has passed the epoch on sends the new record before it grants this node another lease.
-            var (term, until) = (TermOf(role), granted());
-            if (!role.HasEpochOf(volume.Newest) || volume.Stored is not { NeedsLease: true })
-                return;
-            var before = current.Term == term ? current : new(term, TimeSpan.Zero, TimeSpan.Zero);
-            volume.State.Update(state => state with { IsLeased = true });
-            var lease = await SetAsync(
-                new(volume.Name, term, services.Store.Find(volume.Name)?.Users ?? [], until > before.Until ? until : before.Until));
-            Invariant.Assert(role.IsPrimary && lease.Term == term && lease.Until >= before.Until, "a primary's lease is never shortened");
-            var now = services.BootTime();
-            current = before with { Until = lease.Until!.Value, Frozen = lease.Until > now ? before.FrozenAt(now) : before.Frozen };
-            if (before.Until <= now && lease.Until > now)
-                services.Admissions.NotifyAll();
-        }
-        finally
-        {
-            changeLock.Release();
-        }
+        using var heldLock = await changeLock.AcquireAsync(CancellationToken.None);
+        // In this order: a leader that has passed the epoch on sends the new record before it grants this node another lease.
+        var (term, until) = (TermOf(role), granted());
+        if (!role.HasEpochOf(volume.Newest) || volume.Stored is not { NeedsLease: true })
+            return;
+        var before = current.Term == term ? current : new(term, TimeSpan.Zero, TimeSpan.Zero);
+        volume.State.Update(state => state with { IsLeased = true });
+        var lease = await SetAsync(
+            new(volume.Name, term, services.Store.Find(volume.Name)?.Users ?? [], until > before.Until ? until : before.Until));
+        Invariant.Assert(role.IsPrimary && lease.Term == term && lease.Until >= before.Until, "a primary's lease is never shortened");
+        var now = services.BootTime();
+        current = before with { Until = lease.Until!.Value, Frozen = lease.Until > now ? before.FrozenAt(now) : before.Frozen };
+        if (before.Until <= now && lease.Until > now)
+            services.Admissions.NotifyAll();
     }
 
     /// <summary>With a shim that has no leases the containers run on, and no standby gets a copy.</summary>

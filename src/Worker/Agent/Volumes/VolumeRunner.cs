@@ -11,7 +11,7 @@ namespace Orchestrator.Worker.Agent.Volumes;
 /// The loop of one owned volume: brings the disk in line with the record one step at a time, runs the primary's jobs, and reports. It also
 /// guards the volume's name in the store, from the daemon's start on.
 /// </summary>
-internal sealed class VolumeRunner : IVolumeGuard, IDisposable
+internal sealed class VolumeRunner : IVolumeGuard
 {
     private static readonly Backoff Retry = new() { First = TimeSpan.FromMilliseconds(100), Max = TimeSpan.FromSeconds(30) };
 
@@ -126,8 +126,6 @@ internal sealed class VolumeRunner : IVolumeGuard, IDisposable
             services.Conditions.Set(ConditionTypes.VolumeStuck, volume.Name, null);
         }
     }
-
-    public void Dispose() => lease.Dispose();
 
     /// <summary>A final move that was taken back still counts until that is on the disk, and until its copy has ended.</summary>
     private bool IsSealed(VolumeRole role) => jobs is { Volume.IsSealed: true }

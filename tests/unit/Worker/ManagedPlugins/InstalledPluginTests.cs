@@ -29,7 +29,7 @@ public sealed class InstalledPluginTests : IAsyncLifetime
     [Fact]
     public async Task An_enabled_plugin_is_found_by_its_name_started_again_and_kept_by_the_next_daemon()
     {
-        using var plugins = Start();
+        var plugins = Start();
         await CreateAsync(plugins, "nas");
         Assert.Null(plugins.FindLocation("nas"));
         await using var program = await EnableAsync(plugins);
@@ -50,7 +50,7 @@ public sealed class InstalledPluginTests : IAsyncLifetime
 
         host.Runtime.Requests.Clear();
         await host.StartAsync(); // removes unknown containers
-        using var next = Start();
+        var next = Start();
         await next.RecoverAsync();
         Assert.Empty(host.Runtime.Requests);
         Assert.True(Assert.Single(next.List()).Enabled);
@@ -59,7 +59,7 @@ public sealed class InstalledPluginTests : IAsyncLifetime
     [Fact]
     public async Task A_plugin_that_ends_soon_after_each_start_waits_longer_each_time_until_it_has_worked()
     {
-        using var plugins = Start();
+        var plugins = Start();
         await CreateAsync(plugins, "nas");
         await using var program = await EnableAsync(plugins);
         var (id, request) = Assert.Single(host.Runtime.Requests);
@@ -88,7 +88,7 @@ public sealed class InstalledPluginTests : IAsyncLifetime
     [Fact]
     public async Task A_plugin_in_use_stays_enabled_unless_it_is_forced()
     {
-        using var plugins = Start();
+        var plugins = Start();
         await CreateAsync(plugins, "nas");
         await using var program = await EnableAsync(plugins);
         user = "volume data";
@@ -103,7 +103,7 @@ public sealed class InstalledPluginTests : IAsyncLifetime
     [Fact]
     public async Task Nothing_stays_of_a_plugin_that_cannot_be_created_and_no_program_of_one_that_does_not_listen()
     {
-        using var plugins = Start();
+        var plugins = Start();
         await Assert.ThrowsAsync<ImageException>(() => plugins.CreateAsync("nas", Archive("{}"), CancellationToken.None));
         Assert.Empty(Directory.GetDirectories(Path.Combine(host.Root, "plugins")));
         await CreateAsync(plugins, "nas");
@@ -119,18 +119,16 @@ public sealed class InstalledPluginTests : IAsyncLifetime
     public async Task A_start_ends_installations_and_upgrades_that_a_crash_interrupted()
     {
         var root = Path.Combine(host.Root, "plugins");
-        using (var plugins = Start())
-        {
-            await CreateAsync(plugins, "renamed");
-            await CreateAsync(plugins, "loading");
-            var (renamed, loading) = (Path.Combine(root, plugins.Find("renamed").Id), Path.Combine(root, plugins.Find("loading").Id));
-            Directory.Move(renamed, renamed + ".new"); // its old version has been renamed
-            Directory.CreateDirectory(renamed + ".old");
-            Directory.CreateDirectory(loading + ".new");
-            Directory.CreateDirectory(Path.Combine(root, "half", "rootfs"));
-        }
+        var plugins = Start();
+        await CreateAsync(plugins, "renamed");
+        await CreateAsync(plugins, "loading");
+        var (renamed, loading) = (Path.Combine(root, plugins.Find("renamed").Id), Path.Combine(root, plugins.Find("loading").Id));
+        Directory.Move(renamed, renamed + ".new"); // its old version has been renamed
+        Directory.CreateDirectory(renamed + ".old");
+        Directory.CreateDirectory(loading + ".new");
+        Directory.CreateDirectory(Path.Combine(root, "half", "rootfs"));
 
-        using var next = Start();
+        var next = Start();
         await next.RecoverAsync();
         Assert.Equal(["loading:latest", "renamed:latest"], next.List().Select(plugin => plugin.Name).Order(StringComparer.Ordinal));
         Assert.Equal(2, Directory.GetDirectories(root).Length);

@@ -13,13 +13,13 @@ public sealed class LeaseSuspensionTests : IDisposable
     [Fact]
     public async Task The_next_daemon_gives_the_shim_no_lease_until_it_has_one_that_lasts()
     {
-        using var first = Open();
+        var first = Open();
         await first.SetAsync(Lease(15));
         Assert.Equal(Lease(15).Until, inShim);
         await first.SuspendAsync(DateTimeOffset.UnixEpoch.AddTicks(1));
         Assert.Null(inShim);
 
-        using var second = Open();
+        var second = Open();
         Assert.Equal(first.Since, second.Since);
         Assert.False(await second.TryResumeAsync(["data"], TimeSpan.FromSeconds(100)));
         await second.SetAsync(Lease(0));
@@ -29,7 +29,7 @@ public sealed class LeaseSuspensionTests : IDisposable
         await second.SetAsync(Lease(110));
         Assert.True(await second.TryResumeAsync(["data"], TimeSpan.FromSeconds(100)));
         Assert.Equal(Lease(110).Until, inShim);
-        using var third = Open();
+        var third = Open();
         Assert.Null(third.Since);
     }
 

@@ -33,7 +33,7 @@ public sealed class OutdatedShimTests : IDisposable
             Origin = new() { Kind = VolumeOriginKind.Existing },
         };
         var role = new VolumeRole(record.Primary, new() { Volume = record });
-        using var lease = new VolumeLease(new("data", services) { Newest = role, Stored = role });
+        var lease = new VolumeLease(new("data", services) { Newest = role, Stored = role });
         services.Leader.Set(new(default, TimeSpan.FromSeconds(15)));
         var refusal = await Assert.ThrowsAsync<IOException>(() => lease.PrepareCopyAsync(
             role, record.Standbys[0], (_, _, _) => throw new InvalidOperationException(), TestContext.Current.CancellationToken));
