@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Collections.Immutable;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
@@ -44,7 +43,6 @@ public sealed class ManagerHost : IAsyncDisposable
     private readonly RaftNode raft;
     private readonly Cluster cluster;
     private readonly LoopWork work;
-    private readonly LeaderContext leading;
     private readonly Dispatcher dispatcher;
     private readonly ControlLoop control;
     private readonly ClusterVolumeLoop? clusterVolumes;
@@ -86,24 +84,24 @@ public sealed class ManagerHost : IAsyncDisposable
         };
         self = voter.Self;
         log = options.Logs.CreateLogger("Orchestrator.Manager.Roles");
-        cluster = new(Number(options.Random), options.Logs.CreateLogger<Cluster>(), options.Step);
+        cluster = new(options.Random.Number(), options.Logs.CreateLogger<Cluster>(), options.Step);
         work = new("manager", options.Time, log);
         GossipCalls = new(node => peers!.ChannelOptions(node));
         peers = new(() => cluster.Current, options.StoredManagers, options.Connect, options.Time);
         this.network = network
             ?? (rpc = new RpcPeerNetwork(
-                peers.ChannelOptions, options.Time, options.Logs.CreateLogger<RpcPeerNetwork>(), () => Fraction(options.Random))
+                peers.ChannelOptions, options.Time, options.Logs.CreateLogger<RpcPeerNetwork>(), () => options.Random.Fraction())
         {
             Address = options.Address,
             Heard = Heard,
         });
         raft = new(
             voter, new(journal, this.network, cluster, options.Time, options.Logs.CreateLogger<RaftNode>()),
-            bound => (int)(Number(options.Random) % (ulong)Math.Max(1, bound)));
+            bound => (int)(options.Random.Number() % (ulong)Math.Max(1, bound)));
         keys = new(journal, raft, cluster, options.UnlockKey, options.Time);
         if (options.Gossip is not null || options.Connect is not null)
             gossip = new(options.NodeId, cluster, () => managers!.View, options.Gossip ?? StartGossip,
-                new(options.Time, options.Logs.CreateLogger<GossipLoop>()) { Jitter = () => Fraction(options.Random) });
+                new(options.Time, options.Logs.CreateLogger<GossipLoop>()) { Jitter = () => options.Random.Fraction() });
         managers = new(options.NodeId, new(self.Value), cluster, raft) { Statuses = MemberStatuses };
         cluster.SetReleaseSource(MemberStatuses);
         forwarding = new(cluster, self, raft, new ControlLink(peers.Control), options.Time);
@@ -117,11 +115,10 @@ public sealed class ManagerHost : IAsyncDisposable
         cluster.ProposeThrough(raft);
         cluster.ForwardThrough(forwarding);
         cluster.GuardBy((state, command) => command is UpdateNode or LeaveNode ? RolePlan.Refuse(state, managers.View, command) : null);
-        leading = new(cluster, options.Time, log);
-        LeaderContext For<T>() => leading with { Log = options.Logs.CreateLogger<T>() };
+        LeaderContext For<T>() => new(cluster, options.Time, options.Logs.CreateLogger<T>());
         var canaries = new CanaryMonitor(For<Dispatcher>());
         var autoscale = new AutoscaleLoop(For<Dispatcher>(), () => dispatcher!.Sessions.Period);
-        dispatcher = new(cluster, new(LeaderAddress, ids, () => Fraction(options.Random)), options.Time, For<Dispatcher>().Log);
+        dispatcher = new(cluster, new(LeaderAddress, ids, () => options.Random.Fraction()), options.Time, For<Dispatcher>().Log);
         dispatcher.HeartbeatReceived += canaries.Add;
         dispatcher.HeartbeatReceived += autoscale.Add;
         control = new(For<ControlLoop>(), ids) { BeforeSleep = options.BeforeSleep };
@@ -148,7 +145,7 @@ public sealed class ManagerHost : IAsyncDisposable
                 ("notifications", deliveries.RunAsync),
                 ("encryption between nodes", new WireGuardLoop(For<WireGuardLoop>()).RunAsync),
                 ("rebalancing", new RebalanceLoop(For<RebalanceLoop>(), ids).RunAsync),
-                ("roles", new RoleLoop(leading, managers).RunAsync),
+                ("roles", new RoleLoop(new(cluster, options.Time, log), managers).RunAsync),
                 ("certificates of routes", new CertificateLoop(For<CertificateLoop>(), new(), dispatcher.ConfirmProxiesAsync).RunAsync),
                 ("rotation of the CA", new RotationLoop(For<RotationLoop>(), options.Random).RunAsync),
             ],
@@ -216,7 +213,7 @@ public sealed class ManagerHost : IAsyncDisposable
             yield return ("log", string.Create(CultureInfo.InvariantCulture, $"{faults} entries of the swarm's log could not be applied since this manager started: see the manager's log for the reasons"));
         foreach (var problem in control.Problems)
             yield return ("control plane", problem);
-        foreach (var problem in leading.Problems().Concat(clusterVolumes?.Problems() ?? []).Concat(images?.Problems() ?? []))
+        foreach (var problem in (clusterVolumes?.Problems() ?? []).Concat(images?.Problems() ?? []))
             yield return problem;
         if (gossip?.Failure is { } reason)
             yield return ("gossip", $"this manager cannot see which other managers are there. The swarm works without that, and it is tried again: {reason}");
@@ -404,13 +401,4 @@ public sealed class ManagerHost : IAsyncDisposable
     }
 
     private static PeerId NumberOf(ManagerOptions options) => new(MemberNumber.For(options.NodeId, options.Member).Value);
-
-    private static ulong Number(RandomFill random)
-    {
-        Span<byte> bytes = stackalloc byte[8];
-        random(bytes);
-        return BinaryPrimitives.ReadUInt64BigEndian(bytes);
-    }
-
-    private static double Fraction(RandomFill random) => (Number(random) >> 11) / (double)(1UL << 53);
 }

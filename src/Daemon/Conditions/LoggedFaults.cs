@@ -32,7 +32,7 @@ internal sealed class LoggedFaults(ILoggerFactory inner, TimeProvider time) : IL
         ["CheckpointFailed"] = (ConditionTypes.RepeatedFailure, []),
         ["KeysKept"] = (ConditionTypes.RepeatedFailure, []),
         ["RoleWaits"] = (ConditionTypes.RepeatedFailure, []),
-        ["RoleChangeFailed"] = (ConditionTypes.RepeatedFailure, []),
+        ["ChangesNotStored"] = (ConditionTypes.RepeatedFailure, ["Loop"]),
         ["NotAdmitted"] = (ConditionTypes.RepeatedFailure, []),
         ["ReportRefused"] = (ConditionTypes.RepeatedFailure, []),
         ["RangesNotListed"] = (ConditionTypes.RepeatedFailure, []),

@@ -1,7 +1,11 @@
+using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Manager.State;
+
+/// <summary>The dependencies of a <see cref="LeaderLoop"/> and of its plan.</summary>
+internal sealed record LeaderContext(Cluster Cluster, TimeProvider Time, ILogger Log);
 
 /// <summary>
 /// Runs a plan while this manager leads: proposes each of its commands as an entry, and asks it again. Without commands the loop sleeps
@@ -9,10 +13,10 @@ namespace Orchestrator.Manager.State;
 /// </summary>
 /// <remarks>
 /// If a proposal is refused or the cluster is unavailable, the loop backs off and asks the plan again, whether or not the state has
-/// changed. Failures that last are among <see cref="LeaderContext.Problems"/>. An exception of the plan ends the loop, because the plan's
-/// own state may be broken.
+/// changed. Its log line becomes a condition of the node if it lasts. An exception of the plan ends the loop, because the plan's own state
+/// may be broken.
 /// </remarks>
-/// <param name="name">The subject of its problem, and a noun for the log.</param>
+/// <param name="name">A noun for the log, and the subject of the condition.</param>
 internal sealed class LeaderLoop(string name, StateParts parts, LeaderContext leader)
 {
     private static readonly Backoff Retry = new() { First = TimeSpan.FromMilliseconds(50), Max = TimeSpan.FromSeconds(5) };
@@ -20,11 +24,13 @@ internal sealed class LeaderLoop(string name, StateParts parts, LeaderContext le
     /// <summary>A timer does not notice that the clock was set.</summary>
     private static readonly TimeSpan MaxSleep = TimeSpan.FromDays(1);
 
+    private int failures;
+
     /// <summary>For what the plan reads beside the state. A plan with more to do sets it itself.</summary>
     internal Wakeup Wakeup { get; init; } = new();
 
     /// <summary>Whether the last commands were not all stored.</summary>
-    internal bool HasFailed { get; private set; }
+    internal bool HasFailed => failures > 0;
 
     /// <param name="plan">Gets the newest state and the time of the <see cref="LeaderClock"/>. Null ends the loop.</param>
     internal Task RunAsync(Func<ClusterState, DateTimeOffset, Decision?> plan, CancellationToken stop) =>
@@ -33,57 +39,37 @@ internal sealed class LeaderLoop(string name, StateParts parts, LeaderContext le
     /// <summary>For a plan whose steps call others. If one finds the cluster unavailable, that counts as a failed proposal.</summary>
     internal async Task RunStepsAsync(Func<ClusterState, DateTimeOffset, ValueTask<Decision?>> step, CancellationToken stop)
     {
-        try
+        for (failures = 0; ;)
         {
-            while (true)
+            stop.ThrowIfCancellationRequested();
+            var (state, now) = (leader.Cluster.Current, leader.Cluster.Clock.Now(leader.Time));
+            string? failure = null;
+            try
             {
-                stop.ThrowIfCancellationRequested();
-                var (state, now) = (leader.Cluster.Current, leader.Cluster.Clock.Now(leader.Time));
-                string? failure = null;
-                try
+                if (await step(state, now) is not { } decision)
+                    return;
+                if (decision.Commands.Count == 0)
                 {
-                    if (await step(state, now) is not { } decision)
-                        return;
-                    if (decision.Commands.Count == 0)
-                    {
-                        var sleep = decision.WakeAt - now;
-                        using (parts == StateParts.None ? null : leader.Cluster.WakeOnChange(state, parts, Wakeup))
-                            await Wakeup.WaitAsync(sleep > MaxSleep ? MaxSleep : sleep, leader.Time, stop);
-                        continue;
-                    }
-
-                    // Never forwarded: a deposed leader has planned from a state that may be outdated.
-                    foreach (var command in decision.Commands)
-                        failure = (await leader.Cluster.ProposeAsLeaderAsync(command, stop)).Refusal?.Message ?? failure;
-                }
-                catch (Exception unavailable) when (unavailable is ClusterUnavailableException or ManagersException)
-                {
-                    failure = unavailable.Message;
+                    var sleep = decision.WakeAt - now;
+                    using (parts == StateParts.None ? null : leader.Cluster.WakeOnChange(state, parts, Wakeup))
+                        await Wakeup.WaitAsync(sleep > MaxSleep ? MaxSleep : sleep, leader.Time, stop);
+                    continue;
                 }
 
-                if (failure is null)
-                    ClearFailures();
-                else
-                    await BackOffAsync(failure, stop);
+                // Never forwarded: a deposed leader has planned from a state that may be outdated.
+                foreach (var command in decision.Commands)
+                    failure = (await leader.Cluster.ProposeAsLeaderAsync(command, stop)).Refusal?.Message ?? failure;
             }
-        }
-        finally
-        {
-            ClearFailures();
-        }
-    }
+            catch (Exception unavailable) when (unavailable is ClusterUnavailableException or ManagersException)
+            {
+                failure = unavailable.Message;
+            }
 
-    private void ClearFailures()
-    {
-        HasFailed = false;
-        leader.ClearFailures(name);
-    }
-
-    private Task BackOffAsync(string failure, CancellationToken stop)
-    {
-        HasFailed = true;
-        var delay = Retry.Delay(leader.AddFailure(name, failure), 0);
-        leader.Log.NotStored(name, delay, failure);
-        return Task.Delay(delay, leader.Time, stop);
+            failures = failure is null ? 0 : failures + 1;
+            if (failure is null)
+                continue;
+            leader.Log.ChangesNotStored(name, failure);
+            await Task.Delay(Retry.Delay(failures, 0), leader.Time, stop);
+        }
     }
 }

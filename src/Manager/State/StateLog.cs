@@ -8,6 +8,6 @@ internal static partial class StateLog
         1, LogLevel.Error, "Log entry {Index} ({Kind}) could not be applied and changed nothing, here and on every other manager")]
     public static partial void EntryFaulted(this ILogger log, Exception fault, ulong index, string kind);
 
-    [LoggerMessage(2, LogLevel.Warning, "The changes for {Loop} were not stored, and are planned again in {Delay}: {Reason}")]
-    public static partial void NotStored(this ILogger log, string loop, TimeSpan delay, string reason);
+    [LoggerMessage(2, LogLevel.Warning, "The changes for {Loop} were not stored, and are planned again: {Reason}")]
+    public static partial void ChangesNotStored(this ILogger log, string loop, string reason);
 }

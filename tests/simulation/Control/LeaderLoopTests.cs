@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Manager.Certificates;
 using Orchestrator.Manager.Encryption;
 using Orchestrator.Manager.State;
@@ -13,6 +12,7 @@ namespace Orchestrator.Tests.Simulation.Control;
 public sealed class LeaderLoopTests
 {
     private readonly World world = new();
+    private readonly RecordingLogger<LeaderLoop> logger = new();
     private readonly SharedLog log;
     private readonly SharedLog.Replica seat;
     private readonly LeaderContext leader;
@@ -26,7 +26,7 @@ public sealed class LeaderLoopTests
         seat = log.Join(new(1), cluster);
         cluster.ProposeThrough(seat);
         log.Elect(seat);
-        leader = new(cluster, world.Time, NullLogger.Instance);
+        leader = new(cluster, world.Time, logger);
 
         // Its encryption is in force and not wanted, so the loop of WireGuard has a step to write.
         var swarm = new Swarm { Id = "swarm", Spec = new() { WireGuard = new() }, WireGuard = new() { Step = 1, Current = new(1, 51820) } };
@@ -38,25 +38,18 @@ public sealed class LeaderLoopTests
     private ClusterState State => leader.Cluster.Current;
 
     [Fact]
-    public void A_proposal_that_keeps_being_refused_is_repeated_ever_more_seldom_and_is_a_problem_until_it_is_stored()
+    public void A_proposal_that_keeps_being_refused_is_repeated_ever_more_seldom_until_it_is_stored()
     {
         isApplyBroken = true;
         Start(new WireGuardLoop(leader).RunAsync);
-        RunFor(0.3);
-        Assert.Empty(leader.Problems());
-        RunFor(10);
-        var problem = Assert.Single(leader.Problems());
-        Assert.StartsWith(
-            "the leader cannot store its changes for encryption between nodes, and keeps trying: AdvanceWireGuard failed inside orch",
-            problem.Message, StringComparison.Ordinal);
-        RunFor(50);
+        RunFor(60.3);
         Assert.Equal(18, leader.Cluster.Faults); // eight until the delay is 5 s
-        Assert.Equal(problem, Assert.Single(leader.Problems()));
+        Assert.Equal(18, logger.Lines.Count(line => line.Contains(
+            "encryption between nodes were not stored, and are planned again: AdvanceWireGuard failed", StringComparison.Ordinal)));
 
         isApplyBroken = false;
         RunFor(5.1);
         Assert.True(State.Swarm!.WireGuard!.Step > 1);
-        Assert.Empty(leader.Problems());
     }
 
     [Fact]
@@ -74,19 +67,6 @@ public sealed class LeaderLoopTests
         Assert.Equal(next.RootPem, State.Security!.RootPem);
 
         ClusterSecurity CreateSecurity() => ClusterSecurity.Begin(CertificateAuthority.Create(Now), new byte[34]);
-    }
-
-    [Fact]
-    public void A_problem_ends_when_the_plan_no_longer_wants_its_change()
-    {
-        isApplyBroken = true;
-        var left = 6;
-        var loop = new LeaderLoop("a test", StateParts.None, leader);
-        Start(stop => loop.RunAsync((_, now) => left-- > 0 ? new([new DiscardParts { At = now }]) : Decision.Nothing, stop));
-        RunFor(10);
-        Assert.Equal("a test", Assert.Single(leader.Problems()).Subject);
-        RunFor(120);
-        Assert.Empty(leader.Problems());
     }
 
     private void Do(Command command) =>

@@ -46,8 +46,8 @@ public sealed class LayeringTests
     [InlineData("Orchestrator.Shared.Model")]
     [InlineData("Orchestrator.Shared.Hosting", "Orchestrator.Shared.Model")]
     [InlineData("Orchestrator.Shared.Security", "Orchestrator.Shared.Hosting", "Orchestrator.Shared.Model", "Orchestrator.Shared.Streams")]
-    [InlineData("Orchestrator.Shared.Http", "Orchestrator.Shared.Metrics", "Orchestrator.Shared.Model", "Orchestrator.Shared.Security",
-        "Orchestrator.Shared.Streams")]
+    [InlineData("Orchestrator.Shared.Http", "Orchestrator.Shared.Hosting", "Orchestrator.Shared.Metrics", "Orchestrator.Shared.Model",
+        "Orchestrator.Shared.Security", "Orchestrator.Shared.Streams")]
     [InlineData("Orchestrator.Shared.Rpc", "Orchestrator.Shared.Http", "Orchestrator.Shared.Model", "Orchestrator.Shared.Security")]
     [InlineData("Orchestrator.Shared.Protocol", "Orchestrator.Shared.Hosting", "Orchestrator.Shared.Model", "Orchestrator.Shared.Rpc",
         "Orchestrator.Shared.Security")]
