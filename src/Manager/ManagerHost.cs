@@ -134,15 +134,12 @@ public sealed class ManagerHost : IAsyncDisposable
         leaderLoops = new(
             raft,
             [
-                ("control plane", control.RunAsync),
-                ("dispatcher", dispatcher.RunAsync),
-                ("autoscaling", autoscale.RunAsync),
-                ("canaries", canaries.RunAsync),
-                ("cluster volumes", stop => clusterVolumes?.RunAsync(stop) ?? Task.Delay(Timeout.InfiniteTimeSpan, options.Time, stop)),
-                ("copies of images", stop => images?.RunAsync(stop) ?? Task.Delay(Timeout.InfiniteTimeSpan, options.Time, stop)),
+                ("control plane", control.RunAsync), ("dispatcher", dispatcher.RunAsync),
+                ("autoscaling", autoscale.RunAsync), ("canaries", canaries.RunAsync),
+                ("cluster volumes", stop => clusterVolumes?.RunAsync(stop) ?? IdleAsync(stop)),
+                ("copies of images", stop => images?.RunAsync(stop) ?? IdleAsync(stop)),
                 ("parts of commands", stop => cluster.DiscardAbandonedPartsAsync(options.Time, stop)),
-                ("alerts", new AlertLoop(For<AlertLoop>(), Finder).RunAsync),
-                ("notifications", deliveries.RunAsync),
+                ("alerts", new AlertLoop(For<AlertLoop>(), Finder).RunAsync), ("notifications", deliveries.RunAsync),
                 ("encryption between nodes", new WireGuardLoop(For<WireGuardLoop>()).RunAsync),
                 ("rebalancing", new RebalanceLoop(For<RebalanceLoop>(), ids).RunAsync),
                 ("roles", new RoleLoop(new(cluster, options.Time, log), managers).RunAsync),
@@ -345,9 +342,8 @@ public sealed class ManagerHost : IAsyncDisposable
         rpc?.Reconnect();
     }
 
-    /// <summary>Never completes by itself, like the other loops.</summary>
-    private Task AdmitAsync(CancellationToken stop) =>
-        options.Connect is not null ? admission.RunAsync(stop) : Task.Delay(Timeout.InfiniteTimeSpan, options.Time, stop);
+    /// <summary>Stands for a loop that this manager does not have: no loop completes by itself.</summary>
+    private Task IdleAsync(CancellationToken stop) => Task.Delay(Timeout.InfiniteTimeSpan, options.Time, stop);
 
     /// <summary>
     /// Only a failure of Raft ends the manager: its journal can't be written, or its memory no longer matches the journal. Every other loop
@@ -361,7 +357,8 @@ public sealed class ManagerHost : IAsyncDisposable
             ("raft", raft.RunAsync(voter, ending.Token)), Again("leader's loops", leaderLoops.RunAsync),
             Again("forwarding", forwarding.RunAsync), Again("peers", new PeerAddressLoop(cluster, peer => rpc?.Moved(peer)).RunAsync),
             Again("key rotation", keys.RotateAsync), Again("key protection", keys.ProtectAsync),
-            Again("admission", AdmitAsync), Again("gossip", RunGossipAsync), Again("loss of the leader", leaderLoss.RunAsync),
+            Again("admission", options.Connect is null ? IdleAsync : admission.RunAsync),
+            Again("gossip", gossip is null ? IdleAsync : gossip.RunAsync), Again("loss of the leader", leaderLoss.RunAsync),
         ];
         (string Name, Task Run) Again(string name, Func<CancellationToken, Task> run) =>
             (name, work.UntilDoneAsync(name, () => run(ending.Token), ending.Token));
@@ -375,9 +372,6 @@ public sealed class ManagerHost : IAsyncDisposable
                 () => $"manager: {string.Join(", ", loops.Where(l => !l.Run.IsCompleted).Select(l => l.Name))}", options.Time, log)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
-
-    private Task RunGossipAsync(CancellationToken stop) =>
-        gossip?.RunAsync(stop) ?? Task.Delay(Timeout.InfiniteTimeSpan, options.Time, stop);
 
     private AkkaGossip StartGossip(Incarnation incarnation) =>
         new(incarnation, options.Release, GossipCalls, options.Time, options.Logs.CreateLogger<GossipLoop>());
