@@ -38,7 +38,7 @@ internal static class NodeProblems
 
     internal static ClusterProblem From(ProblemSubject node, NodeCondition condition)
     {
-        var problem = Find(condition.Type).On(node, ("part", condition.Subject), ("error", condition.Message));
+        var problem = FindCondition(condition.Type).On(node, ("part", condition.Subject), ("error", condition.Message));
 
         // The leader does this work. Its key stays the same when another node takes over.
         var isOfCluster = condition is { Type: ConditionTypes.NotificationFailing }

@@ -22,8 +22,11 @@ internal sealed class ProgressCounts(ClusterState state, Service service)
         var index = state.Tasks.IndexFor(service.Id);
         var mayEnd = service.Spec.Mode.IsJob || service.Spec.TaskTemplate.RestartPolicy is { Condition: not RestartCondition.Any };
         int running = 0, finished = 0, outdated = 0;
-        foreach (var counts in index.Templates.Where(counts => counts.JobIteration == service.JobStatus?.JobIteration.Index))
+        foreach (var counts in index.Templates)
         {
+            // Comparing a template may cost its digest, and most templates of a history have nothing to count.
+            if (counts.JobIteration != service.JobStatus?.JobIteration.Index || counts.Tasks.Serving + counts.CompletedSlots == 0)
+                continue;
             if (IsPresent(counts.Template))
                 (running, finished) = (running + counts.Tasks.Serving, finished + (mayEnd ? counts.CompletedSlots : 0));
             else

@@ -87,7 +87,15 @@ public static partial class ProblemTypes
 
     public static bool Contains(string code) => rows!.ContainsKey(code);
 
-    /// <summary>A node of a later release may report a condition or a cause that this table lacks.</summary>
+    /// <summary>A node's report can name only a cause of a task, or one of a later release, which counts as a plain failure.</summary>
+    public static ProblemType FindCause(string code) =>
+        code.StartsWith("Task", StringComparison.Ordinal) ? rows!.GetValueOrDefault(code, TaskFailed) : TaskFailed;
+
+    /// <summary>A node cannot raise a problem of another kind, such as an event, as its condition.</summary>
+    public static ProblemType FindCondition(string type) =>
+        Find(Contains(type) && !Conditions.Contains(Find(type)) ? ConditionTypes.RepeatedFailure : type);
+
+    /// <summary>A later release may have a code that this table lacks.</summary>
     public static ProblemType Find(string code) =>
         rows!.GetValueOrDefault(code) ?? new(Warning, "{name} reports {code}", "{error}") { Code = code };
 

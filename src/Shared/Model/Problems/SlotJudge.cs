@@ -32,7 +32,7 @@ public sealed class SlotJudge(string slot)
     {
         { State: TaskState.Complete, Err: null or "" } => TaskEnded,
         { State: <= TaskState.Running, NotReady: true } => TaskNotReady,
-        { Cause: { } code } => ProblemTypes.Find(code),
+        { Cause: { } code } => FindCause(code),
         _ => ReleasedTexts.CauseOf(status),
     };
 

@@ -38,6 +38,11 @@ public sealed partial class ProblemTypeTests
     }
 
     [Fact]
+    public void A_node_cannot_report_an_event_as_a_cause_or_as_a_condition() => Assert.Equal(
+        ("TaskFailed", "RepeatedFailure"),
+        (ProblemTypes.FindCause("VolumeWritesLost").Code, ProblemTypes.FindCondition("VolumeWritesLost").Code));
+
+    [Fact]
     public void A_person_gets_times_in_the_local_zone_and_to_the_second()
     {
         var zone = TimeZoneInfo.CreateCustomTimeZone("east", TimeSpan.FromHours(2), null, null);
