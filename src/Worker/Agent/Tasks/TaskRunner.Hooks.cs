@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Worker.Agent.Execution;
 
 namespace Orchestrator.Worker.Agent.Tasks;
@@ -129,5 +130,22 @@ internal sealed partial class TaskRunner
                 return;
             }
         }
+    }
+
+    /// <summary>Stops the task after ports and names no longer lead to it. The manager replaces it when it has ended.</summary>
+    private async Task FailAsync(CancellationToken stop)
+    {
+        var why = hookState == HookState.Failed ? hookFailure ?? TaskHookPlan.InterruptedMessage : TaskOutcome.Unhealthy(health);
+        var cause = hookState == HookState.Failed ? ProblemTypes.TaskFailed : ProblemTypes.TaskUnhealthy;
+        if (status.State == TaskState.Running)
+        {
+            await ReportAsync(Status(TaskState.Running, "started").With(why, cause), stop);
+            if (await services.Backends.UntilUnusedAsync(Addresses, DeregistrationTimeout, stop))
+                await ConnectionDrain.RunAsync(services, assignment, Addresses, stop);
+        }
+
+        var container = await StopContainerAsync(stop);
+        await ReportAsync(
+            Status(TaskState.Failed, "started").With(why, cause) with { ContainerStatus = container ?? status.ContainerStatus }, stop);
     }
 }

@@ -224,23 +224,6 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
         }
     }
 
-    /// <summary>Stops the task after ports and names no longer lead to it. The manager replaces it when it has ended.</summary>
-    private async Task FailAsync(CancellationToken stop)
-    {
-        var why = hookState == HookState.Failed ? hookFailure ?? TaskHookPlan.InterruptedMessage : TaskOutcome.Unhealthy(health);
-        var cause = hookState == HookState.Failed ? ProblemTypes.TaskFailed : ProblemTypes.TaskUnhealthy;
-        if (status.State == TaskState.Running)
-        {
-            await ReportAsync(Status(TaskState.Running, "started").With(why, cause), stop);
-            if (await services.Backends.UntilUnusedAsync(Addresses, DeregistrationTimeout, stop))
-                await ConnectionDrain.RunAsync(services, assignment, Addresses, stop);
-        }
-
-        var container = await StopContainerAsync(stop);
-        await ReportAsync(
-            Status(TaskState.Failed, "started").With(why, cause) with { ContainerStatus = container ?? status.ContainerStatus }, stop);
-    }
-
     /// <summary>Reports why a task does not get traffic yet, but not after every probe.</summary>
     private async Task ReportNotReadyAsync(CancellationToken stop)
     {
