@@ -28,9 +28,9 @@ internal static class RouteTablePlan
     private static TopRow Row(RouteLoad load)
     {
         var (route, traffic) = (load.Overview, load.Traffic);
-        string[] notes =
+        string[] remarks =
             [RouteRow.Problem(route), load.MissingNodes.Count == 0 ? "" : $"the numbers lack {string.Join(", ", load.MissingNodes)}"];
-        var problem = string.Join("; ", notes.Where(note => note.Length > 0));
+        var problem = string.Join("; ", remarks.Where(note => note.Length > 0));
         var isDown = route is { Route.Redirect: null, Backends.Count: 0, IsScaledToZero: false };
         return new(
             $"route {route.ServiceId.Value} {route.Url} {route.Route.Match}",
