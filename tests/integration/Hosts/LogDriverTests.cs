@@ -73,9 +73,9 @@ public sealed class LogDriverTests
             Assert.All(lines, l => Assert.NotNull(CompactLine.Read(Encoding.UTF8.GetBytes(l))));
             Assert.Contains("were dropped", warnings[1], StringComparison.Ordinal);
 
-            // With older files to lose, those go first.
+            // With older files to lose, those go first. Another process writes this one, so that no child of a test inherits it.
             warnings.Clear();
-            File.WriteAllText(target.Path + ".1", new string('x', 20_000));
+            (await Shell.RunAsync("fallocate", ["-l", "20000", target.Path + ".1"])).Succeeded();
             Fill(filler);
             using (var log = new LogFile(target with { MaxSizeBytes = 1 << 20, MaxFiles = 2 }, w => warnings.Add(w.Message)))
                 log.Append(Line(new string('y', 8000)));
