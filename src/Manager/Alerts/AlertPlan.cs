@@ -32,7 +32,10 @@ internal static class AlertPlan
     {
         var (state, now) = (report.State, report.At);
         var after = state.Swarm!.Spec.Notifications!.After;
-        var found = report.Problems.Where(problem => !(problem.Type.IsEvent && ProblemRecordPlan.IsOn(state)))
+
+        // Events and the lack of a leader have their own announcements.
+        var found = report.Problems
+            .Where(problem => problem.Type != ProblemTypes.NoLeader && !(problem.Type.IsEvent && ProblemRecordPlan.IsOn(state)))
             .ToDictionary(problem => problem.Key, StringComparer.Ordinal);
         if (found.Values.Count(problem => problem.NeedsPerson) is > MaxAlerts and var count)
             found[Overflow] =
