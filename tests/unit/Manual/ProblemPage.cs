@@ -10,11 +10,13 @@ internal static partial class ProblemPage
     /// <summary>The optional parts of the texts that the page shows.</summary>
     private static readonly string[] Options = ["down", "kept", "last", "acme", "ports", "task", "backup", "slow", "replaced"];
 
+    private static readonly string[] VolumePrefixes = ["Volume", "Standby", "Backup"];
+
     internal static string Build()
     {
         var groups = ProblemTypes.All.OrderBy(type => type.Code, StringComparer.Ordinal).ToLookup(type =>
             ProblemTypes.Conditions.Contains(type) ? "Conditions of nodes"
-            : type.Summary.StartsWith("volume", StringComparison.Ordinal) ? "Volumes"
+            : VolumePrefixes.Any(prefix => type.Code.StartsWith(prefix, StringComparison.Ordinal)) ? "Volumes"
             : type.Code.StartsWith("Task", StringComparison.Ordinal) ? "Tasks"
             : "The cluster, nodes, services and routes");
         return Markdown.Title("Problems")
