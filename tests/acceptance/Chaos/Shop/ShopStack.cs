@@ -24,7 +24,10 @@ internal sealed class ShopStack(ShopCluster cluster, ShopFolder folder, int copi
     {
         await cluster.Orch.RunAsync($"build --quiet --tag host1:5000/shop/app:1 {folder.At("image")}");
         await cluster.Orch.EventuallyAsync("push --quiet host1:5000/shop/app:1");
-        await DeployAsync(version => version);
+
+        // On a busy machine, managers that have just started can lose their leader.
+        Expect(Version);
+        await WithVariables(cluster.Orch).EventuallyAsync(DeployLine);
     }
 
     internal Task DeployAsync(Func<ShopVersion, ShopVersion> change)
