@@ -123,7 +123,7 @@ public sealed class ManagerHost : IAsyncDisposable
         dispatcher.HeartbeatReceived += autoscale.Add;
         control = new(For<ControlLoop>(), ids) { BeforeSleep = options.BeforeSleep };
         clusterVolumes = options.Csi is { } csi ? new(For<ClusterVolumeLoop>(), csi) : null;
-        images = options.Images is { } connect ? new(For<ImageReplicaLoop>(), node => connect(cluster.Current, node)) : null;
+        images = options.Images is { } open ? new(For<ImageReplicaLoop>(), node => open(cluster.Current, node, peers.Channel(node))) : null;
         var (webhooks, alertLog) = (new WebhookSender(options.Time), options.Logs.CreateLogger<AlertLoop>());
         deliveries = new(For<AlertLoop>(), webhooks);
         Finder = new(() => cluster.Current, () => managers.View, options.Time);

@@ -79,8 +79,8 @@ public sealed record ManagerOptions
     /// <summary>Calls the CSI plugins of this host while this manager leads; null: it has none (the simulation).</summary>
     public ICsiController? Csi { get; init; }
 
-    /// <summary>Connects to the images of a node, also of this one. Null: this manager makes no copies of images.</summary>
-    public Func<ClusterState, NodeId, INodeImages>? Images { get; init; }
+    /// <summary>Connects to the images of a node or of this one, by a kept channel if there is one. Null: no copies are made.</summary>
+    public Func<ClusterState, NodeId, RpcChannel?, INodeImages>? Images { get; init; }
 
     public required ILoggerFactory Logs { get; init; }
 

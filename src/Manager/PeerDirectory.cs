@@ -71,7 +71,12 @@ internal sealed class PeerDirectory(
     internal IControl? Control(PeerId peer) => Find(peer) is { } known ? Control(known.Address) : null;
 
     /// <summary>The control service at an address; connections are kept.</summary>
-    internal IControl? Control(string address)
+    internal IControl? Control(string address) => Kept(address)?.Control;
+
+    /// <summary>The kept channel to the manager on a node; null for a worker.</summary>
+    internal RpcChannel? Channel(NodeId node) => All.FirstOrDefault(p => p.NodeId == node) is { } peer ? Kept(peer.Address)?.Channel : null;
+
+    private (RpcChannel Channel, IControl Control)? Kept(string address)
     {
         if (connect is not { } open || address.Length == 0)
             return null;
@@ -85,7 +90,7 @@ internal sealed class PeerDirectory(
                 Time = time,
             });
             return (channel, ControlRpc.Client(channel));
-        })).Value.Control;
+        })).Value;
     }
 
     /// <summary>The next calls open new connections, with the certificate that this node has then.</summary>

@@ -189,7 +189,7 @@ internal sealed class LocalManager(
             StoredManagers = () => managers.Known,
             Release = Release.Version,
             Csi = parts.Worker.CsiController,
-            Images = (state, node) => node == own.NodeId ? Images : NodeImagesRpc.Client(() => nodes.Open(() => state, node)),
+            Images = (state, node, kept) => node == own.NodeId ? Images : NodeImagesRpc.Client(() => nodes.Open(() => state, node), kept),
             Logs = parts.Logs,
             Time = parts.Time,
         };

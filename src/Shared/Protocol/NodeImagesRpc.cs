@@ -30,8 +30,9 @@ public static class NodeImagesRpc
             refuse(call) is { } refusal ? throw new RpcException(RpcStatus.PermissionDenied, refusal) : images;
     }
 
-    /// <param name="open">Opens a channel for each call, because a node gets few of them.</param>
-    public static INodeImages Client(Func<RpcChannel> open) => new Caller(open);
+    /// <param name="open">Opens a channel for each call, because a worker gets few of them.</param>
+    /// <param name="kept">A channel to the node that is open already. Each manager is asked about each new image.</param>
+    public static INodeImages Client(Func<RpcChannel> open, RpcChannel? kept) => new Caller(open, kept);
 
     public static LocateImage Locator(RpcChannel channel) => (query, stop) => channel.CallAsync(Locate, query, Query, stop);
 
@@ -39,18 +40,31 @@ public static class NodeImagesRpc
         RpcKind.Unary, "orch.NodeImages", name, new JsonCodec<TRequest>(ModelJson.TypeInfo<TRequest>()),
         new JsonCodec<TReply>(ModelJson.TypeInfo<TReply>()));
 
-    private sealed class Caller(Func<RpcChannel> open) : INodeImages
+    private sealed class Caller(Func<RpcChannel> open, RpcChannel? kept) : INodeImages
     {
         public async Task<ImageCheckReply> CheckAsync(ImageCheckRequest request, CancellationToken stop)
         {
-            using var channel = open();
-            return await channel.CallAsync(Check, request, Query, stop);
+            try
+            {
+                return kept is null ? await CheckAnewAsync(request, stop) : await kept.CallAsync(Check, request, Query, stop);
+            }
+            catch (Exception failure) when (kept is not null && failure is RpcException or ObjectDisposedException)
+            {
+                // A kept connection breaks unnoticed, and a check that fails is not repeated.
+                return await CheckAnewAsync(request, stop);
+            }
         }
 
         public async Task<HeldImage> FetchAsync(ImageFetchRequest request, CancellationToken stop)
         {
             using var channel = open();
             return await channel.CallAsync(Fetch, request, Transfer, stop);
+        }
+
+        private async Task<ImageCheckReply> CheckAnewAsync(ImageCheckRequest request, CancellationToken stop)
+        {
+            using var channel = open();
+            return await channel.CallAsync(Check, request, Query, stop);
         }
     }
 }
