@@ -46,12 +46,12 @@ public static class NodeImagesRpc
         {
             try
             {
-                return kept is null ? await CheckAnewAsync(request, stop) : await kept.CallAsync(Check, request, Query, stop);
+                return kept is null ? await OpenAndCheckAsync(request, stop) : await kept.CallAsync(Check, request, Query, stop);
             }
             catch (Exception failure) when (kept is not null && failure is RpcException or ObjectDisposedException)
             {
                 // A kept connection breaks unnoticed, and a check that fails is not repeated.
-                return await CheckAnewAsync(request, stop);
+                return await OpenAndCheckAsync(request, stop);
             }
         }
 
@@ -61,7 +61,7 @@ public static class NodeImagesRpc
             return await channel.CallAsync(Fetch, request, Transfer, stop);
         }
 
-        private async Task<ImageCheckReply> CheckAnewAsync(ImageCheckRequest request, CancellationToken stop)
+        private async Task<ImageCheckReply> OpenAndCheckAsync(ImageCheckRequest request, CancellationToken stop)
         {
             using var channel = open();
             return await channel.CallAsync(Check, request, Query, stop);
