@@ -34,7 +34,7 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
     private ProblemReport? last;
     private long lastAt;
 
-    /// <param name="maxAge">A report of this age is good enough, so many watchers cost no more than one.</param>
+    /// <param name="maxAge">The last report is reused up to this age, so that all watchers share one evaluation.</param>
     internal ProblemReport Report(TimeSpan maxAge = default)
     {
         lock (guard)

@@ -120,7 +120,7 @@ internal sealed class SuspectService
         if (record is not null || last is null || counts.DesiredTasks > 0)
             return record?.Problem;
 
-        // A person who has scaled it down knows of it. Under autoscaling, the next request finds the service broken.
+        // An operator who scaled the service to zero knows the problem. An autoscaled service fails at its next request.
         return last.Type.On(ProblemSubject.For(service), ("error", last.Argument("error")), ("idle", true)) with
         {
             Severity = service.AutoscaleStatus is null ? ProblemSeverity.Notice : last.Severity,

@@ -117,7 +117,7 @@ public abstract record Command
     /// <summary>The user whose request it is. Null: the command needs no check.</summary>
     public string? UserId { get; init; }
 
-    /// <summary>The leader sets it for a user who is not an admin.</summary>
+    /// <summary>The result of the leader's check of rights. Only commands of users who are not admins have one.</summary>
     public RightsVerdict? Verdict { get; init; }
 
     /// <summary>It is not an entry of the log, so the outcome may differ between releases.</summary>

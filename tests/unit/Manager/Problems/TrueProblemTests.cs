@@ -7,7 +7,7 @@ using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Tests.Unit.Manager.Problems;
 
-/// <summary>Events, acknowledgements and silences; and the states that look like a problem or like a repair, and are none.</summary>
+/// <summary>Tests events, acknowledgements and silences, and that no problem is reported or resolved falsely.</summary>
 public sealed class TrueProblemTests
 {
     private const string Lost = "{'Code':'VolumeWritesLost','Subject':'data'}";
