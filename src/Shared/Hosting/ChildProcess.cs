@@ -42,6 +42,15 @@ public sealed class ChildProcess(IReadOnlyList<string> command)
 
     public string Input { get; init; } = "";
 
+    /// <summary>
+    /// If set, it writes the input in place of <see cref="Input"/>. The child sees the end of its input only if this succeeds, so it cannot
+    /// take a part for all of it. The token is cancelled when the child has ended.
+    /// </summary>
+    public Func<Stream, CancellationToken, Task>? WriteInput { get; set; }
+
+    /// <summary>If set, it reads the standard output to its end. Its failure is that of the run.</summary>
+    public Func<Stream, Task>? ReadOutput { get; set; }
+
     public bool KeepsOutput { get; init; }
 
     /// <summary>If set, it receives the lines of both outputs, from any thread, and the result has neither.</summary>
@@ -58,16 +67,17 @@ public sealed class ChildProcess(IReadOnlyList<string> command)
     {
         stop.ThrowIfCancellationRequested();
         using var child = Start(readsErrors: true);
-        using var reading = new CancellationTokenSource();
+        using CancellationTokenSource reading = new(), running = new();
+        using var input = child.StandardInput.BaseStream;
         var outputs = Task.WhenAll(
-            ReadAsync(child.StandardOutput, KeepsOutput ? int.MaxValue : 0, reading.Token),
-            ReadAsync(child.StandardError, MaxErrorLength, reading.Token));
-        var (writing, exited) = (WriteInputAsync(child.StandardInput), child.WaitForExitAsync(CancellationToken.None));
+            ReadOutputAsync(child.StandardOutput, reading.Token), ReadAsync(child.StandardError, MaxErrorLength, reading.Token));
+        var (writing, exited) = (WriteInputAsync(input, running.Token), child.WaitForExitAsync(CancellationToken.None));
         await wait(child.Id, exited).ConfigureAwait(Quietly);
         var isKilled = !exited.IsCompleted;
         if (isKilled)
             child.Kill(entireProcessTree: true);
         await exited;
+        await running.CancelAsync();
         await writing.ConfigureAwait(Quietly); // a child that has closed its input says why in its errors
         await ((Task)outputs.WaitAsync(KeepsOutput && !isKilled ? Timeout.InfiniteTimeSpan : OutputTimeout, time, stop))
             .ConfigureAwait(Quietly);
@@ -104,10 +114,24 @@ public sealed class ChildProcess(IReadOnlyList<string> command)
         }
     }
 
-    private async Task WriteInputAsync(StreamWriter input)
+    private async Task WriteInputAsync(Stream input, CancellationToken stop)
     {
-        await using (input)
-            await input.WriteAsync(Input);
+        if (WriteInput is { } write)
+            await write(input, stop);
+        else
+            await input.WriteAsync(Encoding.UTF8.GetBytes(Input), stop);
+        await input.DisposeAsync();
+    }
+
+    private async Task<string> ReadOutputAsync(StreamReader output, CancellationToken stop)
+    {
+        if (ReadOutput is not { } read)
+            return await ReadAsync(output, KeepsOutput ? int.MaxValue : 0, stop);
+
+        // A child whose reader has failed ends at its next write.
+        using (output)
+            await read(output.BaseStream);
+        return "";
     }
 
     /// <summary>Returns the last characters of an output.</summary>

@@ -112,7 +112,11 @@ internal sealed class ExecService : IAsyncDisposable
     /// <summary>Runs a program in a container and waits for its end. When the wait is cancelled, the program is killed.</summary>
     /// <exception cref="ContainerNotFoundException">There is no such container.</exception>
     /// <exception cref="ContainerConflictException">The container is not running.</exception>
-    internal async Task<ExecResult> RunAsync(string reference, ExecCreateRequest request, CancellationToken stop)
+    /// <param name="readOutput">
+    /// Reads the standard output to its end, which is then not in the result. Its failure kills the program.
+    /// </param>
+    internal async Task<ExecResult> RunAsync(
+        string reference, ExecCreateRequest request, CancellationToken stop, Func<Stream, Task>? readOutput = null)
     {
         var exec = Begin(Create(reference, request with { AttachStdout = true, AttachStderr = true }));
         var output = new OutputTail();
@@ -120,14 +124,17 @@ internal sealed class ExecService : IAsyncDisposable
         try
         {
             var session = await StartAsync(exec, [], detached: false, stop);
-            var reading = Task.WhenAll(output.ReadAsync(session.Output, reads.Token), output.ReadAsync(session.Error, reads.Token));
+            var reading = Task.WhenAll(
+                output.ReadAsync(readOutput is null ? session.Output : null, reads.Token), output.ReadAsync(session.Error, reads.Token));
             try
             {
+                await (readOutput?.Invoke(session.Output!) ?? Task.CompletedTask);
                 await exec.Done.WaitAsync(stop);
                 reads.CancelAfter(OutputGrace);
             }
-            catch (OperationCanceledException)
+            catch (Exception e) when (e is OperationCanceledException or IOException)
             {
+                await reads.CancelAsync();
                 await session.SignalAsync(Signals.Kill);
                 throw;
             }
