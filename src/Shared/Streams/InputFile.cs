@@ -73,7 +73,8 @@ public static class InputFile
     private static byte[] Checked(byte[] bytes, string name, int maxBytes) =>
         bytes.Length <= maxBytes ? bytes : throw new IOException(TooLong(name, maxBytes));
 
-    private static string Text(byte[] bytes)
+    /// <summary>Decodes UTF-8, or the encoding that the byte order mark names.</summary>
+    public static string Text(byte[] bytes)
     {
         using var reader = new StreamReader(new MemoryStream(bytes));
         return reader.ReadToEnd();

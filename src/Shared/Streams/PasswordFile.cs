@@ -1,0 +1,20 @@
+using System.Text;
+
+namespace Orchestrator.Shared.Streams;
+
+/// <summary>Reads the file or the secret with a backup's password, for its writer and for its reader.</summary>
+public static class PasswordFile
+{
+    /// <summary>As restic reads it: in the encoding of its byte order mark, and without white space around it.</summary>
+    public static string Read(byte[] content) => InputFile.Text(content).Trim();
+
+    /// <summary>
+    /// The passphrases that released versions have made of this content. Backups in a repository of 0.11.0 kept the byte order mark, and
+    /// backups in files keep blanks.
+    /// </summary>
+    public static IReadOnlyList<string> Candidates(byte[] content) =>
+    [
+        .. new[] { Read(content), InputFile.Text(content).TrimEnd('\r', '\n'), Encoding.UTF8.GetString(content).Trim() }
+            .Where(passphrase => passphrase.Length > 0).Distinct(StringComparer.Ordinal),
+    ];
+}
