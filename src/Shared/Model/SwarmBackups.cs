@@ -22,6 +22,9 @@ public sealed record SwarmRestoreRequest
 {
     public const int MaxBackupBytes = 256 << 20;
 
+    /// <summary>The refusal of every release, by which a client knows that another passphrase is worth a try.</summary>
+    public const string WrongPassphrase = "the passphrase is wrong";
+
     /// <summary>The backup's bytes, in base64.</summary>
     public byte[] Backup { get; init => field = value ?? []; } = [];
 
@@ -64,6 +67,9 @@ public sealed record SwarmRestoreReply
     /// <summary>The volumes that have backups.</summary>
     public IReadOnlyList<string> Volumes { get; init => field = value ?? []; } = [];
 
+    /// <summary>Those of <see cref="Volumes"/> whose backups are dumps.</summary>
+    public IReadOnlyList<string> Dumps { get; init => field = value ?? []; } = [];
+
     /// <summary>The host names of the other former managers, which are workers that are down now.</summary>
     public IReadOnlyList<string> Lost { get; init => field = value ?? []; } = [];
 }
@@ -80,6 +86,9 @@ public sealed record SwarmSnapshotReply
 
     /// <summary>A sentence that the operator should read.</summary>
     public string? Warning { get; init; }
+
+    /// <summary>The number of images that were saved with it, or loaded from it.</summary>
+    public int Images { get; init; }
 
     /// <summary>The backup's bytes, if it was read. The repository's password is its passphrase.</summary>
     public byte[]? Backup { get; init; }

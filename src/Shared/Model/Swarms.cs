@@ -19,6 +19,14 @@ public sealed record Swarm
     /// <summary>The progress of <see cref="SwarmSpec.WireGuard"/>; null if it has never been on. Not in the Engine API.</summary>
     public WireGuardStatus? WireGuard { get; init; }
 
+    /// <summary>
+    /// The <see cref="Volumes.BackupRepository.Digest"/> of the repository that has its snapshots. Not in the Engine API.
+    /// </summary>
+    public string? BackupRepository { get; init; }
+
+    /// <summary>The time of its last restore from a backup. Not in the Engine API.</summary>
+    public DateTimeOffset? RestoredAt { get; init; }
+
     /// <summary>Filled in for API responses, never stored with the cluster.</summary>
     [JsonPropertyName("TLSInfo")] public TlsInfo? TlsInfo { get; init; }
 

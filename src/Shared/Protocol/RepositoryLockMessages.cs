@@ -11,7 +11,14 @@ public sealed record RepositoryLockRequest
     public required string Holder { get; init; }
 
     public bool IsRelease { get; init; }
+
+    /// <summary>The repository that the holder wants to create.</summary>
+    public string? Repository { get; init; }
 }
 
 /// <summary>The reply to a <see cref="RepositoryLockRequest"/>.</summary>
-public sealed record RepositoryLockReply(bool IsGranted);
+public sealed record RepositoryLockReply(bool IsGranted)
+{
+    /// <summary>The cluster has saved snapshots in that repository. If it does not exist, it has vanished.</summary>
+    public bool WasUsed { get; init; }
+}

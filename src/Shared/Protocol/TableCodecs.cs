@@ -46,7 +46,8 @@ internal sealed class VolumesCodec : TableCodec
 
     /// <summary>Base64 makes the secrets a third larger.</summary>
     private static long Bytes(VolumeAssignment assignment) => RecordBytes + ModelJson.Write(assignment.Volume).Length
-        + (2L * ((assignment.BackupPassword?.Data.Length ?? 0) + (assignment.BackupEnv?.Data.Length ?? 0)));
+        + (2L * ((assignment.BackupPassword?.Data.Length ?? 0) + (assignment.BackupEnv?.Data.Length ?? 0)))
+        + (assignment.RestoreAccess is { } access ? 2L * (access.Password.Length + access.Env.Length + access.Repository.Length) : 0);
 }
 
 internal sealed class ProxyCodec : TableCodec

@@ -2,7 +2,9 @@ using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Shared.Protocol;
 
-/// <summary>A volume for which the node is the primary, a move's target or a standby, or of which it has a former copy.</summary>
+/// <summary>
+/// A volume for which the node is the primary, a move's target, a standby or a restore's node, or of which it has a former copy.
+/// </summary>
 public sealed record VolumeAssignment
 {
     /// <summary>A node is not sent the record again because only its status has changed.</summary>
@@ -15,6 +17,9 @@ public sealed record VolumeAssignment
     public AssignedPayload? BackupPassword { get; init; }
 
     public AssignedPayload? BackupEnv { get; init; }
+
+    /// <summary>For the node that downloads <see cref="OwnedVolume.Restore"/>: its repository. The secrets stay in memory.</summary>
+    public BackupAccess? RestoreAccess { get; init; }
 }
 
 /// <summary>A node's report on a volume. The leader ignores what the node's role in the record's present epoch does not cover.</summary>
@@ -29,6 +34,9 @@ public sealed record VolumeReport
 
     /// <summary>From the primary.</summary>
     public VolumeStatus? Status { get; init; }
+
+    /// <summary>From the node of a restore: the record's restore with the result of its download.</summary>
+    public VolumeRestore? Restore { get; init; }
 
     /// <summary>From the primary: an operator has removed the volume there. The record ends, or an empty epoch begins.</summary>
     public bool IsRemoved { get; init; }

@@ -34,12 +34,14 @@ internal static class RecoveredSettings
         var map = new YamlMap();
         foreach (var key in keys.Where(key => key.Parent == parent))
         {
-            var values = pairs.Where(pair => pair.Key == key.Name).Select(pair => Value(key, pair.Value, file)).ToList();
+            var values = pairs.Where(pair => pair.Key == key.Name || (key.IsRequired && pair.Key == parent))
+                .Select(pair => Value(key, pair.Value, file)).ToList();
             map = key.Syntax.Shape switch
             {
                 SettingShape.List => map.Add(key.Leaf, YamlMap.List(values)),
                 SettingShape.Pairs => map.Add(key.Leaf, Below(key.Name + ".", pairs)),
-                _ => values is [var value] ? map.Add(key.Leaf, value) : map.Add(key.Leaf, Write(keys, key.Name, pairs, file)),
+                _ when values is [var value] && Below(key.Name + ".", pairs).Count == 0 => map.Add(key.Leaf, value),
+                _ => map.Add(key.Leaf, Write(keys, key.Name, pairs, file)),
             };
         }
 

@@ -39,10 +39,13 @@ internal static class SettingParser
         foreach (var key in keys.Where(key => key.Parent == (parent?.Name ?? "") && key.Meaning is not null))
         {
             var (subject, before) = ($"{map.Subject}.{key.Leaf}", found.Count);
-            var name = key.IsRequired && parent?.Syntax.Shape == SettingShape.TextOrMapping ? parent.Name : key.Name;
+            var name = key.IsRequired && parent?.Syntax.Shape is SettingShape.TextOrMapping or SettingShape.Command
+                ? parent.Name
+                : key.Name;
             switch (key.Syntax.Shape, map.Take(key.Leaf))
             {
                 case (SettingShape.Mapping, _) or (SettingShape.TextOrMapping, MappingNode):
+                case (SettingShape.Command, MappingNode) when keys.Any(other => other.Parent == key.Name):
                     if (map.Map(key.Leaf) is not { } inner)
                         break;
                     found.AddRange(Read(inner, keys, key));

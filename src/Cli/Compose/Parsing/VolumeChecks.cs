@@ -17,7 +17,10 @@ internal static class VolumeChecks
             return;
         var secrets = file.Secrets.Select(s => s.Key).ToHashSet(StringComparer.Ordinal);
         foreach (var volume in volumes.Values)
+        {
             CheckSettings(volume, secrets, problems);
+            CheckBackup(file, volume, problems);
+        }
 
         var unused = volumes.Keys.ToHashSet(StringComparer.Ordinal);
         foreach (var service in file.Services)
@@ -54,6 +57,29 @@ internal static class VolumeChecks
 
         foreach (var volume in file.Volumes.Where(v => v.ClusterSpec is not null).Except(mounted))
             problems.Warn($"{volume.At}: no mount of type cluster names {volume.Key}, so its {ClusterSpecParser.Key} has no effect");
+    }
+
+    private static void CheckBackup(ComposeFile file, ComposeVolume volume, ProblemList problems)
+    {
+        var users = file.Services.Where(s => s.Container.Mounts.Any(mount => mount.Type == "volume" && mount.Source == volume.Key))
+            .Select(service => service.Name).ToHashSet(StringComparer.Ordinal);
+        foreach (var (label, setting) in volume.Settings.Where(s => !problems.Has(s.Value.At)))
+        {
+            // A service of another stack may mount an external volume.
+            if (VolumeLabels.NamesService(label) && !users.Contains(setting.Text)
+                && (!volume.External || file.Services.Any(service => service.Name == setting.Text)))
+            {
+                problems.Add(setting.At, $"{setting.Subject} must name a service that mounts the volume, not '{setting.Text}'"
+                    + problems.Suggest(setting.Text, users));
+            }
+        }
+
+        if (VolumeLabels.Parse(volume.Settings.ToDictionary(s => s.Key, s => s.Value.Text)).Backup is { Schedule: null } backup
+            && backup.Keep.Keys.Any(period => period != VolumeBackupPolicy.Requested))
+        {
+            problems.Warn($"{volume.At}: the periods in the 'keep' of volume {volume.Key} count only scheduled backups, and it has no "
+                + $"schedule. '{VolumeBackupPolicy.Requested}' limits the backups on request");
+        }
     }
 
     private static void CheckSettings(ComposeVolume volume, HashSet<string> secrets, ProblemList problems)

@@ -28,7 +28,7 @@ internal static class VolumeExtensionParser
             var key = label[VolumeLabels.Prefix.Length..];
             var setting = settings.GetValueOrDefault(label);
             var isConsequence = setting is null
-                ? backup!.IsRefused(label[VolumeLabels.BackupPrefix.Length..])
+                ? backup!.IsRefused(label[VolumeLabels.BackupPrefix.Length..]) || labels.ContainsKey($"{label}.service")
                 : (label == VolumeLabels.Every || VolumeLabels.IsFailover(label))
                     && !labels.ContainsKey(VolumeLabels.Copies) && extension.IsRefused("copies");
             if (!isConsequence)

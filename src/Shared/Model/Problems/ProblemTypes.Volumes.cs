@@ -55,7 +55,8 @@ public static partial class ProblemTypes
 
     public static ProblemType VolumeWritesLost { get; } = Event(
         Critical, "has lost its last writes",
-        "volume {name} went on from a standby copy: the writes between {from} and {until} are missing", "");
+        "volume {name} went on from a standby copy: the writes between {from} and {until} are missing",
+        "[snapshot?snapshot {snapshot} of {saved} has some of them, and no retention removes it]");
 
     public static ProblemType VolumeCopyDamaged { get; } = Event(
         Critical, "may have damaged data", "volume {name} went on from a standby copy that is damaged, at least in {damage}",
@@ -67,13 +68,47 @@ public static partial class ProblemTypes
 
     public static ProblemType BackupSecretMissing { get; } = Backup("volume {name} cannot be backed up: {reason}", "", "secrets");
 
-    public static ProblemType BackupUnsupported { get; } = Backup("volume {name} gets no backups", Upgrade, "nodes");
+    public static ProblemType BackupUnsupported { get; } = Backup(
+        "volume {name} gets no backups[settings? as its settings ask]", "upgrade node {node} to release {release} or later", "nodes");
+
+    public static ProblemType BackupRepositoryMissing { get; } = Add(new(
+        Critical, "volume {name} has lost its backups",
+        "the repository of volume {name} is missing or has none of its snapshots, as node {node} sees it. "
+        + "The last one was {snapshot}[from?, made on node {from}]")
+    {
+        Advice = "mount the repository's storage there, or copy the repository back; or go on without those snapshots with "
+            + "\"orch volume backup --init {name}\"",
+        Remedies = "volume", Aspect = "backup",
+    });
 
     public static ProblemType BackupFailed { get; } =
         Backup($"the backup of volume {{name}} has failed, and {LastBackup}: {{error}}", "", "backUp");
 
     public static ProblemType BackupOverdue { get; } =
         Backup($"the backup of volume {{name}} is overdue, and {LastBackup}", "run \"orch volume backup {name}\"", "backUp");
+
+    /// <summary>The next backup may find it again.</summary>
+    public static ProblemType BackupRepositoryUnreadable { get; } = Add(new(
+        Warning, "the backups of volume {name} cannot be read", "the repository of volume {name} cannot be read: {error}")
+    {
+        Remedies = "volume", Aspect = "backup", Delay = TimeSpan.FromMinutes(5),
+    });
+
+    public static ProblemType BackupRetentionFailed { get; } = Volume(
+        "keeps its old snapshots", "volume {name} was backed up, but its old snapshots could not be removed: {error}", "", "");
+
+    public static ProblemType BackupVerifyFailed { get; } = Add(new(
+        Critical, "the backup of volume {name} has failed its test",
+        "the test restore of volume {name} has failed, and [last?the last one that passed was at {last}][last!none has passed]: {error}")
+    {
+        Advice = "after the repair, run \"orch volume verify {name}\"", Remedies = "volume",
+    });
+
+    public static ProblemType VolumeRestoreFailed { get; } = Add(new(
+        Warning, "volume {name} was not restored", "volume {name} was not restored, and has kept its data: {error}")
+    {
+        Remedies = "volume acknowledge", IsPast = true,
+    });
 
     public static ProblemType StandbyImpossible { get; } = Volume(
         "lacks a standby copy", "volume {name} has {count} of {copies} standby copies",

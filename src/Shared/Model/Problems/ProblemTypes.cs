@@ -23,6 +23,16 @@ public static partial class ProblemTypes
         Advice = "the loss of another one stops all changes", Command = "orch node ls", Remedies = "nodes", Aspect = "quorum",
     });
 
+    public static ProblemType BackupPasswordShared { get; } = Add(new(
+        Warning, "the password of the swarm's backups is shared",
+        "the swarm's backups hold all secrets and the key of the CA, and share their password with {user}, where workers and deployers "
+        + "can get it")
+    {
+        Advice = "give the swarm a repository and a password of its own with "
+            + "\"orch swarm update --backup-to REPOSITORY --backup-password SECRET\", and delete its snapshots in the former repository",
+        Remedies = "secrets",
+    });
+
     public static ProblemType TooManyProblems { get; } = Add(new(
         Critical, "the cluster has {count} problems", "only {limit} of them get an alert")
     {

@@ -72,6 +72,30 @@ public static partial class ClusterCapabilities
         ],
     });
 
+    /// <summary>The cluster remembers where its snapshots are, tests them, and downloads a restore before it stops the tasks.</summary>
+    public static ClusterCapability BackupChecks { get; } = Add(new("the check of a backup's repository", Release12, Managers)
+    {
+        StoredProperties =
+        [
+            "(kind=volume-verify)", "(kind=swarm-backup-record)", "(kind=volume-backup).IsInit", "BackupRepository", "InitRequest",
+            "VerifyRequest", "Restore", "Status.Verification", "Backup.Repository", "Backup.Node", "Backup.MissingSnapshot",
+            "Backup.Waiting", "Backup.RetentionError", "Backup.RepositoryError", "RestoredAt",
+        ],
+    });
+
+    /// <summary>Any node may become a volume's primary, and an older one would ignore these settings.</summary>
+    public static ClusterCapability ExtendedBackups { get; } = Add(
+        new("a backup with dump, verify, keep.requested or a hook's service", Release12, AllNodes)
+        {
+            StoredProperties = ["BeforeService", "Dump", "DumpService", "Verify"],
+        });
+
+    /// <summary>An older node looks for a snapshot only under the name of the volume that gets it.</summary>
+    public static ClusterCapability RestoreOfOther { get; } = Add(new("a restore from another volume's backup", Release12, AllNodes)
+    {
+        StoredProperties = ["(kind=volume-restore).SourceVolume", "(kind=volume-restore).With"],
+    });
+
     private static ClusterCapability Add(ClusterCapability capability)
     {
         entries ??= [];

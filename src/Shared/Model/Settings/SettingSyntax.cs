@@ -18,7 +18,7 @@ public enum SettingShape
     /// <summary>A <see cref="Word"/>, or a list of texts. Each item is one value of the key.</summary>
     List,
 
-    /// <summary>A line for the shell, or a list of words, whose text is a JSON array.</summary>
+    /// <summary>A line for the shell, or a list of words, whose text is a JSON array. With keys below it, it is their short form.</summary>
     Command,
 
     /// <summary>A mapping whose names the user chooses.</summary>

@@ -22,17 +22,32 @@ public static class BackupPolicyValidation
         var found = new ProblemCollector();
         if (BackupRepository.FindProblem(policy.To ?? "") is { } problem)
             found.Add("to", problem);
-        if (policy.Schedule is { } schedule && !CronSchedule.TryParse(schedule, null, out _, out var error))
-            found.Add("schedule", error);
+        CheckSchedule(found, "schedule", policy.Schedule);
         foreach (var (period, count) in policy.Keep.OrderBy(keep => keep.Key, StringComparer.Ordinal))
             CheckKeep(found, period, count);
         CheckSecret(found, "password", policy.Password ?? "");
         if (policy.Env is { } env)
             CheckSecret(found, "env", env);
-        found.When(policy.Before is [var program, ..] && string.IsNullOrWhiteSpace(program), "before", "the command is empty");
-        found.When(policy.Before.Any(word => word is null || word.Contains('\0', StringComparison.Ordinal)), "before",
-            "the command must be a list of strings without NUL characters");
+        CheckHook(found, "before", policy.Before is [] ? null : policy.Before, policy.BeforeService);
+        CheckHook(found, "dump", policy.Dump, policy.DumpService);
+        CheckSchedule(found, "verify", policy.Verify);
         return found.Problems;
+    }
+
+    private static void CheckSchedule(ProblemCollector found, string key, string? cron)
+    {
+        if (cron is not null && !CronSchedule.TryParse(cron, null, out _, out var error))
+            found.Add(key, error);
+    }
+
+    private static void CheckHook(ProblemCollector found, string key, IReadOnlyList<string>? command, string? service)
+    {
+        found.When(command is [] || (command is [var program, ..] && string.IsNullOrWhiteSpace(program)), key, "the command is empty");
+        found.When(command?.Any(word => word is null || word.Contains('\0', StringComparison.Ordinal)) == true, key,
+            "the command must be a list of strings without NUL characters");
+        found.When(service is not null && command is null, key, "the command is missing");
+        found.When(service is "" || (service is not null && !PayloadValidation.IsName(service)), $"{key}.service",
+            "expected the name of a service");
     }
 
     private static void CheckKeep(ProblemCollector found, string period, string count)

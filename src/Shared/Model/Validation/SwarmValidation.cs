@@ -47,6 +47,8 @@ public static class SwarmValidation
         {
             found.Add(BackupPolicyValidation.Check(backup).Select(problem => problem with { Where = $"Backup.{problem.Where}" }));
             found.When(backup.Before.Count > 0, "Backup.before", "the swarm has no task in which a command could run");
+            found.When(backup.Dump is not null, "Backup.dump", "the swarm has no task in which a command could run");
+            found.When(backup.Verify is not null, "Backup.verify", "only the backups of volumes have test restores");
         }
 
         return found.Problems;

@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Shared.Model.Volumes;
@@ -11,6 +13,9 @@ public static class BackupRepository
 {
     private const int MaxLength = 1024;
     private const string Forms = "an absolute folder, sftp:USER@HOST:/PATH or s3:https://HOST/BUCKET";
+
+    /// <summary>Stands for the name in a status, which viewers may read.</summary>
+    public static string Digest(string name) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name.TrimEnd('/'))), 0, 6);
 
     public static bool IsFolder(string name) => name.StartsWith('/');
 

@@ -3,8 +3,8 @@ using System.Text.Json.Serialization;
 namespace Orchestrator.Shared.Model.Volumes;
 
 /// <summary>
-/// A run of epochs in which a volume's data continued. It goes on over moves and failovers, and ends when the data is given up or
-/// replaced by a restore. Retention counts within one history, so new data never pushes out the snapshots of the data before it.
+/// A run of epochs in which a volume's data continued. It goes on over moves, and ends with a failover, a restore, or when the data is
+/// given up. Retention counts within one history, so new data never pushes out the snapshots of the data before it.
 /// </summary>
 public sealed record BackupHistory
 {
@@ -20,7 +20,12 @@ public sealed record BackupHistory
 /// <summary>A snapshot that orch has made in a restic repository.</summary>
 public sealed record BackupSnapshot
 {
+    public const string DumpFile = "dump";
+
     [JsonPropertyName("ID")] public required string Id { get; init; }
+
+    /// <summary>The name of its volume. A node of release 0.11.0 leaves it empty.</summary>
+    public string Volume { get => field ?? ""; init; } = "";
 
     /// <summary>The instant of the data.</summary>
     public DateTimeOffset Time { get; init; }
@@ -37,10 +42,23 @@ public sealed record BackupSnapshot
     /// <summary>restic could not read some files.</summary>
     public bool IsIncomplete { get; init; }
 
+    /// <summary>It was made on request, so no period counts it.</summary>
+    public bool IsRequested { get; init; }
+
+    /// <summary>It has the output of a command as its only file, <see cref="DumpFile"/>.</summary>
+    public bool IsDump { get; init; }
+
+    /// <summary>For the swarm: a digest of the parts of its state whose change outdates a backup.</summary>
+    public string? Fingerprint { get; init; }
+
     /// <summary>The hostname of the node that made it.</summary>
     public string Node { get => field ?? ""; init; } = "";
 
+    /// <summary>0 for a dump, whose size is not known when its snapshot begins.</summary>
     public long SizeBytes { get; init; }
+
+    /// <summary>The size without the holes of sparse files; null if it is not known.</summary>
+    public long? StoredBytes { get; init; }
 
     /// <summary>The owner and mode of the top folder, which restic does not keep: <c>999:999:700</c>.</summary>
     public string Root { get => field ?? ""; init; } = "";
@@ -60,6 +78,9 @@ public sealed record BackupSnapshotList
 
     public required string Hostname { get; init; }
 
+    /// <summary>The <see cref="BackupSnapshot.Source"/> of this cluster's own snapshots, if it knows their volume.</summary>
+    public string? Source { get; init; }
+
     /// <summary>The oldest first.</summary>
     public IReadOnlyList<BackupSnapshot> Snapshots { get; init => field = value ?? []; } = [];
 }
@@ -77,5 +98,12 @@ public sealed record BackupAccess
     public override string ToString() => Repository;
 }
 
-/// <summary>A manager's request to a node: list the snapshots of a volume.</summary>
-public sealed record SnapshotListRequest(string Name, BackupAccess Access);
+/// <summary>A manager's request to a node: list the snapshots of a volume, or read a file in one of them.</summary>
+public sealed record SnapshotListRequest(string Name, BackupAccess Access)
+{
+    /// <summary>The snapshot to read. In a list, the beginning of an id, whose volume then takes the place of the name.</summary>
+    public string? Snapshot { get; init; }
+
+    /// <summary>The file or folder to read.</summary>
+    public string? Path { get; init; }
+}

@@ -38,6 +38,7 @@ public sealed record OwnedVolume
     public ulong LastMove { get; init; }
 
     public VolumeReset? Reset { get; init; }
+    public VolumeRestore? Restore { get; init; }
     public PrimaryLoss? Loss { get; init; }
     public IReadOnlyList<NodeId> Standbys { get; init => field = value ?? []; } = [];
 
@@ -49,6 +50,12 @@ public sealed record OwnedVolume
 
     /// <summary>Grows with each <c>volume backup</c>. The primary makes a backup while its status has a lower number.</summary>
     public ulong BackupRequest { get; init; }
+
+    /// <summary>The last <see cref="BackupRequest"/> that may go on without the snapshots that have vanished.</summary>
+    public ulong? InitRequest { get; init; }
+
+    /// <summary>Grows with each <c>volume verify</c>.</summary>
+    public ulong? VerifyRequest { get; init; }
 
     public VolumeStatus Status { get => field ?? new(); init; } = new();
 

@@ -29,6 +29,16 @@ public sealed record SnapshotChoice(BackupSnapshot? Snapshot, string? Notice)
         };
     }
 
+    /// <summary>Whether the text is <see cref="Latest"/> or the beginning of an id.</summary>
+    public static bool IsReference(string text) => text == Latest || (text.Length is > 0 and <= 64 && text.All(char.IsAsciiHexDigitLower));
+
+    /// <summary>A dump in the place of a database's files would keep it from starting. Null: the volume may get the snapshot.</summary>
+    public static string? RefuseDump(BackupSnapshot snapshot, string volume, bool hasUsers) =>
+        snapshot.IsDump && (hasUsers || snapshot.Volume == volume)
+            ? $"snapshot {snapshot.ShortId} is a dump, which only its database can load: "
+                + $"pass it on with \"orch volume cat {snapshot.Volume} {snapshot.ShortId} | orch exec -i TASK COMMAND\""
+            : null;
+
     public static string Describe(BackupSnapshot snapshot) =>
         string.Create(CultureInfo.InvariantCulture, $"{snapshot.ShortId} of {snapshot.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC");
 

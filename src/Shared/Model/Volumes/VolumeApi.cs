@@ -11,6 +11,9 @@ public sealed record VolumeOverview
     /// <summary>Sentences for the operator, each with what to do.</summary>
     public IReadOnlyList<string> Problems { get; init => field = value ?? []; } = [];
 
+    /// <summary>The other volumes that a chain of tasks connects it with; null if it has none.</summary>
+    public IReadOnlyList<string>? Group { get; init; }
+
     /// <summary>No standby copy would take over if the primary were lost now, against the settings. A problem gives the reason.</summary>
     public bool CannotFailOver { get; init; }
 }
@@ -45,4 +48,10 @@ public sealed record VolumeRestoreRequest
 
     /// <summary>Null: the volume's own setting. A volume that the cluster does not know needs it.</summary>
     public VolumeBackupPolicy? From { get; init; }
+
+    /// <summary>The volume whose snapshot is restored; null: this one. Its repository is used if the cluster knows it.</summary>
+    public string? SourceVolume { get; init; }
+
+    /// <summary>Other volumes of the same tasks, which get their data at the same time.</summary>
+    public IReadOnlyList<RestorePart>? With { get; init; }
 }

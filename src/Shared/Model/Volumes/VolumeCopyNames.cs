@@ -13,6 +13,8 @@ public static class VolumeCopyNames
 
     public const string Replica = "replica";
     public const string BackupBase = "backup-base";
+    public const string BackupCache = "backup-cache";
+    public const string Verifying = "verifying";
     public const string Restoring = "restoring";
     public const string Staged = "staged";
 
@@ -20,7 +22,10 @@ public static class VolumeCopyNames
 
     /// <summary>Null if the name is not that of an internal copy.</summary>
     public static (string Volume, string Kind)? ParseInternal(string name) =>
-        name.Split('@') is [var volume, (Replica or BackupBase or Restoring or Staged) and var kind] ? (volume, kind) : null;
+        name.Split('@') is [var volume, var kind] && (kind is Replica or Restoring or Staged || IsForBackups(kind)) ? (volume, kind) : null;
+
+    /// <summary>Whether a copy of this kind exists only while the volume has a backup setting.</summary>
+    public static bool IsForBackups(string? kind) => kind is BackupBase or BackupCache or Verifying;
 
     /// <summary>The name of the owned volume; null if this is neither a kept nor an internal copy.</summary>
     public static string? FindOriginal(Volume copy) => ParseInternal(copy.Name)?.Volume ?? copy.Labels.GetValueOrDefault(KeptLabel);

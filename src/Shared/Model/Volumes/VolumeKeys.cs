@@ -43,27 +43,45 @@ public static class VolumeKeys
             "the age of the oldest copy that takes over by itself; three times `every` and 30 s by default"),
 
         // BackupPolicyValidation checks these values, also for restores and for the swarm's own backups.
-        Key.Mapping("backup", "[backups with restic](../volume-backups.md)"),
+        Key.Mapping("backup", "[backups with restic](../backups.md)"),
         Backup("to", Text, (b, v) => b with { To = v }, "the repository: `/DIRECTORY`, `sftp:USER@HOST:/PATH` or `s3:https://HOST/BUCKET`"),
         Backup("schedule", Text, (b, v) => b with { Schedule = v }, "five cron fields in UTC, or a name such as `@daily`"),
         Backup("password", Text, (b, v) => b with { Password = v }, "the top-level secret with the repository's password")
             with { NamesSecret = true },
         Backup("env", Text, (b, v) => b with { Env = v }, "the top-level secret with the login at the storage, as lines `NAME=VALUE`")
             with { NamesSecret = true },
-        Backup("before", Command, (b, v) => b with { Before = VolumeLabels.ParseCommand(v) },
-            "a command that runs in the volume's task first"),
+        .. Hook("before", "a command that runs in a task before the backup, such as a checkpoint",
+            (b, v) => b with { Before = v }, (b, v) => b with { BeforeService = v }),
+        .. Hook("dump", "a command whose [output is saved](../backups.md#save-a-dump) in place of the files",
+            (b, v) => b with { Dump = v }, (b, v) => b with { DumpService = v }),
+        Backup("verify", Text, (b, v) => b with { Verify = v }, "the schedule of [test restores](../backups.md#verify-the-backups)"),
         Key.Mapping("backup.keep", "the snapshots that stay; without it, all do") with { IsOpen = true, Set = WithKept },
-        Keep("last", "the number of newest snapshots"),
+        Keep("last", "the number of newest scheduled snapshots"),
         Keep("hourly", "the number of hours whose last snapshot stays"),
         Keep("daily", "the same for days"),
         Keep("weekly", "the same for weeks"),
         Keep("monthly", "the same for months"),
         Keep("yearly", "the same for years"),
+        Keep(VolumeBackupPolicy.Requested, "the number of newest snapshots that were made on request; without it, all of those stay"),
     ]);
 
     private static Key Backup(
         string name, SettingSyntax syntax, Func<VolumeBackupPolicy, string, VolumeBackupPolicy> set, string meaning) =>
         new($"backup.{name}", syntax, meaning) { Set = (policy, _, text) => policy with { Backup = set(BackupOf(policy), text) } };
+
+    /// <summary>A command, or a mapping with the command and its service.</summary>
+    private static Key[] Hook(
+        string name, string meaning, Func<VolumeBackupPolicy, IReadOnlyList<string>, VolumeBackupPolicy> setCommand,
+        Func<VolumeBackupPolicy, string, VolumeBackupPolicy> setService)
+    {
+        var command = Backup(name, Command, (backup, text) => setCommand(backup, VolumeLabels.ParseCommand(text)), meaning);
+        return
+        [
+            command,
+            new($"{command.Name}.command", Command, "a line for the shell, or a list of words") { Set = command.Set, IsRequired = true },
+            Backup($"{name}.service", Text, setService, "the service whose task runs it; by default one that writes the volume"),
+        ];
+    }
 
     private static Key Keep(string period, string meaning) =>
         new($"backup.keep.{period}", new(SettingShape.Number, "a whole number"), meaning) { Set = WithKept };

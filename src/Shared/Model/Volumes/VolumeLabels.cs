@@ -25,6 +25,8 @@ public static class VolumeLabels
     /// <summary>Release 0.11.0 takes these settings for plain labels.</summary>
     public static bool IsFailover(string label) => label is Failover or FailoverMaxAge;
 
+    public static bool NamesService(string label) => label is BackupPrefix + "before.service" or BackupPrefix + "dump.service";
+
     public static bool NamesSecret(string label) => Find(label) is { NamesSecret: true };
 
     /// <summary>An invalid label counts as absent: the validation of a spec refuses it.</summary>

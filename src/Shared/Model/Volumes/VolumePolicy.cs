@@ -36,13 +36,18 @@ public sealed record VolumePolicy
 /// <summary>The scheduled backups of a volume.</summary>
 public sealed record VolumeBackupPolicy
 {
+    public const string Requested = "requested";
+
     /// <summary>A repository as restic names it: a folder, <c>sftp:…</c> or <c>s3:…</c>.</summary>
     public required string To { get; init; }
 
     /// <summary>A cron expression in UTC; null: only on request.</summary>
     public string? Schedule { get; init; }
 
-    /// <summary>The number of snapshots to keep by restic's periods, such as <c>last</c> or <c>daily</c>.</summary>
+    /// <summary>
+    /// The number of scheduled snapshots to keep by restic's periods, such as <c>last</c> or <c>daily</c>. The key
+    /// <see cref="Requested"/> counts the snapshots that were made on request.
+    /// </summary>
     public IReadOnlyDictionary<string, string> Keep { get; init => field = value ?? Empty.Map; } = Empty.Map;
 
     /// <summary>The name of the secret with the repository's password.</summary>
@@ -51,6 +56,27 @@ public sealed record VolumeBackupPolicy
     /// <summary>The name of a secret with lines <c>NAME=VALUE</c> for restic's environment.</summary>
     public string? Env { get; init; }
 
-    /// <summary>A command that runs in the volume's task before the instant is taken, such as a dump.</summary>
+    /// <summary>A command that runs in a task before the instant is taken, such as a checkpoint.</summary>
     public IReadOnlyList<string> Before { get; init => field = value ?? []; } = [];
+
+    /// <summary>The service that runs <see cref="Before"/>, with or without its stack's prefix. Null: one that writes the volume.</summary>
+    public string? BeforeService { get; init; }
+
+    /// <summary>A command whose output is saved in place of the files.</summary>
+    public IReadOnlyList<string>? Dump { get; init; }
+
+    /// <summary>As <see cref="BeforeService"/>.</summary>
+    public string? DumpService { get; init; }
+
+    /// <summary>A cron expression in UTC for test restores; null: only on request.</summary>
+    public string? Verify { get; init; }
+
+    /// <summary>It has a setting that release 0.11.0 lacks.</summary>
+    [JsonIgnore]
+    public bool IsExtended => (BeforeService ?? DumpService ?? Verify) is not null || Dump is not null || Keep.ContainsKey(Requested);
+
+    public bool UsesSecret(string name) => Password == name || Env == name;
+
+    /// <summary>The settings that open the repository, and no others.</summary>
+    public VolumeBackupPolicy AccessOnly() => new() { To = To, Password = Password, Env = Env };
 }

@@ -22,6 +22,9 @@ public sealed record VolumeStatus
     public IReadOnlyList<StandbyStatus> Standbys { get; init => field = value ?? []; } = [];
     public BackupStatus? Backup { get; init; }
 
+    /// <summary>The test restores. Its time is that of the last one that succeeded, and its snapshot the one that was restored.</summary>
+    public BackupStatus? Verification { get; init; }
+
     /// <summary>The last time that a replica differed from what its node had received.</summary>
     public ReplicaRepair? Repair { get; init; }
 
@@ -71,7 +74,7 @@ public sealed record StandbyStatus
     public string? Error { get; init; }
 }
 
-/// <summary>The result of a volume's last backups.</summary>
+/// <summary>The result of a volume's last backups, or of its last test restores.</summary>
 public sealed record BackupStatus
 {
     /// <summary>The newest <see cref="OwnedVolume.BackupRequest"/> that has ended, well or not.</summary>
@@ -81,6 +84,24 @@ public sealed record BackupStatus
     [JsonPropertyName("Instant")] public DateTimeOffset? SnapshotTime { get; init; }
 
     public string? Snapshot { get; init; }
+
+    /// <summary>A digest of the repository's name. The status says nothing about another repository.</summary>
+    public string? Repository { get; init; }
+
+    /// <summary>The hostname of the node that made the last snapshot.</summary>
+    public string? Node { get; init; }
+
+    /// <summary>The last snapshot, while the repository has vanished or has lost all snapshots of the volume.</summary>
+    public string? MissingSnapshot { get; init; }
+
+    /// <summary>The thing that the running work waits for, as a sentence.</summary>
+    public string? Waiting { get; init; }
+
+    /// <summary>The reason why old snapshots could not be removed after the last backup.</summary>
+    public string? RetentionError { get; init; }
+
+    /// <summary>The reason why the repository could not be read between two backups.</summary>
+    public string? RepositoryError { get; init; }
 
     /// <summary>The time at which the primary first saw the policy. The schedule counts from it until a backup has succeeded.</summary>
     public DateTimeOffset? Since { get; init; }

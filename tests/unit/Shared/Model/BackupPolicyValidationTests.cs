@@ -41,7 +41,7 @@ public sealed class BackupPolicyValidationTests
 
     [Theory]
     [InlineData("dayly", "7", "unknown period 'dayly': did you mean 'daily'?")]
-    [InlineData("forever", "7", "unknown period 'forever': use last, hourly, daily, weekly, monthly, yearly")]
+    [InlineData("forever", "7", "unknown period 'forever': use last, hourly, daily, weekly, monthly, yearly, requested")]
     [InlineData("last", "0", "invalid count '0': expected a number from 1 to 100000")]
     [InlineData("last", "-1", "invalid count '-1': expected a number from 1 to 100000")]
     [InlineData("last", "100001", "invalid count '100001': expected a number from 1 to 100000")]

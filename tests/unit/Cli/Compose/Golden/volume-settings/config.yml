@@ -37,6 +37,15 @@ volumes:
         before:
           - sync
           - /archive
+        dump:
+          service: db
+          command:
+            - pg_dumpall
+            - "-U"
+            - postgres
+        verify: "@weekly"
+        keep:
+          requested: 3
   member:
     name: "etcd-{{.Task.Slot}}"
     x-orch:

@@ -22,7 +22,13 @@ volumes:
   archive:
     external: true
     x-orch:
-      backup: {to: /srv/backups, password: backup_password, before: [sync, /archive]}
+      backup:
+        to: /srv/backups
+        password: backup_password
+        before: [sync, /archive]
+        dump: {service: db, command: [pg_dumpall, -U, postgres]}
+        verify: "@weekly"
+        keep: {requested: 3}
   member:
     name: etcd-{{.Task.Slot}}
     x-orch: {data: follow}
