@@ -21,8 +21,11 @@ internal static class VolumeMetrics
         Add("standbys_desired", "The standby copies that a volume should have", v => v.Policy.Copies);
         Add("standby_age_seconds", "The age of a volume's newest standby copy", v => (now - v.NewestStandbyTime())?.TotalSeconds);
         Add("backup_timestamp_seconds", "The instant of a volume's last backup", v => v.Status.Backup?.SnapshotTime?.ToUnixTimeSeconds());
-        Add("backup_failed", "Whether the last attempt to back up a volume failed", v => BackupFlag(v, b => b.Error is not null));
+        Add("backup_failed", "Whether the last attempt to back up a volume failed, or its snapshots have vanished",
+            v => BackupFlag(v, b => (b.Error ?? b.MissingSnapshot) is not null));
         Add("backup_overdue", "Whether a scheduled backup of a volume is missing", v => BackupFlag(v, b => b.IsOverdue));
+        Add("backup_verified_timestamp_seconds", "The time of a volume's last test restore that passed",
+            v => v.Status.Verification?.SnapshotTime?.ToUnixTimeSeconds());
 
         void Add(string name, string help, Func<OwnedVolume, double?> read) => to.Gauges($"orch_volume_{name}", help, "volume",
             state.Volumes.Values.Select(v => (v.Name, Value: read(v))).Where(s => s.Value is not null)

@@ -20,15 +20,21 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
         router.Map("POST", "/orch/volumes/{name}/move", Permission.Admin, MoveAsync);
         router.Map("POST", "/orch/volumes/{name}/abandon", Permission.Admin,
             r => ChangeAsync(r, new AbandonVolume(r.Argument("name")) { At = access.Now }));
-        router.Map("POST", "/orch/volumes/{name}/backup", Permission.Admin,
-            r => ChangeAsync(r, new BackUpVolume(r.Argument("name")) { At = access.Now }));
+        router.Map("POST", "/orch/volumes/{name}/backup", Permission.Deploy,
+            r => ChangeAsync(r, new BackUpVolume(r.Argument("name")) { At = access.Now, IsInit = r.Flag("init") ? true : null }));
+        router.Map("POST", "/orch/volumes/{name}/verify", Permission.Deploy,
+            r => ChangeAsync(r, new VerifyVolume(r.Argument("name")) { At = access.Now }));
         router.Map("POST", "/orch/volumes/{name}/promote", Permission.Admin, PromoteAsync);
-        router.Map("POST", "/orch/volumes/{name}/restore", Permission.Admin, RestoreAsync);
+        router.Map("POST", "/orch/volumes/{name}/restore", Permission.Deploy, RestoreAsync);
     }
 
     internal static VolumeOverview Describe(ClusterState state, OwnedVolume volume, DateTimeOffset now) => new()
     {
-        Volume = volume,
+        // Clients of release 0.11.0 wait for a restore while the record has a reset.
+        Volume = volume is { Reset: null, Restore: { IsDownloading: true } restore } ? volume with { Reset = restore.ToReset() } : volume,
+        Group = new VolumeGroup(state, volume).Volumes is { Count: > 1 } group
+            ? [.. group.Select(other => other.Name).Where(name => name != volume.Name)]
+            : null,
         Names = volume.Nodes.Append(volume.Reset?.Node ?? volume.Primary).Where(state.Nodes.ContainsKey)
             .Select(node => (Id: node.Value, Name: VolumeReasons.Hostname(state, node)))
             .Concat(volume.Users.Select(user => state.Services.GetValueOrDefault(user.ServiceId)).OfType<Service>()
@@ -70,12 +76,27 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
         var snapshot = wanted.Snapshot is { Length: > 0 } given ? given : "latest";
         var problems = (wanted.From is { } from ? BackupPolicyValidation.Check(from) : [])
             .Select(p => p with { Where = $"From.{p.Where}" }).ToList();
-        if (snapshot != "latest" && (snapshot.Length > 64 || !snapshot.All(char.IsAsciiHexDigitLower)))
-            problems.Add(new("Snapshot", "expected \"latest\", or an id from \"orch volume snapshots\""));
-        Require([.. problems, .. CheckName("name", name)]);
-        var node = FindNode(wanted.Node);
-        await ChangeAsync(request, new RestoreVolume(name, ClusterAccess.NewId(), snapshot, node, wanted.From) { At = access.Now });
+        var parts = wanted.With is { Count: > 0 } others ? others : null;
+        Require(
+        [
+            .. problems, .. CheckName("name", name), .. CheckSource("", snapshot, wanted.SourceVolume),
+            .. (parts ?? []).SelectMany((part, at) => part is { Name: not null, Snapshot: not null }
+                ? CheckSource($"With[{at}].", part.Snapshot, part.SourceVolume)
+                : [new($"With[{at}]", "expected a Name and a Snapshot")]),
+        ]);
+        await ChangeAsync(request, new RestoreVolume(name, ClusterAccess.NewId(), snapshot, FindNode(wanted.Node), wanted.From)
+        {
+            At = access.Now, SourceVolume = wanted.SourceVolume == name ? null : wanted.SourceVolume, With = parts,
+        });
     }
+
+    private static List<Problem> CheckSource(string where, string snapshot, string? volume) =>
+    [
+        .. SnapshotChoice.IsReference(snapshot)
+            ? Array.Empty<Problem>()
+            : [new($"{where}Snapshot", "expected \"latest\", or an id from \"orch volume snapshots\"")],
+        .. volume is null ? [] : CheckName($"{where}SourceVolume", volume),
+    ];
 
     private async Task PromoteAsync(ApiRequest request)
     {
@@ -87,7 +108,7 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
 
     private NodeId? FindNode(string? reference) => reference is { Length: > 0 } ? ClusterLookup.Node(access.State, reference).Id : null;
 
-    private static List<Problem> CheckName(string where, string name) =>
+    internal static List<Problem> CheckName(string where, string name) =>
         name.Length is < 2 or > MaxNameLength || !char.IsAsciiLetterOrDigit(name[0])
         || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '.' or '-')
             ? [new(where, "a volume's name has at least two letters, digits, '_', '.' or '-', and begins with a letter or digit")]

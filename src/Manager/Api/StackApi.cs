@@ -193,7 +193,7 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
         }
 
         // Older managers need an entry for each object. After the dry run, only another client's change can stop those half way.
-        var (outcome, needed) = (CommandApplier.DryRun(state, remove).Outcome, Preflight.NeededByBackups(state, remove));
+        var (outcome, needed) = (CommandApplier.DryRun(state, remove).Outcome, BackupAdmission.CheckRemoval(state, remove).ToList());
         if (outcome.Refusal is not null || needed.Count > 0)
             throw ClusterAccess.Refused(outcome.Refusal ?? new(RefusalKind.Invalid, needed));
         foreach (var change in outcome.Stack!.Changes)

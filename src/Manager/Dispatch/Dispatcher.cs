@@ -168,7 +168,10 @@ internal sealed class Dispatcher : IDispatcher
     }
 
     public Task<RepositoryLockReply> LockRepositoriesAsync(RepositoryLockRequest request, CancellationToken stop) =>
-        Task.FromResult(new RepositoryLockReply(repositoryLock.Apply(request, time.GetElapsedTime(0))));
+        Task.FromResult(new RepositoryLockReply(repositoryLock.Apply(request, time.GetElapsedTime(0)))
+        {
+            WasUsed = request.Repository is { } repository && BackupSources.WasUsed(cluster.Current, repository, request.NodeId),
+        });
 
     /// <summary>Stores the containers that are manually attached to the cluster's networks, and returns their addresses.</summary>
     public async Task<AttachReply> AttachAsync(AttachRequest request, CancellationToken stop)

@@ -15,7 +15,8 @@ internal static class VolumeAssignments
            let stored = state.Volumes[name]
            let volume = stored with { FormerCopies = [.. stored.FormerCopies.Where(copy => !stored.IsLeftInPlace(copy))] }
            where volume.Nodes.Contains(node)
-           select volume.Primary == node ? ForPrimary(state, volume) : new VolumeAssignment { Volume = volume },
+           let assignment = volume.Primary == node ? ForPrimary(state, volume) : new VolumeAssignment { Volume = volume }
+           select assignment with { RestoreAccess = RestoreAccess(state, volume, node) },
     ];
 
     /// <returns>A node may be listed more than once.</returns>
@@ -31,9 +32,9 @@ internal static class VolumeAssignments
         // Secrets seldom change, so this pass over the volumes needs no index.
         var secrets = after.Secrets.ChangesSince(before.Secrets).Select(change => (change.After ?? change.Before)!.Spec.Name).ToHashSet();
         var withSecrets = secrets.Count == 0 ? [] : after.Volumes.Values
-            .Where(volume =>
-                volume.Policy.Backup is { } backup && (secrets.Contains(backup.Password) || secrets.Contains(backup.Env ?? "")));
-        return edited.Concat(readdressed).Concat(withSecrets.Select(volume => volume.Primary));
+            .Where(volume => secrets.Any(name => volume.Policy.Backup?.UsesSecret(name) == true
+                || volume.Restore?.From.UsesSecret(name) == true));
+        return edited.Concat(readdressed).Concat(withSecrets.SelectMany(volume => volume.Nodes));
     }
 
     /// <summary>Of the status, nodes need only the active epoch: the source of a move is kept for a time after it.</summary>
@@ -51,6 +52,12 @@ internal static class VolumeAssignments
         BackupPassword = Payload(state, volume.Policy.Backup?.Password),
         BackupEnv = Payload(state, volume.Policy.Backup?.Env),
     };
+
+    private static BackupAccess? RestoreAccess(ClusterState state, OwnedVolume volume, NodeId node) =>
+        volume.Restore is { Error: null, From: var from } restore && (restore.Node ?? volume.Primary) == node
+        && state.SecretData(from.Password) is { } password
+            ? new() { Repository = from.To, Password = password, Env = state.SecretData(from.Env) ?? [] }
+            : null;
 
     private static string? Address(Node? node) => WireGuardNodes.DialAddress(node);
 

@@ -27,10 +27,20 @@ internal sealed class VolumeReportWriter(Cluster cluster, Func<RpcException> not
            select new NodeVolumeReport(node, limited),
     ];
 
+    /// <summary>Leaves out the members that a manager of release 0.11.0 would drop.</summary>
     private static VolumeReport ForAllManagers(ClusterState state, VolumeReport report) =>
-        report.Status is { Damage: not null } && !ClusterCapabilities.VolumeGroupCopies.IsAvailable(state.NodeIndex.Managers.Values)
-            ? report with { Status = report.Status with { Damage = null } }
-            : report;
+        report.Status is not { } status || ClusterCapabilities.BackupChecks.IsAvailable(state.NodeIndex.Managers.Values) ? report
+        : report with
+        {
+            Status = status with
+            {
+                Damage = null, Verification = null,
+                Backup = status.Backup is not { } backup ? null : backup with
+                {
+                    Repository = null, Node = null, MissingSnapshot = null, Waiting = null, RetentionError = null, RepositoryError = null,
+                },
+            },
+        };
 
     internal Task RunAsync(CancellationToken stop) => writer.RunAsync(stop);
 

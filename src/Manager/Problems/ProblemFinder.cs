@@ -33,6 +33,7 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
     private Dictionary<string, ClusterProblem> known = new(StringComparer.Ordinal);
     private ProblemReport? last;
     private long lastAt;
+    private string? passwordSharer;
 
     /// <param name="maxAge">The last report is reused up to this age, so that all watchers share one evaluation.</param>
     internal ProblemReport Report(TimeSpan maxAge = default)
@@ -67,6 +68,9 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
         List<ClusterProblem> found =
         [
             .. NodeProblems.List(state, managers(), unknown),
+            .. FindSharedPassword(state) is { } sharer
+                ? [ProblemTypes.BackupPasswordShared.On(new(ProblemSubject.Cluster, "", "backups"), ("user", sharer))]
+                : Array.Empty<ClusterProblem>(),
             .. volumes.Evaluate(state.Volumes, onChangedNodes, volume => VolumeProblems.List(state, volume, now)),
             .. services.List(state, now, unknown),
             .. routes.Evaluate(state.RouteIndex.ByService, [], service => RouteProblems.List(state, service, now)),
@@ -97,6 +101,16 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
             .OrderBy(problem => ProblemSubject.Rank(problem.Kind)).ThenBy(problem => (int)problem.Severity)
             .ThenBy(problem => problem.Subject, StringComparer.Ordinal).ThenBy(problem => problem.Key, StringComparer.Ordinal);
         return new(state, now, [.. shown], [.. known.Values.Where(problem => problem.IsPast)], unknown);
+    }
+
+    /// <summary>The search passes over several tables, so it is repeated only after a change that can alter its result.</summary>
+    private string? FindSharedPassword(ClusterState state)
+    {
+        var isSame = last?.State is { } seen && ReferenceEquals(seen.Swarm, state.Swarm) && ReferenceEquals(seen.Secrets, state.Secrets)
+            && ReferenceEquals(seen.Users, state.Users) && ReferenceEquals(seen.ServiceIndex.References, state.ServiceIndex.References)
+            && (seen.Nodes.Count, seen.NodeIndex.Managers.Count) == (state.Nodes.Count, state.NodeIndex.Managers.Count)
+            && state.Volumes.ChangesSince(seen.Volumes).All(c => c.Before?.Policy.Backup?.Password == c.After?.Policy.Backup?.Password);
+        return passwordSharer = isSame ? passwordSharer : SwarmPassword.FindSharer(state);
     }
 
     /// <summary>

@@ -9,6 +9,7 @@ namespace Orchestrator.Manager.Volumes;
 internal static class VolumeGroupPlan
 {
     internal static VolumeDecision Plan(VolumeGroup group, DateTimeOffset now) => VolumeRecordPlan.Plan(group, now)
+        .OrElse(() => DownloadPlan.Plan(group, now))
         .OrElse(() => StandbyFitPlan.Plan(group))
         .OrElse(() => FailoverPlan.Plan(group, now))
         .OrElse(() => Place(group, now))

@@ -18,7 +18,7 @@ internal static class VolumeRecordPlan
         group.Volumes.Aggregate(VolumeDecision.Nothing, (earlier, volume) => earlier.OrElse(() => Plan(group.State, volume, now)));
 
     /// <summary>
-    /// The settings are those of the first user whose spec has any. A volume that no spec mounts keeps its last ones, without the schedule:
+    /// The settings are those of the first user whose spec has any. A volume that no spec mounts keeps its last ones, without schedules:
     /// its data no longer changes, and the secrets may go with its stack.
     /// </summary>
     internal static OwnedVolume WithSettings(ClusterState state, OwnedVolume volume)
@@ -31,10 +31,10 @@ internal static class VolumeRecordPlan
                        select SlotVolumes.Options(service, user.Slot, mounted.Mount) ?? new()).ToList();
         if (offered.Count == 0)
             return volume.Policy.Backup is { } kept
-                ? volume with { Policy = volume.Policy with { Backup = kept with { Schedule = null } } } : volume;
+                ? volume with { Policy = volume.Policy with { Backup = kept with { Schedule = null, Verify = null } } } : volume;
         var options = offered.Find(o => o.Labels.Keys.Any(VolumeLabels.IsPolicy)) ?? offered[0];
         var policy = VolumeLabels.Parse(options.Labels);
-        var isRestoring = volume is { Origin.Kind: VolumeOriginKind.Restore, IsActive: false };
+        var isRestoring = volume is { Origin.Kind: VolumeOriginKind.Restore, IsActive: false, Restore: null };
         return volume with { Options = options, Policy = isRestoring ? policy with { Backup = volume.Policy.Backup } : policy };
     }
 

@@ -78,6 +78,7 @@ internal static class ResponseList
         ["POST /orch/volumes/{name}/promote"] = typeof(VolumeOverview),
         ["POST /orch/volumes/{name}/abandon"] = typeof(VolumeOverview),
         ["POST /orch/volumes/{name}/backup"] = typeof(VolumeOverview),
+        ["POST /orch/volumes/{name}/verify"] = typeof(VolumeOverview),
         ["POST /orch/volumes/{name}/restore"] = typeof(VolumeOverview),
         ["GET /orch/watch"] = typeof(WatchedChanges),
     };

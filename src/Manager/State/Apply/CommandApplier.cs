@@ -165,10 +165,12 @@ internal static class CommandApplier
             case MoveVolume move: VolumeRequestSteps.Move(draft, move); break;
             case ForgetVolume forget: VolumeRequestSteps.Forget(draft, forget); break;
             case AbandonVolume abandon: VolumeRequestSteps.Abandon(draft, abandon); break;
-            case BackUpVolume backup: VolumeRequestSteps.BackUp(draft, backup); break;
+            case BackUpVolume backup: VolumeBackupSteps.BackUp(draft, backup); break;
+            case VerifyVolume verify: VolumeBackupSteps.Verify(draft, verify); break;
+            case RecordSwarmBackup saved: SwarmSteps.RecordBackup(draft, saved); break;
             case PromoteVolume promote: VolumePromotionSteps.Promote(draft, promote); break;
             case AdoptVolumeEpochs adopt: VolumeSteps.Adopt(draft, adopt); break;
-            case RestoreVolume restore: VolumeRequestSteps.Restore(draft, restore); break;
+            case RestoreVolume restore: VolumeBackupSteps.Restore(draft, restore); break;
             case EditVolumes edit: VolumeSteps.Edit(draft, edit); break;
             case ReportVolumes report: VolumeSteps.Report(draft, report); break;
             case CreateClusterVolume create: ClusterVolumeSteps.Create(draft, create.Id, create.Request); break;

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 
@@ -33,8 +34,8 @@ internal static class StackPayloads
     }
 
     /// <summary>
-    /// Removes the stack's other secrets and configs, unless a service outside of the stack uses them. They stay as retired versions while
-    /// a rollback can bring them back.
+    /// Removes the stack's other secrets and configs, unless a service outside of the stack or a backup uses them. They stay as retired
+    /// versions while a rollback can bring them back.
     /// </summary>
     internal static IReadOnlyList<StackChange> Prune(Draft draft, string stack, IEnumerable<(string Noun, string Name)> wanted)
     {
@@ -43,7 +44,9 @@ internal static class StackPayloads
         [
             .. draft.Secrets.Values.Concat<StoredPayload>(draft.Configs.Values)
                 .Where(p => StackSteps.InStack(p.Content.Labels, stack) && !kept.Contains((p.Noun, p.Content.Name))
-                    && PayloadSteps.Users(draft, p).Count == 0 && ClusterVolumeSteps.UsersOf(draft, p).Count == 0),
+                    && PayloadSteps.Users(draft, p).Count == 0 && ClusterVolumeSteps.UsersOf(draft, p).Count == 0
+                    && !(p is Secret && draft.Has(ClusterCapabilities.BackupChecks)
+                    && BackupSecretUsers.List(draft.State, p.Content.Name).Any())),
         ];
         foreach (var payload in gone)
         {

@@ -36,7 +36,7 @@ internal static class SwarmSteps
 
     internal static void Update(Draft draft, UpdateSwarm command)
     {
-        var swarm = draft.Swarm!;
+        var swarm = draft.Swarm! with { BackupRepository = command.Spec.Backup is null ? null : draft.Swarm.BackupRepository };
 
         // Stock clients and older managers post the settings back without the member.
         var (old, wanted) = (swarm.Spec.Orchestration, command.Spec.Orchestration);
@@ -55,6 +55,12 @@ internal static class SwarmSteps
             draft.Put(swarm with { Spec = command.Spec });
         if (command.Security is { } security)
             SetSecurity(draft, security);
+    }
+
+    internal static void RecordBackup(Draft draft, RecordSwarmBackup command)
+    {
+        if (draft.Swarm is { Spec.Backup: not null } swarm)
+            draft.Record(swarm with { BackupRepository = command.Repository });
     }
 
     internal static void SetSecurity(Draft draft, SetSecurity command)

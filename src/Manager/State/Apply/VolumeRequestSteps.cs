@@ -78,48 +78,6 @@ internal static class VolumeRequestSteps
         draft.RecordChange(new VolumeAction("remove", volume.Name));
     }
 
-    internal static void BackUp(Draft draft, BackUpVolume command)
-    {
-        if (Find(draft, command) is not { } volume)
-            return;
-        if (volume.Policy.Backup is not { } policy)
-            draft.Refuse(RefusalKind.Conflict, $"volume {volume.Name} has no backup setting: add x-orch.backup to it in its stack file");
-        else if ((VolumeReasons.FindMissingSecret(draft.State, policy) ?? CheckPrimary(draft, volume)) is { } problem)
-            draft.Refuse(RefusalKind.Conflict, $"volume {volume.Name} cannot be backed up: {problem}");
-        else
-            VolumeSteps.Put(draft, volume with { BackupRequest = Math.Max(volume.BackupRequest, volume.Status.Backup?.Request ?? 0) + 1 });
-        draft.RecordChange(new VolumeAction("backup", volume.Name));
-    }
-
-    internal static void Restore(Draft draft, RestoreVolume command)
-    {
-        var volume = draft.State.Volumes.GetValueOrDefault(command.Name);
-        var from = command.From ?? (volume?.Options is { } options ? VolumeLabels.Parse(options.Labels).Backup : null)
-            ?? volume?.Policy.Backup;
-        var node = command.Node ?? (volume is null ? draft.Nodes.Values.FirstOrDefault(NodeFit.TakesVolumes)?.Id : null);
-        var problem = from is null ? "it has no backup setting, so the request must name the repository and its password's secret"
-            : VolumeReasons.FindMissingSecret(draft.State, from)
-            ?? (node is { } named ? CheckNode(draft, volume is null ? null : new(draft.State, volume), named) : null)
-            ?? (volume is not null ? CheckMounts(draft, volume)
-                : draft.ServiceIndex.References.Mounting(command.Name).Any(use => !SlotVolumes.IsSingle(draft.Services[use.Service]))
-                    ? "several replicas mount it, each on its own node: scale the service to one replica"
-                : node is null ? "no node is ready, active and of release 0.11.0 or later"
-                : null);
-        if (problem is not null)
-        {
-            draft.Refuse(RefusalKind.Conflict, $"volume {command.Name} cannot be restored: {problem}");
-            return;
-        }
-
-        var origin = new VolumeOrigin { Kind = VolumeOriginKind.Restore, Snapshot = command.Snapshot };
-        from = from! with { Schedule = null };
-        VolumeSteps.Put(draft, volume is null
-            ? new() { Name = command.Name, Id = command.Id, Epoch = 1, Primary = node!.Value, Origin = origin,
-                Policy = new() { Backup = from } }
-            : VolumeEdits.EndMove(draft.State, volume) with { Reset = new() { Origin = origin, Node = node, From = from } });
-        draft.RecordChange(new VolumeAction("restore", command.Name));
-    }
-
     /// <summary>The reason why a node is removed only by force; null if it has no such data.</summary>
     internal static string? DescribeOnlyCopies(ClusterState state, NodeId node) => VolumeCopies.DescribeOnlyCopies(
         state.VolumeIndex.OnNode(node).Select(name => state.Volumes[name]).Where(volume => volume.Follows(state)), node);
@@ -140,14 +98,16 @@ internal static class VolumeRequestSteps
 
     /// <summary>A restore that has not succeeded is taken back, if the primary still has the former data under the volume's name.</summary>
     private static OwnedVolume CancelRestore(ClusterState state, OwnedVolume volume, MoveVolume command) =>
-        volume.Name != command.Name || volume.Primary != command.Node ? volume
+        volume.Primary != command.Node ? volume
+        : volume.Restore is { IsDownloading: true } restore ? volume with { Restore = restore with { Error = "it was cancelled" } }
+        : volume.Name != command.Name && volume.Restore is not { IsSwapping: true } ? volume
         : VolumeEdits.FindReplaced(volume) is not { } former ? volume with { Reset = null }
         : VolumeEdits.BeginEpoch(
             state, volume with { FormerCopies =
                 [.. volume.FormerCopies.Where(copy => copy.Node != former.Node || copy.KeptAs is not null)] },
             volume.Primary, new() { Kind = VolumeOriginKind.Existing });
 
-    private static OwnedVolume? Find(Draft draft, VolumeCommand command)
+    internal static OwnedVolume? Find(Draft draft, VolumeCommand command)
     {
         if (!draft.State.Volumes.TryGetValue(command.Name, out var volume))
             draft.Refuse(RefusalKind.NotFound, VolumeReasons.NotOwned(command.Name));
@@ -166,7 +126,7 @@ internal static class VolumeRequestSteps
             : null;
     }
 
-    private static string? CheckPrimary(Draft draft, OwnedVolume volume)
+    internal static string? CheckPrimary(Draft draft, OwnedVolume volume)
     {
         var name = VolumeReasons.Hostname(draft.State, volume.Primary);
         return volume.PrimaryIfUp(draft.State) is null ? $"node {name}, which has the data of {volume.Name}, is down or was removed"

@@ -101,7 +101,8 @@ public static class BackupFile
         }
         catch (AuthenticationTagMismatchException wrong)
         {
-            throw new BackupException(header.SealedBy == BackupHeader.ByKey ? BackupSecret.WrongKey : "the passphrase is wrong", wrong);
+            throw new BackupException(
+                header.SealedBy == BackupHeader.ByKey ? BackupSecret.WrongKey : SwarmRestoreRequest.WrongPassphrase, wrong);
         }
     }
 

@@ -35,6 +35,7 @@ public static class RestorePlan
                 AttachmentSteps.DetachAll(draft, manager.Id); // containers that were not the swarm's, on disks that are lost
             draft.Put(self with { CreatedAt = draft.Nodes.GetValueOrDefault(self.Id)?.CreatedAt ?? now });
             NodeSteps.ForceNewCluster(draft, force);
+            draft.Record(draft.Swarm! with { RestoredAt = now });
             foreach (var task in draft.Tasks.OnNode(self.Id).Where(t => !t.Status.State.IsTerminal()))
                 draft.Put(
                     task, task with

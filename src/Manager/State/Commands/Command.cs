@@ -49,6 +49,8 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(ForgetVolume), "volume-forget")]
 [JsonDerivedType(typeof(AbandonVolume), "volume-abandon")]
 [JsonDerivedType(typeof(BackUpVolume), "volume-backup")]
+[JsonDerivedType(typeof(VerifyVolume), "volume-verify")]
+[JsonDerivedType(typeof(RecordSwarmBackup), "swarm-backup-record")]
 [JsonDerivedType(typeof(PromoteVolume), "volume-promote")]
 [JsonDerivedType(typeof(AdoptVolumeEpochs), "volumes-adopt")]
 [JsonDerivedType(typeof(RestoreVolume), "volume-restore")]

@@ -16,12 +16,32 @@ internal sealed record AbandonVolume(string Name) : VolumeCommand(Name);
 /// <summary>Ends the record of a volume that no service uses and whose primary was removed from the cluster.</summary>
 internal sealed record ForgetVolume(string Name) : VolumeCommand(Name);
 
-/// <summary>Asks the primary for a backup.</summary>
-internal sealed record BackUpVolume(string Name) : VolumeCommand(Name);
+/// <summary>Asks the primary for a backup of the volume, and of the others in its group.</summary>
+internal sealed record BackUpVolume(string Name) : VolumeCommand(Name)
+{
+    /// <summary>The backup may go on without the snapshots that have vanished.</summary>
+    public bool? IsInit { get; init; }
+}
+
+/// <summary>Asks the primary for a test restore.</summary>
+internal sealed record VerifyVolume(string Name) : VolumeCommand(Name);
 
 /// <summary>Asks for an epoch with the data of a backup.</summary>
-/// <param name="Id">The record's id, if the cluster does not know the volume.</param>
-internal sealed record RestoreVolume(string Name, string Id, string Snapshot, NodeId? Node, VolumeBackupPolicy? From) : VolumeCommand(Name);
+/// <param name="Id">The restore's id, and the record's if the cluster does not know the volume.</param>
+internal sealed record RestoreVolume(string Name, string Id, string Snapshot, NodeId? Node, VolumeBackupPolicy? From) : VolumeCommand(Name)
+{
+    /// <inheritdoc cref="VolumeRestoreRequest.SourceVolume"/>
+    public string? SourceVolume { get; init; }
+
+    /// <inheritdoc cref="VolumeRestoreRequest.With"/>
+    public IReadOnlyList<RestorePart>? With { get; init; }
+
+    internal IEnumerable<RestorePart> Parts() => [new(Name, Snapshot, SourceVolume), .. With ?? []];
+}
+
+/// <summary>Remembers that a repository has snapshots of the swarm.</summary>
+/// <param name="Repository">Its <see cref="BackupRepository.Digest"/>.</param>
+internal sealed record RecordSwarmBackup(string Repository) : LeaderCommand;
 
 /// <summary>Asks for an epoch with the data of a standby copy, a kept copy or a node's plain volume.</summary>
 /// <param name="Id">The record's id, if the cluster does not know the volume.</param>

@@ -25,7 +25,7 @@ internal static class Preflight
             UpdateSwarm update =>
             [
                 .. SwarmValidation.CheckSpec(update.Spec), .. VolumeData(state, update.Spec), .. Rebalance(state, update.Spec),
-                .. SwarmBackupChecks.Check(state, update.Spec), .. ProxySettings(state, update.Spec), .. Receivers(state, update.Spec),
+                .. ProxySettings(state, update.Spec), .. Receivers(state, update.Spec),
             ],
             CreateService create =>
                 [.. SingleService(state, create.Spec, null), .. FixedAddressAdmission.Check(state, create, create.Id, create.Spec)],
@@ -47,8 +47,7 @@ internal static class Preflight
             SetPrivateCa => ClusterCapabilities.SiteCertificates.Check(state.NodeIndex.Outdated.Values),
             UserCommand => ClusterCapabilities.Users.Check(state.NodeIndex.Outdated.Values),
             CreateSecret create => PayloadValidation.Check(create.Spec),
-            RemoveSecret => NeededByBackups(state, command),
-            RemoveStack => [.. ClusterCapabilities.StackRemoval.Check(state.NodeIndex.Outdated.Values), .. NeededByBackups(state, command)],
+            RemoveStack => ClusterCapabilities.StackRemoval.Check(state.NodeIndex.Outdated.Values),
             CreateConfig create => PayloadValidation.Check(create.Spec),
             CreateNetwork create => Network(state, create.Spec),
             CreateClusterVolume create => ClusterVolume(state, create.Request),
@@ -65,6 +64,7 @@ internal static class Preflight
             SetRegistry or RemoveRegistryToken or PutManifest or RemoveManifest => Registry(state, []),
             _ => [],
         };
+        problems = [.. problems, .. BackupAdmission.Check(state, command)];
         if (WireGuardChecks.Check(state, command) is { Count: > 0 } unencrypted)
             problems = [.. problems, .. unencrypted];
         if (command is { UserId: not null } and not UserCommand)
@@ -75,14 +75,6 @@ internal static class Preflight
             return TaskAdmission.Check(state, command) is { } excess ? new(RefusalKind.Invalid, [excess]) : null;
         var also = CommandApplier.DryRun(state, command).Outcome.Refusal;
         return new(also?.Kind == RefusalKind.Denied ? RefusalKind.Denied : RefusalKind.Invalid, [.. problems, .. also?.Problems ?? []]);
-    }
-
-    /// <summary>The secrets that the command removes, and that backups still need after it.</summary>
-    internal static IReadOnlyList<Problem> NeededByBackups(ClusterState state, Command command)
-    {
-        var after = CommandApplier.DryRun(state, command).State;
-        return [.. after.Secrets.ChangesSince(state.Secrets).Select(change => change.Before!.Spec.Name).SelectMany(name =>
-            VolumeSettingChecks.CheckRemoval(after, name).Concat(SwarmBackupChecks.CheckRemoval(after, name)))];
     }
 
     /// <summary>An older manager would stop its daemon at the first entry whose rules it lacks.</summary>

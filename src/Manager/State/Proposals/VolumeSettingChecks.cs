@@ -31,15 +31,11 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
                 : [])
             .Concat(changed.Exists(mount => VolumeMounts.Labels(mount).Keys.Any(VolumeLabels.IsFailover))
                 ? ClusterCapabilities.BoundedFailover.Check(state.NodeIndex.Outdated.Values, Where)
+                : [])
+            .Concat(changed.Exists(mount => VolumeMounts.Policy(mount).Backup is { IsExtended: true })
+                ? ClusterCapabilities.ExtendedBackups.Check(state.NodeIndex.Outdated.Values, Where)
                 : []);
     }
-
-    /// <summary>Backups cannot be made or restored without their secrets.</summary>
-    internal static IEnumerable<Problem> CheckRemoval(ClusterState state, string secret) =>
-        from service in state.ServiceIndex.ByName.Values
-        from mount in VolumeMounts.All(service.Spec.TaskTemplate)
-        where VolumeMounts.Settings(mount).Any(label => label.Value == secret && VolumeLabels.NamesSecret(label.Key))
-        select new Problem("", $"secret '{secret}' is in use by the backups of volume {mount.Source} in service {service.Spec.Name}");
 
     private IEnumerable<Problem> CheckAlone(ServiceSpec spec)
     {

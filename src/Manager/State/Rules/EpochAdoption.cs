@@ -57,7 +57,8 @@ internal static class EpochAdoption
             Standbys = [.. known.Standbys.Distinct().Where(node => node != known.Primary && state.Nodes.ContainsKey(node))],
             FormerCopies =
                 [.. left.FormerCopies.Where(c => c.Kind != FormerCopyKind.Replica && !(c.Node == known.Primary && left.IsLeftInPlace(c)))],
-            Status = new() { ActiveEpoch = stored.Status.ActiveEpoch, Backup = stored.Status.Backup },
+            Status =
+                new() { ActiveEpoch = stored.Status.ActiveEpoch, Backup = stored.Status.Backup, Verification = stored.Status.Verification },
         };
     }
 

@@ -85,7 +85,7 @@ internal static class VolumeEdits
             Status = new()
             {
                 ActiveEpoch = volume.Status.ActiveEpoch, Standbys = next.Status.Standbys, Backup = volume.Status.Backup,
-                Repair = volume.Status.Repair,
+                Verification = volume.Status.Verification, Repair = volume.Status.Repair,
                 SizeBytes = continues ? volume.Status.SizeBytes : null,
             },
         };

@@ -19,7 +19,8 @@ internal static class VolumePredicates
 
         /// <summary>The nodes that the record names, some of them more than once.</summary>
         internal IEnumerable<NodeId> Nodes => volume.Standbys.Concat(volume.FormerCopies.Select(copy => copy.Node))
-            .Concat(volume.Move is { } move ? [volume.Primary, move.Target] : [volume.Primary]);
+            .Concat(volume.Move is { } move ? [volume.Primary, move.Target] : [volume.Primary])
+            .Concat(volume.Restore is { Error: null, Node: { } downloader } ? [downloader] : []);
 
         /// <summary>The primary has no data of the epoch, and cannot get any by itself.</summary>
         internal bool HasLostData => volume.Status is { ActiveEpoch: 0, Error: not null } && volume.Origin.Kind != VolumeOriginKind.Restore;

@@ -23,8 +23,8 @@ internal static class VolumeProblems
             volume.Users.Count > 0 && volume.PinsTasks(state) ? FindLoss(state, volume) : null, FindFailoverProblem(state, volume, now),
             FindError(state, volume), FindMoveFailure(state, volume), FindStay(state, volume),
         }.OfType<ClusterProblem>(),
-        .. ListEvents(state, volume).Where(found => now < found.Since + EventWindow),
-        .. new[] { FindBackupProblem(state, volume), FindMissingStandby(state, volume) }.OfType<ClusterProblem>(),
+        .. ListEvents(state, volume).Where(found => now < found.Since + EventWindow), .. BackupProblems.List(state, volume),
+        .. new[] { FindMissingStandby(state, volume) }.OfType<ClusterProblem>(),
         .. ListStandbys(state, volume, now), .. ListDiverged(state, volume), .. ListSeparate(state, volume),
         .. ImageProblems.ListStandbys(state, volume),
         .. SeededVolumes.ListPassedOver(state, volume),
@@ -54,7 +54,10 @@ internal static class VolumeProblems
         if (volume is { Origin: { Kind: VolumeOriginKind.Failover, FencedAt: { } until }, Status.DataFrom: { } from })
         {
             var part = ("part", until.ToUnixTimeMilliseconds());
-            yield return VolumeWritesLost.On(Subject(volume), part, ("from", from), ("until", until)) with { Since = until };
+            var newer = volume.Status.Backup is { } backup && backup.SnapshotTime > from && backup.SnapshotTime < until ? backup : null;
+            yield return VolumeWritesLost.On(
+                Subject(volume), part, ("from", from), ("until", until), ("snapshot", newer?.Snapshot), ("saved", newer?.SnapshotTime))
+                    with { Since = until };
             if (volume.Status.Damage is { } damage)
             {
                 yield return VolumeCopyDamaged.On(Subject(volume), part, ("damage", damage), ("node", Hostname(state, volume.Primary)))
@@ -62,25 +65,14 @@ internal static class VolumeProblems
             }
         }
 
+        if (volume.Restore is { FailedAt: { } failedAt } restore)
+            yield return VolumeRestoreFailed.On(Subject(volume), ("error", restore.Error)) with { Since = failedAt, IsConfidential = true };
         if (volume.Status.Repair is { At: var at } repair)
         {
             yield return VolumeCopyRepaired.On(
                 Subject(volume), ("part", at.ToUnixTimeMilliseconds()), ("node", Hostname(state, repair.Node)), ("at", at))
                     with { Since = at };
         }
-    }
-
-    private static ClusterProblem? FindBackupProblem(ClusterState state, OwnedVolume volume)
-    {
-        if (volume is not { Users.Count: > 0, Policy.Backup: { } policy })
-            return null;
-        var status = volume.Status.Backup;
-        return FindMissingSecret(state, policy) is { } missing ? BackupSecretMissing.On(Subject(volume), ("reason", missing))
-            : volume.IsOnOlderNode(state) ? BackupUnsupported.On(Subject(volume), ("node", Hostname(state, volume.Primary)))
-            : status is { Error: { } error }
-                ? BackupFailed.On(Subject(volume), ("last", status.SnapshotTime), ("error", error)) with { IsConfidential = true }
-            : status is { IsOverdue: true } ? BackupOverdue.On(Subject(volume), ("last", status.SnapshotTime))
-            : null;
     }
 
     /// <summary>The nodes are blamed only if too few of them qualify. That passes over the nodes until it has found enough.</summary>

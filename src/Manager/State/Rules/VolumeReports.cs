@@ -20,6 +20,8 @@ internal static class VolumeReports
     {
         if (report.FormerCopies is { } kept && volume.Nodes.Contains(node))
             volume = volume with { FormerCopies = MergeCopies(volume, node, kept) };
+        if (volume.Restore is { IsDownloading: true } restore && restore.Node == node && report.Restore?.Id == restore.Id)
+            volume = volume with { Restore = restore with { IsDownloaded = report.Restore.IsDownloaded, Error = report.Restore.Error } };
         if (node != volume.Primary)
             return volume;
         if (report.Status is { } status)
@@ -33,17 +35,27 @@ internal static class VolumeReports
     internal static VolumeReport Limit(OwnedVolume volume, VolumeReport report) => report with
     {
         FormerCopies = report.FormerCopies?.Take(MaxCopiesOfNode).Select(copy => copy with { KeptAs = Cut(copy.KeptAs) }).ToList(),
+        Restore = volume.Restore is { } restore && report.Restore?.Id == restore.Id
+            ? restore with { IsDownloaded = report.Restore.IsDownloaded, Error = Cut(report.Restore.Error) }
+            : null,
         Status = report.Status is not { } status ? null : status with
         {
             Error = Cut(status.Error), Damage = Cut(status.Damage),
             Move = status.Move is { } move ? move with { Error = Cut(move.Error) } : null,
-            Backup = status.Backup is { } backup ? backup with { Error = Cut(backup.Error), Snapshot = Cut(backup.Snapshot) } : null,
+            Backup = Cut(status.Backup), Verification = Cut(status.Verification),
             Standbys =
             [
                 .. status.Standbys.Where(standby => volume.Standbys.Contains(standby.Node)).DistinctBy(standby => standby.Node)
                     .Select(standby => standby with { Error = Cut(standby.Error) }),
             ],
         },
+    };
+
+    private static BackupStatus? Cut(BackupStatus? status) => status is null ? null : status with
+    {
+        Error = Cut(status.Error), Snapshot = Cut(status.Snapshot), Repository = Cut(status.Repository), Node = Cut(status.Node),
+        MissingSnapshot = Cut(status.MissingSnapshot), Waiting = Cut(status.Waiting), RetentionError = Cut(status.RetentionError),
+        RepositoryError = Cut(status.RepositoryError),
     };
 
     private static string? Cut(string? text) => text is not { Length: > MaxTextLength } ? text
@@ -57,6 +69,7 @@ internal static class VolumeReports
         SizeBytes = reported.SizeBytes ?? volume.Status.SizeBytes,
         Move = reported.Move?.Number == volume.Move?.Number ? reported.Move : volume.Progress,
         Backup = reported.Backup ?? volume.Status.Backup,
+        Verification = reported.Verification ?? volume.Status.Verification,
         Repair = reported.Repair ?? volume.Status.Repair,
         Standbys = [.. volume.Standbys.Select(node => MergeStandby(volume, node, reported)).OfType<StandbyStatus>()],
     };

@@ -19,6 +19,9 @@ internal static class UserPolicy
         // The first client that asks for the private CA's certificate creates that CA, whatever its role.
         if (user.Role == UserRole.Admin || command is SetPrivateCa)
             return [];
+        if (user.Role == UserRole.Deployer && command is BackUpVolume or VerifyVolume or RestoreVolume
+            && RightsFence.IsInForce(command.Rules))
+            return [.. BackupRights.Refuse(before, user, (VolumeCommand)command).Select(refusal => new Problem("", refusal))];
         if (user.Role != UserRole.Deployer || !IsForDeployers(command))
             return [new("", $"user {user.Name} is a {user.Role.ToWireName()}, and may not make this change")];
         var stack = command switch { DeployStack deploy => deploy.Name, RestoreStack restore => restore.Name, _ => null };

@@ -92,6 +92,9 @@ internal static class Faults
             Report(scene, status => status with { Backup = new() { Error = "/backups is full" } });
             return () => Report(scene, status => status with { Backup = new() { SnapshotTime = scene.Scene.Now } });
         }),
+        ["a vanished repository"] = OfBackups("BackupRepositoryMissing", new() { Backup = new() { MissingSnapshot = "aaaaaaaa" } }),
+        ["a failing retention"] = OfBackups("BackupRetentionFailed", new() { Backup = new() { RetentionError = "/backups is locked" } }),
+        ["a damaged repository"] = OfBackups("BackupVerifyFailed", new() { Verification = new() { Error = "/backups is damaged" } }),
         ["too few nodes for the standby copies"] = new(["StandbyImpossible data"], null, scene =>
         {
             Deploy(scene, "orch.copies=3");
@@ -151,6 +154,13 @@ internal static class Faults
             scene.Do(new RunJob(Web) { At = scene.Scene.Now });
             scene.RunFor(30, completing);
         };
+    });
+
+    private static Fault OfBackups(string code, VolumeStatus reported) => new([$"{code} data"], null, scene =>
+    {
+        Deploy(scene, "orch.backup.to=/backups,orch.backup.password=password");
+        Report(scene, status => status with { Backup = reported.Backup, Verification = reported.Verification });
+        return () => Report(scene, status => status with { Backup = new(), Verification = new() });
     });
 
     private static Fault OfRoute(string code, HttpRoute route) => new([$"{code} shop.example"], null, scene =>

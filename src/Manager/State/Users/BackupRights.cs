@@ -1,0 +1,39 @@
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Model.Users;
+
+namespace Orchestrator.Manager.State.Users;
+
+/// <summary>
+/// Decides what a deployer may do with backups. It replaces only the volumes of its stacks, and reads those that it may mount. It uses the
+/// repositories of their settings, so it chooses neither a place on a host nor a secret.
+/// </summary>
+internal static class BackupRights
+{
+    internal const string OnlyAdmin = "only an admin can name a repository or a node";
+
+    internal static IEnumerable<string> Refuse(ClusterState state, UserSpec user, VolumeCommand command)
+    {
+        IEnumerable<string?> refusals = command switch
+        {
+            RestoreVolume restore =>
+            [
+                restore is { From: null, Node: null } ? null : OnlyAdmin,
+                .. restore.Parts().Select(part => RefuseChange(state, user, part.Name)),
+                .. restore.Parts().Select(part => part.SourceVolume).OfType<string>().Select(name => RefuseRead(state, user, name)),
+            ],
+            BackUpVolume { IsInit: true } => ["only an admin can go on without the snapshots that have vanished"],
+            _ => [RefuseChange(state, user, command.Name)],
+        };
+        return refusals.OfType<string>();
+    }
+
+    /// <summary>Only a record says whose a volume is. A shared repository may have any names.</summary>
+    internal static string? RefuseRead(ClusterState state, UserSpec user, string volume) => Owns(state, user, volume) ? null
+        : UserGrants.Refuse(user, $"volume {volume} is not one of the user's stacks, and", $"{UserGrants.Volume}:{volume}");
+
+    private static string? RefuseChange(ClusterState state, UserSpec user, string volume) =>
+        Owns(state, user, volume) ? null : $"volume {volume} is not part of a stack of user {user.Name}";
+
+    private static bool Owns(ClusterState state, UserSpec user, string volume) =>
+        state.Volumes.GetValueOrDefault(volume)?.Options is { } options && user.Owns(options.Labels);
+}
