@@ -7,21 +7,24 @@ using Orchestrator.Manager.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes.Backups;
 
 namespace Orchestrator.Daemon.Api;
 
-/// <summary>The routes that run restic: the snapshots of a volume, and those of the swarm.</summary>
-internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic, TimeProvider time)
+/// <summary>
+/// The routes that list and read the snapshots of a volume. A manager passes them on to the node that reaches the repository.
+/// </summary>
+internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic)
 {
-    /// <summary>Managers call it on the node that can reach the repository.</summary>
-    private const string ListRoute = "/orch/snapshots/list";
+    private const string ListRoute = "/orch/snapshots/list", ReadRoute = "/orch/snapshots/read";
 
-    private const string SwarmRoute = "/orch/swarm/snapshots";
+    private RunningManager Manager => membership.Manager ?? throw Unavailable;
 
-    private RunningManager Manager =>
-        membership.Manager ?? throw new ApiException(StatusCodes.Status503ServiceUnavailable, membership.UnavailableReason);
+    private RemoteEngineClient Engines => membership.Engines ?? throw Unavailable;
+
+    private ApiException Unavailable => new(StatusCodes.Status503ServiceUnavailable, membership.UnavailableReason);
 
     internal void Map(ApiRouter router)
     {
@@ -29,88 +32,72 @@ internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic, 
             failure => failure is ResticException ? new(StatusCodes.Status502BadGateway, failure.Message, inner: failure) : null);
         router.MapCancellable("POST", ListRoute, Permission.Admin, async request =>
             await request.ReplyAsync(await ListHereAsync(await request.StrictBodyAsync<SnapshotListRequest>(), request.Stop)));
-        router.Map("GET", "/orch/volumes/{name}/snapshots", Permission.Admin, ListAsync);
-        router.Map("POST", SwarmRoute, Permission.Admin, SaveSwarmAsync);
-        router.MapCancellable("POST", "/orch/swarm/snapshots/read", Permission.Admin, async request => await request.ReplyAsync(
-            await new SwarmRepository(restic, time).ReadAsync(await request.StrictBodyAsync<SwarmSnapshotRequest>(), request.Stop)));
+        router.MapCancellable("POST", ReadRoute, Permission.Admin, async request =>
+            await ReadHereAsync(await request.StrictBodyAsync<SnapshotListRequest>(), request));
+        router.Map("GET", "/orch/volumes/{name}/snapshots", Permission.Deploy, ListAsync);
+        router.Map("GET", "/orch/volumes/{name}/snapshots/{id}/file", Permission.Deploy, ReadAsync);
     }
 
-    private async Task SaveSwarmAsync(ApiRequest request)
-    {
-        var manager = Manager;
-        var state = await manager.Cluster.FreshAsync(request.Stop);
-        if (state.Swarm?.Spec.Backup is not { } policy || membership.Node is not { } member)
-            throw new ApiException(400, "the swarm has no repository: name a file, or set one with \"orch swarm update --backup-to\"");
-        // A success on another manager would leave the leader's fault, and its condition, as they are.
-        if (manager.Managers.View.Leader is { } leader && leader != manager.Self && HasFailingBackups(state, leader))
-        {
-            try
-            {
-                await request.ReplyAsync(await AskAsync<SwarmSnapshotReply>(state, leader, SwarmRoute, null, request.Stop));
-                return;
-            }
-            catch (NodeUnreachableException lost)
-            {
-                throw new ApiException(StatusCodes.Status503ServiceUnavailable, lost.Message, inner: lost);
-            }
-        }
-
-        var creation = new RepositoryLock(member.Managers.Dispatcher, manager.Self, time);
-        var saved = await new SwarmRepository(restic, time).SaveAsync(state, manager.Self, creation, request.Stop);
-        if (HasFailingBackups(state, manager.Self))
-            member.Backups?.NoteRequestedBackup();
-        await request.ReplyAsync(new SwarmSnapshotReply { Repository = policy.To, Snapshot = saved.Snapshot!, Warning = saved.Error });
-    }
-
-    private static bool HasFailingBackups(ClusterState state, NodeId node) => state.Nodes.TryGetValue(node, out var known)
-        && known.Status.Conditions.Any(c => c is { Type: ConditionTypes.BackupFailing, Subject: SwarmBackupLoop.Subject });
-
-    /// <summary>
-    /// A folder is on the primary's disk, so the primary is asked. If it is lost, this manager reads the repository itself. No other node
-    /// gets the secrets unless the caller names it.
-    /// </summary>
     private async Task ListAsync(ApiRequest request)
     {
-        var (manager, name) = (Manager, request.Argument("name"));
-        var state = await manager.Cluster.FreshAsync(request.Stop);
-        var volume = state.Volumes.GetValueOrDefault(name);
-        var policy = ReadPolicy(request) ?? volume?.Policy.Backup ?? throw (volume is null
-            ? new ApiException(404, $"the cluster knows no volume {name}: name its repository with --from and --password")
-            : new ApiException(400, $"volume {name} has no backups: set 'backup' in its x-orch, or name a repository with --from"));
-        var wanted = new SnapshotListRequest(name, Open(state, policy));
-        var named = request.Query("node") is { Length: > 0 } given ? FindNode(state, given) : (NodeId?)null;
-        var node = named ?? (volume is not null && state.Nodes.GetValueOrDefault(volume.Primary)?.Status.State == NodeState.Ready
-            ? volume.Primary
-            : manager.Self);
-        IReadOnlyList<BackupSnapshot> snapshots;
+        var state = await Manager.Cluster.FreshAsync(request.Stop);
+        var source = BackupQuery.Parse(state, request);
+        var wanted = Open(state, source) with { Snapshot = request.Query("id") is { Length: > 0 } id ? RequireId(id) : null };
+        IReadOnlyList<BackupSnapshot> snapshots = [];
+        var node = await OnNodeAsync(source, async () => snapshots = await ListHereAsync(wanted, request.Stop), async other => snapshots =
+            (await Engines.AskAsync(state, other, HttpMethod.Post, ListRoute, ModelJson.Write(wanted), request.Stop))
+            .ReadOrRefuse<IReadOnlyList<BackupSnapshot>>());
+        var volume = wanted.Snapshot is not null && snapshots is [var first, ..] ? first.Volume : source.Volume;
+        BackupQuery.RequireRight(state, request, volume);
+        await request.ReplyAsync(new BackupSnapshotList
+        {
+            Repository = source.Policy.To, NodeId = node, Hostname = state.Nodes.GetValueOrDefault(node)?.Description?.Hostname
+                ?? node.Value,
+            Source = state.Volumes.GetValueOrDefault(volume)?.Id, Snapshots = [.. snapshots.Select(one => one with { Volume = volume })],
+        });
+    }
+
+    private async Task ReadAsync(ApiRequest request)
+    {
+        var state = await Manager.Cluster.FreshAsync(request.Stop);
+        var source = BackupQuery.Parse(state, request);
+        var wanted = Open(state, source) with { Snapshot = RequireId(request.Argument("id")), Path = request.Query("path") };
+        if (source.Node is { } id && !ClusterCapabilities.BackupChecks.IsSupportedBy(state.Nodes[id]))
+            source = source with { Node = null };
+        await OnNodeAsync(source, () => ReadHereAsync(wanted, request),
+            other => Engines.RelayAsync(state, other, ReadRoute, ModelJson.Write(wanted), request));
+    }
+
+    /// <summary>If the volume's node is lost, this manager reads the repository itself. Returns the node that has read it.</summary>
+    private async Task<NodeId> OnNodeAsync(BackupQuery source, Func<Task> here, Func<NodeId, Task> there)
+    {
+        var self = Manager.Self;
         try
         {
-            snapshots = node == manager.Self
-                ? await ListHereAsync(wanted, request.Stop)
-                : await AskAsync<IReadOnlyList<BackupSnapshot>>(state, node, ListRoute, ModelJson.Write(wanted), request.Stop);
+            if (source.Node is { } node && node != self)
+            {
+                await there(node);
+                return node;
+            }
         }
         catch (NodeUnreachableException lost)
         {
-            node = named is null
-                ? manager.Self
-                : throw new ApiException(StatusCodes.Status503ServiceUnavailable, lost.Message, inner: lost);
-            snapshots = await ListHereAsync(wanted, request.Stop);
+            if (source.IsNodeNamed)
+                throw new ApiException(StatusCodes.Status503ServiceUnavailable, lost.Message, inner: lost);
         }
 
-        var hostname = state.Nodes.GetValueOrDefault(node)?.Description?.Hostname ?? node.Value;
-        await request.ReplyAsync(
-            new BackupSnapshotList { Repository = policy.To, NodeId = node, Hostname = hostname, Snapshots = snapshots });
+        await here();
+        return self;
     }
 
-    private static VolumeBackupPolicy? ReadPolicy(ApiRequest request) => request.Query("from") is { } repository
-        ? new() { To = repository, Password = request.Query("password") ?? "", Env = request.Query("env") }
-        : null;
+    private static string RequireId(string text) => text != SnapshotChoice.Latest && SnapshotChoice.IsReference(text) ? text
+        : throw new ApiException(400, "id: expected an id from \"orch volume snapshots\"");
 
-    private static BackupAccess Open(ClusterState state, VolumeBackupPolicy policy)
+    private static SnapshotListRequest Open(ClusterState state, BackupQuery source)
     {
         try
         {
-            return SwarmRepository.AccessOf(state, policy);
+            return new(source.Volume, SwarmRepository.AccessOf(state, source.Policy));
         }
         catch (ResticException invalid)
         {
@@ -118,23 +105,33 @@ internal sealed class SnapshotApi(NodeMembership membership, ResticHost restic, 
         }
     }
 
-    private static NodeId FindNode(ClusterState state, string reference) => state.Nodes.ContainsKey(new(reference)) ? new(reference)
-        : state.Nodes.Values.Where(node => node.Description?.Hostname == reference)
-            .OrderByDescending(node => node.Status.State == NodeState.Ready).FirstOrDefault()?.Id
-        ?? throw new ApiException(404, $"node {reference} not found");
-
     private async Task<IReadOnlyList<BackupSnapshot>> ListHereAsync(SnapshotListRequest wanted, CancellationToken stop)
     {
-        using var repository = new ResticRepository(restic, wanted.Access, wanted.Name);
-        return await repository.ListAsync(stop) ?? throw new ApiException(404, ResticRepository.DescribeMissing(wanted.Access.Repository));
+        using var client = new ResticClient(restic, wanted.Access);
+        var reader = new BackupReader(client, wanted.Name);
+        return await (wanted.Snapshot is { } id ? reader.ListByIdAsync(id, stop) : reader.ListAsync(stop))
+            ?? throw new ApiException(404, BackupReader.DescribeMissing(wanted.Access.Repository));
     }
 
-    private async Task<T> AskAsync<T>(ClusterState state, NodeId node, string route, byte[]? body, CancellationToken stop)
+    /// <summary>The snapshot must be one of that volume: the user's right is for its name. A failure aborts the response.</summary>
+    private async Task ReadHereAsync(SnapshotListRequest wanted, ApiRequest request)
     {
-        var proxy = membership.Engines ?? throw new ApiException(StatusCodes.Status503ServiceUnavailable, membership.UnavailableReason);
-        var response = await proxy.AskAsync(state, node, HttpMethod.Post, route, body, stop);
-        return response.Status == StatusCodes.Status200OK
-            ? ModelJson.Read<T>(response.Body)
-            : throw new ApiException(response.Status, ModelJson.Read<ErrorReply>(response.Body).Message);
+        var choice = SnapshotChoice.Make(await ListHereAsync(wanted with { Snapshot = null }, request.Stop), wanted.Snapshot, null);
+        var snapshot = choice.Snapshot ?? throw new ApiException(404, $"volume {wanted.Name}: {choice.Notice}");
+        var path = wanted.Path is { Length: > 0 } given ? given : snapshot.IsDump ? BackupSnapshot.DumpFile
+            : throw new ApiException(400, $"snapshot {snapshot.ShortId} has the volume's files and no dump: name a path in it");
+        if (path.Contains('\0', StringComparison.Ordinal))
+            throw new ApiException(400, "path: must not contain a NUL character");
+        using var client = new ResticClient(restic, wanted.Access);
+        request.Http.Response.ContentType = "application/octet-stream";
+        try
+        {
+            await new BackupReader(client, wanted.Name).ReadAsync(
+                snapshot.Id, path, chunk => request.Http.Response.Body.WriteAsync(chunk, request.Stop).AsTask(), request.Stop);
+        }
+        catch (FileNotFoundException missing)
+        {
+            throw new ApiException(404, missing.Message, inner: missing);
+        }
     }
 }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Manager.State;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 
@@ -14,6 +15,11 @@ internal readonly record struct NodeResponse(int Status, string ContentType, byt
     internal T Read<T>() => Status == StatusCodes.Status200OK
         ? ModelJson.Read<T>(Body)
         : throw new NodeUnreachableException(ModelJson.Read<ErrorReply>(Body).Message);
+
+    /// <exception cref="ApiException">The node has responded with an error, which goes on to the client.</exception>
+    internal T ReadOrRefuse<T>() => Status == StatusCodes.Status200OK
+        ? ModelJson.Read<T>(Body)
+        : throw new ApiException(Status, ModelJson.Read<ErrorReply>(Body).Message);
 }
 
 /// <summary>Makes calls to the engines of other nodes. Each call has its own connection.</summary>
@@ -30,16 +36,32 @@ internal sealed class RemoteEngineClient(NodeLinks links, CancellationToken stop
     {
         await using var connection = await links.EngineAsync(state, node, stop);
         using var http = Invoker(connection);
-        using var request = Request(method, path);
-        if (body is not null)
-        {
-            request.Content = new ByteArrayContent(body);
-            request.Content.Headers.ContentType = new("application/json");
-        }
-
+        using var request = Request(method, path, body);
         using var response = await OrBrokenAsync(state, node, http.SendAsync(request, stop));
         return new((int)response.StatusCode, response.Content.Headers.ContentType?.ToString() ?? "",
             await OrBrokenAsync(state, node, response.Content.ReadAsByteArrayAsync(stop)));
+    }
+
+    /// <summary>Posts a request, and passes the response on to the client as it arrives.</summary>
+    /// <exception cref="NodeUnreachableException">The response has not begun.</exception>
+    /// <exception cref="ApiException">The response has ended early.</exception>
+    internal async Task RelayAsync(ClusterState state, NodeId node, string path, byte[] body, ApiRequest client)
+    {
+        await using var connection = await links.EngineAsync(state, node, client.Stop);
+        using var http = Invoker(connection);
+        using var request = Request(HttpMethod.Post, path, body);
+        using var response = await OrBrokenAsync(state, node, http.SendAsync(request, client.Stop));
+        client.Http.Response.StatusCode = (int)response.StatusCode;
+        client.Http.Response.ContentType = response.Content.Headers.ContentType?.ToString();
+        try
+        {
+            await response.Content.CopyToAsync(client.Http.Response.Body, client.Stop);
+        }
+        catch (Exception failure) when (failure is HttpRequestException or IOException)
+        {
+            throw new ApiException(
+                StatusCodes.Status502BadGateway, $"the response of {NodeLinks.Describe(state, node)} has ended early", inner: failure);
+        }
     }
 
     /// <summary>The lines of a streamed response, as they arrive.</summary>
@@ -49,7 +71,7 @@ internal sealed class RemoteEngineClient(NodeLinks links, CancellationToken stop
     {
         await using var connection = await links.EngineAsync(state, node, stop);
         using var http = Invoker(connection);
-        using var request = Request(HttpMethod.Get, path);
+        using var request = Request(HttpMethod.Get, path, body: null);
         using var response = await OrBrokenAsync(state, node, http.SendAsync(request, stop));
         if (!response.IsSuccessStatusCode)
             throw new NodeUnreachableException(
@@ -69,9 +91,10 @@ internal sealed class RemoteEngineClient(NodeLinks links, CancellationToken stop
         ActivityHeadersPropagator = null,
     });
 
-    private static HttpRequestMessage Request(HttpMethod method, string path) => new(method, new Uri("http://orch" + path))
+    private static HttpRequestMessage Request(HttpMethod method, string path, byte[]? body) => new(method, new Uri("http://orch" + path))
     {
         Version = HttpVersion.Version11, VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+        Content = body is null ? null : new ByteArrayContent(body) { Headers = { ContentType = new("application/json") } },
     };
 
     private static async Task<T> OrBrokenAsync<T>(ClusterState state, NodeId node, Task<T> step)

@@ -1,5 +1,3 @@
-using System.Text;
-using Orchestrator.Linux;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Backups;
 using Orchestrator.Shared.Model;
@@ -9,72 +7,103 @@ using Orchestrator.Worker.Volumes.Backups;
 
 namespace Orchestrator.Daemon.Backups;
 
+/// <summary>The outcome of a backup of the swarm.</summary>
+/// <param name="Warning">Names the images that the snapshot lacks.</param>
+internal sealed record SwarmSnapshot(BackupResult Result, int Images, string? Warning);
+
 /// <summary>
-/// The swarm's backups in a restic repository. Each snapshot has one file, as <c>orch swarm backup</c> writes it, with the repository's
-/// password as its passphrase. So the state is never on a disk in clear.
+/// The swarm's backups in a restic repository. Each snapshot has the state as <c>orch swarm backup</c> writes it, with the repository's
+/// password as its passphrase, so the state is never on a disk in clear. Beside it are the images that exist only in the cluster.
 /// </summary>
-internal sealed class SwarmRepository(ResticHost restic, TimeProvider time)
+internal sealed class SwarmRepository(ResticHost restic, SwarmImages images, TimeProvider time)
 {
     /// <summary>No volume can have this name.</summary>
     private const string Name = "@swarm";
 
-    private const string FileName = "swarm.orch-backup";
+    private const string FileName = "swarm.orch-backup", CacheFolder = "swarm-cache";
+
+    /// <summary>The leader's schedule uses it. Else its backups are on request, and keep no cache.</summary>
+    internal bool IsScheduled { get; init; }
 
     /// <exception cref="ResticException">A secret is missing.</exception>
     internal static BackupAccess AccessOf(ClusterState state, VolumeBackupPolicy policy) =>
         BackupSecrets.Open(policy, state.SecretData(policy.Password), state.SecretData(policy.Env));
 
+    internal void DeleteCache() => restic.DeleteFolder(CacheFolder);
+
     /// <param name="state">Has backup settings.</param>
-    /// <param name="self">The manager that makes the backup.</param>
-    internal async Task<BackupResult> SaveAsync(ClusterState state, NodeId self, RepositoryLock creation, CancellationToken stop)
+    /// <param name="creation">Belongs to the manager that makes the backup.</param>
+    /// <param name="isInit">It may go on without the snapshots that have vanished.</param>
+    internal async Task<SwarmSnapshot> SaveAsync(ClusterState state, RepositoryLock creation, bool isInit, CancellationToken stop)
     {
         var (swarm, now) = (state.Swarm!, time.GetUtcNow());
         var policy = swarm.Spec.Backup!;
-        var access = AccessOf(state, policy);
-        using var repository = new ResticRepository(restic, access, Name);
-
-        // Every swarm begins empty. So one that is made in place of a lost one does not hide the lost one's backups.
-        var writer = new BackupWriter(repository, swarm.Id, new() { Id = swarm.Id, BeganEmpty = true });
-        var secret = new BackupSecret(Encoding.UTF8.GetString(access.Password).Trim(), key: null);
-        var backup = BackupFile.Write(state, state.Nodes.GetValueOrDefault(self)?.Description?.Hostname ?? "", secret, now);
-        await writer.PrepareAsync(creation, stop);
-        var saved = await InScratchAsync(async folder =>
+        using var client = Open(state);
+        var history = SwarmBackupPlan.History(swarm);
+        var template = new BackupSnapshot
+        {
+            Id = "", Volume = Name, Source = swarm.Id, History = history.Id, BeganEmpty = history.BeganEmpty, Node =
+                Environment.MachineName,
+            IsRequested = !IsScheduled, Fingerprint = SwarmBackupPlan.Fingerprint(state),
+        };
+        var writer = new BackupWriter(client, template) { InitCommand = "orch swarm backup --init", IgnoresCtime = true };
+        var secret = new BackupSecret(PasswordFile.Read(AccessOf(state, policy).Password), key: null);
+        var backup = BackupFile.Write(state, state.Nodes.GetValueOrDefault(creation.Node)?.Description?.Hostname ?? "", secret, now);
+        await writer.PrepareAsync(
+            creation,
+            isInit ? RepositoryExpectation.Nothing
+                : SwarmBackupPlan.HasSnapshots(state) ? RepositoryExpectation.Snapshots
+                : RepositoryExpectation.FirstUse,
+            stop);
+        return await InScratchAsync(async folder =>
         {
             await File.WriteAllBytesAsync(Path.Combine(folder, FileName), backup, stop);
-            return await writer.SaveAsync(folder, now, isClone: false, stop);
+            var (count, warning) = await images.WriteAsync(state, creation.Node, folder, stop);
+            var saved = await writer.SaveAsync(folder, now, stop);
+            var retention = Retention.Defer(writer.PlanRetention(policy.Keep), Name, () => Open(state));
+            return new SwarmSnapshot(saved with { Retention = retention }, count, warning);
         });
-        return await writer.FinishAsync(saved, policy.Keep, stop);
     }
 
-    /// <summary>The time of this swarm's newest snapshot; null if the swarm has no snapshot.</summary>
-    internal async Task<DateTimeOffset?> FindNewestAsync(ClusterState state, CancellationToken stop)
+    /// <summary>The newest snapshot of this swarm's present history; null if it has none.</summary>
+    internal async Task<BackupSnapshot?> FindNewestAsync(ClusterState state, CancellationToken stop)
     {
-        using var repository = new ResticRepository(restic, AccessOf(state, state.Swarm!.Spec.Backup!), Name);
-        return (await repository.ListAsync(stop))?.LastOrDefault(snapshot => snapshot.History == state.Swarm.Id)?.Time;
+        using var client = Open(state);
+        var history = SwarmBackupPlan.History(state.Swarm!).Id;
+        return (await new BackupReader(client, Name).ListAsync(stop))?.LastOrDefault(snapshot => snapshot.History == history);
     }
 
-    internal async Task<SwarmSnapshotReply> ReadAsync(SwarmSnapshotRequest request, CancellationToken stop)
+    /// <param name="loadsImages">The images are added to this host's, so that they are there before the first task.</param>
+    internal async Task<SwarmSnapshotReply> ReadAsync(SwarmSnapshotRequest request, bool loadsImages, CancellationToken stop)
     {
-        using var repository = new ResticRepository(restic, request.Access, Name);
-        var (snapshot, notice) = await repository.ChooseAsync(request.Snapshot, source: null, stop);
-        var backup = await InScratchAsync(async folder =>
+        using var client = new ResticClient(restic, request.Access);
+        var reader = new BackupReader(client, Name);
+        var (snapshot, notice) = await reader.ChooseAsync(request.Snapshot, source: null, stop);
+        return await InScratchAsync(async folder =>
         {
-            await repository.RestoreAsync(snapshot, folder, stop);
-            return InputFile.Read(Path.Combine(folder, FileName), BackupFile.MaxBytes);
+            await reader.RestoreAsync(snapshot, folder, stop);
+            return new SwarmSnapshotReply
+            {
+                Repository = request.Access.Repository, Snapshot = snapshot.ShortId, Warning = notice,
+                Backup = InputFile.Read(Path.Combine(folder, FileName), BackupFile.MaxBytes),
+                Images = loadsImages ? await images.LoadAsync(folder, stop) : 0,
+            };
         });
-        return new() { Repository = request.Access.Repository, Snapshot = snapshot.ShortId, Warning = notice, Backup = backup };
     }
+
+    private ResticClient Open(ClusterState state) =>
+        new(restic, AccessOf(state, state.Swarm!.Spec.Backup!), IsScheduled ? restic.Folder(CacheFolder) : null);
 
     private async Task<T> InScratchAsync<T>(Func<string, Task<T>> use)
     {
-        var folder = restic.Folder($"tmp/swarm-{Guid.NewGuid():N}");
+        var name = $"tmp/swarm-{Guid.NewGuid():N}";
         try
         {
-            return await use(folder);
+            return await use(restic.Folder(name));
         }
         finally
         {
-            FileTree.Delete(folder);
+            restic.DeleteFolder(name);
         }
     }
 }

@@ -309,7 +309,8 @@ public sealed class DaemonHost
             Time = time,
             Logs = logs,
         });
-        new SnapshotApi(membership, new(options.DataRoot, time), time).Map(router);
+        new SnapshotApi(membership, worker.OwnedVolumes.Restic).Map(router);
+        new SwarmSnapshotApi(membership, worker.OwnedVolumes.Restic, worker.Images, time).Map(router);
         new ProxyApi(proxy, time).Map(router);
         new NetworkTraceApi(membership, worker.NetworkProbes, time).Map(router);
         new UsageApi(membership, StartSampling(worker, membership), time).Map(router);

@@ -44,6 +44,7 @@ internal static class SwarmRestorePlan
         Addr = self.ManagerStatus!.Addr,
         Workers = backup.Nodes.Values.Count(n => n.ManagerStatus is null && n.Id != self.Id),
         Volumes = [.. backup.Volumes.Values.Where(v => v.Policy.Backup is not null).Select(v => v.Name)],
+        Dumps = [.. backup.Volumes.Values.Where(v => v.Policy.Backup?.Dump is not null).Select(v => v.Name)],
         Lost = [.. backup.Nodes.Values.Where(n => n.ManagerStatus is not null && n.Id != self.Id).Select(Name)],
     };
 

@@ -255,9 +255,9 @@ internal sealed class ActiveNode : IAsyncDisposable
 
         WithManager("cluster events",
             stop => ClusterEvents.RunAsync(manager.Cluster, IsAdmitted, manager.Failures, parts.Worker.Events.Publish, stop));
-        var backups = Backups = new SwarmBackupLoop(
-            manager, new(new(parts.Options.DataRoot, parts.Time), parts.Time), new(manager.Dispatcher, own.NodeId, parts.Time),
-            parts.Worker.Conditions);
+        var images = new SwarmImages(parts.Worker.Images, Manager.Images, Registry);
+        var repository = new SwarmRepository(parts.Worker.OwnedVolumes.Restic, images, parts.Time) { IsScheduled = true };
+        var backups = Backups = new(manager, repository, new(manager.Dispatcher, own.NodeId, parts.Time), parts.Worker.Conditions);
         WithManager("swarm backups",
             stop => manager.WhileLeadingAsync("swarm backups", term => backups.RunAsync(parts.Time, log, term), stop));
         WithManager("users' port", new UserPort(manager, own, parts).RunAsync);

@@ -46,6 +46,9 @@ internal sealed class NodeRegistry(SwarmParts parts, CredentialHolder credential
     /// <summary>The reason why the registry's port is not open; null: it is, or none is wanted.</summary>
     internal string? Problem => table?.Spec?.Port is > 0 and var wanted ? port?.ProblemOf(wanted) : null;
 
+    /// <summary>Null until a manager has sent the table.</summary>
+    internal RegistryServer? Server => server;
+
     /// <summary>The newest table from the managers; null: the registry was never used.</summary>
     internal RegistryTable? Table => table;
 

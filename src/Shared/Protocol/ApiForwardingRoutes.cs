@@ -39,6 +39,7 @@ public static class ApiForwardingRoutes
     [
         new("GET", "/system/df"), // nodes of release 0.1.0 respond with 404
         new("POST", "/orch/snapshots/list"), // only the node that can reach the repository is asked
+        new("POST", "/orch/snapshots/read"), // the same node; before release 0.12.0 it responds with 404
         new("POST", "/orch/swarm/snapshots"), // only a leader whose backups fail is asked
         new("GET", "/orch/proxy/traffic"), // only nodes that run a proxy are asked
         new("GET", "/orch/proxy/logs"),

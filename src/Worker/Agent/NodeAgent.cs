@@ -274,6 +274,7 @@ internal sealed class NodeAgent(
             executor.HoldVolumes(task);
             if (runners.TryGetValue(task.Task.Id, out var known))
             {
+                options.Volumes?.Agent.Writers.Update(task);
                 await known.AssignAsync(task, how == TaskArrival.NeedsDrain, stop);
                 return;
             }

@@ -59,6 +59,9 @@ public sealed class RegistryServer : IDisposable
     /// <summary>As <see cref="ReplicateAsync"/>, but only once.</summary>
     internal Task TurnAsync(CancellationToken stop) => replication.TurnAsync(stop);
 
+    /// <inheritdoc cref="BlobReplicator.FetchAsync"/>
+    internal Task FetchAsync(RegistryBlob blob, CancellationToken stop) => copies.FetchAsync(blob, first: null, stop);
+
     /// <summary>The status of this node's content.</summary>
     public RegistryNodeStatus Status
     {

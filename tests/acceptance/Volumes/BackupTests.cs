@@ -73,25 +73,68 @@ public sealed class BackupTests
     }
 
     [Fact]
-    public async Task Retention_removes_only_snapshots_of_its_own_history()
+    public async Task Retention_removes_only_scheduled_snapshots_of_its_own_history_and_a_requested_one_takes_no_days_place()
     {
         using var scratch = new ScratchFolder();
         var (data, stop) = (Directory.CreateDirectory(scratch.At("data")).FullName, TestContext.Current.CancellationToken);
         await File.WriteAllTextAsync($"{data}/row", "precious", stop);
         var access = new BackupAccess { Repository = scratch.At("repository"), Password = Encoding.UTF8.GetBytes(Password) };
-        using var repository = new ResticRepository(new(scratch.Path, TimeProvider.System), access, Volume);
-        await repository.CreateAsync(stop);
-        foreach (var (day, history) in new[] { (1, "earlier"), (2, "present"), (3, "present") })
+        using var restic = new ResticClient(new(scratch.Path, TimeProvider.System), access);
+        restic.Check(await restic.RunAsync(new(["init"]), stop));
+        (int Day, int Hour, string History, bool IsRequested)[] made =
+            [(1, 3, "earlier", false), (2, 3, "present", false), (3, 3, "present", false), (3, 9, "present", true),
+                (3, 10, "present", true)];
+        foreach (var (day, hour, history, isRequested) in made)
         {
-            var snapshot = new BackupSnapshot { Id = "", Time = new(2026, 1, day, 0, 0, 0, TimeSpan.Zero), History = history };
-            await repository.SaveAsync(data, snapshot, parent: null, isClone: false, stop);
+            var template = new BackupSnapshot { Id = "", Volume = Volume, History = history, IsRequested = isRequested };
+            await new BackupWriter(restic, template) { InitCommand = "" }.SaveAsync(
+                data, new(2026, 1, day, hour, 0, 0, TimeSpan.Zero), stop);
         }
 
-        await repository.ApplyRetentionAsync("present", new Dictionary<string, string> { ["last"] = "1" }, stop);
+        var reader = new BackupReader(restic, Volume);
+        foreach (
+            var plan in RetentionPlan.Make((await reader.ListAsync(stop))!, "present", new Dictionary<string, string> { ["daily"] = "1" }))
+            await Retention.ForgetAsync(restic, Volume, plan, stop);
 
-        var left = await repository.ListAsync(stop);
-        Assert.NotNull(left);
-        Assert.Equal([1, 3], left.Select(one => one.Time.Day));
+        Assert.Equal([(1, 3), (3, 3), (3, 9), (3, 10)], (await reader.ListAsync(stop))!.Select(one => (one.Time.Day, one.Time.Hour)));
+    }
+
+    [Fact]
+    public async Task A_replaced_file_with_the_same_size_and_mtime_is_read_again_and_a_restore_that_cannot_fit_writes_nothing()
+    {
+        using var scratch = new ScratchFolder();
+        var (data, stop) = (Directory.CreateDirectory(scratch.At("data")).FullName, TestContext.Current.CancellationToken);
+        var access = new BackupAccess { Repository = scratch.At("repository"), Password = Encoding.UTF8.GetBytes(Password) };
+        using var restic = new ResticClient(new(scratch.Path, TimeProvider.System), access);
+        restic.Check(await restic.RunAsync(new(["init"]), stop));
+        foreach (var version in "12")
+        {
+            // As in a new tree of clones.
+            File.Delete($"{data}/table");
+            await File.WriteAllTextAsync($"{data}/table", new string(version, 2 << 20), stop);
+            File.SetLastWriteTimeUtc($"{data}/table", DateTime.UnixEpoch.AddYears(50));
+            var writer = new BackupWriter(restic, new() { Id = "", Volume = Volume, History = "present" }) { InitCommand = "" };
+            await writer.PrepareAsync(null!, RepositoryExpectation.FirstUse, stop);
+            await writer.SaveAsync(data, TimeProvider.System.GetUtcNow(), stop);
+        }
+
+        var reader = new BackupReader(restic, Volume);
+        var (snapshot, _) = await reader.ChooseAsync(null, null, stop);
+        var target = Directory.CreateDirectory(scratch.At("target")).FullName;
+        await CommandRunner.Machine.RunAsync($"mount -t tmpfs -o size=1m tmpfs {target}");
+        try
+        {
+            var refusal = await Assert.ThrowsAnyAsync<IOException>(() => reader.RestoreAsync(snapshot, target, stop));
+            Assert.Contains("and the restore needs 2.1 MB", refusal.Message, StringComparison.Ordinal);
+            Assert.Empty(Directory.GetFileSystemEntries(target));
+        }
+        finally
+        {
+            await CommandRunner.Machine.RunAsync($"umount {target}");
+        }
+
+        await reader.RestoreAsync(snapshot, target, stop);
+        Assert.Equal("2", string.Concat((await File.ReadAllTextAsync($"{target}/table", stop)).Distinct()));
     }
 
     /// <summary>Returns the task's container. The hook fails while the volume has no file <c>row</c>.</summary>

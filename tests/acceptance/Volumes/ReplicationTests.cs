@@ -16,7 +16,7 @@ public sealed class ReplicationTests : IDisposable
     [InlineData("btrfs", "rmdir data; btrfs subvolume create data", false)]
     [InlineData("btrfs", "rmdir data; btrfs subvolume create data; btrfs subvolume create data/d", false)]
     [InlineData("btrfs", "chattr +C data", true)]
-    public async Task A_copy_and_a_snapshot_have_the_instant_of_the_freeze(string type, string preparation, bool keepsInodes)
+    public async Task A_copy_and_a_snapshot_have_the_instant_of_the_freeze(string type, string preparation, bool isCopied)
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess && File.Exists($"/sbin/mkfs.{type}"), $"needs root and mkfs.{type}");
         CopyFixture.Bash(folder, $"mkdir disk; truncate -s 400M image; /sbin/mkfs.{type} -q image; mount -o loop image disk");
@@ -37,7 +37,7 @@ public sealed class ReplicationTests : IDisposable
             Assert.True(round == 0 || result.SentBytes < 50_000);
             await using var snapshot = await copy.Sender.SnapshotAsync(null, CancellationToken.None);
             Assert.Equal(frozen, CopyFixture.Describe(snapshot.Folder));
-            Assert.Equal(keepsInodes, snapshot.KeepsInodes);
+            Assert.Equal(isCopied, Directory.EnumerateFileSystemEntries(Path.GetDirectoryName(snapshot.Folder)!).Count() > 1);
         }
     }
 

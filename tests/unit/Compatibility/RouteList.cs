@@ -48,7 +48,8 @@ internal static class RouteList
         new ClusterVolumeApi(null!, time).Map(router);
         new StorageApi(null!, null!, time).Map(router);
         new VolumeRemovalApi(null!, null!, null!, null!, time).Map(router);
-        new SnapshotApi(null!, null!, time).Map(router);
+        new SnapshotApi(null!, null!).Map(router);
+        new SwarmSnapshotApi(null!, null!, null!, time).Map(router);
         new NetworkTraceApi(null!, null!, time).Map(router);
         new ProxyApi(null!, time).Map(router);
         new RouteTrafficApi(null!, null!, time).Map(router);

@@ -91,6 +91,7 @@ public sealed class AccessTableTests
                 "POST /orch/network/probe",
                 "POST /orch/networks/prune",
                 "POST /orch/snapshots/list",
+                "POST /orch/snapshots/read",
                 "POST /orch/swarm/snapshots",
                 "POST /volumes/prune",
                 "PUT /containers/{id}/archive",

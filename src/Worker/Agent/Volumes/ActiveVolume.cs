@@ -1,7 +1,6 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
-using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Replication;
 
@@ -41,22 +40,20 @@ internal sealed class ActiveVolume(
     }
 
     /// <exception cref="IOException">The volume's data is not in its folder.</exception>
+    internal string DataFolder => local.IsDirectory ? volume.Services.Store.MountpointOf(volume.Name) : throw new IOException(
+        "it has a device or a plugin, whose data orch does not copy: "
+        + $"set 'data: local' in its x-orch, or the label {VolumeLabels.Data}=local");
+
+    /// <inheritdoc cref="DataFolder"/>
     internal VolumeSender Sender
     {
         get
         {
-            if (!local.IsDirectory)
-            {
-                throw new IOException(
-                    "it has a device or a plugin, whose data orch does not copy: "
-                    + $"set 'data: local' in its x-orch, or the label {VolumeLabels.Data}=local");
-            }
-
             lock (guard)
             {
                 var (time, limits) = (volume.Services.Time, new CopyLimits());
                 return field ??= new(
-                    volume.Services.Store.MountpointOf(volume.Name), volume.Folder.CreateWork(),
+                    DataFolder, volume.Folder.CreateWork(),
                     new(freezer.FreezeAsync, time, limits) { Durations = tracking.Freezes, Writes = tracking.Writes }, time, limits);
             }
         }
@@ -69,7 +66,7 @@ internal sealed class ActiveVolume(
         FollowAsync("moving a volume", MoveSender.KeyOf, new MoveSender(this).RunAsync, stop),
         FollowAsync("copying a volume to its standbys", role => $"{StandbySender.KeyOf(role)} {volume.LastCopyAfter:O}",
             new StandbySender(this).RunAsync, stop),
-        FollowAsync("backing up a volume", BackupSender.KeyOf, new BackupSender(this, local.Owner!.BeganEmpty).RunAsync, stop),
+        FollowAsync("backing up a volume", BackupSender.KeyOf, token => BackupSender.RunAsync(this, local.Owner!.BeganEmpty, token), stop),
         FollowAsync("measuring a volume", _ => local.IsDirectory ? "" : null, new SizeMonitor(this).RunAsync, stop));
 
     internal void Report(Func<VolumeStatus, VolumeStatus> change)
@@ -112,20 +109,6 @@ internal sealed class ActiveVolume(
             change(status.Standbys.FirstOrDefault(standby => standby.Node == node) ?? new() { Node = node }),
         ],
     });
-
-    /// <summary>Runs a command in a running task of the volume's first user that has one. Null: no task runs.</summary>
-    /// <exception cref="OperationCanceledException">The command was killed because the call was cancelled.</exception>
-    internal async Task<ExecResult?> ExecAsync(IReadOnlyList<string> command, CancellationToken stop)
-    {
-        var containers = volume.Services.Containers;
-        var running = (volume.Services.Store.Find(volume.Name)?.Users ?? []).Select(containers.TryFind).OfType<ContainerSnapshot>()
-            .Where(container => container.IsRunning).ToList();
-        var task = Role.Record.Users
-            .SelectMany(user => running.Where(
-                c => c.Container.Config.Labels.GetValueOrDefault(TaskLabels.ServiceId) == user.ServiceId.Value))
-            .FirstOrDefault();
-        return task is null ? null : await containers.ExecAsync(task.Id, command, stop);
-    }
 
     /// <summary>Runs a job for as long as the record has its key, and again for each other key. A job that fails starts again.</summary>
     /// <param name="keyOf">Returns the settings that the job reads only at its start; null: the record needs no such job.</param>

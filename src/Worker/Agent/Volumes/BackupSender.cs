@@ -1,92 +1,214 @@
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
-using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Agent.Tasks;
 using Orchestrator.Worker.Volumes.Backups;
 
 namespace Orchestrator.Worker.Agent.Volumes;
 
-/// <summary>Makes the backups of an active volume.</summary>
-/// <param name="beganEmpty">The epoch began without files.</param>
-internal sealed class BackupSender(ActiveVolume volume, bool beganEmpty)
+/// <summary>Runs the backups and test restores of an active volume, for one repository, and looks at that repository in between.</summary>
+internal sealed class BackupSender
 {
-    private static readonly TimeSpan HookTimeout = TimeSpan.FromHours(1);
+    /// <summary>A look costs a few requests to the storage.</summary>
+    private static readonly TimeSpan ProbeInterval = TimeSpan.FromHours(1), FaultyProbeInterval = TimeSpan.FromMinutes(1);
 
-    private readonly VolumeServices services = volume.Context.Services;
+    /// <summary>A test downloads the repository, and damage does not heal by itself.</summary>
+    private static readonly Backoff VerifyRetry = new() { First = TimeSpan.FromHours(1), Max = TimeSpan.FromDays(1) };
 
-    internal static string? KeyOf(VolumeRole role) => role.Record.Policy.Backup is null ? null : "";
+    private readonly ActiveVolume volume;
+    private readonly VolumeServices services;
+    private readonly BackupScheduler backups, tests;
+    private volatile bool isUploading;
 
-    /// <summary>Fills an empty folder from the backup that the record's origin names, and returns the backup's instant.</summary>
-    internal static async Task<DateTimeOffset> RestoreAsync(ResticHost restic, VolumeRole role, string into, CancellationToken stop)
+    private BackupSender(ActiveVolume volume, BackupStatus backup, BackupStatus verification)
     {
-        using var repository = Open(restic, role.Assignment);
-        var (snapshot, _) = await repository.ChooseAsync(role.Record.Origin.Snapshot, role.Record.Id, stop);
-        await repository.RestoreAsync(snapshot, into, stop);
-        return snapshot.Time;
+        (this.volume, services) = (volume, volume.Context.Services);
+        backups = new(backup, Report, volume.Context.Changed, services.Time, services.Work);
+        tests = new(verification, test => volume.Report(status => status with { Verification = test with { IsOverdue = false } }),
+            volume.Context.Changed, services.Time, services.Work);
     }
 
-    internal async Task RunAsync(CancellationToken stop)
+    internal BackupStatus Status => backups.Status;
+
+    /// <summary>A backup has taken its instant, and has not ended.</summary>
+    internal bool IsUploading => isUploading;
+
+    private OwnedVolume Record => volume.Role.Record;
+
+    /// <summary>The job also runs without the setting, to delete what the backups have kept.</summary>
+    internal static string KeyOf(VolumeRole role) => $"{role.Record.Policy.Backup?.To} {KeepsBase(role.Record)}";
+
+    /// <param name="beganEmpty">The epoch began without files.</param>
+    internal static async Task RunAsync(ActiveVolume volume, bool beganEmpty, CancellationToken stop)
     {
         // A record from the disk has no secrets, and an old status.
         var context = volume.Context;
-        await context.Changed.UntilAsync(() => services.Reporter.HasSession && ReferenceEquals(context.Stored, context.Newest), stop);
-        var record = volume.Role.Record;
-        var known = volume.Observed.Backup ?? record.Status.Backup ?? new();
+        await context.Changed.UntilAsync(
+            () => context.Services.Reporter.HasSession && ReferenceEquals(context.Stored, context.Newest), stop);
+        var (record, repository) = (volume.Role.Record, volume.Role.Record.Policy.Backup?.To);
+        var known = volume.Observed.Backup ?? record.Status.Backup;
+        if (known is null && repository is null)
+            return;
+        var backup = BackupStatusPlan.For(known ?? new(), repository);
+        var verification = BackupStatusPlan.For(volume.Observed.Verification ?? record.Status.Verification ?? new(), repository);
+        await context.Folder.DeleteScratchAsync();
+        if (!KeepsBase(record))
+            await context.Folder.DeleteBaseAsync();
+        if (repository is null || backup.Repository != known?.Repository || record.Users.Count == 0)
+            await context.Folder.DeleteCacheAsync();
+        if (repository is null)
+        {
+            volume.Report(status => status with { Backup = backup, Verification = verification });
+            return;
+        }
+
         var history = BackupSchedulePlan.ContinueHistory(
-            record with { Status = record.Status with { Backup = known } }, beganEmpty, Guid.NewGuid().ToString("N")[..12]);
-        var scheduler = new BackupScheduler(
-            known with { History = history }, backup => volume.Report(status => status with { Backup = backup }), services.Time,
-            services.Work);
-        await scheduler.RunAsync(Order, volume.Context.Changed, token => BackUpAsync(history, token), stop);
+            record with { Status = record.Status with { Backup = backup } }, beganEmpty, Guid.NewGuid().ToString("N")[..12]);
+        await new BackupSender(volume, backup with { History = history }, verification).RunAsync(stop);
     }
 
-    private static ResticRepository Open(ResticHost restic, VolumeAssignment given)
+    internal void Wake() => volume.Context.Changed.NotifyAll();
+
+    /// <summary>Without reflinks, the next backup of files updates a copy of the volume.</summary>
+    private static bool KeepsBase(OwnedVolume record) => record is { Policy.Backup: { Dump: null }, Users.Count: > 0 };
+
+    private async Task RunAsync(CancellationToken stop)
     {
-        var policy = given.Volume.Policy.Backup ?? throw new ResticException("it has no backup settings: name a repository with --from");
-        return new(restic, BackupSecrets.Open(policy, given.BackupPassword?.Data, given.BackupEnv?.Data), given.Volume.Name);
+        services.Backups.Senders[Record.Name] = this;
+        try
+        {
+            await TaskGroup.RunAsync(
+                [end => backups.RunAsync(BackupOrder, BackUpAsync, end), end => tests.RunAsync(TestOrder, VerifyAsync, end), ProbeAsync],
+                stop);
+        }
+        finally
+        {
+            services.Backups.Senders.TryRemove(Record.Name, out _);
+        }
     }
 
-    private BackupOrder Order()
+    private void Report(BackupStatus backup)
+    {
+        volume.Report(status => status with { Backup = backup });
+        services.Groups.Changed.NotifyAll();
+    }
+
+    private BackupOrder BackupOrder()
     {
         var given = volume.Role.Assignment;
-        return given.Volume.Policy.Backup is { } policy
-            ? new(policy.Schedule, given.Volume.BackupRequest,
+        return given.Volume.Policy.Backup is not { } policy ? new(null, 0, "")
+            : new(policy.Schedule, given.Volume.BackupRequest,
                 BackupSecrets.Digest(policy, given.BackupPassword?.Data, given.BackupEnv?.Data))
-            : new(null, 0, "");
+            {
+                IsAwaited = services.Backups.IsAwaited(given.Volume.Name),
+            };
     }
 
-    private async Task<BackupResult> BackUpAsync(BackupHistory history, CancellationToken stop)
+    private BackupOrder TestOrder()
+    {
+        var schedule = Status.Snapshot is null ? null : Record.Policy.Backup?.Verify;
+        return new(schedule, Record.VerifyRequest ?? 0, BackupOrder().Settings) { Retry = VerifyRetry };
+    }
+
+    private ResticClient Open(string? cache, Action<bool>? onLocked = null)
     {
         var given = volume.Role.Assignment;
-        using var repository = Open(services.Restic, given);
-        var (policy, writer) = (given.Volume.Policy.Backup!, new BackupWriter(repository, given.Volume.Id, history));
-        BackupResult saved;
-        await using (var instant = await services.Groups.JoinBackup(volume).SnapshotAsync(volume, PrepareAsync, stop))
-            saved = await writer.SaveAsync(instant.Folder, instant.SnapshotTime, isClone: !instant.KeepsInodes, stop);
-        return await writer.FinishAsync(saved, policy.Keep, stop);
+        var policy = given.Volume.Policy.Backup ?? throw new ResticException("its backups were turned off");
+        return new(
+            services.Restic, BackupSecrets.Open(policy, given.BackupPassword?.Data, given.BackupEnv?.Data), cache) { OnLocked = onLocked };
+    }
+
+    private ResticClient OpenCached(string work) => Open(volume.Context.Folder.CreateCache(), backups.ReportsLocks(work));
+
+    private async Task<BackupResult> BackUpAsync(BackupRun run, CancellationToken stop)
+    {
+        var (record, history) = (Record, Status.History!);
+        var policy = record.Policy.Backup ?? throw new ResticException("its backups were turned off");
+        var hooks = new BackupHooks(volume, policy);
+        var group = policy.Dump is null ? services.Backups.Join(volume, run) : null;
+        ResticClient? restic = null;
+        BackupWriter? writer = null;
+        try
+        {
+            BackupResult saved;
+            if (group is null)
+            {
+                await PrepareAsync();
+                saved = await hooks.SaveDumpAsync(writer!, stop);
+            }
+            else
+            {
+                await using var instant = await group.SnapshotAsync(volume, PrepareAsync, stop);
+                isUploading = true;
+                saved = await writer!.SaveAsync(instant.Folder, instant.SnapshotTime, stop);
+            }
+
+            var plans = writer!.PlanRetention(policy.Keep);
+            return saved with { Retention = Retention.Defer(plans, record.Name, () => OpenCached("the removal of old snapshots")) };
+        }
+        finally
+        {
+            isUploading = false;
+            restic?.Dispose();
+            if (!KeepsBase(record))
+                await volume.Context.Folder.DeleteBaseAsync();
+        }
 
         async Task PrepareAsync()
         {
-            await writer.PrepareAsync(services.RepositoryLock!, stop);
-            if (policy.Before.Count > 0 && given.Volume.Users.Count > 0)
-                await RunHookAsync(policy.Before, stop);
+            var template = new BackupSnapshot
+            {
+                Id = "", Volume = record.Name, Source = record.Id, History = history.Id, BeganEmpty = history.BeganEmpty,
+                Node = Environment.MachineName, IsRequested = run.Request is not null,
+            };
+            writer = new(restic = OpenCached("the backup"), template)
+            {
+                InitCommand = $"orch volume backup --init {record.Name}",
+                OnListed = found => backups.Update(known => BackupStatusPlan.Compare(known, found, record.Id)),
+            };
+            var expected = run.Request is not null && record.InitRequest > Status.Request ? RepositoryExpectation.Nothing
+                : (Status.Snapshot ?? Status.MissingSnapshot) is null ? RepositoryExpectation.FirstUse
+                : RepositoryExpectation.Snapshots;
+            await writer.PrepareAsync(services.RepositoryLock!, expected, stop);
+            await hooks.RunBeforeAsync(stop);
         }
     }
 
-    private async Task RunHookAsync(IReadOnlyList<string> command, CancellationToken stop)
+    private async Task<BackupResult> VerifyAsync(BackupRun run, CancellationToken stop)
     {
-        using var deadline = new Deadline(HookTimeout, services.Time, stop);
+        var folder = volume.Context.Folder;
+        using var restic = Open(cache: null, tests.ReportsLocks("the test restore"));
+        return await new BackupVerifier(restic, new(restic, Record.Name) { Spare = folder.Spare }, Record.Id)
+            .RunAsync(folder.InScratchAsync, stop);
+    }
+
+    /// <summary>The first look follows a move or a reboot, after which a folder may be another one.</summary>
+    private async Task ProbeAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            if (Status is var before && (before.Snapshot ?? before.MissingSnapshot) is not null && Record.Users.Count > 0)
+            {
+                using var turn = await services.Restic.Probing.AcquireAsync(stop);
+                await services.Work.TryAsync("looking at a repository", () => LookAsync(before, stop), stop);
+            }
+
+            var isFaulty = (Status.MissingSnapshot ?? Status.RepositoryError) is not null;
+            await volume.Context.Changed.UntilAsync(
+                () => !isFaulty && Status.MissingSnapshot is not null, isFaulty ? FaultyProbeInterval : ProbeInterval, services.Time, stop);
+        }
+    }
+
+    /// <summary>A backup that ends in the meantime knows better.</summary>
+    private async Task LookAsync(BackupStatus before, CancellationToken stop)
+    {
         try
         {
-            var end = await volume.ExecAsync(command, deadline.Token)
-                ?? throw new ResticException("the 'before' hook needs a running task: see \"orch service ps\"");
-            if (end.ExitCode != 0)
-                throw new ResticException(TaskHookPlan.Failure("the 'before'", new LifecycleHook { Command = command }, end));
+            using var restic = Open(volume.Context.Folder.CreateCache());
+            var found = await new BackupReader(restic, Record.Name).ListAsync(stop);
+            backups.Update(known => known.Snapshot == before.Snapshot ? BackupStatusPlan.Compare(known, found, Record.Id) : known);
         }
-        catch (OperationCanceledException e) when (!stop.IsCancellationRequested)
+        catch (ResticException failure)
         {
-            throw new ResticException("the 'before' hook was killed after an hour: make it shorter", e);
+            backups.Update(known => known.Snapshot == before.Snapshot ? known with { RepositoryError = failure.Message } : known);
         }
     }
 }

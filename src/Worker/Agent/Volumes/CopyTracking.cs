@@ -19,7 +19,7 @@ internal sealed class CopyTracking(VolumeContext volume)
     };
 
     internal static string? KeyOf(VolumeRole role) =>
-        role.Record.Policy.Copies > 0 || role.Record.Move is not null || role.Record.Policy.Backup is not null ? "" : null;
+        role.Record.Policy.Copies > 0 || role.Record.Move is not null || role.Record.Policy.Backup is { Dump: null } ? "" : null;
 
     internal static void WriteMetrics(MetricList to, VolumeServices services) => to.Histograms(
         "orch_volume_freeze_seconds", "The freezes of a volume's containers for its copies and backups", "volume", services.Freezes);

@@ -4,22 +4,28 @@ using Orchestrator.Worker.Volumes.Replication;
 namespace Orchestrator.Worker.Agent.Volumes;
 
 /// <summary>
-/// Gives one instant to those backups of a group's volumes that are under way together. A backup of its own instant is better than none, so
-/// a volume that fails or is late does not take the others with it. Thread-safe.
+/// Gives one instant to the backups of a group's volumes. A backup of its own instant is better than none, so a volume that fails or is
+/// late does not take the others with it. Thread-safe.
 /// </summary>
-internal sealed class GroupBackup(string group, ActiveVolume first, TimeProvider time)
+/// <param name="expected">Lists the volumes that should join, as things are now.</param>
+/// <param name="changed">Announces that this list may have changed.</param>
+internal sealed class GroupBackup(
+    string group, ActiveVolume first, Func<IEnumerable<string>> expected, AsyncSignal changed, TimeProvider time)
 {
     /// <summary>The longest wait for the repositories and hooks of the other volumes.</summary>
     private static readonly TimeSpan ReadyTimeout = TimeSpan.FromMinutes(10);
 
     private readonly Lock guard = new();
-    private readonly AsyncSignal changed = new();
     private readonly List<ActiveVolume> preparing = [first], ready = [];
+    private readonly HashSet<string> joined = [first.Context.Name];
     private GroupFreeze? freeze;
     private volatile bool isBroken, isTaken;
 
     /// <summary>The name of the group's first volume.</summary>
     internal string Group => group;
+
+    /// <summary>Wakes the schedule of a volume that this backup <see cref="Calls"/>; null: all come by themselves.</summary>
+    internal Action<string>? Call { get; init; }
 
     /// <summary>It still waits for a volume.</summary>
     internal bool IsOpen
@@ -27,17 +33,21 @@ internal sealed class GroupBackup(string group, ActiveVolume first, TimeProvider
         get
         {
             lock (guard)
-                return freeze is null && preparing.Count > 0;
+                return freeze is null && (preparing.Count > 0 || Missing().Count > 0);
         }
     }
+
+    internal bool Calls(string volume) => Call is not null && Missing().Contains(volume);
 
     internal bool TryAdd(ActiveVolume volume)
     {
         lock (guard)
         {
-            if (IsOpen)
-                preparing.Add(volume);
-            return IsOpen;
+            if (!IsOpen)
+                return false;
+            joined.Add(volume.Context.Name);
+            preparing.Add(volume);
+            return true;
         }
     }
 
@@ -63,6 +73,13 @@ internal sealed class GroupBackup(string group, ActiveVolume first, TimeProvider
         return snapshot ?? await volume.Sender.SnapshotAsync(null, stop);
     }
 
+    /// <summary>Only a volume that is ready waits for others, so one whose repository is away causes no further snapshots.</summary>
+    private List<string> Missing()
+    {
+        lock (guard)
+            return freeze is null && ready.Count > 0 ? [.. expected().Where(name => !joined.Contains(name))] : [];
+    }
+
     private void Remove(ActiveVolume volume)
     {
         lock (guard)
@@ -83,6 +100,8 @@ internal sealed class GroupBackup(string group, ActiveVolume first, TimeProvider
             ready.Add(volume);
         }
 
+        if (Call is { } call)
+            Missing().ForEach(call);
         await changed.UntilAsync(() => !IsOpen, ReadyTimeout, time, stop);
         lock (guard)
         {

@@ -8,7 +8,8 @@ internal interface IContainerAccess
 {
     ContainerSnapshot? TryFind(string id);
 
-    Task<ExecResult> ExecAsync(string id, IReadOnlyList<string> command, CancellationToken stop);
+    /// <param name="readOutput">Reads the standard output; null: its end is in the result.</param>
+    Task<ExecResult> ExecAsync(string id, IReadOnlyList<string> command, Func<Stream, Task>? readOutput, CancellationToken stop);
 
     /// <summary>Returns when the container has released its volumes.</summary>
     /// <exception cref="ContainerNotFoundException">There is no such container.</exception>
@@ -20,8 +21,8 @@ internal sealed class ContainerAccess(ContainerHost containers) : IContainerAcce
 {
     public ContainerSnapshot? TryFind(string id) => containers.TryFind(id);
 
-    public Task<ExecResult> ExecAsync(string id, IReadOnlyList<string> command, CancellationToken stop) =>
-        containers.Execs.RunAsync(id, new ExecCreateRequest { Cmd = command }, stop);
+    public Task<ExecResult> ExecAsync(string id, IReadOnlyList<string> command, Func<Stream, Task>? readOutput, CancellationToken stop) =>
+        containers.Execs.RunAsync(id, new ExecCreateRequest { Cmd = command }, stop, readOutput);
 
     public async Task KillAsync(string id, CancellationToken stop)
     {

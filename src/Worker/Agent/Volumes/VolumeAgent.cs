@@ -4,6 +4,7 @@ using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
+using Orchestrator.Worker.Volumes.Backups;
 
 namespace Orchestrator.Worker.Agent.Volumes;
 
@@ -24,9 +25,12 @@ public sealed class VolumeAgent
     private volatile ImmutableSortedDictionary<string, VolumeRunner> runners =
         ImmutableSortedDictionary.Create<string, VolumeRunner>(StringComparer.Ordinal);
 
-    internal VolumeAgent(VolumeServices services) => (this.services, Writers) = (services, new(services.Admissions));
+    internal VolumeAgent(VolumeServices services) => this.services = services;
 
-    internal VolumeWriters Writers { get; }
+    /// <summary>The restic of this host, which the daemon also uses for the swarm.</summary>
+    public ResticHost Restic => services.Restic;
+
+    internal VolumeWriters Writers => services.Writers;
 
     /// <summary>For the request of a session.</summary>
     internal IReadOnlyList<VolumeEpoch> Epochs =>
@@ -45,6 +49,7 @@ public sealed class VolumeAgent
     /// <summary>Reads the records of the last daemon. Call it before any container starts.</summary>
     internal void Recover(CorruptRecordStore unreadable)
     {
+        services.Work.Try("deleting restic's temporary files", services.Restic.Recover);
         foreach (var file in VolumeStateFile.List(services.StateRoot))
         {
             var runner = new VolumeRunner(Path.GetFileName(file), services);

@@ -29,7 +29,7 @@ internal sealed class VolumeContainers(VolumeContext volume)
         (await services.Store.InspectAsync(volume.Name, stop))?.Mounted ?? [];
 
     /// <summary>A user that is no container is a copy of files, which may write.</summary>
-    private async Task<IReadOnlyList<string>> ListWritersAsync(CancellationToken stop) =>
+    internal async Task<IReadOnlyList<string>> ListWritersAsync(CancellationToken stop) =>
     [
         .. (await ListAsync(stop)).Where(id => services.Containers.TryFind(id) is not { } found
             || found.Container.Volumes.Any(mount => mount.Name == volume.Name && !mount.ReadOnly)),

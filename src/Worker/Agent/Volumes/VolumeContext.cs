@@ -50,6 +50,13 @@ internal sealed class VolumeContext(string name, VolumeServices services)
     /// <summary>Set when the node's tasks have stopped for its shutdown: the standbys get a copy at once.</summary>
     internal DateTimeOffset? LastCopyAfter { get; set; }
 
+    /// <summary>Set while a backup reads the volume in place. A container gets the volume only after this has completed.</summary>
+    internal Func<Task>? BeforeMount
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Makes the volume's loop plan and report again.</summary>
     internal void Wake()
     {

@@ -11,9 +11,11 @@ internal sealed class VolumeGroups(TimeProvider time)
     private readonly Lock guard = new();
     private readonly AsyncSignal changed = new();
     private readonly List<GroupCopy> copies = [];
-    private readonly List<GroupBackup> backups = [];
     private readonly Dictionary<string, Promotion> promotions = new(StringComparer.Ordinal);
     private volatile IReadOnlyDictionary<string, IReadOnlyList<OwnedVolume>> groups = GroupPlan.Partition([]);
+
+    /// <summary>Signalled when the groups or their records have changed, among other times.</summary>
+    internal AsyncSignal Changed => changed;
 
     /// <summary>Takes all of the node's roles. Call it before their loops get them.</summary>
     internal void Assign(IEnumerable<VolumeRole> roles)
@@ -65,19 +67,6 @@ internal sealed class VolumeGroups(TimeProvider time)
     internal Task PauseAsync(string volume, NodeId node, CopyKind kind, TimeSpan? duration, CancellationToken stop) =>
         changed.UntilAsync(() => FindCopy(volume, node, kind) is not null, duration, time, stop);
 
-    /// <summary>Adds the volume to the backup of its group that has not taken its instant yet, or to a new one.</summary>
-    internal GroupBackup JoinBackup(ActiveVolume volume)
-    {
-        lock (guard)
-        {
-            backups.RemoveAll(backup => !backup.IsOpen);
-            var group = GroupOf(volume.Context.Name) is [var first, ..] ? first.Name : volume.Context.Name;
-            if (backups.Find(backup => backup.Group == group && backup.TryAdd(volume)) is not { } joined)
-                backups.Add(joined = new(group, volume, time));
-            return joined;
-        }
-    }
-
     /// <summary>Shows the volume's copy to the others of its failover, and adds theirs to its facts.</summary>
     internal VolumeFacts WithFailoverCopies(VolumeContext volume, VolumeFacts facts)
     {
@@ -99,7 +88,7 @@ internal sealed class VolumeGroups(TimeProvider time)
         }
     }
 
-    private IReadOnlyList<OwnedVolume> GroupOf(string volume) => groups.GetValueOrDefault(volume) ?? [];
+    internal IReadOnlyList<OwnedVolume> GroupOf(string volume) => groups.GetValueOrDefault(volume) ?? [];
 
     private GroupCopy? FindCopy(string volume, NodeId node, CopyKind kind)
     {

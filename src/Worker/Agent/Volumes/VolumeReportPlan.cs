@@ -18,8 +18,11 @@ internal static class VolumeReportPlan
             Name = record.Name, Id = record.Id, Epoch = record.Epoch, IsRemoved = facts.IsRemoved,
             Status = role.IsPrimary && !facts.IsRemoved ? Status(facts, record, step.Error, observed ?? new()) : null,
             FormerCopies = step.Action == VolumeStepKind.None ? ChangedCopies(facts, role) : null,
+            Restore = record.Restore is { IsDownloading: true } restore && (facts.IsDownloaded || facts.DownloadError is not null)
+                ? restore with { IsDownloaded = facts.IsDownloaded, Error = facts.DownloadError }
+                : null,
         };
-        return report is { Status: null, FormerCopies: null, IsRemoved: false } ? null : report;
+        return report is { Status: null, FormerCopies: null, Restore: null, IsRemoved: false } ? null : report;
     }
 
     /// <summary>The part of a report that the leader or an operator waits for.</summary>
@@ -52,7 +55,7 @@ internal static class VolumeReportPlan
                    where standby is not null
                    select standby,
             ],
-            Backup = observed.Backup ?? known.Backup,
+            Backup = observed.Backup ?? known.Backup, Verification = observed.Verification ?? known.Verification,
             Repair = observed.Repair,
         };
     }

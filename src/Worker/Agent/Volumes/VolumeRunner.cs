@@ -19,6 +19,7 @@ internal sealed class VolumeRunner : IVolumeGuard
     private readonly VolumeServices services;
     private readonly VolumeLease lease;
     private readonly VolumeFreezer freezer;
+    private readonly RestoreDownloader downloader;
     private readonly VolumeStepExecutor steps;
     private volatile Jobs? jobs;
 
@@ -26,8 +27,8 @@ internal sealed class VolumeRunner : IVolumeGuard
     {
         this.services = services;
         volume = new(name, services);
-        (lease, freezer, Receiver) = (new(volume), new(volume), new(volume));
-        steps = new(volume, lease, Receiver);
+        (lease, freezer, downloader, Receiver) = (new(volume), new(volume), new(volume), new(volume));
+        steps = new(volume, lease, Receiver, downloader);
     }
 
     internal VolumeContext Context => volume;
@@ -68,6 +69,7 @@ internal sealed class VolumeRunner : IVolumeGuard
 
     public async Task MountingAsync(string container)
     {
+        await (volume.BeforeMount?.Invoke() ?? Task.CompletedTask);
         if (volume.Stored is not { NeedsLease: true } role || Local?.Owner?.IsOf(role.Record) != true)
             return;
         try
@@ -97,7 +99,7 @@ internal sealed class VolumeRunner : IVolumeGuard
     {
         var failures = 0;
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var scrubbing = new ReplicaScrubber(volume, Receiver).RunAsync(ends.Token);
+        var beside = Task.WhenAll(new ReplicaScrubber(volume, Receiver).RunAsync(ends.Token), downloader.RunAsync(ends.Token));
         try
         {
             while (true)
@@ -121,7 +123,7 @@ internal sealed class VolumeRunner : IVolumeGuard
         finally
         {
             ends.Cancel();
-            await scrubbing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await beside.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             await EndJobsAsync();
             services.Conditions.Set(ConditionTypes.VolumeStuck, volume.Name, null);
         }

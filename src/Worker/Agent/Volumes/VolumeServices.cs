@@ -22,6 +22,10 @@ internal sealed record VolumeServices(
 
     internal VolumeGroups Groups { get; } = new(Time);
 
+    internal BackupGroups Backups => LazyInitializer.EnsureInitialized(ref field, () => new(Groups, Time));
+
+    internal VolumeWriters Writers => LazyInitializer.EnsureInitialized(ref field, () => new(Admissions));
+
     internal GroupCommits Commits => LazyInitializer.EnsureInitialized(ref field, () => new(Engine));
 
     internal ICopyEngine Engine { get; init; } = new CopyEngine(Time);

@@ -26,6 +26,8 @@ internal sealed record VolumeState
     /// <summary>The last move whose final copy has arrived. That copy never changes again: the leader may already rely on it.</summary>
     public CompletedMove? Completed { get; init; }
 
+    public CompletedDownload? Download { get; init; }
+
     /// <summary>No copy has had a higher sequence number.</summary>
     public ulong MaxSequence { get; init; }
 

@@ -31,7 +31,7 @@ internal enum VolumeStepKind
     /// <summary>Stage a kept copy as the epoch's data.</summary>
     StageKept,
 
-    /// <summary>Stage a backup as the epoch's data.</summary>
+    /// <summary>Stage a downloaded backup as the epoch's data.</summary>
     StageBackup,
 
     /// <summary>Rename the staged data into place.</summary>
@@ -121,6 +121,11 @@ internal sealed record VolumeFacts
 
     /// <summary>The shim would not freeze the containers at the end of their lease.</summary>
     public bool CannotFreeze { get; init; }
+
+    /// <summary>The reason why the download that the record wants has failed.</summary>
+    public string? DownloadError { get; init; }
+
+    internal bool IsDownloaded => State.Download is { } done && done.Key == RestoreDownloader.KeyOf(Role);
 
     /// <summary>The node is the primary, and has the epoch's data in place.</summary>
     internal bool IsActive => Role is { IsPrimary: true } role && Local?.Volume.Owner?.IsOf(role.Record) == true;

@@ -8,7 +8,7 @@ using Orchestrator.Worker.Volumes.Replication;
 namespace Orchestrator.Worker.Agent.Volumes;
 
 /// <summary>Reads the facts of one volume from the host, and carries out the steps of <see cref="VolumeStepPlan"/>.</summary>
-internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease, ReplicaReceiver receiver)
+internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease, ReplicaReceiver receiver, RestoreDownloader downloader)
 {
     private readonly VolumeServices services = volume.Services;
     private readonly VolumeStore store = volume.Services.Store;
@@ -20,7 +20,7 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
         Name = volume.Name, Role = role, Local = await store.InspectAsync(volume.Name, stop), State = volume.State.Current,
         Now = services.Time.GetUtcNow(), IsStored = ReferenceEquals(role, volume.Stored), IsFresh = services.Reporter.HasSession,
         Kept = store.KeptCopiesOf(volume.Name), Granted = receiver.Granted, HoldsLease = lease.IsHeld,
-        CannotFreeze = lease.Problem is not null,
+        CannotFreeze = lease.Problem is not null, DownloadError = downloader.ErrorOf(role),
     };
 
     /// <summary>The caller has the receiver's lock.</summary>
@@ -51,12 +51,12 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
             case VolumeStepKind.StageKept:
                 await store.WithdrawAsync(step.Name!, folder.StageKept);
                 break;
+            case VolumeStepKind.StageBackup when !folder.HasDownload:
+                volume.State.Update(state => state with { Download = null });
+                volume.Wake();
+                break;
             case VolumeStepKind.StageBackup:
-                await volume.Changed.RunWhileAsync(
-                    () => facts.Role!.HasEpochOf(volume.Newest),
-                    ends => folder.StageAsync(
-                        async into => NewVolume(facts, await BackupSender.RestoreAsync(services.Restic, facts.Role!, into, ends), [])),
-                    stop);
+                folder.StageDownload(NewVolume(facts, facts.State.Download!.SnapshotTime, []));
                 break;
             case VolumeStepKind.Install:
                 Invariant.Assert(facts is { IsStored: true, Role.IsPrimary: true, Local: null }, "only a stored epoch gets its data");
@@ -99,7 +99,8 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
                 await lease.EndAsync();
                 break;
             case VolumeStepKind.Forget:
-                folder.Delete();
+                using (await downloader.Lock.AcquireAsync(stop))
+                    folder.Delete();
                 volume.State.Delete();
                 volume.Stored = null;
                 break;
@@ -125,7 +126,7 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
             state = new() { IsLeased = state.IsLeased };
         return state with
         {
-            Role = role with { Assignment = role.Assignment with { BackupPassword = null, BackupEnv = null } },
+            Role = role with { Assignment = role.Assignment with { BackupPassword = null, BackupEnv = null, RestoreAccess = null } },
             ActiveEpoch = role.IsPrimary && record.IsActive ? record.Epoch : state.ActiveEpoch,
             SwappedEpoch = role.IsStandby && state.Role is { IsPrimary: true } former ? former.Record.Epoch : state.SwappedEpoch,
 

@@ -146,9 +146,8 @@ internal static class VolumeStepPlan
                 GroupPlan.HoldPromotion(record, facts.FailoverCopies) ?? new(VolumeStepKind.StageReplica),
             VolumeOriginKind.Failover =>
                 new(VolumeStepKind.Wait) { Error = $"the standby copy is missing on this node. {Remedy(facts.Name)}" },
-
-            // The secrets are not on the disk.
-            VolumeOriginKind.Restore => new(facts.IsFresh ? VolumeStepKind.StageBackup : VolumeStepKind.Wait),
+            VolumeOriginKind.Restore when facts.IsDownloaded => new(VolumeStepKind.StageBackup),
+            VolumeOriginKind.Restore => new(VolumeStepKind.Wait) { Error = facts.DownloadError },
             _ => throw new UnreachableException(),
         };
     }

@@ -29,6 +29,28 @@ internal sealed class VolumeWriters(AsyncSignal admissions)
             writers[task.Task.Id] = task;
     }
 
+    /// <summary>The leader has changed a task, such as its desired state.</summary>
+    internal void Update(TaskAssignment task)
+    {
+        lock (guard)
+        {
+            if (writers.ContainsKey(task.Task.Id))
+                writers[task.Task.Id] = task;
+        }
+    }
+
+    /// <summary>
+    /// Whether a service that is no job should have a running task that writes the volume. At zero replicas it should not.
+    /// </summary>
+    internal bool IsExpected(string volume)
+    {
+        lock (guard)
+        {
+            return writers.Values.Any(
+                task => task.Task.DesiredState is TaskState.Ready or TaskState.Running && MountedBy(task).Contains((volume, false)));
+        }
+    }
+
     /// <summary>The task's container is gone.</summary>
     internal void Remove(TaskId task)
     {

@@ -60,6 +60,38 @@ internal sealed class BlobStore(string root, Pins pins)
         }
     }
 
+    /// <summary>Puts a pinned blob into a folder that is being backed up: as a hard link, or a copy where that is not possible.</summary>
+    /// <returns>False: this store does not have it.</returns>
+    internal bool TryExport(string digest, BlobStore to)
+    {
+        if (!Has(digest))
+            return false;
+        Directory.CreateDirectory(Path.GetDirectoryName(to.PathOf(digest))!);
+        try
+        {
+            FileOps.MakeHardLink(PathOf(digest), to.PathOf(digest));
+        }
+        catch (LinuxException e) when (e.Errno is Errno.EXDEV or Errno.EMLINK or Errno.EPERM)
+        {
+            File.Copy(PathOf(digest), to.PathOf(digest));
+        }
+
+        return true;
+    }
+
+    /// <summary>Copies the content of a folder that was restored, and compares each blob with its digest.</summary>
+    internal void Import(BlobStore from, Pins.Scope scope, CancellationToken stop)
+    {
+        foreach (var blob in from.All())
+        {
+            stop.ThrowIfCancellationRequested();
+            scope.Add(blob.Digest);
+            using var file = from.Open(blob.Digest);
+            if (!Has(blob.Digest))
+                Put(file, blob.Digest, scope);
+        }
+    }
+
     /// <summary>Every blob that is small enough for a manifest.</summary>
     internal IEnumerable<Descriptor> Small() => new DirectoryInfo(blobs).GetFiles().Where(f => f.Length <= MaxManifestBytes)
         .Select(f => new Descriptor { MediaType = MediaTypes.Manifest, Digest = Digests.Sha256 + f.Name, Size = f.Length });

@@ -1,4 +1,3 @@
-using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -14,16 +13,17 @@ public sealed record BackupSchedulePlan(bool IsDue, bool IsOverdue, DateTimeOffs
     /// <summary>A backup is overdue after one more period of its schedule, but within these bounds.</summary>
     private static readonly TimeSpan MinGrace = TimeSpan.FromMinutes(5), MaxGrace = TimeSpan.FromHours(2);
 
-    private static readonly Backoff Retry = new() { First = TimeSpan.FromMinutes(1), Max = TimeSpan.FromHours(1) };
-
-    /// <summary>One backup makes up for all the times that were missed.</summary>
-    /// <param name="request">The newest <see cref="OwnedVolume.BackupRequest"/>. A request is tried once, at once.</param>
-    public static BackupSchedulePlan Make(string? cron, BackupStatus status, ulong request, BackupFailures failures, DateTimeOffset now)
+    /// <summary>One backup makes up for all the times that were missed. A request is tried once, at once.</summary>
+    public static BackupSchedulePlan Make(BackupOrder order, BackupStatus status, BackupFailures failures, DateTimeOffset now)
     {
-        var isRequested = request > status.Request;
+        var isRequested = order.Request > status.Request || order.IsAwaited;
         var last = status.SnapshotTime ?? status.Since ?? now;
-        if (cron is null || !CronSchedule.TryParse(cron, null, out var schedule, out _) || schedule.Next(last) is not { } due)
-            return new(isRequested, IsOverdue: false, WakeAt: null);
+        var retry = failures.Count > 0 && failures.At <= now ? failures.At + order.Retry.Delay(failures.Count, 0) : now;
+        if (order.IsOutdated && retry <= now)
+            isRequested = true;
+        if (order.Schedule is not { } cron || !CronSchedule.TryParse(cron, null, out var schedule, out _)
+            || schedule.Next(last) is not { } due)
+            return new(isRequested, IsOverdue: false, WakeAt: order.IsOutdated && retry > now ? retry : null);
 
         // The clock was set back. Waiting for it to catch up could take for ever.
         if (last > now + MinGrace)
@@ -33,21 +33,22 @@ public sealed record BackupSchedulePlan(bool IsDue, bool IsOverdue, DateTimeOffs
         var begin = due;
         if (failures.Count > 0 && failures.At <= now)
         {
-            var retry = failures.At + Retry.Delay(failures.Count, 0);
             retry = schedule.Next(failures.At) is { } next && next < retry ? next : retry;
             begin = retry > due ? retry : due;
         }
 
-        DateTimeOffset?[] times = [begin, overdue];
+        DateTimeOffset?[] times = [begin, overdue, order.IsOutdated ? retry : null];
         return new(isRequested || begin <= now, overdue <= now, times.Where(time => time > now).Min());
     }
 
-    /// <summary>The history to which the data of the volume's present epoch belongs.</summary>
+    /// <summary>
+    /// The history to which the data of the volume's present epoch belongs. Only a move keeps all writes: after a failover, a snapshot
+    /// may have some that the volume lacks.
+    /// </summary>
     /// <param name="fresh">An id for a new history.</param>
     internal static BackupHistory ContinueHistory(OwnedVolume volume, bool beganEmpty, string fresh) =>
-        volume.Status.Backup?.History is { } known && (known.Epoch == volume.Epoch
-            || (known.Epoch + 1 == volume.Epoch
-                && volume.Origin is { Kind: VolumeOriginKind.Move or VolumeOriginKind.Failover, Copy: null }))
+        volume.Status.Backup?.History is { } known
+        && (known.Epoch == volume.Epoch || (known.Epoch + 1 == volume.Epoch && volume.Origin.Kind == VolumeOriginKind.Move))
             ? known with { Epoch = volume.Epoch }
             : new() { Id = fresh, Epoch = volume.Epoch, BeganEmpty = beganEmpty };
 }

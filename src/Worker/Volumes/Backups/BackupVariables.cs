@@ -1,6 +1,7 @@
 using System.Text;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Worker.Volumes.Backups;
 
@@ -34,7 +35,7 @@ internal static class BackupVariables
     /// <exception cref="ResticException">A line is invalid, or the back end lacks a variable.</exception>
     internal static Dictionary<string, string> Read(BackupAccess access)
     {
-        var lines = Encoding.UTF8.GetString(access.Env).TrimStart('\ufeff').Split('\n', StringSplitOptions.TrimEntries);
+        var lines = InputFile.Text(access.Env).Split('\n', StringSplitOptions.TrimEntries);
         var variables = new Dictionary<string, string>(StringComparer.Ordinal);
         for (var at = 0; at < lines.Length; at++)
         {

@@ -1,61 +1,144 @@
+using System.Globalization;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Volumes.Replication;
 
 namespace Orchestrator.Worker.Volumes.Backups;
 
-/// <summary>The result of a backup that succeeded.</summary>
+/// <summary>The result of a backup or a test restore that succeeded.</summary>
 /// <param name="Snapshot">Null: there are no files, and there never was a snapshot.</param>
-/// <param name="Error">The reason why old snapshots could not be removed.</param>
-public sealed record BackupResult(DateTimeOffset SnapshotTime, string? Snapshot, string? Error = null);
+public sealed record BackupResult(DateTimeOffset SnapshotTime, string? Snapshot)
+{
+    /// <summary>Removes the snapshots that this one has replaced; null if there are none. It runs after the result is reported.</summary>
+    public Func<CancellationToken, Task>? Retention { get; init; }
+}
+
+/// <summary>The things that a backup expects of its repository.</summary>
+public enum RepositoryExpectation
+{
+    /// <summary>It is created if it is missing, unless other backups of the cluster have used it.</summary>
+    FirstUse,
+
+    /// <summary>It has earlier snapshots of the same source.</summary>
+    Snapshots,
+
+    /// <summary>An operator has accepted the loss of its snapshots.</summary>
+    Nothing,
+}
 
 /// <summary>The steps of one backup. <see cref="PrepareAsync"/> comes first, so that a repository that is away costs no freeze.</summary>
-/// <param name="source">The id of the volume's record, or of the swarm.</param>
-public sealed class BackupWriter(ResticRepository repository, string source, BackupHistory history)
+/// <param name="template">The name and the tags of the snapshot.</param>
+public sealed class BackupWriter(ResticClient restic, BackupSnapshot template)
 {
     private IReadOnlyList<BackupSnapshot> known = [];
 
-    /// <summary>Reads the repository, and creates it if its back end says that it does not exist.</summary>
-    public async Task PrepareAsync(RepositoryLock creation, CancellationToken stop)
+    /// <summary>Completes "run" in the message about a repository that has vanished.</summary>
+    public required string InitCommand { get; init; }
+
+    /// <summary>Receives the snapshots that <see cref="PrepareAsync"/> has found; null: there is no repository.</summary>
+    public Action<IReadOnlyList<BackupSnapshot>?>? OnListed { get; init; }
+
+    /// <summary>The folder has hard links of blobs, which are named by their content. Each new link changes their ctime.</summary>
+    public bool IgnoresCtime { get; init; }
+
+    /// <summary>Reads the repository, and creates it if that is its first use.</summary>
+    public async Task PrepareAsync(RepositoryLock creation, RepositoryExpectation expected, CancellationToken stop)
     {
-        known = await repository.ListAsync(stop) ?? await creation.RunAsync(repository.Location, async () =>
+        var reader = new BackupReader(restic, template.Volume);
+        var found = await reader.ListAsync(stop);
+        OnListed?.Invoke(found);
+        if (expected == RepositoryExpectation.Snapshots && found?.Any(one => one.Source == template.Source) != true)
+            throw Vanished(found is null ? "has vanished" : "has lost the earlier snapshots");
+        known = found ?? await creation.RunAsync(restic.Location, async wasUsed =>
         {
-            if (await repository.ListAsync(stop) is { } created)
+            if (await reader.ListAsync(stop) is { } created)
                 return created;
-            await repository.CreateAsync(stop);
+            if (wasUsed && expected != RepositoryExpectation.Nothing)
+                throw Vanished("has vanished with the snapshots of other backups");
+            await CreateAsync(stop);
             return [];
         }, stop);
     }
 
-    /// <summary>Saves a folder that does not change.</summary>
-    public async Task<BackupResult> SaveAsync(string folder, DateTimeOffset instant, bool isClone, CancellationToken stop)
+    /// <summary>Saves the content of a folder that does not change as the top of a snapshot.</summary>
+    public async Task<BackupResult> SaveAsync(string folder, DateTimeOffset instant, CancellationToken stop)
     {
         if (FileTree.Names(folder).Count == 0)
         {
             return known.Count == 0 ? new(instant, null) : throw new ResticException(
-                $"the volume is empty, but {repository.Location} has snapshots of it, so none was added: restore one with \"orch volume restore\"");
+                $"the volume is empty, but {restic.Location} has snapshots of it, so none was added: "
+                + "restore one with \"orch volume restore\"");
         }
 
-        var snapshot = new BackupSnapshot
+        var snapshot = await Task.Run(() => template with
         {
-            Id = "", Time = instant, Source = source, History = history.Id, BeganEmpty = history.BeganEmpty, Node = Environment.MachineName,
-            SizeBytes = await Task.Run(() => TreeSize.Measure(folder, stop), stop), Root = FolderAccess.Read(folder),
-        };
-        var id = await repository.SaveAsync(folder, snapshot, known.LastOrDefault(s => s.History == history.Id), isClone, stop);
-        return new(instant, (snapshot with { Id = id }).ShortId);
+            Time = instant, SizeBytes = TreeSize.Measure(folder, stop), StoredBytes = VolumeSender.MeasureSize(folder),
+            Root = FolderAccess.Read(folder),
+        }, stop);
+
+        // restic would look for a parent with the same path, which differs from node to node. It reads each file whose inode or ctime has
+        // changed, which a clone's always have: size and mtime alone prove nothing.
+        var parent = known.LastOrDefault(one => one.History == template.History && !one.IsDump);
+        string[] options =
+            [parent is null ? "--force" : $"--parent={parent.Id}", $"--ignore-ctime={(IgnoresCtime ? "true" : "false")}", "."];
+        var exit = await restic.RunLockedAsync(new([.. Arguments(snapshot), .. options], folder), stop);
+        if (exit.Code != ResticClient.SomeFilesUnreadable)
+            return Result(instant, exit);
+
+        var history = ResticOutput.HistoryTag(template.History, template.IsRequested);
+        string[] tag = ["tag", $"--add={ResticOutput.IncompleteTag}", $"--remove={history}", ResticOutput.ReadSnapshotId(exit.Output)];
+        restic.Check(await restic.RunLockedAsync(new(tag, "/"), stop));
+        await Retention.ForgetAsync(
+            restic, template.Volume, new($"{ResticOutput.IncompleteTag},source={template.Source}", ["--keep-last=1"]), stop);
+        throw new ResticException(
+            "restic could not read some files, so the snapshot is marked as incomplete: check this node's disk "
+            + $"(restic: {restic.Detail(exit)})");
     }
 
-    /// <summary>Applies the retention. Its failure does not undo the backup, so it becomes a part of the result.</summary>
-    public async Task<BackupResult> FinishAsync(BackupResult saved, IReadOnlyDictionary<string, string> keep, CancellationToken stop)
+    /// <summary>
+    /// Saves the output of a command. restic gets the end of its input only after a success, so a part never becomes a snapshot.
+    /// </summary>
+    /// <param name="dump">
+    /// Runs the command, and passes its output to the given function. It is called again after a wait for a lock.
+    /// </param>
+    public async Task<BackupResult> SaveDumpAsync(
+        Func<Func<ReadOnlyMemory<byte>, CancellationToken, Task>, CancellationToken, Task> dump, CancellationToken stop)
     {
-        try
+        var instant = default(DateTimeOffset);
+        var exit = await restic.RetryLockedAsync(async () =>
         {
-            if (saved.Snapshot is not null && known.Any(s => s.History == history.Id))
-                await repository.ApplyRetentionAsync(history.Id, keep, stop);
-            return saved;
-        }
-        catch (ResticException e)
-        {
-            return saved with { Error = $"snapshot {saved.Snapshot} was saved, but older ones could not be removed: {e.Message}" };
-        }
+            instant = restic.Host.Time.GetUtcNow();
+            string[] options = ["--stdin", $"--stdin-filename={BackupSnapshot.DumpFile}"];
+            return await new DumpPipe(dump)
+                .RunAsync(restic, [.. Arguments(template with { Time = instant, IsDump = true }), .. options], stop);
+        }, stop);
+        return Result(instant, exit);
+    }
+
+    /// <summary>The retention after this backup.</summary>
+    public IReadOnlyList<RetentionPlan> PlanRetention(IReadOnlyDictionary<string, string> keep) =>
+        RetentionPlan.Make([.. known, template], template.History, keep);
+
+    private static string[] Arguments(BackupSnapshot snapshot) =>
+    [
+        "backup", "--json", $"--host={snapshot.Volume}", $"--tag={ResticOutput.Tags(snapshot)}",
+        $"--time={snapshot.Time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss.fffffff", CultureInfo.InvariantCulture)}",
+    ];
+
+    private BackupResult Result(DateTimeOffset instant, ChildExit exit) =>
+        new(instant, (template with { Id = ResticOutput.ReadSnapshotId(restic.Check(exit).Output) }).ShortId);
+
+    private ResticException Vanished(string state) => new(
+        $"the repository {restic.Location} {state}, as {Environment.MachineName} sees it: mount its storage or put it back, "
+        + $"or go on without those snapshots with \"{InitCommand}\"");
+
+    private async Task CreateAsync(CancellationToken stop)
+    {
+        if (BackupRepository.IsFolder(restic.Location) && Path.Combine(restic.Location, "snapshots") is var kept && Directory.Exists(kept)
+            && Directory.EnumerateFiles(kept).Any())
+            throw new ResticException(
+                $"{restic.Location} has snapshots, but its file 'config' is missing: put it back, or use another folder");
+        restic.Check(await restic.RunAsync(new(["init"]), stop));
     }
 }

@@ -12,12 +12,16 @@ public sealed class RepositoryLock(IDispatcher leader, NodeId node, TimeProvider
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    internal async Task<T> RunAsync<T>(string repository, Func<Task<T>> create, CancellationToken stop)
+    public NodeId Node => node;
+
+    /// <param name="create">Gets <see cref="RepositoryLockReply.WasUsed"/>.</param>
+    internal async Task<T> RunAsync<T>(string repository, Func<bool, Task<T>> create, CancellationToken stop)
     {
-        var request = new RepositoryLockRequest { NodeId = node, Holder = Guid.NewGuid().ToString("N") };
+        var request = new RepositoryLockRequest { NodeId = node, Holder = Guid.NewGuid().ToString("N"), Repository = repository };
+        RepositoryLockReply reply;
         try
         {
-            while (!(await leader.LockRepositoriesAsync(request, stop)).IsGranted)
+            while (!(reply = await leader.LockRepositoriesAsync(request, stop)).IsGranted)
                 await Task.Delay(PollInterval, time, stop);
         }
         catch (RpcException e)
@@ -27,7 +31,7 @@ public sealed class RepositoryLock(IDispatcher leader, NodeId node, TimeProvider
 
         try
         {
-            return await create();
+            return await create(reply.WasUsed);
         }
         finally
         {
@@ -39,7 +43,7 @@ public sealed class RepositoryLock(IDispatcher leader, NodeId node, TimeProvider
     {
         try
         {
-            await leader.LockRepositoriesAsync(request with { IsRelease = true }, stop);
+            await leader.LockRepositoriesAsync(request with { IsRelease = true, Repository = null }, stop);
         }
         catch (RpcException)
         {

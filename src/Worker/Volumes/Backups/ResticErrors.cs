@@ -40,7 +40,8 @@ internal static class ResticErrors
             : Has("x509:") ? $"the certificate of {repository} is not trusted: check its name, or put its CA into CA_CERTIFICATE"
             : exit.IsTimedOut || Has("dial tcp", "connection refused", "timed out", "resolve hostname", "no route to host", "unreachable")
                 ? $"{repository} does not respond: check that its server runs, and that this node can reach it"
-            : Has("ciphertext verification failed", "is damaged") ? $"{repository} is damaged: run \"restic check\" on it"
+            : Has("ciphertext verification failed", "is damaged", "repository contains errors", "does not match", "invalid data returned")
+                ? $"{repository} is damaged: check its storage, and see \"restic check --read-data\""
             : $"restic has failed with exit code {exit.Code} on {repository}";
         return new(lines.Count == 0 ? sentence : $"{sentence} (restic: {Detail(exit.Errors, repository, redact)})");
     }

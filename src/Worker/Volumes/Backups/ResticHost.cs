@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Rules;
 
@@ -8,7 +10,15 @@ public sealed class ResticHost(string dataRoot, TimeProvider time)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
+    private readonly ConcurrentDictionary<string, long> checks = new(StringComparer.Ordinal);
+
     internal TimeProvider Time => time;
+
+    /// <summary>Each restic takes memory, and a daemon that starts looks at the repositories of all its volumes.</summary>
+    internal AsyncLock Probing { get; } = new();
+
+    /// <summary>Each test restore takes the space of its volume, so only one runs at a time.</summary>
+    internal AsyncLock Verifying { get; } = new();
 
     /// <summary>The folders in which programs are looked up.</summary>
     internal string Programs { get; init; } = $"{Environment.GetEnvironmentVariable("PATH")}:{SearchPath.Default}";
@@ -19,6 +29,30 @@ public sealed class ResticHost(string dataRoot, TimeProvider time)
     /// <summary>A private folder below the data root, which is created if it is missing.</summary>
     public string Folder(string name) =>
         Directory.CreateDirectory(Path.Combine(Directory.CreateDirectory(Path.Combine(dataRoot, "restic"), OwnerOnly).FullName, name)).FullName;
+
+    public void DeleteFolder(string name)
+    {
+        if (Path.Combine(dataRoot, "restic", name) is var path && Directory.Exists(path))
+            FileTree.Delete(path);
+    }
+
+    /// <summary>Deletes what an earlier daemon has left: temporary files, and the cache that all repositories shared in 0.11.0.</summary>
+    internal void Recover()
+    {
+        DeleteFolder("tmp");
+        DeleteFolder("cache");
+    }
+
+    /// <summary>A check reads the entire repository, so volumes that have waited for another one's take its result.</summary>
+    /// <param name="requestedAt">The timestamp at which the caller began to wait for <see cref="Verifying"/>.</param>
+    internal async Task CheckOnceAsync(string repository, long requestedAt, Func<Task> check)
+    {
+        if (checks.TryGetValue(repository, out var passed) && passed >= requestedAt)
+            return;
+        var began = time.GetTimestamp();
+        await check();
+        checks[repository] = began;
+    }
 
     /// <summary>
     /// restic gets none of the daemon's variables. It runs in a session of its own, because it would take over the daemon's terminal for
@@ -38,7 +72,7 @@ public sealed class ResticHost(string dataRoot, TimeProvider time)
             {
                 // A relative folder would be one of the volume, in which a backup runs.
                 ["PATH"] = string.Join(':', Programs.Split(':').Where(one => one.StartsWith('/'))),
-                ["TZ"] = "UTC", ["RESTIC_CACHE_DIR"] = Folder("cache"), ["TMPDIR"] = Folder("tmp"), ["HOME"] = Folder("tmp"),
+                ["TZ"] = "UTC", ["TMPDIR"] = Folder("tmp"), ["HOME"] = Folder("tmp"),
             },
         };
     }

@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Worker.Volumes.Backups;
 
@@ -19,7 +20,7 @@ internal sealed class ResticLogin : IDisposable
     {
         if (BackupRepository.FindProblem(access.Repository) is { } problem)
             throw new ResticException(problem);
-        var password = Encoding.UTF8.GetString(access.Password).Trim();
+        var password = PasswordFile.Read(access.Password);
         if (password.Length == 0)
             throw new ResticException("the repository's password is blank: put one into the secret that 'password' names");
         var given = BackupVariables.Read(access);

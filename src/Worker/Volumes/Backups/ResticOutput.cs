@@ -10,13 +10,32 @@ internal static class ResticOutput
     internal const string OwnTag = "orch";
     internal const string IncompleteTag = "incomplete";
     private const string BeganEmptyTag = "began-empty";
+    private const string DumpTag = "dump";
 
-    /// <summary>Retention selects by this tag. An incomplete snapshot loses it, so that it takes no complete one's place.</summary>
-    internal static string HistoryTag(string history) => $"history={history}";
+    /// <summary>
+    /// Retention selects by this tag. Snapshots on request have one of their own, and an incomplete snapshot loses it, so that neither
+    /// takes the place of a scheduled one in a period.
+    /// </summary>
+    internal static string HistoryTag(string history, bool isRequested) => $"{(isRequested ? "requested" : "history")}={history}";
 
     /// <summary>restic separates tags by commas.</summary>
-    internal static string Tags(BackupSnapshot snapshot) => string.Create(CultureInfo.InvariantCulture,
-        $"{OwnTag},source={snapshot.Source},{HistoryTag(snapshot.History)},node={snapshot.Node.Replace(',', '_')},size={snapshot.SizeBytes},root={snapshot.Root}{(snapshot.BeganEmpty ? "," + BeganEmptyTag : "")}");
+    internal static string Tags(BackupSnapshot snapshot)
+    {
+        string?[] tags =
+        [
+            OwnTag, $"source={snapshot.Source}", HistoryTag(snapshot.History, snapshot.IsRequested),
+            $"node={snapshot.Node.Replace(',', '_')}",
+            snapshot.IsDump ? DumpTag : string.Create(CultureInfo.InvariantCulture, $"size={snapshot.SizeBytes},root={snapshot.Root}"),
+            snapshot.StoredBytes is { } stored ? string.Create(CultureInfo.InvariantCulture, $"stored={stored}") : null,
+            snapshot.BeganEmpty ? BeganEmptyTag : null, snapshot.Fingerprint is { } state ? $"state={state}" : null,
+        ];
+        return string.Join(',', tags.OfType<string>());
+    }
+
+    /// <summary>Reads the output of <c>stats --json</c>.</summary>
+    internal static (long Bytes, long Files) ReadSize(string output) =>
+        Read(output, root => (root.GetProperty("total_size").GetInt64(),
+            root.TryGetProperty("total_file_count", out var files) ? files.GetInt64() : 0));
 
     /// <summary>Reads the output of <c>snapshots --json</c>. Returns the oldest first.</summary>
     internal static List<BackupSnapshot> ReadSnapshots(string output) => Read(output, root => root.ValueKind == JsonValueKind.Null
@@ -49,10 +68,15 @@ internal static class ResticOutput
             Id = json.GetProperty("id").ToString(),
             Time = json.GetProperty("time").GetDateTimeOffset().ToUniversalTime(),
             Source = Value("source"),
-            History = Value("history"),
+            Volume = json.GetProperty("hostname").ToString(),
+            History = Value("history") + Value("requested"),
+            IsRequested = Value("requested").Length > 0,
+            IsDump = tags.Contains(DumpTag),
+            Fingerprint = Value("state") is { Length: > 0 } state ? state : null,
             Node = Value("node"),
             Root = Value("root"),
             SizeBytes = long.TryParse(Value("size"), NumberStyles.None, CultureInfo.InvariantCulture, out var size) ? size : 0,
+            StoredBytes = long.TryParse(Value("stored"), NumberStyles.None, CultureInfo.InvariantCulture, out var stored) ? stored : null,
             BeganEmpty = tags.Contains(BeganEmptyTag),
             IsIncomplete = tags.Contains(IncompleteTag),
         };

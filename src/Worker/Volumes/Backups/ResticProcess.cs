@@ -18,22 +18,27 @@ internal static class ResticProcess
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(3);
 
     /// <param name="stallTimeout">The time for which restic may neither read data nor compute. A transfer has no other limit.</param>
-    internal static async Task<ChildExit> RunAsync(ChildProcess restic, TimeSpan stallTimeout, TimeProvider time, CancellationToken stop)
+    /// <param name="isHeldUp">Whether restic waits for the other end of its input or output, which is no stall.</param>
+    internal static async Task<ChildExit> RunAsync(
+        ChildProcess restic, TimeSpan stallTimeout, Func<bool>? isHeldUp, TimeProvider time, CancellationToken stop)
     {
-        var isStalled = false;
+        var (isStarted, isStalled) = (false, false);
         try
         {
             var exit = await restic.RunAsync(WaitAsync, time, stop);
             return exit with { IsTimedOut = isStalled };
         }
-        catch (IOException e)
+        catch (IOException e) when (!isStarted)
         {
             throw new ResticException($"restic cannot be started: {e.Message}", e);
         }
 
         async Task WaitAsync(int pid, Task exited)
         {
-            isStalled = await WatchAsync(pid, exited, stallTimeout, time, stop);
+            isStarted = true;
+            do
+                isStalled = await WatchAsync(pid, exited, stallTimeout, time, stop);
+            while (isStalled && isHeldUp?.Invoke() == true);
             if (!exited.IsCompleted)
                 PidFd.Kill(pid, Interrupt);
             await exited.WaitAsync(StopTimeout, time, CancellationToken.None);
@@ -43,7 +48,7 @@ internal static class ResticProcess
     /// <summary>Returns true when the process has stalled, and false when it has ended or the run is cancelled.</summary>
     private static async Task<bool> WatchAsync(int pid, Task exited, TimeSpan timeout, TimeProvider time, CancellationToken stop)
     {
-        var before = (Bytes: 0L, Cpu: TimeSpan.Zero);
+        var before = ReadUsage(pid) ?? (Bytes: 0L, Cpu: TimeSpan.Zero);
         while (true)
         {
             await exited.WaitAsync(timeout, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

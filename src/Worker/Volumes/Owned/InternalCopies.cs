@@ -52,7 +52,9 @@ internal sealed class InternalCopies(VolumeStore store, string root)
     private static string ExplainUse(InternalCopy copy) => copy.Kind switch
     {
         VolumeCopyNames.Replica => $"it is a standby copy or a move's target: lower the \"copies\" of {copy.Volume}, or cancel its move",
-        VolumeCopyNames.BackupBase => $"the next backup reads it: remove the \"backup\" of {copy.Volume} first",
+        VolumeCopyNames.Verifying => "a test restore writes it, and deletes it at its end",
+        VolumeCopyNames.BackupBase or VolumeCopyNames.BackupCache =>
+            $"the next backup reads it: remove the \"backup\" of {copy.Volume} first",
         _ => $"it is about to become volume {copy.Volume}",
     };
 
@@ -62,5 +64,5 @@ internal sealed class InternalCopies(VolumeStore store, string root)
         let guard = store.Guards.GetValueOrDefault(volume)
         select new InternalCopy(
             volume, copy.Kind, copy.Path, new(Directory.GetLastWriteTimeUtc(copy.Path)),
-            guard is not null && (copy.Kind != VolumeCopyNames.BackupBase || guard.HasBackups));
+            guard is not null && (!VolumeCopyNames.IsForBackups(copy.Kind) || guard.HasBackups));
 }

@@ -33,13 +33,21 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
     /// <summary>The folders that can hold as much data as the volume, each with its kind in <see cref="VolumeCopyNames"/>.</summary>
     internal IEnumerable<(string Kind, string Path)> Copies =>
     [
-        (VolumeCopyNames.Replica, ReplicaPath), (VolumeCopyNames.BackupBase, Path.Combine(WorkPath, "snapshot")),
-        (VolumeCopyNames.Restoring, FillingPath), (VolumeCopyNames.Staged, Staging.Data),
+        (VolumeCopyNames.Replica, ReplicaPath), (VolumeCopyNames.BackupBase, BasePath), (VolumeCopyNames.BackupCache, CachePath),
+        (VolumeCopyNames.Verifying, VerifyPath), (VolumeCopyNames.Restoring, FillingPath), (VolumeCopyNames.Staged, Staging.Data),
     ];
+
+    internal bool HasDownload => Directory.Exists(FillingPath);
 
     private string ReplicaPath => Path.Combine(root, "replica");
 
     private string WorkPath => Path.Combine(root, "work");
+
+    private string BasePath => Path.Combine(WorkPath, "snapshot");
+
+    private string CachePath => Path.Combine(root, "cache");
+
+    private string VerifyPath => Path.Combine(root, "verifying");
 
     private string FillingPath => Path.Combine(root, "filling");
 
@@ -65,23 +73,53 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
         kept.MoveTo(Staging);
     }
 
-    /// <param name="fill">Receives an empty folder, and returns the volume that it has made of it.</param>
-    internal async Task StageAsync(Func<string, Task<StoredVolume>> fill)
+    /// <summary>Lets a restore fill an empty folder, and makes that durable. After a failure, no part of it is left.</summary>
+    internal async Task DownloadAsync(Func<string, Task> fill)
     {
-        Delete(FillingPath);
         try
         {
-            Directory.CreateDirectory(Create(FillingPath));
-            Staging.Prepare(await fill(FillingPath));
-            FileOps.SyncFileSystem(FillingPath);
-            FileOps.Rename(FillingPath, Staging.Data);
-            FileOps.SyncFileSystem(root);
+            await fill(CreateEmpty(FillingPath));
+            await Task.Run(() => FileOps.SyncFileSystem(FillingPath));
+        }
+        catch
+        {
+            await DeleteDownloadAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Stages the downloaded data as this volume.</summary>
+    internal void StageDownload(StoredVolume volume)
+    {
+        Staging.Prepare(volume);
+        FileOps.Rename(FillingPath, Staging.Data);
+        FileOps.SyncDirectory(Path.GetDirectoryName(Staging.Data)!);
+        FileOps.SyncDirectory(root);
+    }
+
+    internal Task DeleteDownloadAsync() => DeleteAsync(FillingPath);
+
+    /// <summary>Lets a test restore use an empty folder.</summary>
+    internal async Task InScratchAsync(Func<string, Task> use)
+    {
+        try
+        {
+            await use(CreateEmpty(VerifyPath));
         }
         finally
         {
-            Delete(FillingPath);
+            await DeleteScratchAsync();
         }
     }
+
+    internal Task DeleteScratchAsync() => DeleteAsync(VerifyPath);
+
+    /// <summary>Returns the folder of restic's cache.</summary>
+    internal string CreateCache() => Directory.CreateDirectory(Create(CachePath)).FullName;
+
+    internal Task DeleteCacheAsync() => DeleteAsync(CachePath);
+
+    internal Task DeleteBaseAsync() => DeleteAsync(BasePath);
 
     internal void DeleteReplica()
     {
@@ -90,7 +128,12 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
         Delete(ReplicaPath);
     }
 
-    internal void DeleteWork() => Delete(WorkPath);
+    /// <summary>Deletes what the primary keeps for its next copy and its next backup.</summary>
+    internal void DeleteWork()
+    {
+        Delete(WorkPath);
+        Delete(CachePath);
+    }
 
     /// <summary>Deletes the folder, which must have neither a replica nor staged data.</summary>
     internal void Delete()
@@ -106,6 +149,12 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
         return opened;
     }
 
+    private string CreateEmpty(string path)
+    {
+        Delete(path);
+        return Directory.CreateDirectory(Create(path)).FullName;
+    }
+
     /// <summary>Durably creates the parents of a path in the folder, and returns the path.</summary>
     private string Create(string path)
     {
@@ -118,6 +167,8 @@ internal sealed class OwnedVolumeFolder(string volumes, string name)
         FileOps.SyncDirectory(volumes);
         return path;
     }
+
+    private static Task DeleteAsync(string path) => Directory.Exists(path) ? Task.Run(() => Delete(path)) : Task.CompletedTask;
 
     private static void Delete(string path)
     {

@@ -37,13 +37,21 @@ internal sealed class SpaceGuard(string folder)
             throw new ReplicationException($"the disk of {folder} is nearly full: free some space there");
     }
 
-    internal void Require(long bytes, long inodes)
+    /// <summary>For a program whose writes cannot be counted: call it often.</summary>
+    internal void RequireReserve()
+    {
+        Spare.FreeUntil(() => AvailableBytes > 0);
+        if (AvailableBytes == 0)
+            throw new ReplicationException($"the disk of {folder} is nearly full: free some space there");
+    }
+
+    internal void Require(long bytes, long inodes, string work = "the update")
     {
         Spare.FreeUntil(() => AvailableBytes >= bytes && AvailableInodes >= inodes);
         if (AvailableBytes is var available && available < bytes)
         {
             throw new ReplicationException(
-                $"the disk of {folder} has {Describe(available)} free, and the update needs {Describe(bytes)}: free some space there");
+                $"the disk of {folder} has {Describe(available)} free, and {work} needs {Describe(bytes)}: free some space there");
         }
 
         if (AvailableInodes < inodes)

@@ -47,8 +47,8 @@ public sealed class VolumeSender
         {
             var data = Path.Combine(SnapshotFolder, "data");
             if (await BlockingWork.Start(() => ClonedSnapshot.TryCreate(volume, data, shared, cancel), cancel) is { } instant)
-                return new(data, instant, keepsInodes: false, () => BlockingWork.Start(DeleteClones, CancellationToken.None));
-            return new(data, await CopyLocallyAsync(shared, cancel), keepsInodes: true, () => snapshotLock.Reader.ReadAsync().AsTask());
+                return new(data, instant, () => BlockingWork.Start(DeleteClones, CancellationToken.None));
+            return new(data, await CopyLocallyAsync(shared, cancel), () => snapshotLock.Reader.ReadAsync().AsTask());
         }
         catch (Exception e)
         {

@@ -108,7 +108,7 @@ internal sealed class SimulatedNode : IContainerAccess
 
     public ContainerSnapshot? TryFind(string id) => null;
 
-    public Task<ExecResult> ExecAsync(string id, IReadOnlyList<string> command, CancellationToken stop) =>
+    public Task<ExecResult> ExecAsync(string id, IReadOnlyList<string> command, Func<Stream, Task>? readOutput, CancellationToken stop) =>
         throw new NotSupportedException();
 
     public Task KillAsync(string id, CancellationToken stop)

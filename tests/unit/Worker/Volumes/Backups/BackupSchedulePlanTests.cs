@@ -32,7 +32,7 @@ public sealed class BackupSchedulePlanTests
     [InlineData(2, false)]
     public void A_request_is_due_until_it_has_ended_also_without_a_schedule(int ended, bool isDue) => Assert.Equal(
         new BackupSchedulePlan(isDue, false, null),
-        BackupSchedulePlan.Make(null, new() { Request = (ulong)ended }, request: 2, new(1, At(0)), At(0)));
+        BackupSchedulePlan.Make(new(null, Request: 2, ""), new() { Request = (ulong)ended }, new(1, At(0)), At(0)));
 
     [Theory]
     [InlineData("0 13 * * *", 1, 201)]
@@ -46,13 +46,27 @@ public sealed class BackupSchedulePlanTests
         Assert.True(Plan(cron, AtNoon, retry, failures).IsDue);
     }
 
+    [Theory]
+    [InlineData("@daily")]
+    [InlineData(null)]
+    public void An_outdated_backup_is_due_at_once_and_backs_off_after_a_failure(string? cron)
+    {
+        var order = new BackupOrder(cron, 0, "") { IsOutdated = true };
+        Assert.True(BackupSchedulePlan.Make(order, AtNoon, default, At(1)).IsDue);
+        Assert.Equal(new BackupSchedulePlan(false, false, At(3)), BackupSchedulePlan.Make(order, AtNoon, new(2, At(1)), At(1)));
+    }
+
+    [Fact]
+    public void A_backup_for_which_another_volume_waits_does_not_back_off() =>
+        Assert.True(BackupSchedulePlan.Make(new("@daily", 0, "") { IsAwaited = true }, AtNoon, new(9, At(1)), At(1)).IsDue);
+
     [Fact]
     public void A_clock_that_was_set_back_does_not_hold_backups_up() => Assert.True(Plan("@hourly", AtNoon, now: -600).IsDue);
 
     [Theory]
     [InlineData(VolumeOriginKind.Restore, 4, "known")]
     [InlineData(VolumeOriginKind.Move, 5, "known")]
-    [InlineData(VolumeOriginKind.Failover, 5, "known")]
+    [InlineData(VolumeOriginKind.Failover, 5, "fresh")]
     [InlineData(VolumeOriginKind.Move, 6, "fresh")]
     [InlineData(VolumeOriginKind.Restore, 5, "fresh")]
     [InlineData(VolumeOriginKind.Empty, 5, "fresh")]
@@ -72,5 +86,5 @@ public sealed class BackupSchedulePlanTests
     private static DateTimeOffset At(int minutes) => new DateTimeOffset(2026, 1, 1, 12, 0, 0, TimeSpan.Zero).AddMinutes(minutes);
 
     private static BackupSchedulePlan Plan(string cron, BackupStatus status, int now, BackupFailures failures = default) =>
-        BackupSchedulePlan.Make(cron, status, request: 0, failures, At(now));
+        BackupSchedulePlan.Make(new(cron, Request: 0, ""), status, failures, At(now));
 }

@@ -1,0 +1,54 @@
+using Orchestrator.Linux;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Worker.Volumes.Backups;
+
+/// <summary>Proves a volume's backup: restores its newest snapshot into a scratch folder, compares it, and checks the repository.</summary>
+/// <param name="restic">Has an empty cache, which could otherwise hide damage.</param>
+/// <param name="source">The id of the volume's record.</param>
+internal sealed class BackupVerifier(ResticClient restic, BackupReader reader, string source)
+{
+    /// <param name="inScratch">Runs its argument with an empty folder on the volume's disk, and deletes that afterwards.</param>
+    internal async Task<BackupResult> RunAsync(Func<Func<string, Task>, Task> inScratch, CancellationToken stop)
+    {
+        var (host, requestedAt) = (restic.Host, restic.Host.Time.GetTimestamp());
+        using var turn = await host.Verifying.AcquireAsync(stop);
+        var snapshot = await FindNewestAsync(stop);
+        while (!await TryRestoreAsync(snapshot, inScratch, stop))
+            snapshot = await FindNewestAsync(stop);
+        await host.CheckOnceAsync(restic.Location, requestedAt, () => reader.CheckAsync(stop));
+        return new(host.Time.GetUtcNow(), snapshot.ShortId);
+    }
+
+    private async Task<BackupSnapshot> FindNewestAsync(CancellationToken stop)
+    {
+        var all = await reader.ListAsync(stop) ?? throw new ResticException(BackupReader.DescribeMissing(restic.Location));
+        var choice = SnapshotChoice.Make(all, SnapshotChoice.Latest, source);
+        return all.LastOrDefault(one => one.Source == source && !one.IsIncomplete) ?? choice.Snapshot
+            ?? throw new ResticException($"there is nothing to restore: {choice.Notice}");
+    }
+
+    /// <summary>False: the retention has removed the snapshot in the meantime.</summary>
+    private async Task<bool> TryRestoreAsync(BackupSnapshot snapshot, Func<Func<string, Task>, Task> inScratch, CancellationToken stop)
+    {
+        try
+        {
+            await inScratch(async folder =>
+            {
+                // restic compares each file with its hashes. The size was measured on the volume, so it also shows what restic left out.
+                await reader.RestoreAsync(snapshot, folder, stop);
+                var size = await Task.Run(() => TreeSize.Measure(folder, stop), stop);
+                if (snapshot.SizeBytes > 0 && size != snapshot.SizeBytes)
+                    throw new ResticException($"its files have {size} bytes, and the volume had {snapshot.SizeBytes}");
+            });
+            return true;
+        }
+        catch (ResticException failure)
+        {
+            if (await reader.ListAsync(stop) is { } all && all.All(one => one.Id != snapshot.Id)
+                && all.Any(one => one.Time > snapshot.Time))
+                return false;
+            throw new ResticException($"snapshot {snapshot.ShortId} cannot be restored: {failure.Message}", failure);
+        }
+    }
+}
