@@ -40,9 +40,14 @@ public sealed partial class PageTests
         foreach (var host in lab.Hosts)
             await workstation.EventuallyAsync($"curl -fsS --connect-to ::{host}: https://shop.example/", "^Welcome");
         await workstation.RefusedAsync("curl -sS --max-time 2 node1.shop.example:2377", "timed out|Timeout");
-        await workstation.ShowsAsync(
-            "sh -c 'restic --no-lock -r /home/shop/backups -p ~/cluster/backup_password snapshots --json | jq -r .[].hostname | sort -u'",
-            "^@swarm\ndb_data$");
+        foreach (var (folder, password, host) in new[] { ("backups", "backup", "db_data"), ("swarm-backups", "swarm", "@swarm") })
+        {
+            await workstation.ShowsAsync(
+                $"sh -c 'restic --no-lock -r /home/shop/{folder} -p ~/cluster/{password}_password snapshots --json "
+                + "| jq -r .[].hostname | sort -u'",
+                $"^{host}$");
+        }
+
         await workstation.ShowsAsync("sh -c 'ORCH_TOKEN=$(cat ~/cluster/ci_token) orch service ls --format {{.Name}}'", "^shop_web$");
 
         var pings = await File.ReadAllTextAsync(work.At("pings.log"));

@@ -1,3 +1,5 @@
+using System.Text;
+using System.Text.RegularExpressions;
 using static Orchestrator.Tests.Acceptance.Volumes.LabPostgres;
 
 namespace Orchestrator.Tests.Acceptance.Volumes;
@@ -5,8 +7,10 @@ namespace Orchestrator.Tests.Acceptance.Volumes;
 /// <summary>The cluster and PostgreSQL come back from their backups.</summary>
 public sealed class DatabaseBackupTests
 {
+    private const string Pushed = "host1:5000/team/tool:1";
+
     [Fact]
-    public async Task After_the_loss_of_all_disks_orch_and_restic_alone_restore_one_instant_of_both_volumes()
+    public async Task After_the_loss_of_all_disks_the_swarm_comes_back_with_its_new_CA_its_images_and_one_instant_of_both_volumes()
     {
         using var folder = new ScratchFolder();
         var repository = folder.At("repository");
@@ -16,9 +20,18 @@ public sealed class DatabaseBackupTests
         await using var database = await DeployAsync(
             lab, $$"""{backup: {to: {{repository}}, password: password, schedule: "* * * * *"} }""", "node.role==manager");
         var (orch, deployedAt) = (lab.Orch(), TimeProvider.System.GetUtcNow());
-        await orch.RunAsync($"swarm update --backup-to {repository} --backup-password pg_password");
-        await orch.RunAsync("swarm backup");
-        await orch.RunAsync($"save --output {folder.At("image.tar")} {Image}");
+        await File.WriteAllTextAsync(
+            folder.At("password"), "saved by Notepad\r\n", Encoding.Unicode, TestContext.Current.CancellationToken);
+        await orch.RunAsync($"secret create swarm_password {folder.At("password")}");
+        await orch.RunAsync($"swarm update --backup-to {folder.At("swarm")} --backup-password swarm_password --backup-schedule @yearly");
+        await orch.RunAsync("registry enable --copies 1");
+        await orch.RunAsync($"tag busybox:latest {Pushed}");
+        await orch.EventuallyAsync($"push {Pushed}");
+        await Shell.EventuallyAsync(
+            "the first snapshot", () => lab.GetAsync("host1", "/swarm"), swarm => swarm.TryGetProperty("BackupRepository", out _));
+        await orch.RunAsync("swarm ca --rotate");
+        var authority = await orch.RunAsync("swarm ca");
+        await UntilSwarmIsSavedAsync(folder, orch);
         var saved = await Shell.EventuallyAsync(
             "backups of one instant", () => database.UntilAsync("a backup", one => one.Volume.Status.Backup?.SnapshotTime > deployedAt),
             both => both[0].Volume.Status.Backup!.SnapshotTime == both[1].Volume.Status.Backup!.SnapshotTime);
@@ -27,13 +40,14 @@ public sealed class DatabaseBackupTests
         await disks.PowerOffAsync([.. lab.Hosts]);
         await disks.FormatAsync("host1");
         await disks.PowerOnAsync("host1");
-        await orch.RunAsync($"load --input {folder.At("image.tar")}");
-        await File.WriteAllTextAsync(folder.At("password"), Password, TestContext.Current.CancellationToken);
-        await orch.RunAsync(
-            $"swarm restore --from {repository} --passphrase-file {folder.At("password")} --advertise-addr {lab.Address("host1")}");
+        await orch.ShowsAsync(
+            $"swarm restore --from {folder.At("swarm")} --passphrase-file {folder.At("password")} --advertise-addr {lab.Address("host1")}",
+            "Images that were loaded from the backup: 1");
+        await orch.EventuallyAsync($"pull {Pushed}");
+        Assert.Equal(authority, await orch.RunAsync("swarm ca"));
+        await orch.RunAsync($"volume restore {saved[0].Volume.Name} {saved[0].Volume.Status.Backup!.Snapshot}");
         foreach (var (name, snapshot) in saved.Select(one => (one.Volume.Name, one.Volume.Status.Backup!.Snapshot)))
         {
-            await orch.RunAsync($"volume restore {name} {snapshot}");
             await CommandRunner.Machine.WithVariable("RESTIC_PASSWORD", Password)
                 .RunAsync($"restic --repo {repository} --no-cache --no-lock restore {snapshot} --target {folder.At(name)}");
             await CommandRunner.Machine.RunAsync($"chown 70:70 {folder.At(name)}");
@@ -44,5 +58,15 @@ public sealed class DatabaseBackupTests
         const string Query = "select id from rows order by id";
         var alone = await orch.RunAsync($"run --detach --volume {folder.At(Data)}:/data --volume {folder.At(Log)}:/log {Image}");
         Assert.Equal(await database.QueryAsync(Query), (await orch.EventuallyAsync($"exec {alone} psql -qXAt -c '{Query}'")).Split('\n'));
+    }
+
+    /// <summary>Waits until the leader's newest snapshot has the fingerprint that one on request gets, and removes the latter.</summary>
+    private static async Task UntilSwarmIsSavedAsync(ScratchFolder folder, CommandRunner orch)
+    {
+        var restic = CommandRunner.Machine.With($"restic --repo {folder.At("swarm")} --password-file {folder.At("password")} --no-cache");
+        var id = (await orch.RunAsync("swarm backup")).Split(' ')[2];
+        var fingerprint = Regex.Match(await restic.RunAsync($"snapshots --no-lock --json {id}"), "state=[0-9a-f]+").Value;
+        await restic.EventuallyAsync($"forget {id}");
+        await restic.EventuallyAsync("snapshots --no-lock --json", fingerprint);
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Net;
+using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Commands.Systems;
 using Orchestrator.Cli.Output;
@@ -22,12 +23,15 @@ internal static class BackupCommands
     internal static Command Backup(Shell shell)
     {
         var secret = new BackupSecretFlags("Seal with this public key, so that only its private key opens the backup");
+        var init = Flags.Switch("--init", "Go on without the snapshots of a repository that has vanished, and create it again");
         var file = new Argument<string?>("FILE") { Arity = ArgumentArity.ZeroOrOne };
         return new Command("backup", "Write everything that a new swarm needs to a file: services, secrets, configs, networks, nodes, CA and tokens. - means standard output; without FILE it goes to the swarm's repository")
-            .WithAction(shell, [.. secret.All, file], async (call, stop) =>
+            .WithAction(shell, [.. secret.All, init, file], async (call, stop) =>
         {
             if (call.Get(file) is null)
-                return await SwarmSnapshots.SaveAsync(call, secret, stop);
+                return await SwarmSnapshots.SaveAsync(call, secret, call.Get(init), stop);
+            if (call.Get(init))
+                throw new CommandException("--init applies to the swarm's repository, not to a FILE");
             var path = call.Get(file) is var name and not Standard ? SavedArchive.PathOf(call, name!) : null;
             if (path is null && call.Shell.IsTerminal)
                 throw new CommandException("a backup is not text: redirect the output, or name a file");
@@ -35,10 +39,10 @@ internal static class BackupCommands
             if (replaces && call.Shell is { InputIsTerminal: true, IsTerminal: true } && !IsBackup(path!)
                 && !await Confirmation.AskAsync(call, $"{path} exists and is not a backup. Replace it?", stop))
                 return 1;
-            var (passphrase, key) = await secret.ReadAsync(call, repeated: true);
+            var given = await secret.ReadAsync(call, repeated: true);
             var backup = await call.Client.SendRawAsync(
-                HttpMethod.Post, "/orch/swarm/backup", ModelJson.Write(new SwarmBackupRequest { Passphrase = passphrase, Key = key }),
-                static body => body, stop);
+                HttpMethod.Post, "/orch/swarm/backup",
+                ModelJson.Write(new SwarmBackupRequest { Passphrase = given.Passphrase, Key = given.Key }), static body => body, stop);
             if (path is null)
                 await call.Shell.RawOut.WriteAsync(backup, stop);
             else
@@ -63,25 +67,43 @@ internal static class BackupCommands
             .WithAction(shell, [.. secret.All, .. repository.All, listen, advertise, dataPath, file], async (call, stop) =>
         {
             var backup = repository.IsChosen(call, call.Get(file)) ? null : await ReadAsync(call, call.Get(file)!, stop);
-            var (passphrase, key) = await secret.ReadAsync(call, repeated: false);
+            var given = await secret.ReadAsync(call, repeated: false);
             await call.WaitForDaemonAsync(stop);
-            if (backup is null)
-                backup = await repository.ReadAsync(call, passphrase = passphrase?.Trim(), stop);
-            var reply = await call.Client.SendAsync<SwarmRestoreRequest, SwarmRestoreReply>(HttpMethod.Post, "/orch/swarm/restore", new()
+            var snapshot = backup is null ? await repository.ReadAsync(call, given.Content, stop) : null;
+            var request = new SwarmRestoreRequest
             {
-                Backup = backup,
-                Passphrase = passphrase,
-                Key = key,
+                Backup = backup ?? snapshot?.Backup ?? [],
+                Key = given.Key,
                 ListenAddr = call.Get(listen),
                 AdvertiseAddr = call.Get(advertise),
                 DataPathAddr = call.Get(dataPath),
-            }, stop);
-            await call.Shell.Out.WriteLineAsync(Text(reply));
+            };
+            var reply = await RestoreAsync(call, request, given.Content is { } content ? PasswordFile.Candidates(content) : [], stop);
+            await call.Shell.Out.WriteLineAsync(Text(reply, snapshot?.Images ?? 0));
             // An interface's address is always one of the host.
             if (IPEndPoint.TryParse(call.Get(advertise) ?? "", out _))
                 await call.WarnAsync((await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm.Warnings);
             return 0;
         });
+    }
+
+    /// <summary>Tries each passphrase that a writer may have made of the file. A request that is refused changes nothing.</summary>
+    private static async Task<SwarmRestoreReply> RestoreAsync(
+        Invocation call, SwarmRestoreRequest request, IReadOnlyList<string> passphrases, CancellationToken stop)
+    {
+        for (var at = 0; ; at++)
+        {
+            try
+            {
+                return await call.Client.SendAsync<SwarmRestoreRequest, SwarmRestoreReply>(
+                    HttpMethod.Post, "/orch/swarm/restore", request with { Passphrase = passphrases.ElementAtOrDefault(at) }, stop);
+            }
+            catch (EngineException e) when (at + 1 < passphrases.Count
+                && e.Message.EndsWith(SwarmRestoreRequest.WrongPassphrase, StringComparison.Ordinal))
+            {
+                // The next one may be right.
+            }
+        }
     }
 
     /// <summary>Backups of every format begin with these words.</summary>
@@ -114,20 +136,26 @@ internal static class BackupCommands
     }
 
     /// <summary>The summary of the restored state, and the operator's next steps.</summary>
-    private static string Text(SwarmRestoreReply reply)
+    private static string Text(SwarmRestoreReply reply, int images)
     {
         var lines = new List<string>
         {
             string.Create(CultureInfo.InvariantCulture, $"The swarm of {reply.Created.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC is restored. Services: {reply.Services}, secrets: {reply.Secrets}, configs: {reply.Configs}, networks: {reply.Networks}."),
             $"This node ({reply.NodeId}) is its only manager{(reply.Replaces.Length > 0 ? $", with the id and the labels of {reply.Replaces}" : "")}.",
         };
+        if (images > 0)
+            lines.Add(string.Create(CultureInfo.InvariantCulture, $"Images that were loaded from the backup: {images}."));
         if (reply.Lost.Count > 0)
             lines.Add($"Former managers that are down now: {string.Join(", ", reply.Lost)}. Remove them with \"orch node rm\", and let new ones join: orch swarm join-token manager");
         if (reply.Workers > 0)
             lines.Add($"Workers come back by themselves if a manager of theirs had the address {reply.Addr}. On the others, run: orch swarm join {reply.Addr}");
         if (reply.Volumes.Count > 0)
             lines.Add("Volumes with backups. If the disk of one is lost, its tasks wait until you run its command:");
-        lines.AddRange(reply.Volumes.Select(volume => $"    orch volume restore {ShellQuoting.Quote(volume)}"));
+        lines.AddRange(reply.Volumes.Select(volume => (Name: ShellQuoting.Quote(volume), IsDump: reply.Dumps.Contains(volume)))
+            .Select(volume => volume.IsDump
+                ? $"    orch volume abandon {volume.Name}    # then load the dump: "
+                    + $"orch volume cat {volume.Name} latest | orch exec -i TASK COMMAND"
+                : $"    orch volume restore {volume.Name}"));
         return string.Join('\n', lines.Select(ControlCharacters.Escape));
     }
 }

@@ -1,8 +1,17 @@
 using System.CommandLine;
+using System.Text;
 using Orchestrator.Cli.Commands.Terminals;
 using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Swarms;
+
+/// <summary>The passphrase or the key of a backup.</summary>
+/// <param name="Content">The passphrase as its file has it. restic gets these bytes, as it got those of the secret.</param>
+internal sealed record BackupSecretInput(byte[]? Content, string? Key)
+{
+    /// <summary>For a backup in a file.</summary>
+    internal string? Passphrase => Content is null ? null : InputFile.Text(Content).TrimEnd('\r', '\n');
+}
 
 /// <summary>
 /// The flags for the passphrase or the key of a backup. There is no flag for the passphrase itself, because other users can see command
@@ -19,27 +28,27 @@ internal sealed class BackupSecretFlags(string keyHelp)
     internal Symbol[] All => [file, key];
 
     /// <param name="repeated">Asks twice, because a mistyped passphrase would make the backup useless.</param>
-    internal async Task<(string? Passphrase, string? Key)> ReadAsync(Invocation call, bool repeated)
+    internal async Task<BackupSecretInput> ReadAsync(Invocation call, bool repeated)
     {
         if (call.Has(file) && call.Has(key))
             throw new CommandException("--passphrase-file and --key cannot be used together: a backup is sealed by one of them");
         if (call.Get(key) is { } pem)
-            return (null, Read(call, pem));
+            return new(null, InputFile.Text(Read(call, pem)));
         if (call.Get(file) is { } path)
-            return (Read(call, path).TrimEnd('\r', '\n') is { Length: > 0 } read
-                ? read
-                : throw new CommandException($"--passphrase-file: {path} is empty"), null);
+            return new BackupSecretInput(Read(call, path), null) is { Passphrase.Length: > 0 } read ? read : throw Empty(path);
         if (call.Shell.Environment.GetValueOrDefault(Variable) is { Length: > 0 } set)
-            return (set, null);
+            return new(Encoding.UTF8.GetBytes(set), null);
         if (!call.Shell.InputIsTerminal)
             throw new CommandException($"the backup holds the swarm's secrets and the key of its CA, so it is sealed: give --passphrase-file, --key or the variable {Variable}");
         var typed = await AskAsync(call, "Passphrase of the backup: ");
         if (repeated && await AskAsync(call, "Repeat the passphrase: ") != typed)
             throw new CommandException("the two passphrases differ");
-        return (typed, null);
+        return new(Encoding.UTF8.GetBytes(typed), null);
     }
 
-    private static string Read(Invocation call, string path) => InputFile.ReadText(Path.GetFullPath(path, call.Shell.Folder));
+    private static CommandException Empty(string path) => new($"--passphrase-file: {path} is empty");
+
+    private static byte[] Read(Invocation call, string path) => InputFile.Read(Path.GetFullPath(path, call.Shell.Folder));
 
     private static async Task<string> AskAsync(Invocation call, string question)
     {

@@ -52,6 +52,9 @@ internal static class CaCommand
             await call.Client.SendAsync(
                 HttpMethod.Post, EngineClient.Query("/swarm/update", ("version", $"{swarm.Version.Index}")),
                 swarm.Spec with { CaConfig = ca }, stop);
+            var next = swarm.Spec.Backup is null ? "Make a new backup" : "The leader makes a new one";
+            await call.WarnAsync(call.Get(quiet) ? []
+                : [$"Earlier backups of the swarm have the former CA, to which no node can return. {next} when the rotation has ended."]);
             if (call.Get(detach))
                 return 0;
             await FollowAsync(call, call.Get(quiet), stop);

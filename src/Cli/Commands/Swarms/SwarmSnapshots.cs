@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
@@ -18,12 +17,13 @@ internal sealed class SwarmSnapshots
 
     internal Symbol[] All => [from, envFile, snapshot];
 
-    internal static async Task<int> SaveAsync(Invocation call, BackupSecretFlags secret, CancellationToken stop)
+    internal static async Task<int> SaveAsync(Invocation call, BackupSecretFlags secret, bool isInit, CancellationToken stop)
     {
         if (secret.All.OfType<Option>().Any(call.Has))
             throw new CommandException("name the FILE to write: a backup into the swarm's repository is sealed with that one's password");
         var saved = await call.Client.SendRawAsync(
-            HttpMethod.Post, "/orch/swarm/snapshots", body: null, static body => ModelJson.Read<SwarmSnapshotReply>(body), stop);
+            HttpMethod.Post, isInit ? "/orch/swarm/snapshots?init=1" : "/orch/swarm/snapshots", body: null,
+            static body => ModelJson.Read<SwarmSnapshotReply>(body), stop);
         await call.Shell.Out.WriteLineAsync(ControlCharacters.Escape($"Saved snapshot {saved.Snapshot} of the swarm in {saved.Repository}."));
         await WarnAsync(call, saved);
         return 0;
@@ -39,18 +39,18 @@ internal sealed class SwarmSnapshots
         return BackupRepository.FindProblem(repository) is { } problem ? throw new CommandException($"--from: {problem}") : true;
     }
 
-    internal async Task<byte[]> ReadAsync(Invocation call, string? password, CancellationToken stop)
+    internal async Task<SwarmSnapshotReply> ReadAsync(Invocation call, byte[]? password, CancellationToken stop)
     {
         var access = new BackupAccess
         {
             Repository = call.Get(from)!,
-            Password = Encoding.UTF8.GetBytes(password ?? throw new CommandException("--from needs the repository's password, not --key")),
+            Password = password ?? throw new CommandException("--from needs the repository's password, not --key"),
             Env = call.Get(envFile) is { } path ? InputFile.Read(Path.GetFullPath(path, call.Shell.Folder)) : [],
         };
         var read = await call.Client.SendAsync<SwarmSnapshotRequest, SwarmSnapshotReply>(
             HttpMethod.Post, "/orch/swarm/snapshots/read", new(access, call.Get(snapshot)), stop);
         await WarnAsync(call, read);
-        return read.Backup ?? [];
+        return read;
     }
 
     private static Task WarnAsync(Invocation call, SwarmSnapshotReply reply) =>

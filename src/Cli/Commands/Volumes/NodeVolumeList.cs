@@ -47,7 +47,8 @@ internal sealed class NodeVolumeList(IReadOnlyList<NodeStorage> nodes, IReadOnly
     {
         _ when record is null => null,
         VolumeCopyNames.Replica => record.Standbys.Contains(node) ? "standby" : record.Move?.Target == node ? "move-target" : null,
-        VolumeCopyNames.BackupBase when record.Policy.Backup is null => null,
+        var kind when VolumeCopyNames.IsForBackups(kind) && record.Policy.Backup is null => null,
+        VolumeCopyNames.Restoring when record.Restore?.Node == node => VolumeCopyNames.Restoring,
         { } kind => record.Primary == node ? kind : null,
         null => record.FormerCopies.FirstOrDefault(copy => copy.Node == node && copy.KeptAs == name) is not { } kept ? null
             : kept.Kind == FormerCopyKind.Source ? "move-source" : "diverged",

@@ -19,7 +19,8 @@ internal static class OwnedVolumeList
         if (!disks.Rows.Any())
             return false;
         var host = await call.Client.GetAsync<InfoReply>("/info", stop);
-        var others = disks.Rows.Where(row => filters.Count == 0 && !row.Volume.Labels.ContainsKey("com.docker.volume.anonymous"));
+        var others = disks.Rows.Where(row => filters.Count == 0 && !row.Volume.Labels.ContainsKey("com.docker.volume.anonymous")
+            && row.Role != VolumeCopyNames.BackupCache);
         var rows = local.Select(volume => disks.ToRow(new(host.Swarm.NodeId), host.Name, volume))
             .UnionBy(others, row => (row.NodeId, row.Volume.Name, row.Volume.Driver)).ToList();
         if (owned.Count == 0 && rows.Count == local.Count)
@@ -61,9 +62,11 @@ internal static class OwnedVolumeList
     {
         var listing = VolumeRow.Listing(call.Now);
         var owned = rows.Select(r => r.Owned).OfType<VolumeOverview>().ToList();
+        if (owned.Exists(v => v.Volume is { Policy.Backup.Verify: not null } or { Policy.Backup: not null, VerifyRequest: not null }))
+            listing = listing.Showing("Verified", listing.Shown.Count);
         if (rows.Exists(row => row is { Owned: null, Role.Length: > 0 }))
             listing = listing.Showing("Role", listing.Shown.Count);
-        if (owned.Exists(v => VolumeText.Progress(v) is not null))
+        if (owned.Exists(v => (VolumeText.Progress(v) ?? VolumeText.Waiting(v.Volume)) is not null))
             listing = listing.Showing("Progress", listing.Shown.Count);
         await call.WriteAsync(
             listing, rows.OrderBy(r => r.Volume.Name, StringComparer.Ordinal).ThenBy(r => r.Node, StringComparer.Ordinal), format);

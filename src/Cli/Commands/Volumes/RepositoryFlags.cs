@@ -28,11 +28,16 @@ internal sealed class RepositoryFlags(string nodeHelp)
             : policy;
     }
 
-    internal Task<BackupSnapshotList> ListAsync(Invocation call, string volume, CancellationToken stop)
+    /// <param name="of">The volume whose snapshots are listed in the place of this one's.</param>
+    /// <param name="id">The same for the volume that has this snapshot.</param>
+    internal Task<BackupSnapshotList> ListAsync(
+        Invocation call, string volume, CancellationToken stop, string? of = null, string? id = null) =>
+        call.Client.GetAsync<BackupSnapshotList>(PathOf(call, $"{VolumeQueries.PathOf(volume)}/snapshots", ("of", of), ("id", id)), stop);
+
+    internal string PathOf(Invocation call, string path, params (string Name, string? Value)[] more)
     {
         var policy = ReadPolicy(call);
-        var path = EngineClient.Query($"{VolumeQueries.PathOf(volume)}/snapshots",
-            ("node", call.Get(Node)), ("from", policy?.To), ("password", policy?.Password), ("env", policy?.Env));
-        return call.Client.GetAsync<BackupSnapshotList>(path, stop);
+        return EngineClient.Query(
+            path, [("node", call.Get(Node)), ("from", policy?.To), ("password", policy?.Password), ("env", policy?.Env), .. more]);
     }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Volumes;
@@ -11,33 +12,50 @@ internal static class VolumeBackupCommand
     internal static Command Create(Shell shell)
     {
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the backup to end", "-d");
+        var init = Flags.Switch("--init", "Go on without the snapshots of a repository that has vanished, and create it again");
         var name = Flags.One("VOLUME");
-        return new Command("backup", "Back up a volume now, into the repository of its settings")
-            .WithAction(shell, [detach, name], async (call, stop) =>
+        return new Command("backup", "Back up a volume now, with the other volumes of its tasks. No period removes these snapshots")
+            .WithAction(shell, [detach, init, name], async (call, stop) =>
         {
-            var begun = await call.Client.SendRawAsync(HttpMethod.Post, $"{VolumeQueries.PathOf(call.Get(name))}/backup", body: null,
-                static body => ModelJson.Read<VolumeOverview>(body), stop);
+            var path = EngineClient.Query($"{VolumeQueries.PathOf(call.Get(name))}/backup", ("init", call.Get(init) ? "1" : null));
+            var begun = await call.Client.SendRawAsync(
+                HttpMethod.Post, path, body: null, static body => ModelJson.Read<VolumeOverview>(body), stop);
             if (call.Get(detach))
             {
                 await shell.Out.WriteLineAsync($"A backup of volume {begun.Volume.Name} was requested.");
                 return 0;
             }
 
-            var request = begun.Volume.BackupRequest;
-            if (await VolumeFollower.UntilAsync(
-                call, begun, seen => seen.Policy.Backup is null || seen.Status.Backup?.Request >= request, "backup", stop) is not { } ended)
-                return VolumeFollower.Interrupted;
-            await shell.Out.WriteLineAsync(ControlCharacters.Escape(Describe(ended.Volume)));
-            return 0;
+            List<VolumeOverview> all = [begun];
+            foreach (var other in begun.Group ?? [])
+            {
+                if (await call.Client.FindOwnedVolumeAsync(other, stop)
+                    is { Volume: { Policy.Backup: not null, BackupRequest: > 0 } } found)
+                    all.Add(found);
+            }
+
+            var failures = new List<string>();
+            foreach (var one in all)
+            {
+                bool HasEnded(OwnedVolume seen) => seen.Policy.Backup is null || seen.Status.Backup?.Request >= one.Volume.BackupRequest;
+                if (await VolumeFollower.UntilAsync(call, one, HasEnded, "backup", stop) is not { } ended)
+                    return VolumeFollower.Interrupted;
+                if (FindFailure(ended.Volume) is { } failure)
+                    failures.Add(failure);
+                else
+                    await shell.Out.WriteLineAsync(ControlCharacters.Escape(Describe(ended.Volume)));
+            }
+
+            return failures.Count == 0 ? 0 : throw new CommandException(string.Join('\n', failures));
         });
     }
 
-    /// <exception cref="CommandException">The backup has failed.</exception>
-    private static string Describe(OwnedVolume volume) => (volume.Policy.Backup, volume.Status.Backup) switch
-    {
-        (null, _) => throw new CommandException($"the backups of volume {volume.Name} were turned off during the wait"),
-        (_, { Error: { } error }) => throw new CommandException($"backup of volume {volume.Name}: {error}"),
-        ({ } policy, { Snapshot: { } snapshot }) => $"Saved snapshot {snapshot} of volume {volume.Name} in {policy.To}.",
-        _ => $"Volume {volume.Name} has no files yet, so no snapshot was made.",
-    };
+    private static string? FindFailure(OwnedVolume volume) =>
+        volume.Policy.Backup is null ? $"the backups of volume {volume.Name} were turned off during the wait"
+        : volume.Status.Backup?.Error is { } error ? $"backup of volume {volume.Name}: {error}"
+        : null;
+
+    private static string Describe(OwnedVolume volume) => volume.Status.Backup?.Snapshot is { } snapshot
+        ? $"Saved snapshot {snapshot} of volume {volume.Name} in {volume.Policy.Backup!.To}."
+        : $"Volume {volume.Name} has no files yet, so no snapshot was made.";
 }

@@ -14,7 +14,8 @@ internal static class VolumeCommands
         "volume", "Manage volumes", Add(shell), InspectCommand.For(shell, "volume", "volumes"), List(shell), Prune(shell), Remove(shell),
         ClusterVolumeCommands.Update(shell), ClusterVolumeCommands.Release(shell),
         VolumeMoveCommand.Create(shell), VolumePromoteCommand.Create(shell), VolumeAbandonCommand.Create(shell),
-        VolumeBackupCommand.Create(shell), VolumeSnapshotsCommand.Create(shell), VolumeRestoreCommand.Create(shell));
+        VolumeBackupCommand.Create(shell), VolumeSnapshotsCommand.Create(shell), VolumeRestoreCommand.Create(shell),
+        VolumeVerifyCommand.Create(shell), VolumeCatCommand.Create(shell));
 
     private static Listing<Volume> Listing() => new(
         [

@@ -45,6 +45,8 @@ internal static class VolumeFollower
             {
                 if (time.GetElapsedTime(began) >= WarningDelay)
                     await call.WarnAsync(VolumeText.Warnings([seen]).Where(warned.Add));
+                if (VolumeText.Waiting(seen.Volume) is { } waiting && warned.Add(waiting))
+                    await call.WarnAsync([$"Volume {seen.Volume.Name}: {waiting}."]);
                 await Task.Delay(PollInterval, time, stop);
                 seen = await call.Client.GetAsync<VolumeOverview>(VolumeQueries.PathOf(seen.Volume.Name), stop);
             }

@@ -4,52 +4,87 @@ using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Volumes;
 
-/// <summary><c>orch volume restore</c>. It reads the repository first, so a wrong password or snapshot stops no task.</summary>
+/// <summary><c>orch volume restore</c>. It reads the repository first, so a wrong password or snapshot changes nothing.</summary>
 internal static class VolumeRestoreCommand
 {
     internal static Command Create(Shell shell)
     {
         var repository = new RepositoryFlags("Restore on this node (default: the volume's node, unless that is lost)");
+        var of = Flags.Text("--of", "Restore a backup of this other volume, such as production's into staging", "volume");
+        var only = Flags.Switch("--only", "Leave the other volumes of its tasks as they are");
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the restore to end", "-d");
         var name = Flags.One("VOLUME");
         var wanted = new Argument<string?>("SNAPSHOT") { Arity = ArgumentArity.ZeroOrOne };
         return new Command("restore", "Continue a volume from a backup, by default the latest. Its present data is kept under another name")
-            .WithAction(shell, [.. repository.All, detach, name, wanted], async (call, stop) =>
+            .WithAction(shell, [.. repository.All, of, only, detach, name, wanted], async (call, stop) =>
         {
             var volume = call.Get(name);
-            var list = await repository.ListAsync(call, volume, stop);
-            var before = (await call.Client.FindOwnedVolumeAsync(volume, stop))?.Volume;
-            var choice = SnapshotChoice.Make(list.Snapshots, call.Get(wanted), before?.Id);
-            var snapshot = choice.Snapshot ?? throw new CommandException(
-                $"volume {volume} cannot be restored from {list.Repository}: {choice.Notice}. \"orch volume snapshots\" lists them");
-            if (choice.Notice is { } notice)
-                await call.WarnAsync([$"WARNING: {notice}"]);
+            var before = await call.Client.FindOwnedVolumeAsync(volume, stop);
+            var search = new SnapshotSearch(call, repository, volume, before);
+            var (list, snapshot) = await search.ChooseAsync(call.Get(of), call.Get(wanted), stop);
             var request = new VolumeRestoreRequest
             {
-                Snapshot = snapshot.Id, From = repository.ReadPolicy(call), Node = call.Get(repository.Node) ?? ChooseNode(list, before),
+                Snapshot = snapshot.Id,
+                SourceVolume = snapshot.Volume == volume ? null : snapshot.Volume,
+                From = repository.ReadPolicy(call),
+                With = call.Get(only) ? null : await search.FindOthersAsync(snapshot, stop),
+                Node = call.Get(repository.Node) ?? ChooseNode(list, before?.Volume),
             };
             var begun = await call.Client.SendAsync<VolumeRestoreRequest, VolumeOverview>(
                 HttpMethod.Post, $"{VolumeQueries.PathOf(volume)}/restore", request, stop);
-            var node = begun.Volume.Reset is { } reset ? reset.Node : begun.Volume.Primary; // null until the leader has chosen one
-            await shell.Out.WriteLineAsync(ControlCharacters.Escape(
-                $"Restoring snapshot {SnapshotChoice.Describe(snapshot)}{(node is { } chosen ? $" on {begun.NameOf(chosen)}" : "")}."));
-            return call.Get(detach) ? 0 : await FollowAsync(call, begun, stop);
+            await shell.Out.WriteLineAsync(ControlCharacters.Escape(Describe(begun, request, snapshot)));
+            if (call.Get(detach))
+                return 0;
+            List<VolumeOverview> all = [begun];
+            foreach (var part in request.With ?? [])
+                all.Add(await call.Client.GetAsync<VolumeOverview>(VolumeQueries.PathOf(part.Name), stop));
+            foreach (var one in all)
+            {
+                if (!await FollowAsync(call, one, stop))
+                    return VolumeFollower.Interrupted;
+            }
+
+            return 0;
         });
+    }
+
+    private static string Describe(VolumeOverview begun, VolumeRestoreRequest request, BackupSnapshot snapshot)
+    {
+        var node = begun.Volume.Reset is { } reset ? reset.Node : begun.Volume.Primary; // null until the leader has chosen one
+        return $"Restoring snapshot {SnapshotChoice.Describe(snapshot)}{(request.SourceVolume is { } source ? $" of volume {source}" : "")}"
+            + $"{(node is { } chosen ? $" on {begun.NameOf(chosen)}" : "")}"
+            + $"{(request.With is { } others ? $", and the same instant of {string.Join(", ", others.Select(part => part.Name))}" : "")}.";
     }
 
     /// <summary>Only the node that has read a folder is known to have it. Null leaves the choice to the leader.</summary>
     private static string? ChooseNode(BackupSnapshotList list, OwnedVolume? before) =>
         BackupRepository.IsFolder(list.Repository) && list.NodeId != before?.Primary ? list.NodeId.Value : null;
 
-    private static async Task<int> FollowAsync(Invocation call, VolumeOverview begun, CancellationToken stop)
+    /// <summary>False: the user has stopped the wait.</summary>
+    private static async Task<bool> FollowAsync(Invocation call, VolumeOverview begun, CancellationToken stop)
     {
+        if (begun.Volume.Restore is { IsSwapping: false, Id: var id })
+        {
+            // The volume may move or fail over during the download, so the restore's epoch is known only after it.
+            bool HasEnded(OwnedVolume seen) => seen.Restore is not { IsDownloading: true } now || now.Id != id;
+            if (await VolumeFollower.UntilAsync(call, begun, HasEnded, "restore", stop) is not { } downloaded)
+                return false;
+            if (downloaded.Volume.Restore is { Error: { } error } failed && failed.Id == id)
+                throw new CommandException($"volume {begun.Volume.Name} was not restored, and has kept its data: {error}");
+            if ((downloaded.Volume.Restore?.Id ?? id) != id
+                || (downloaded.Volume.Reset?.Origin ?? downloaded.Volume.Origin).Snapshot != begun.Volume.Restore.Snapshot)
+                throw new CommandException(
+                    $"the restore of volume {begun.Volume.Name} was replaced by another change: see \"orch volume inspect\"");
+            begun = downloaded;
+        }
+
         if (await VolumeFollower.UntilEpochAsync(call, begun, "restore", "restored", stop) is not { } ended)
-            return VolumeFollower.Interrupted;
+            return false;
         var epoch = VolumeFollower.RequestedEpoch(begun.Volume);
         foreach (var copy in ended.Volume.FormerCopies.Where(copy => copy.KeptAs is not null && copy.Epoch == epoch - 1))
             await call.Shell.Out.WriteLineAsync(ControlCharacters.Escape($"{ended.NameOf(copy.Node)} keeps the former data as volume {copy.KeptAs}."));
         if (ended.Volume.FormerCopies.Any(copy => copy is { KeptAs: null, Kind: FormerCopyKind.Diverged } && copy.Epoch == epoch - 1))
             await call.Shell.Out.WriteLineAsync("Its former data, if any, is kept under another name: see \"orch volume inspect\".");
-        return 0;
+        return true;
     }
 }

@@ -32,12 +32,13 @@ internal sealed record VolumeRow(Volume Volume, NodeId NodeId, string Node, stri
             Column("UsedBy", "USED BY", VolumeText.Users),
             Column("Copies", "COPIES", owned => VolumeText.Copies(owned, now)) with { Brief = Humanized.Abbreviate },
             Column("LastBackup", "LAST BACKUP", owned => VolumeText.LastBackup(owned.Volume, now)) with { Brief = Humanized.Abbreviate },
-            Column("Progress", "PROGRESS", owned => VolumeText.Progress(owned) ?? ""),
+            Column("Verified", "VERIFIED", owned => VolumeText.Verified(owned.Volume, now)) with { Brief = Humanized.Abbreviate },
+            Column("Progress", "PROGRESS", owned => VolumeText.Progress(owned) ?? VolumeText.Waiting(owned.Volume) ?? ""),
             Column("Problems", "PROBLEMS", owned => string.Join("; ", owned.Problems)),
         ],
         ["Driver", "Name", "Node", "Size", "UsedBy", "Copies", "LastBackup"])
     {
-        Terminal = new() { Optional = ["Driver", "UsedBy", "Size", "Copies", "LastBackup"], Sentences = ["Progress"] },
+        Terminal = new() { Optional = ["Driver", "UsedBy", "Size", "Copies", "Verified", "LastBackup"], Sentences = ["Progress"] },
     };
 
     private static Column<VolumeRow> Column(string field, string header, Func<VolumeOverview, string> text) =>

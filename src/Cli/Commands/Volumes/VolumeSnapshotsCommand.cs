@@ -27,7 +27,7 @@ internal static class VolumeSnapshotsCommand
         [
             new("ID", "ID", s => s.ShortId),
             new("Time", "TIME", s => s.Time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture)),
-            new("Size", "SIZE", s => Humanized.Size(s.SizeBytes)),
+            new("Size", "SIZE", s => s.IsDump ? "dump" : Humanized.Size(s.SizeBytes)),
             new("Node", "NODE", s => s.Node),
             new("History", "HISTORY", s => s.History),
             new("Remark", "REMARK", s => Remark(s, latest, source)),
@@ -42,5 +42,6 @@ internal static class VolumeSnapshotsCommand
         : snapshot.IsIncomplete ? "incomplete"
         : source is not null && snapshot.Source != source ? "of another cluster or an earlier volume"
         : snapshot.BeganEmpty && snapshot.Time > latest?.Time ? "began empty"
+        : snapshot.IsRequested ? "on request"
         : "";
 }

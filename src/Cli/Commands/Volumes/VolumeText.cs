@@ -31,14 +31,32 @@ internal static class VolumeText
         var backup = volume.Status.Backup;
         var last = backup?.SnapshotTime is { } instant ? Ago(instant, now) : volume.Policy.Backup is null ? "" : "never";
         return volume.Policy.Backup is null ? last
-            : backup switch { { Error: not null } => $"{last} (failing)", { IsOverdue: true } => $"{last} (overdue)", _ => last };
+            : backup switch
+            {
+                { MissingSnapshot: not null } => "missing",
+                { Error: not null } => $"{last} (failing)",
+                { IsOverdue: true } => $"{last} (overdue)",
+                _ => last,
+            };
     }
 
-    /// <summary>The step that keeps the volume's tasks waiting; null if no step does.</summary>
+    /// <summary>The last test restore that passed.</summary>
+    internal static string Verified(OwnedVolume volume, DateTimeOffset now)
+    {
+        var test = volume.Status.Verification;
+        var last = test?.SnapshotTime is { } passed && volume.Status.Backup?.MissingSnapshot is null ? Ago(passed, now) : "never";
+        return volume.Policy.Backup is null ? "" : test?.Error is null ? last : $"{last} (failing)";
+    }
+
+    /// <summary>The wait of a backup, its retention or a test restore; null if none waits.</summary>
+    internal static string? Waiting(OwnedVolume volume) => volume.Status.Backup?.Waiting ?? volume.Status.Verification?.Waiting;
+
+    /// <summary>The step of a move or a restore; null if none is under way.</summary>
     internal static string? Progress(VolumeOverview overview)
     {
         var volume = overview.Volume;
         var step = volume.Move is { } move ? MoveStep(move, MoveProgressOf(volume), overview.NameOf(move.Target))
+            : volume.Restore is { IsDownloading: true, Node: { } node } ? $"downloading a snapshot on {overview.NameOf(node)}"
             : volume.Reset is not null ? "waiting for its tasks to stop"
             : volume.IsActive ? null
             : $"{(volume.Origin.Kind == VolumeOriginKind.Restore ? "restoring" : "preparing")} on {overview.NameOf(volume.Primary)}";

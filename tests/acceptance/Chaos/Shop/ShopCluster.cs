@@ -35,12 +35,13 @@ internal sealed class ShopCluster(LabCluster lab, string binary, LabDisks? disks
         var receiver = $"{lab.State.Gateway}:8000";
         await lab.Inside("switch").SpawnAsync($"busybox httpd -f -p {receiver} -h {folder.At("receiver")}");
         await Orch.WithInput(BackupPassword).RunAsync("secret create backup_password -");
+        await Orch.WithInput("the password of the swarm's backups").RunAsync("secret create swarm_password -");
         // On a machine that needs longer timeouts, a daemon's restart also takes longer.
         await Orch.RunAsync($"swarm update --dispatcher-heartbeat {TestTimeout.Default.TotalSeconds / 30:F0}s --node-lost-after 15s");
         await Orch.RunAsync(
             "swarm update --encrypt --autolock --rebalance auto --task-history-limit 2 "
             + $"--notify http://{receiver}/cgi-bin/notify --notify-after 10s "
-            + $"--backup-to {folder.At("swarm-backups")} --backup-password backup_password --backup-schedule @hourly");
+            + $"--backup-to {folder.At("swarm-backups")} --backup-password swarm_password --backup-schedule @hourly");
         unlockKey = await Orch.RunAsync("swarm unlock-key --quiet");
         viewerToken = Regex.Match(await Orch.RunAsync("user create ann --role viewer"), @"orchuser-\S+").Value;
         await Orch.RunAsync("registry enable");
