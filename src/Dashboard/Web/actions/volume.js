@@ -1,6 +1,7 @@
 // Changes of a volume that belongs to slots. Each takes an item of GET /orch/volumes.
-import { post } from '../lib/api.js';
+import { get, post } from '../lib/api.js';
 import { quote } from '../lib/shell.js';
+import { status } from '../lib/status.js';
 import { nodeName, sortedNodes } from '../lib/tasks.js';
 import { h } from '../lib/view.js';
 import { act, ask } from '../parts/dialog.js';
@@ -9,6 +10,9 @@ const request = (name, verb, body) => post(`/orch/volumes/${encodeURIComponent(n
 
 export const backUp = ({ Volume: { Name: name } }) =>
     act(`The backup of ${name} has started`, `orch volume backup ${quote(name)}`, () => request(name, 'backup'));
+
+export const verify = ({ Volume: { Name: name } }) =>
+    act(`The test restore of ${name} has started`, `orch volume verify ${quote(name)}`, () => request(name, 'verify'));
 
 export function move({ Volume: { Name: name, Primary: primary } }) {
     const nodes = sortedNodes().filter(node => node.Status.State === 'ready').sort((a, b) => (a.ID === primary) - (b.ID === primary));
@@ -23,14 +27,30 @@ export function move({ Volume: { Name: name, Primary: primary } }) {
     });
 }
 
+/** The snapshots that the other volumes of the same tasks have of this instant. */
+async function sameInstant(others, time) {
+    const parts = [];
+    for (const name of others) {
+        const { Snapshots: all } = await get(`/orch/volumes/${encodeURIComponent(name)}/snapshots`);
+        parts.push(...(all ?? []).filter(one => one.Time === time && !one.IsDump).map(one => ({ Name: name, Snapshot: one.ID })));
+    }
+    return parts;
+}
+
 /** From a snapshot { ID, Time }, or from the newest one. */
-export function restore({ Volume: { Name: name } }, snapshot) {
+export function restore({ Volume: { Name: name }, Group: group }, snapshot) {
     const source = snapshot ? `the backup of ${new Date(snapshot.Time).toLocaleString()}` : 'its newest backup';
+    const others = (status.volumes.value ?? []).map(row => row.Volume)
+        .filter(volume => group?.includes(volume.Name) && volume.Policy?.Backup && !volume.Policy.Backup.Dump).map(volume => volume.Name);
     ask({
         title: `Restore ${name}?`, name, action: 'Restore', done: `${name} is being restored`,
-        text: `Its tasks stop, and start again with the data of ${source}. They will not see later writes.`,
+        text: `After the download its tasks stop, and start again with the data of ${source}. They will not see later writes.`
+            + (others.length > 0 ? ` The same goes for ${others.join(', ')}.` : ''),
         same: snapshot ? `orch volume restore ${quote(name)} ${quote(snapshot.ID.slice(0, 8))}` : `orch volume restore ${quote(name)}`,
-        run: () => request(name, 'restore', { Snapshot: snapshot?.ID }),
+        run: async () => {
+            const parts = snapshot ? await sameInstant(others, snapshot.Time) : others.map(other => ({ Name: other, Snapshot: 'latest' }));
+            return request(name, 'restore', { Snapshot: snapshot?.ID, With: parts.length > 0 ? parts : undefined });
+        },
     });
 }
 

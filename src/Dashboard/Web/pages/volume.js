@@ -1,5 +1,5 @@
 // One volume: its node, copies and backups, and every disk that has its name.
-import { backUp, move, restore } from '../actions/volume.js';
+import { backUp, move, restore, verify } from '../actions/volume.js';
 import { get } from '../lib/api.js';
 import { poll } from '../lib/poll.js';
 import { problemsOf } from '../lib/problems.js';
@@ -10,7 +10,7 @@ import { duration, size } from '../lib/words.js';
 import { diskRows, diskTable, duplicateNote, duplicates, originalOf } from '../parts/disks.js';
 import { facts } from '../parts/facts.js';
 import { button, card, head } from '../parts/layout.js';
-import { lastBackup, ownedNode, ownedSize, ownedUsers, standbys } from '../parts/owned.js';
+import { lastBackup, lastVerified, ownedNode, ownedSize, ownedUsers, standbys } from '../parts/owned.js';
 import { problemList } from '../parts/problems.js';
 import { missingNodes, stored } from '../parts/storage.js';
 import { table } from '../parts/table.js';
@@ -38,7 +38,8 @@ export function open(view) {
                 parents: [['Volumes', '/volumes']], title: name,
                 about: !row && rows.length > 0 && 'This volume belongs to no slot of a service, so it does not move and has no backups.',
                 actions: row && mayAdminister()
-                    ? [hasBackups && button('Back up now', () => backUp(row)), button('Move', () => move(row))] : [],
+                    ? [hasBackups && button('Back up now', () => backUp(row)), hasBackups && button('Verify now', () => verify(row)),
+                        button('Move', () => move(row))] : [],
             }),
             problemList(problemsOf(problems(), 'volume', [name])),
             [...duplicates(rows)].map(duplicateNote),
@@ -63,20 +64,24 @@ function data(row, disks) {
 function backups(row) {
     const policy = row.Volume.Policy?.Backup;
     return card('Backups', null, !policy ? h('p.empty', 'It has no backups. Set x-orch.backup for this volume in its stack file.') : facts([
-        ['Last backup', lastBackup(row)], ['Repository', h('code', policy.To)],
+        ['Last backup', lastBackup(row)], ['Last verified', lastVerified(row)], ['Repository', h('code', policy.To)],
         ['Schedule (UTC)', policy.Schedule ? h('code', policy.Schedule) : 'Only on request'],
+        ['Verified (UTC)', policy.Verify ? h('code', policy.Verify) : 'Only on request'],
+        ['Saves', policy.Dump ? ['The output of ', h('code', policy.Dump.join(' '))] : 'The files'],
         ['Keeps', Object.entries(policy.Keep ?? {}).map(([period, number]) => `${number} ${period}`).join(', ') || 'All snapshots'],
     ]));
 }
 
 const snapshotTable = (row, { value, error }) => !value ? h('p.empty', error || 'Reading the repository…')
     : table('snapshots', value.Snapshots ?? [], [
-    { name: 'Snapshot', show: one => [h('code', one.ID.slice(0, 8)), one.IsIncomplete && [' ', h('span.tag.waits', 'incomplete')]] },
+    { name: 'Snapshot', show: one => [h('code', one.ID.slice(0, 8)), one.IsIncomplete && [' ', h('span.tag.waits', 'incomplete')],
+        one.IsRequested && [' ', h('span.tag', 'on request')]] },
     { name: 'Time', by: one => -Date.parse(one.Time), show: one => time(one.Time) },
     { name: 'Node', show: one => one.Node },
-    { name: 'Size', class: 'end', show: one => size(one.SizeBytes ?? 0) },
+    { name: 'Size', class: 'end', show: one => one.IsDump ? 'dump' : size(one.SizeBytes ?? 0) },
     {
         name: 'Actions', isPlain: true, class: 'end',
-        show: one => h('button', { 'aria-label': `Restore ${one.ID.slice(0, 8)}`, onclick: () => restore(row, one) }, 'Restore'),
+        show: one => !one.IsDump
+            && h('button', { 'aria-label': `Restore ${one.ID.slice(0, 8)}`, onclick: () => restore(row, one) }, 'Restore'),
     },
 ], { key: one => one.ID, label: 'Snapshots', empty: 'The repository has no snapshot of this volume.' });

@@ -14,7 +14,7 @@ import { ask } from '../parts/dialog.js';
 import { diskRows, diskTable, duplicateNote, duplicates, isAnonymous } from '../parts/disks.js';
 import { facts } from '../parts/facts.js';
 import { button, card, errorNote, head } from '../parts/layout.js';
-import { lastBackup, ownedNode, ownedSize, ownedUsers, standbys } from '../parts/owned.js';
+import { lastBackup, lastVerified, ownedNode, ownedSize, ownedUsers, standbys } from '../parts/owned.js';
 import { problemList } from '../parts/problems.js';
 import { missingNodes, stored } from '../parts/storage.js';
 import { table } from '../parts/table.js';
@@ -30,6 +30,7 @@ const ownedColumns = disks => [
     { name: 'Used by', show: ownedUsers },
     { name: 'Standby copies', show: standbys },
     { name: 'Last backup', by: row => row.Volume.Status?.Backup?.Instant, show: lastBackup },
+    { name: 'Verified', by: row => row.Volume.Status?.Verification?.Instant, show: lastVerified },
 ];
 
 export function open(view) {

@@ -11,6 +11,7 @@ import { time } from './time.js';
 
 const verbs = {
     create: 'created', update: 'updated', remove: 'removed', move: 'moved', backup: 'backup started', restore: 'restored',
+    verify: 'test restore started',
     abandon: 'abandoned', run: 'run started', rebalance: 'started', 'rebalance-cancel': 'cancelled',
 };
 

@@ -15,6 +15,7 @@ export function ownedNode(row) {
     return [
         nodeLink(primary, nameOf(row, primary)),
         move && !move.IsCancelled && h('small', `moving to ${nameOf(row, move.Target)}`, step && ` (${step})`),
+        row.Volume.Restore && !row.Volume.Restore.Error && h('small', row.Volume.Restore.IsSwapping ? 'restoring' : 'downloading a snapshot'),
     ];
 }
 
@@ -40,7 +41,18 @@ export function standbys(row) {
 
 export function lastBackup({ Volume: { Policy: policy, Status: status } }) {
     const last = status?.Backup ?? {};
+    if (last.MissingSnapshot)
+        return h('span.tag.fails', 'missing');
     const fault = policy?.Backup && (last.Error ? 'failing' : last.IsOverdue && 'overdue');
     return [last.Instant ? time(last.Instant) : h('span.soft', policy?.Backup ? 'never' : 'not set up'),
-        fault && [' ', h('span.tag.fails', fault)]];
+        fault && [' ', h('span.tag.fails', fault)], last.Waiting && h('small', last.Waiting)];
+}
+
+/** The last test restore that passed. */
+export function lastVerified({ Volume: { Policy: policy, Status: status } }) {
+    const test = status?.Verification ?? {};
+    return !policy?.Backup ? h('span.soft', 'no backups') : [
+        test.Instant && !status.Backup?.MissingSnapshot ? time(test.Instant) : h('span.soft', 'never'),
+        test.Error && [' ', h('span.tag.fails', 'failing')],
+    ];
 }

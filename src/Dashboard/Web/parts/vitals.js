@@ -18,7 +18,8 @@ export const vitals = () => h('ul.vitals', { key: 'vitals' },
 const vital = (name, symbol, href, [tone, value, explanation]) => h('li', { key: name },
     h('a.card', { href, class: tone }, h('span.name', icon(symbol), name), h('b', value), h('span.soft', explanation)));
 
-const backupCodes = ['BackupFailing', 'BackupFailed', 'BackupOverdue', 'BackupSecretMissing', 'BackupUnsupported'];
+const backupCodes = ['BackupFailing', 'BackupFailed', 'BackupOverdue', 'BackupSecretMissing', 'BackupUnsupported',
+    'BackupRepositoryMissing', 'BackupRepositoryUnreadable', 'BackupVerifyFailed'];
 
 /** The worst problem that has one of these codes. */
 const problemWith = (...codes) => problems().find(problem => codes.includes(problem.Code));
