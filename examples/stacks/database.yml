@@ -23,7 +23,7 @@ volumes:
       copies: 1
       every: 10s
       backup:
-        # A directory is on the volume's node. Backups that are to outlive it need a mounted share, sftp:… or s3:….
+        # A directory stays behind when the volume moves, unless it is a share. Use sftp:… or s3:… for real data.
         to: ${BACKUP_TO:-/var/backups/orch-example}
         schedule: "0 3 * * *"
         keep: {daily: 7, weekly: 4}
