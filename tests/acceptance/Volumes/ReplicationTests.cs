@@ -35,9 +35,11 @@ public sealed class ReplicationTests : IDisposable
             var result = await copy.SendAsync(CopyKind.Snapshot);
             Assert.Equal(frozen, CopyFixture.Describe(copy.Copy));
             Assert.True(round == 0 || result.SentBytes < 50_000);
-            await using var snapshot = await copy.Sender.SnapshotAsync(null, CancellationToken.None);
-            Assert.Equal(frozen, CopyFixture.Describe(snapshot.Folder));
-            Assert.Equal(isCopied, Directory.EnumerateFileSystemEntries(Path.GetDirectoryName(snapshot.Folder)!).Count() > 1);
+            var snapshot = await copy.Sender.SnapshotAsync(null, CancellationToken.None);
+            await using (snapshot)
+                Assert.Equal(frozen, CopyFixture.Describe(snapshot.Folder));
+            // Clones are deleted with the snapshot. A local copy stays as the base of the next one.
+            Assert.Equal(isCopied, Directory.Exists(snapshot.Folder));
         }
     }
 
