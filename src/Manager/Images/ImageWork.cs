@@ -194,6 +194,10 @@ internal sealed class ImageWork
             dirty.Add(image);
             Ask(image, [node]);
         }
+
+        // A manager can have images that no record names it for, such as those that a restore has loaded.
+        foreach (var image in state.NodeIndex.Managers.ContainsKey(node) ? demand.Images : [])
+            Ask(image, [node]);
     }
 
     /// <summary>A pass over the images, which costs one call for each manager and each holder.</summary>

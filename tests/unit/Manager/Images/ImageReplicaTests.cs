@@ -74,6 +74,20 @@ public sealed class ImageReplicaTests : ImageScene
     }
 
     [Fact]
+    public void A_manager_that_becomes_ready_with_an_image_is_its_holder_at_once()
+    {
+        Cluster.Cut(1);
+        Build(One, node: 2);
+        Deploy(Scene.Spec("app", 3), One);
+        Assert.DoesNotContain(Id(1), State.Images[One].Nodes);
+
+        Build(One);
+        Cluster.Heal(1);
+        Settle();
+        Assert.Contains(Id(1), State.Images[One].Holders);
+    }
+
+    [Fact]
     public void An_image_that_was_removed_everywhere_is_a_problem_until_it_is_loaded_again()
     {
         Build(One);
