@@ -13,6 +13,9 @@ internal sealed class EngineException(int status, string message, IReadOnlyList<
     /// <summary>The image does not exist. The Engine API has no error codes: only Docker's words tell this 404 from others.</summary>
     internal bool IsImageNotFound { get; } = status == 404 && message.Contains("No such image", StringComparison.Ordinal);
 
+    /// <summary>The daemon lacks the route. Every release says so in these words.</summary>
+    internal bool IsUnknownRoute { get; } = status == 404 && message.StartsWith("page not found", StringComparison.Ordinal);
+
     /// <summary>The object has changed since the version in the request. Here too, only Docker's words say so.</summary>
     internal bool IsOutOfSequence { get; } = message.Contains("update out of sequence", StringComparison.Ordinal);
 }

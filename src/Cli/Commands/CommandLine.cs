@@ -90,7 +90,8 @@ internal static class CommandLine
         : string.Join('\n', e.Problems.Select(p => ControlCharacters.Escape(p.ToString())));
 
     /// <summary>Docker's form of an error. Further lines are indented: they may be users' text, and must not pass for output.</summary>
-    internal static string DaemonError(EngineException e) => $"Error response from daemon: {e.Message.ReplaceLineEndings("\n  ")}";
+    internal static string DaemonError(EngineException e) => $"Error response from daemon: {e.Message.ReplaceLineEndings("\n  ")}"
+        + (e.IsUnknownRoute ? "\n  The daemon or a manager is older than this client and lacks the command: upgrade it." : "");
 
     private static async Task<int> FailAsync(Shell shell, string message, int code)
     {

@@ -288,6 +288,15 @@ public sealed class CommandLineTests
     }
 
     [Fact]
+    public async Task A_command_that_the_daemon_lacks_asks_for_an_upgrade()
+    {
+        await using var engine = await FakeEngine.StartAsync();
+        var ran = await engine.RunAsync("volume", "verify", "data");
+        Assert.Equal(1, ran.Code);
+        Assert.EndsWith("is older than this client and lacks the command: upgrade it.\n", ran.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Scaling_sends_the_spec_of_the_version_that_was_read()
     {
         await using var engine = await FakeEngine.StartAsync();
