@@ -39,7 +39,8 @@ internal sealed class SnapshotSearch(Invocation call, RepositoryFlags repository
     }
 
     /// <summary>
-    /// The snapshots of the same instant; null if there are none. It warns of each volume whose backups lack that instant.
+    /// Finds, for each other volume of the same tasks, the snapshot with the time of <paramref name="chosen"/>. Prints a warning for a
+    /// volume whose snapshots all have other times. Returns null if no volume has a matching snapshot.
     /// </summary>
     internal async Task<IReadOnlyList<RestorePart>?> FindOthersAsync(BackupSnapshot chosen, CancellationToken stop)
     {

@@ -9,7 +9,8 @@ namespace Orchestrator.Manager.State.Rules;
 internal static class SwarmPassword
 {
     /// <summary>
-    /// The first volume or service that has the password; null if there is none, or the cluster has only managers and admins.
+    /// Names the first volume or service that uses the password of the swarm's backups. Returns null if nothing else uses the password,
+    /// or if the cluster has neither workers nor deployers.
     /// </summary>
     /// <param name="comparesContent">
     /// Also looks at other secrets with the same password. The result then says whether a guess is right.

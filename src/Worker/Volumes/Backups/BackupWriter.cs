@@ -10,7 +10,7 @@ namespace Orchestrator.Worker.Volumes.Backups;
 /// <param name="Snapshot">Null: there are no files, and there never was a snapshot.</param>
 public sealed record BackupResult(DateTimeOffset SnapshotTime, string? Snapshot)
 {
-    /// <summary>Removes the snapshots that this one has replaced; null if there are none. It runs after the result is reported.</summary>
+    /// <summary>Removes the expired snapshots. The scheduler calls it after reporting the backup. Null: no snapshot has expired.</summary>
     public Func<CancellationToken, Task>? Retention { get; init; }
 }
 

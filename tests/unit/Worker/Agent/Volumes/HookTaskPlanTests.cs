@@ -5,7 +5,7 @@ using Orchestrator.Worker.Containers;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent.Volumes;
 
-/// <summary>Of the stack <c>shop</c>, <c>exporter</c> only reads the volume, and <c>stranger</c> is none of its users.</summary>
+/// <summary>In the stack <c>shop</c>, <c>exporter</c> mounts the volume read-only. The volume's record omits <c>stranger</c>.</summary>
 public sealed class HookTaskPlanTests
 {
     [Theory]
