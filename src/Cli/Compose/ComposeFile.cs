@@ -18,6 +18,9 @@ internal sealed record ComposeFile
     public IReadOnlyList<ComposePayload> Configs { get; init; } = [];
     public IReadOnlyList<ComposeVolume> Volumes { get; init; } = [];
 
+    /// <summary>The commit of the file's checkout. Only a deploy looks for it.</summary>
+    public GitCommit? Commit { get; init; }
+
     /// <summary>The merged file for <c>stack config</c>. It does not depend on the folder or the variables where it is read.</summary>
     public required MappingNode Source { get; init; }
 

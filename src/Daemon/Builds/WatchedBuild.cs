@@ -21,6 +21,9 @@ internal sealed class WatchedBuild(SwarmParts parts)
 
     private readonly Queue<string> lines = new();
 
+    /// <summary>The stack file can read these variables. The daemon calls the registries, with the logins of root's client.</summary>
+    private readonly Dictionary<string, string> environment = ChildEnvironment.Create("DOCKER_CONFIG");
+
     /// <summary>The loop that starts these builds on a manager.</summary>
     internal static BuildWatchLoop Loop(ManagerHost manager, SwarmParts parts) => new(
         manager.Cluster, () => manager.Managers.View,
@@ -44,6 +47,7 @@ internal sealed class WatchedBuild(SwarmParts parts)
     /// <summary>Builds a commit, and returns the result in a word or two.</summary>
     internal async Task<string> RunAsync(BuildWatch watch, string commit, CancellationToken stop)
     {
+        environment[GitCommit.Variable] = commit; // the fetched folder is not a checkout
         try
         {
             return await parts.Worker.Builds.WithFetchedAsync(watch.Source, commit, async folder =>
@@ -68,10 +72,9 @@ internal sealed class WatchedBuild(SwarmParts parts)
 
     private async Task<bool> OrchAsync(string folder, CancellationToken stop, params string[] arguments)
     {
-        // The stack file can read these variables. The daemon calls the registries, with the logins of root's client.
         var orch = new ChildProcess([.. parts.Options.SelfCommand, "--host", $"unix://{parts.Options.OwnSocketPath}", .. arguments])
         {
-            Folder = folder, Environment = ChildEnvironment.Create("DOCKER_CONFIG"), OnLine = Add,
+            Folder = folder, Environment = environment, OnLine = Add,
         };
         Add($"$ orch {string.Join(' ', arguments)}");
         var exit = await orch.RunAsync(Timeout, parts.Time, stop);

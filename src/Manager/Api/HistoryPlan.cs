@@ -22,7 +22,7 @@ internal static class HistoryPlan
     private static HistoryEntry Entry(RevisionStamp stamp, IEnumerable<HistoryChange> changes) => new()
     {
         Number = stamp.Number, At = stamp.At, By = stamp.By, Cause = stamp.Cause, RestoredNumber = stamp.RestoredNumber,
-        Changes = [.. changes],
+        Commit = stamp.Commit, Changes = [.. changes],
     };
 
     private static HistoryChange Change(StackItem? before, StackItem after) => after.Service is { } service

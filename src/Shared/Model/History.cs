@@ -17,6 +17,9 @@ public sealed record HistoryEntry
     /// <summary>The version that a rollback went back to, if the history had it.</summary>
     public int? RestoredNumber { get; init; }
 
+    /// <summary>The commit that was deployed; for a rollback, the commit of the restored version. Null for other changes.</summary>
+    public GitCommit? Commit { get; init; }
+
     /// <summary>The differences from the version before it.</summary>
     public IReadOnlyList<HistoryChange> Changes { get; init => field = value ?? []; } = [];
 }

@@ -21,6 +21,8 @@ public sealed record StackSpec
     public IReadOnlyList<ServiceSpec> Services { get; init => field = value ?? []; } = [];
     /// <summary>Removes services, secrets and configs of the stack that the file no longer has.</summary>
     public bool Prune { get; init; }
+    /// <summary>Recorded in the versions that the deploy makes. It changes no spec, so it makes no version by itself.</summary>
+    public GitCommit? Commit { get; init; }
 }
 
 /// <summary>The changes that a stack deploy made, by object name.</summary>

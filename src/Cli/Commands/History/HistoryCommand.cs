@@ -11,6 +11,7 @@ namespace Orchestrator.Cli.Commands.History;
 internal static partial class HistoryCommand
 {
     private const int MaxChangesLength = 120;
+    private const int ShortCommitLength = 8;
 
     /// <param name="noun"><c>service</c> or <c>stack</c>.</param>
     internal static Command Create(Shell shell, string noun)
@@ -22,6 +23,7 @@ internal static partial class HistoryCommand
         {
             var entries = await call.Client.GetAsync<IReadOnlyList<HistoryEntry>>(
                 $"/orch/{noun}s/{EngineClient.Name(call.Get(name))}/history", stop);
+            string[] commit = entries.Any(e => e.Commit is not null) ? ["Commit"] : [];
             var listing = new Listing<HistoryEntry>(
                 [
                     new("Version", "VERSION", e => e.Number.ToString(CultureInfo.InvariantCulture)),
@@ -29,12 +31,13 @@ internal static partial class HistoryCommand
                     new("CreatedAt", "CREATED AT", e => CellFormat.Time(e.At)),
                     new("By", "BY", e => e.By ?? ""),
                     new("Action", "ACTION", Action),
+                    new("Commit", "COMMIT", e => e.Commit?.Format(call.Get(noTrunc) ? int.MaxValue : ShortCommitLength) ?? ""),
                     new("Changes", "CHANGES", Changes)
                     {
                         InTable = e => call.Get(noTrunc) ? Changes(e) : Truncate(Changes(e)), OnTerminal = e => ShortenDigests(Changes(e)),
                     },
                 ],
-                ["Version", "CreatedSince", "By", "Action", "Changes"])
+                ["Version", "CreatedSince", "By", "Action", .. commit, "Changes"])
             {
                 Terminal = new() { Optional = ["By"], Sentences = ["Changes"] },
             };

@@ -52,6 +52,7 @@ internal static class StackDeploy
             var stack = Name(call.Get(name) ?? file.Name);
             await call.WarnAsync(BindWarningPlan.Find(
                 file, StackFiles.FolderOf(shell, call.Get(files)), call.Client.Address is { Tcp: null, Ssh: null } ? Path.Exists : null));
+            file = file with { Commit = await StackCommit.FindAsync(call, StackFiles.FolderOf(shell, call.Get(files)), stop) };
             if (call.Get(dryRun))
                 return await StackDryRun.RunAsync(call, file, stack, images, new() { Prune = call.Get(prune) }, stop);
             return await RunAsync(

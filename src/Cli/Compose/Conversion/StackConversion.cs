@@ -22,6 +22,7 @@ internal static class StackConversion
             file.Configs.ToDictionary(p => p.Key, p => Name(p, stack), StringComparer.Ordinal));
         return new StackSpec
         {
+            Commit = file.Commit,
             Networks = [.. networks.Values
                 .Where(n => used.Contains(n.Key) && !n.External)
                 .OrderBy(n => n.Key, StringComparer.Ordinal)

@@ -18,7 +18,7 @@ export function followVersions(view, kind, name) {
         history.value === null && h('p.empty', 'This manager does not show versions.'),
         history.value && h('ol.versions.card', history.value.toReversed().map((version, i) => h('li', { key: version.Number },
             h('header',
-                h('h2', `Version ${version.Number}`), i === 0 && h('span.tag.runs', 'current'),
+                h('h2', `Version ${version.Number}`), i === 0 && h('span.tag.runs', 'current'), commitOf(version),
                 h('span.soft', dotted([causeOf(version), version.By && ` by ${version.By}`], time(version.At))),
                 i > 0 && mayRollBack && h('button', {
                     'aria-label': `Roll back to version ${version.Number}`,
@@ -28,6 +28,10 @@ export function followVersions(view, kind, name) {
                 : settingList((version.Changes?.[0]?.Settings ?? []).map(describeSetting))))),
     ];
 }
+
+const commitOf = ({ Commit: commit }) => commit && h('code',
+    { title: `Git commit ${commit.Id}${commit.IsDirty ? ', with uncommitted changes' : ''}` },
+    commit.Id.slice(0, 8) + (commit.IsDirty ? '-dirty' : ''));
 
 function causeOf({ Cause: cause, RestoredNumber: restored }) {
     const target = restored ? ` to version ${restored}` : '';

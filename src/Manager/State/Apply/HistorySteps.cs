@@ -31,12 +31,16 @@ internal static class HistorySteps
         RetiredPayloadSteps.Collect(draft, before);
     }
 
+    /// <summary>The commit that a command deploys.</summary>
+    internal static GitCommit? CommitOf(Command command) => (command as DeployStack)?.Spec.Commit;
+
     /// <param name="history">Null for a new service.</param>
     private static ServiceHistory Next(Draft draft, ServiceHistory? history, Service service, Command command)
     {
         var version = service.SpecVersion.Index;
+        var stamp = new RevisionStamp(1, draft.At, RevisionCause.Create) { By = command.By, Commit = CommitOf(command) };
         if (history is null)
-            return new(service.Id, version, [Revision(new(1, draft.At, RevisionCause.Create) { By = command.By })]);
+            return new(service.Id, version, [Revision(stamp)]);
 
         // The stock client sends every service of a stack at each deploy. An equivalent spec must not push a version out.
         if (SpecEquivalence.IsSame(history.Newest.Spec, service.Spec))
@@ -49,10 +53,13 @@ internal static class HistorySteps
         };
         var restored = cause == RevisionCause.Update ? null : (command as RestoreService)?.Number
             ?? history.Revisions.LastOrDefault(r => SpecEquivalence.IsSame(r.Spec, service.Spec))?.Stamp.Number;
-        return history.Append(
-            version, Revision(new(history.Newest.Stamp.Number + 1, draft.At, cause) { By = command.By, RestoredNumber = restored }));
+        return history.Append(version, Revision(stamp with
+        {
+            Number = history.Newest.Stamp.Number + 1, Cause = cause, RestoredNumber = restored,
+            Commit = restored is { } number ? history.Find(number)?.Stamp.Commit : stamp.Commit,
+        }));
 
-        ServiceRevision Revision(RevisionStamp stamp) => ServiceRevision.Create(draft.State, service, stamp);
+        ServiceRevision Revision(RevisionStamp origin) => ServiceRevision.Create(draft.State, service, origin);
     }
 
     /// <summary>A login that comes with an unchanged spec, such as a renewed token, belongs to the present version.</summary>

@@ -40,6 +40,7 @@ internal static class StackHistorySteps
         })
         {
             By = command.By, RestoredNumber = (command as RestoreStack)?.Number,
+            Commit = command is RestoreStack restore ? history.CommitOf(restore.Number) : HistorySteps.CommitOf(command),
         };
         if (series is { HasRevision: true })
             (stamp, history) = (history.Revisions[^1].Stamp, history with { Revisions = [.. history.Revisions.SkipLast(1)] });

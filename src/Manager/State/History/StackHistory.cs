@@ -75,6 +75,8 @@ internal sealed record StackHistory(string Name, IReadOnlyList<StackRevision> Re
 
     internal bool Has(int number) => Revisions.Any(r => r.Stamp.Number == number);
 
+    internal GitCommit? CommitOf(int number) => Revisions.FirstOrDefault(r => r.Stamp.Number == number)?.Stamp.Commit;
+
     /// <summary>The items after the revisions up to this number, by <see cref="StackItem.Key"/>.</summary>
     internal SortedDictionary<string, StackItem> ItemsAt(int number)
     {

@@ -170,6 +170,8 @@ internal static class Preflight
     private static List<Problem> Stack(ClusterState state, DeployStack deploy)
     {
         var problems = new List<Problem>();
+        if (deploy.Spec.Commit is { } commit && !GitCommit.IsValidId(commit.Id))
+            problems.Add(new("Commit.Id", $"expected {GitCommit.Syntax}"));
         foreach (var network in deploy.Spec.Networks)
         {
             problems.AddRange(Network(state, network).Select(p => p with { Where = $"networks.{network.Name}.{p.Where}" }));

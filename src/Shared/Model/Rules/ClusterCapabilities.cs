@@ -43,6 +43,12 @@ public static partial class ClusterCapabilities
         StoredProperties = ["ReplicatedImage", "(kind=images-record)"],
     });
 
+    /// <summary>The versions of stacks and services have the Git commit of their deploy.</summary>
+    public static ClusterCapability GitCommits { get; } = Add(new("the commit of a version", Release12, Managers)
+    {
+        StoredProperties = ["Spec.Commit", "Stamp.Commit"],
+    });
+
     /// <summary>Nodes report their volumes without an owner, and a manager removes volumes on any node.</summary>
     public static ClusterCapability VolumeInventory { get; } = Add(new("the removal of another node's volume", Release12, Managers)
     {

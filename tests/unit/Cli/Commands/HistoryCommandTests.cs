@@ -1,3 +1,5 @@
+using Orchestrator.Cli.Commands.Stacks;
+
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 
 /// <summary>The commands for versions: history, rollback, and new data for a secret or config.</summary>
@@ -23,6 +25,23 @@ public sealed class HistoryCommandTests
         Assert.DoesNotContain('\u001b', table);
         Assert.Equal("2\n1\n", (await engine.RunAsync(noun, "history", "-q", "web")).Out);
     }
+
+    [Fact]
+    public async Task A_history_with_a_commit_has_a_column_for_it()
+    {
+        await using var engine = await FakeEngine.StartAsync();
+        engine.On("GET /orch/stacks/shop/history",
+            $$"""[{"Number":1,"Commit":{"Id":"{{new string('a', 40)}}","IsDirty":true},"Cause":"create"}]""");
+
+        Assert.Matches("ACTION +COMMIT +CHANGES\n1 .* create +aaaaaaaa-dirty", (await engine.RunAsync("stack", "history", "shop")).Out);
+    }
+
+    [Theory]
+    [InlineData("# branch.oid HASH\n# branch.head main\n", "aaaa")]
+    [InlineData("# branch.oid HASH\n# branch.head main\n? new.py\n", "aaaa-dirty")]
+    [InlineData("# branch.oid (initial)\n# branch.head main\n? new.py\n", null)]
+    public void The_commit_is_read_from_the_status_of_the_checkout(string status, string? commit) =>
+        Assert.Equal(commit, StackCommit.Parse(status.Replace("HASH", new('a', 40), StringComparison.Ordinal))?.Format(4));
 
     [Fact]
     public async Task A_rollback_names_its_version_and_refuses_one_that_is_no_number()

@@ -58,6 +58,21 @@ public sealed class HistoryApiTests : AppliedApiScene
     }
 
     [Fact]
+    public async Task A_version_has_the_commit_of_its_deploy_and_a_rollback_that_of_the_restored_version()
+    {
+        var (first, second) = (new GitCommit(new('a', 40)), new GitCommit(new('b', 40), IsDirty: true));
+        await DeployAsync(new() { Services = [Member("web")], Commit = first });
+        var version = State.Services.Values.Single().SpecVersion;
+        await DeployAsync(new() { Services = [Member("web")], Commit = second });
+        Assert.Equal(version, State.Services.Values.Single().SpecVersion);
+        await DeployAsync(new() { Services = [Scene.WithImage(Member("web"), "web:2")], Commit = second });
+        await SucceedAsync("POST", "/orch/stacks/shop/rollback");
+
+        foreach (var path in new[] { OfShop, $"/orch/services/{State.Services.Values.Single().Id}/history" })
+            Assert.Equal([first, second, first], (await GetAsync<IReadOnlyList<HistoryEntry>>(path)).Select(e => e.Commit));
+    }
+
+    [Fact]
     public async Task Large_specs_shorten_both_histories()
     {
         for (var i = 0; i < 8; i++)

@@ -1,0 +1,65 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Cli.Commands.Stacks;
+
+/// <summary>Finds the Git commit that a deploy records in the stack's history.</summary>
+internal static class StackCommit
+{
+    private const string HeadPrefix = "# branch.oid ";
+
+    /// <summary>Null without git, outside of a checkout, and for a daemon that would refuse the unknown property.</summary>
+    /// <param name="folder">The folder of the stack's file.</param>
+    /// <exception cref="CommandException">The variable holds no hash.</exception>
+    internal static async Task<GitCommit?> FindAsync(Invocation call, string folder, CancellationToken stop)
+    {
+        if ((FromVariable(call.Shell) ?? await FromCheckoutAsync(call.Shell, folder, stop)) is not { } commit)
+            return null;
+        var daemon = await call.Client.GetAsync<VersionReply>("/version", stop);
+        return Version.TryParse(daemon.Version, out var release) && release >= ClusterCapabilities.GitCommits.Release ? commit : null;
+    }
+
+    /// <summary>Reads the output of <c>git status --porcelain=v2 --branch</c>. Null: the checkout has no commit.</summary>
+    internal static GitCommit? Parse(string status)
+    {
+        var lines = status.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
+        var id = Array.Find(lines, line => line.StartsWith(HeadPrefix, StringComparison.Ordinal))?[HeadPrefix.Length..];
+        return GitCommit.IsValidId(id) ? new(id!, Array.Exists(lines, line => line[0] != '#')) : null;
+    }
+
+    private static GitCommit? FromVariable(Shell shell) => shell.Environment.GetValueOrDefault(GitCommit.Variable) switch
+    {
+        null or "" => null,
+        var id when GitCommit.IsValidId(id) => new(id),
+        var other => throw new CommandException($"{GitCommit.Variable} is '{other}': expected {GitCommit.Syntax}"),
+    };
+
+    private static async Task<GitCommit?> FromCheckoutAsync(Shell shell, string folder, CancellationToken stop)
+    {
+        if (ChildEnvironment.FindProgram("git", shell.Environment.GetValueOrDefault("PATH") ?? "") is not { } git)
+            return null;
+
+        // A new file counts as a change whatever the user's settings are, because a build copies the file.
+        string[] arguments = ["--no-optional-locks", "status", "--porcelain=v2", "--branch", "--untracked-files=normal"];
+        try
+        {
+            using var process = Process.Start(new ProcessStartInfo(git, arguments)
+            {
+                WorkingDirectory = folder, RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false,
+            })!;
+            var errors = process.StandardError.ReadToEndAsync(stop);
+            var status = await process.StandardOutput.ReadToEndAsync(stop);
+            await errors;
+            await process.WaitForExitAsync(stop);
+            return process.ExitCode == 0 ? Parse(status) : null;
+        }
+        catch (Win32Exception)
+        {
+            return null; // a git that cannot be started is like a missing git
+        }
+    }
+}

@@ -1,0 +1,17 @@
+namespace Orchestrator.Shared.Model;
+
+/// <summary>The commit of the checkout from which a stack was deployed.</summary>
+/// <param name="Id">The full hash, of SHA-1 or SHA-256.</param>
+/// <param name="IsDirty">The checkout had uncommitted changes.</param>
+public sealed record GitCommit(string Id, bool IsDirty = false)
+{
+    /// <summary>Names the commit to <c>stack deploy</c> where the files are not in a checkout.</summary>
+    public const string Variable = "ORCH_GIT_COMMIT";
+
+    public const string Syntax = "a commit's full hash: 40 or 64 lowercase hexadecimal digits";
+
+    public static bool IsValidId(string? id) => id is { Length: 40 or 64 } && id.All(char.IsAsciiHexDigitLower);
+
+    /// <summary>The hash cut to this length, with the suffix of <c>git describe --dirty</c>.</summary>
+    public string Format(int length) => Id[..Math.Min(length, Id.Length)] + (IsDirty ? "-dirty" : "");
+}
