@@ -22,6 +22,12 @@ internal sealed class ContainerSessions(string spillDirectory, Action<string> ga
 
     internal bool IsEmpty => all.Count == 0;
 
+    /// <summary>Called when a session that was behind may no longer be.</summary>
+    internal Action? CaughtUp { get; set; }
+
+    /// <summary>Whether output of the stream waits for a session. See <see cref="Write"/> for its number.</summary>
+    internal bool IsBehind(int stream) => all.Values.Any(session => (stream == 0 ? session.Output : session.Error)?.IsBehind == true);
+
     /// <summary>Opens a session. It gets the output from now on, or from the first byte if the container has not started.</summary>
     internal SessionFiles Open(EventLoop loop)
     {
@@ -32,8 +38,8 @@ internal sealed class ContainerSessions(string spillDirectory, Action<string> ga
         var (errorReader, errorWriter) = terminal ? default : Pipe(oursReads: false);
         var session = new Session(
             inputReader is null ? null : new SessionInput(inputReader),
-            new SessionOutput(outputWriter!, spillDirectory, gaveUp),
-            errorWriter is null ? null : new SessionOutput(errorWriter, spillDirectory, gaveUp));
+            new SessionOutput(outputWriter!, spillDirectory, gaveUp, OnCaughtUp),
+            errorWriter is null ? null : new SessionOutput(errorWriter, spillDirectory, gaveUp, OnCaughtUp));
         all.Add(++lastId, session);
         if (settings is not null)
             session.Input?.Begin(loop, input);
@@ -102,6 +108,8 @@ internal sealed class ContainerSessions(string spillDirectory, Action<string> ga
             Fifo.Enlarge(writer, PipeSize);
         return (reader, writer);
     }
+
+    private void OnCaughtUp() => CaughtUp?.Invoke();
 
     private sealed record Session(SessionInput? Input, SessionOutput Output, SessionOutput? Error);
 }

@@ -9,7 +9,8 @@ namespace Orchestrator.Shim.Consoles;
 /// Sends one stream of a container's output to one session through a pipe. What the session has not read yet waits in a file without a
 /// name. So a slow session delays nothing and loses nothing. Used only on the event loop's thread.
 /// </summary>
-internal sealed class SessionOutput(SafeFileHandle pipe, string spillDirectory, Action<string> gaveUp)
+/// <param name="caughtUp">Called when nothing waits for the session any more.</param>
+internal sealed class SessionOutput(SafeFileHandle pipe, string spillDirectory, Action<string> gaveUp, Action caughtUp)
 {
     private const int ChunkSize = 64 * 1024;
     private const int ChunksPerTurn = 16;
@@ -27,6 +28,8 @@ internal sealed class SessionOutput(SafeFileHandle pipe, string spillDirectory, 
     private bool ending;
 
     internal bool Closed => pipe.IsClosed;
+
+    internal bool IsBehind => !Closed && read < written;
 
     internal void Write(EventLoop loop, ReadOnlySpan<byte> bytes)
     {
@@ -72,6 +75,7 @@ internal sealed class SessionOutput(SafeFileHandle pipe, string spillDirectory, 
         token = 0;
         pipe.Dispose();
         spill?.Dispose();
+        caughtUp();
     }
 
     private void Keep(EventLoop loop, ReadOnlySpan<byte> bytes)
@@ -111,6 +115,8 @@ internal sealed class SessionOutput(SafeFileHandle pipe, string spillDirectory, 
             token = 0;
             if (ending)
                 Close(loop);
+            else
+                caughtUp();
         }
         catch (IOException error)
         {

@@ -37,6 +37,10 @@ internal sealed class ContainerOutput : IDisposable
     private readonly Stream[] streams;
     private readonly ArrayBufferWriter<byte> lines = new(1024);
     private readonly Action<Exception> failed;
+
+    /// <summary>Without a log, the sessions have the only copy of the output. So the container waits for them.</summary>
+    private readonly bool waitsForSessions;
+
     private bool broken;
 
     /// <param name="target">The log's path and settings.</param>
@@ -51,6 +55,7 @@ internal sealed class ContainerOutput : IDisposable
         this.spool = spool;
         this.time = time;
         this.failed = failed;
+        waitsForSessions = target.Format == LogFormat.None;
         var output = new Stream(0, ends.Stdout, new LineSplitter("stdout"u8.ToArray(), LineFormat.For(target)));
         streams = ends.Stderr is null
             ? [output]
@@ -79,8 +84,8 @@ internal sealed class ContainerOutput : IDisposable
     /// <summary>Starts reading. Call it on the loop's thread, and again after a failure.</summary>
     internal void Start(EventLoop loop)
     {
-        foreach (var stream in streams.Where(s => s.Token == 0))
-            stream.Token = loop.Watch(stream.Fifo, () => Read(loop, stream, ReadsPerTurn));
+        foreach (var stream in streams.Where(s => s.Token == 0 && !s.Fifo.IsClosed))
+            stream.Token = loop.Watch(stream.Fifo, () => ReadOrWait(loop, stream));
     }
 
     /// <summary>
@@ -108,6 +113,19 @@ internal sealed class ContainerOutput : IDisposable
     }
 
     private LogPosition Position => new(log.Size, log.Inode);
+
+    private void ReadOrWait(EventLoop loop, Stream stream)
+    {
+        if (!waitsForSessions || Sessions?.IsBehind(stream.Number) != true)
+        {
+            Read(loop, stream, ReadsPerTurn);
+            return;
+        }
+
+        loop.Unwatch(stream.Fifo, stream.Token);
+        stream.Token = 0;
+        Sessions.CaughtUp = () => Start(loop);
+    }
 
     private void Read(EventLoop loop, Stream stream, int maxReads)
     {
