@@ -8,6 +8,7 @@ using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent;
 using Orchestrator.Worker.Agent.Execution;
+using Orchestrator.Worker.Agent.OneOffs;
 using Orchestrator.Worker.Agent.Volumes;
 using Orchestrator.Worker.Build;
 using Orchestrator.Worker.Build.Steps;
@@ -43,9 +44,10 @@ public sealed partial class WorkerHost : IAsyncDisposable
     private volatile EngineSettings settings;
     private bool watched; // used by the exit loop only
 
-    private WorkerHost(WorkerHostOptions options, ILoggerFactory logs, OpenedResources opened)
+    private WorkerHost(
+        WorkerHostOptions options, ILoggerFactory logs, OpenedResources opened, IRuntime runtime, IAsyncDisposable? shimLink)
     {
-        var (networks, plugins, images, builds, pulls, events, runtime, shim, shimLink, conditions) = opened;
+        var (networks, plugins, images, builds, pulls, events, shim, conditions) = opened;
         this.options = options;
         settings = options.Settings;
         this.logs = logs;
@@ -127,6 +129,11 @@ public sealed partial class WorkerHost : IAsyncDisposable
     public ICsiController CsiController => new Csi.CsiController(clusterVolumes.Plugins);
     public INetworks Networks => networks;
     public NetworkProbeRunner NetworkProbes => new(Containers, networks.Prober);
+    public PortConnector Ports => new(Containers, networks.Prober, options.Time);
+
+    /// <summary>Null while the node takes no one-off commands.</summary>
+    public OneOffRunner? OneOffs { get; private set; }
+
     public IBuildRunner BuildRunner { get; }
     public AppArmorHost AppArmor { get; }
     public CdiRegistry Cdi { get; }
@@ -164,40 +171,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         CancellationToken stop)
     {
         InstanceRecord.Write(options.DataRoot, HostReader.CgroupRoot(options.CgroupParent, InstanceId.FromDataRoot(options.DataRoot)));
-        var events = new EngineEvents(options.Time);
-        var backoff = new PullBackoff(options.Time, Jitter);
-        var buildStorage = new BuildStorage(options.DataRoot, options.Time);
-        var images = await ImageStore.OpenAsync(new ImageStoreOptions
-        {
-            DataRoot = options.DataRoot, Time = options.Time, OnEvent = e =>
-            {
-                buildStorage.Trimming.Wake(); // a new image takes free space, and a removed one leaves its layers to the cache
-                backoff.Forget(e.Name);
-                events.Publish("image", e.Action, e.Id, e.Attributes());
-            },
-            Unreadable = new CorruptRecordStore(CorruptRecordStore.FolderOf(options.DataRoot), logs.CreateLogger<CorruptRecordStore>()),
-            Registries = new()
-            {
-                Options = options.Settings.Registries, Time = options.Time, Jitter = Jitter,
-                Log = logs.CreateLogger("Orchestrator.Worker.Images"),
-            },
-        }, buildStorage, stop);
-        var builds = new BuildService(images, buildStorage);
-        foreach (var problem in images.Damaged)
-            logs.CreateLogger<WorkerHost>().NotRecovered(problem);
-        var found = new PluginHost(options.Plugins, options.Time, logs.CreateLogger<PluginHost>());
-        var conditions = new NodeConditions(options.Time);
-        var opened = await HostNetworks.OpenAsync(
-            new NetworkOptions
-            {
-                InstanceId = InstanceId.FromDataRoot(options.DataRoot), DataRoot = options.DataRoot, ExecRoot = options.ExecRoot,
-                HostNetnsPath = options.HostNetnsPath, Conditions = conditions,
-                InstanceGroup = HostReader.CgroupRoot(options.CgroupParent, InstanceId.FromDataRoot(options.DataRoot)),
-                MakeOwned = UserNamespaces.MakeNetwork, Pools = options.AddressPools, Plugins = found,
-                HostAddress = options.Defaults.HostAddress, Routing = options.Routing,
-            },
-            shim, options.Time, logs.CreateLogger<HostNetworks>());
-        var host = new WorkerHost(options, logs, new(opened, found, images, builds, backoff, events, runtime, shim, shimLink, conditions));
+        var host = new WorkerHost(options, logs, await OpenedResources.OpenAsync(options, shim, logs, stop), runtime, shimLink);
         try
         {
             await host.RecoverAsync(stop);
@@ -246,8 +220,10 @@ public sealed partial class WorkerHost : IAsyncDisposable
         IDispatcher dispatcher, NodeId node, NodeImages images, VolumePeerConnect peers, IApiForwarding proxy, CancellationToken stop)
     {
         var log = logs.CreateLogger<NodeAgent>();
+        var taskImages = CreateTaskImages(log, images.PullAsync);
+        OneOffs = new(new(Containers, taskImages, Volumes, OwnedVolumes, attached), new(options.Time, log));
         var agent = new NodeAgent(
-            dispatcher, Executor(log, images.PullAsync),
+            dispatcher, Executor(log, taskImages),
             new AgentOptions
             {
                 Node = node,
@@ -281,7 +257,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     public async Task RemoveTasksAsync(CancellationToken stop)
     {
         var log = logs.CreateLogger<NodeAgent>();
-        var executor = Executor(log, (image, _, _) => throw ImageException.NotFound(image)); // it starts no task
+        var executor = Executor(log, CreateTaskImages(log, (image, _, _) => throw ImageException.NotFound(image))); // it starts no task
         var work = new LoopWork("leaving the cluster", options.Time, log);
         SetBehindNat(false);
         (string Operation, Func<Task> Do)[] steps =
@@ -292,6 +268,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
                 epoch.MoveTo(next);
                 await networks.ApplyServicesAsync(new ServiceTable { Version = next }, stop);
             }),
+            ("ending one-off commands", () => EndOneOffsAsync(stop)),
             ("removing tasks", () => executor.RemoveStraysAsync(new HashSet<TaskId>(), stop)),
             ("releasing owned volumes", () => OwnedVolumes.LeaveAsync(stop)),
             ("unmounting cluster volumes", () => clusterVolumes.UnmountAllAsync(stop)),
@@ -309,6 +286,13 @@ public sealed partial class WorkerHost : IAsyncDisposable
         ];
         foreach (var (operation, step) in steps)
             await work.TryAsync(operation, step, stop);
+    }
+
+    /// <summary>Kills and removes the containers of one-off commands, and takes no more of them until the agent starts again.</summary>
+    public Task EndOneOffsAsync(CancellationToken stop)
+    {
+        OneOffs = null;
+        return OneOffRunner.RemoveAllAsync(Containers, new("one-off commands", options.Time, logs.CreateLogger<NodeAgent>()), stop);
     }
 
     /// <summary>Stops the loops. Containers and the shim keep running.</summary>
@@ -330,11 +314,13 @@ public sealed partial class WorkerHost : IAsyncDisposable
     private async Task<IReadOnlyList<UsedRange>> UsedRangesAsync() =>
         [.. (await networks.ListUsedRangesAsync()).Select(r => new UsedRange { Subnet = r.Prefix.ToString(), By = r.Owner })];
 
-    private ContainerTaskExecutor Executor(ILogger log, Func<string, RegistryAuth, CancellationToken, Task> pull) => new(
-        Containers, networks,
-        new TaskImages(new(Images.Has, (pullRequest, stop) => pull(pullRequest.Image, pullRequest.Credentials, stop)),
-            pulls, log) { Tags = new(Images.Registries.IsPulledTag, Images.Registries.RefreshAsync, log) },
-        epoch, log)
+    private TaskImages CreateTaskImages(ILogger log, Func<string, RegistryAuth, CancellationToken, Task> pull) =>
+        new(new(Images.Has, (pullRequest, stop) => pull(pullRequest.Image, pullRequest.Credentials, stop)), pulls, log)
+        {
+            Tags = new(Images.Registries.IsPulledTag, Images.Registries.RefreshAsync, log),
+        };
+
+    private ContainerTaskExecutor Executor(ILogger log, TaskImages images) => new(Containers, networks, images, epoch, log)
     {
         NodeHostname = Environment.MachineName, ClusterVolumes = clusterVolumes.Mounts,
         Configure = network => Api.HostNetworkList.Configure(network, options.DataRoot, Unreadable),
@@ -372,6 +358,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
         loops.Start("idle memory", token =>
             IdleMemoryTrimmer.RunAsync(IdleMemoryTrimmer.DaemonBurst, options.Time, token), LoopFailurePolicy.Restart);
         await Containers.ResumeAsync();
+        await EndOneOffsAsync(stop); // their clients were connected to the last daemon
     }
 
     private Task TrimBuildCacheAsync(CancellationToken stop)
@@ -384,5 +371,5 @@ public sealed partial class WorkerHost : IAsyncDisposable
         }, stop);
     }
 
-    private static double Jitter() => RandomNumberGenerator.GetInt32(1 << 20) / (double)(1 << 20);
+    internal static double Jitter() => RandomNumberGenerator.GetInt32(1 << 20) / (double)(1 << 20);
 }

@@ -34,7 +34,11 @@ internal sealed class EngineSsh(SshAddress to, string program) : IDisposable
         // A connection is a socket, whose ends can be closed singly and tested for their end.
         var (ours, theirs) = SocketPair.Create();
         lock (guard)
+        {
+            relays.RemoveAll(relay => relay.IsCompletedSuccessfully);
             relays.Add(RelayAsync(ssh, new NetworkStream(theirs, ownsSocket: true)));
+        }
+
         return new DaemonConnection(ours, new NetworkStream(ours, ownsSocket: true));
     }
 

@@ -8,6 +8,7 @@ using Orchestrator.Cli.Commands.Daemons;
 using Orchestrator.Cli.Commands.Dashboards;
 using Orchestrator.Cli.Commands.Demo;
 using Orchestrator.Cli.Commands.Files;
+using Orchestrator.Cli.Commands.Forwarding;
 using Orchestrator.Cli.Commands.Help;
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Commands.Inspection;
@@ -41,7 +42,7 @@ internal static class CommandTable
     internal static IReadOnlyList<string> Names { get; } =
     [
         "stack", "service", "node", "swarm", "problems", "alert", "container", "image", "network", "secret", "config", "volume", "route",
-        "rebalance", "what-if",
+        "rebalance", "what-if", "forward",
         "user", "plugin", "cp", "diff", "export",
         "commit", "ps", "logs", "inspect", "run", "create", "exec", "attach", "start", "restart", "rename", "port", "stop", "kill", "wait",
         "rm", "pause", "unpause", "update", "top", "stats", "images", "build", "builder", "load", "import", "save", "tag", "rmi",
@@ -88,6 +89,7 @@ internal static class CommandTable
         "problems" => ProblemCommands.Create(shell),
         "alert" => AlertCommands.Create(shell),
         "rebalance" => RebalanceCommand.Create(shell),
+        "forward" => ForwardCommand.Create(shell),
         "what-if" => WhatIfCommand.Create(shell),
         "container" => ContainerCommands.Create(shell),
         "image" => ImageCommands.Create(shell),

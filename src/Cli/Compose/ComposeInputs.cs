@@ -16,6 +16,9 @@ internal sealed record ComposeInputs
     public string Home { get; init; } = "/";
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>Looks up a variable that the cluster keeps for the stack; null if it keeps none of that name.</summary>
+    public Func<string, string?> Stored { get; init; } = static _ => null;
+
     /// <summary>Leaves variables as they are in the files.</summary>
     public bool KeepsVariables { get; init; }
 

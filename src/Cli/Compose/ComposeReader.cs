@@ -34,6 +34,33 @@ internal static class ComposeReader
         return (merged, problems.InOrder([.. inputs.Files.Select(f => f.Name)]));
     }
 
+    /// <summary>
+    /// The stack's name alone, which is needed before its stored variables. Null if the files have none. <see cref="Read"/> reports their
+    /// problems.
+    /// </summary>
+    internal static string? ReadName(ComposeInputs inputs)
+    {
+        var (problems, budget) = (new ProblemList(), new StackBudget { At = new SourceLocation(inputs.Files[0].Name, 1, 1) });
+        try
+        {
+            foreach (var file in inputs.Files.Reverse())
+            {
+                if (FileText.Read(file.Name, file.Bytes.Span, problems) is not { } text
+                    || ComposeYaml.Parse(file.Name, text, problems) is not { } parsed || parsed.Find("name") is not { } name)
+                    continue;
+                var filled = new Interpolation(Variables(inputs, problems, budget), problems, budget)
+                    .Apply(parsed with { Entries = [name] });
+                return filled.Find("name")?.Value is ScalarNode { IsNull: false } value && !problems.Any ? value.Text : null;
+            }
+        }
+        catch (StackLimitException)
+        {
+            // Reading the files in full meets the same limit.
+        }
+
+        return null;
+    }
+
     /// <summary>Merges the files and interprets the document. Returns null if the files give no result or exceed a limit.</summary>
     private static T? Load<T>(ComposeInputs inputs, ProblemList problems, Func<MappingNode, ParserContext, T?> interpret)
         where T : class
@@ -54,20 +81,29 @@ internal static class ComposeReader
         }
     }
 
-    /// <summary>Variables come from the environment first, then from <c>.env</c> beside the first file.</summary>
+    /// <summary>Variables come from the environment first, then from the cluster, then from <c>.env</c> beside the first file.</summary>
     private static Func<string, string?> Variables(ComposeInputs inputs, ProblemList problems, StackBudget budget)
     {
         var path = Path.Combine(inputs.Folder, ".env");
         var fromFile = new Dictionary<string, string>(StringComparer.Ordinal);
         if (inputs.ReadText(path, ".env", problems, budget) is { } text)
         {
-            foreach (var (name, value) in EnvFile.Parse(".env", text, OfShell, problems, budget))
+            foreach (var (name, value) in EnvFile.Parse(".env", text, OfShellOrCluster, problems, budget))
             {
                 if (value is not null)
                     fromFile[name] = value;
             }
         }
-        return name => OfShell(name) ?? fromFile.GetValueOrDefault(name);
+        return name => OfShellOrCluster(name) ?? fromFile.GetValueOrDefault(name);
+
+        // A variable that is left over in a shell must not replace a production value without a word.
+        string? OfShellOrCluster(string name)
+        {
+            var (own, stored) = (OfShell(name), inputs.Stored(name));
+            if (own is not null && stored is not null && own != stored)
+                problems.Warn($"The shell's value of {name} replaces the one that the cluster keeps for the stack.");
+            return own ?? stored;
+        }
 
         // .NET has replaced the bytes that are not UTF-8 before the program sees them.
         string? OfShell(string name)

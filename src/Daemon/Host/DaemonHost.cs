@@ -314,6 +314,8 @@ public sealed class DaemonHost
         new ProxyApi(proxy, time).Map(router);
         new NetworkTraceApi(membership, worker.NetworkProbes, time).Map(router);
         new UsageApi(membership, StartSampling(worker, membership), time).Map(router);
+        var entries = new NodeEntryApi(worker, time);
+        entries.Map(router);
         var users = new UserAuthenticator(membership.RequireCluster, router.DispatchAsync, time, log);
         var node = new SwarmNode(
             new()
@@ -332,6 +334,7 @@ public sealed class DaemonHost
         (clusterVolumes = new(node, time)).Map(router);
         new ApiForwarder(node, () => membership.Engines, worker.Containers, time, log).Wrap(router);
         new ContainerGuard(node).Wrap(router);
+        new ServiceEntryApi(node, () => membership.Engines, entries, time).Map(router);
         new StorageApi(node, () => membership.Engines, time).Map(router);
         new VolumeRemovalApi(node, () => membership.Engines, worker.Volumes, clusterVolumes, time).Map(router);
         new ClusterPruneApi(node, () => membership.Engines, time).Map(router);

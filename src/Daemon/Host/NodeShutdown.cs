@@ -19,6 +19,7 @@ internal static class NodeShutdown
         worker.OwnedVolumes.KeepsSources = true;
         try
         {
+            await worker.EndOneOffsAsync(stop); // they would hold up the moves of their volumes
             loop.Log.ShuttingDown("handing tasks and volumes over to other nodes");
             await worker.Stop.HandOverAsync(stop);
             loop.Log.ShuttingDown("stopping the remaining tasks");

@@ -24,15 +24,16 @@ internal static class AttachmentPlan
 
         // Containers that request a certain address come first: the others can take any.
         var settled = waiting.OrderBy(a => a.Container is { Address: "", Address6: null })
-            .Select(a => new ContainerAddress(a.Key, Settle(state, a.Container, pools))).ToList();
+            .Select(a => new ContainerAddress(a.Key, Settle(state, a, pools, now))).ToList();
         return new([.. pools.Changed, new AddressContainers(settled) { At = now }]);
     }
 
-    private static AttachedAddress Settle(ClusterState state, AttachedContainer container, AddressPools pools)
+    private static AttachedAddress Settle(ClusterState state, Attachment attachment, AddressPools pools, DateTimeOffset now)
     {
+        var container = attachment.Container;
         if (!state.Networks.TryGetValue(container.NetworkId, out var network))
             return Refused($"network {container.NetworkId} not found");
-        if (Attachment.Refuse(network) is { } refusal)
+        if (Attachment.Refuse(network, OneOffPermit.Admits(state, attachment.NodeId, container, now)) is { } refusal)
             return Refused(refusal);
         var (families, addresses) = (NetworkFamilies.From(network), new List<InetAddress>());
         foreach (var family in NetworkFamilies.Both)

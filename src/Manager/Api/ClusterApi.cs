@@ -33,6 +33,7 @@ public static class ClusterApi
         new NetworkApi(access, host).Map(new ClusterRoutes(router, access, orStale: true));
         new PayloadApi(access).Map(routes);
         new StackApi(access, host, pin).Map(deploys);
+        new StackEnvApi(access).Map(routes);
         new HistoryApi(access).Map(routes);
         new OwnedVolumeApi(access).Map(routes);
         var plans = new PlanGate(time);

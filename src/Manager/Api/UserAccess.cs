@@ -3,7 +3,9 @@ using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Users;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Api;
 
@@ -44,11 +46,20 @@ public static class UserAccess
     {
         if (TaskContainers.TryFind(DeployerView.Build(state, user), reference, naming) is not { } task)
             throw new ApiException(404, $"No such container: {reference}");
-        var service = state.Services[task.ServiceId];
-        var running = service with { Spec = service.Spec with { TaskTemplate = task.Spec } };
-        return enters && new ServicePolicy(new(state, user), state, running).CheckAccess().ToList() is [_, ..] problems
-            ? throw new ApiException(
-                403, $"the container of {TaskText.Name(task)} has more rights than user {user.Name}: {string.Join("; ", problems)}")
-            : TaskText.Name(task);
+        if (enters)
+            DemandEntry(state, user, state.Services[task.ServiceId], task.Spec, $"the container of {TaskText.Name(task)}");
+        return TaskText.Name(task);
+    }
+
+    /// <summary>
+    /// Checks that a deployer may have all that a program in a container of the template can use. The settings of volumes are not part of
+    /// that: the node makes backups outside of the container, with secrets that it does not mount. To change them still needs a grant.
+    /// </summary>
+    /// <exception cref="ApiException">403: the container has more rights than the deployer.</exception>
+    internal static void DemandEntry(ClusterState state, UserSpec user, Service service, TaskSpec template, string subject)
+    {
+        var entered = service with { Spec = service.Spec with { TaskTemplate = VolumeMounts.WithoutSettings(template) } };
+        if (new ServicePolicy(new(state, user), state, entered).CheckAccess().ToList() is [_, ..] problems)
+            throw new ApiException(403, $"{subject} has more rights than user {user.Name}: {string.Join("; ", problems)}");
     }
 }

@@ -36,11 +36,14 @@ internal static class AttachedPlan
             .ToList();
         var found = state.Networks.GetValueOrDefault(new(reference)) ?? state.Networks.Values.FirstOrDefault(n => n.Name == reference)
             ?? (begun is [var only] ? only : null);
+
+        // A one-off command names its networks by their ids. Its permit is checked in full when it asks for an address.
+        var hasPermit = OneOffPermit.OnNode(state, node).Any(permit => permit.Networks.Contains(new(reference)));
         return new()
         {
             Network = found,
             Problem = found is null ? null
-                : Attachment.Refuse(found) ?? EncryptedNetworks.Refuse(state, node, found) ?? RefuseOutdated(state, node, found),
+                : Attachment.Refuse(found, hasPermit) ?? EncryptedNetworks.Refuse(state, node, found) ?? RefuseOutdated(state, node, found),
         };
     }
 

@@ -39,12 +39,7 @@ internal sealed record PayloadPlan(
 
         // A payload that was removed while its tasks still run is not sent: the nodes have it already, or report that it is missing.
         static List<AssignedPayload> Take(IEnumerable<StoredPayload?> wanted) =>
-        [
-            .. wanted.OfType<StoredPayload>().Select(p => new AssignedPayload
-            {
-                Id = p.Id, Name = p.Content.Name, Data = p.Content.Data ?? [], Template = p.Content.Templating?.Name == "golang",
-            }),
-        ];
+            [.. wanted.OfType<StoredPayload>().Select(AssignedPayload.From)];
     }
 
     internal ImmutableHashSet<string> After(ImmutableHashSet<string> sent) =>

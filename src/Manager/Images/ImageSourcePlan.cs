@@ -14,7 +14,7 @@ public static class ImageSourcePlan
     /// <summary>Every task of a service may ask, so one query does not read all of them.</summary>
     private const int MaxTasks = 256;
 
-    /// <summary>Null if the node is a worker that needs the image for no task, no standby and no second copy.</summary>
+    /// <summary>Null if the node is a worker that needs the image for no task, no command, no standby and no second copy.</summary>
     public static ImageLocations? Locate(ClusterState state, ImageLocationQuery query)
     {
         var (image, node) = query;
@@ -25,7 +25,8 @@ public static class ImageSourcePlan
             from use in ImageNames.For(state, state.Volumes[name])
             where use.Image == image
             select use.Service.Id;
-        var services = ofTasks.Union(ofStandbys).ToList();
+        var ofCommands = OneOffPermit.OnNode(state, node).Where(permit => permit.Image == image).Select(permit => permit.ServiceId);
+        var services = ofTasks.Union(ofStandbys).Union(ofCommands).ToList();
         return services.Count > 0 || state.NodeIndex.Managers.ContainsKey(node)
             || (state.Images.TryGetValue(image, out var record) && ImageReplicaPlan.Candidates(state, record).Contains(node))
             ? Plan(state, image, services)

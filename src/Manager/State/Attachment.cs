@@ -24,10 +24,11 @@ public sealed record Attachment(NodeId NodeId, AttachedContainer Container, Atta
     internal static string KeyOf(NodeId node, AttachedContainer container) => $"{node}/{container.ContainerId}/{container.NetworkId}";
 
     /// <summary>Returns the reason why containers cannot be attached to the network manually; null if they can.</summary>
-    internal static string? Refuse(Network network) =>
+    /// <param name="hasPermit">The container is a one-off command of a service on the network.</param>
+    internal static string? Refuse(Network network, bool hasPermit) =>
         network.Ingress ? $"Could not attach to network {network.Name}: it carries the cluster's published ports, and only tasks can use it"
         : network.ConfigFrom is not null ? $"Could not attach to network {network.Name}: it has each node's own settings, so only tasks can use it"
-        : network.Attachable ? null
+        : network.Attachable || hasPermit ? null
         : $"Could not attach to network {network.Name}: not manually attachable: create it with --attachable, or with \"attachable: true\" in the stack file";
 
     /// <summary>The container and its host, for messages.</summary>

@@ -11,6 +11,9 @@ namespace Orchestrator.Manager.State;
 /// <param name="Action"><c>create</c>, <c>update</c> or <c>remove</c>.</param>
 public sealed record AuditRecord(ulong Index, DateTimeOffset At, string By, string Type, string Action, string Id, string Name);
 
+/// <summary>A client's action that changes no watched object, for the audit trail. See <see cref="AuditRecord"/>.</summary>
+internal sealed record ClientAction(string Type, string Action, string Id, string Name);
+
 /// <summary>The newest changes by clients, oldest first.</summary>
 public sealed record AuditTrail(ImmutableQueue<AuditRecord> Records, int Count)
 {

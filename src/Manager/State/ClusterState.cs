@@ -92,6 +92,12 @@ public sealed record ClusterState
     /// <summary>Containers that were manually attached to networks, by <see cref="Attachment.Key"/>.</summary>
     public BTreeMap<string, Attachment> Attachments { get; init; } = BTreeMap<string, Attachment>.Empty;
 
+    /// <summary>The permits of the latest one-off commands, oldest first.</summary>
+    internal BTreeMap<ulong, OneOffPermit> OneOffPermits { get; init; } = BTreeMap<ulong, OneOffPermit>.Empty;
+
+    /// <summary>The variables of stacks, by the stack's name.</summary>
+    internal BTreeMap<string, StackEnv> StackEnvs { get; init; } = BTreeMap<string, StackEnv>.Empty;
+
     /// <summary>Removed networks that tasks still use. The API no longer shows them, but their subnets are not free yet.</summary>
     public BTreeMap<NetworkId, Network> LeavingNetworks { get; init; } = BTreeMap<NetworkId, Network>.Empty;
 

@@ -24,6 +24,8 @@ internal sealed record SnapshotRecord
     public Network? Network { get; init; }
     public Network? LeavingNetwork { get; init; }
     public Attachment? Attachment { get; init; }
+    public OneOffPermit? OneOffPermit { get; init; }
+    public StackEnv? StackEnv { get; init; }
     public Secret? Secret { get; init; }
     public Config? Config { get; init; }
     public StoredClusterVolume? ClusterVolume { get; init; }

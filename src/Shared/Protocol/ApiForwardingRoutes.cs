@@ -2,7 +2,8 @@ namespace Orchestrator.Shared.Protocol;
 
 /// <summary>
 /// The routes of the Engine API that a node offers to managers over the cluster port, for its own objects only. Client and server both
-/// use this list. No route here creates anything or changes the cluster, and none removes anything that a container uses.
+/// use this list. No route here changes the cluster or removes anything that a container uses, and only a one-off command creates a
+/// container.
 /// </summary>
 public static class ApiForwardingRoutes
 {
@@ -50,6 +51,8 @@ public static class ApiForwardingRoutes
         new("POST", "/build/prune"),
         new("POST", "/orch/images/prune"),
         new("POST", "/orch/networks/prune"),
+        new("POST", OneOffOrder.Route), // only nodes of release 0.12.0 and later are asked
+        new("POST", ForwardOrder.Route),
         new("GET", "/orch/usage/node"), // nodes before release 0.11.0 respond with 404
     ];
 

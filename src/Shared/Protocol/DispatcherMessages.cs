@@ -149,6 +149,12 @@ public sealed record AssignedPayload
     /// <summary>True: the data is a template to be filled in for each task.</summary>
     public bool Template { get; init; }
 
+    public static AssignedPayload From(StoredPayload stored) => new()
+    {
+        Id = stored.Id, Name = stored.Content.Name, Data = stored.Content.Data ?? [],
+        Template = stored.Content.Templating?.Name == "golang",
+    };
+
     /// <summary>Without its bytes.</summary>
     public override string ToString() => $"{Name} ({Id})";
 }

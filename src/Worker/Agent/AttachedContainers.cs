@@ -33,6 +33,9 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
     private readonly AsyncSignal membershipChanged = new();
     private volatile Membership? member;
 
+    /// <summary>The numbers of the last list that was begun, and of the last one that the managers have stored.</summary>
+    private volatile int begun, stored;
+
     public async Task<HostNetwork?> FindAsync(string reference, CancellationToken stop)
     {
         if (await SessionAsync(stop) is not { } now)
@@ -89,6 +92,14 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
 
     public void Changed() => changes.Set();
 
+    /// <summary>Waits briefly until the managers have the present list, and so have freed the addresses of removed containers.</summary>
+    internal Task FlushAsync(CancellationToken stop)
+    {
+        var outdated = begun;
+        Changed();
+        return membershipChanged.UntilAsync(() => stored > outdated, SessionTimeout, time, stop);
+    }
+
     /// <summary>Sends the list after each change until cancelled: when the node leaves the cluster or the daemon stops.</summary>
     internal async Task RunAsync(IDispatcher dispatcher, NodeId node, CancellationToken stop)
     {
@@ -137,6 +148,7 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
         IReadOnlyList<AttachedContainer> all = [];
         try
         {
+            var number = ++begun;
             all = AttachedList.Build(containers(), [.. pendingRequests.Select(w => w.Container)]);
             var reply = await now.Dispatcher.AttachAsync(new() { NodeId = now.Node, SessionId = session, Containers = all }, stop);
             var conflicts = new List<(string, string)>();
@@ -154,6 +166,8 @@ internal sealed class AttachedContainers(Func<IReadOnlyList<ContainerSnapshot>> 
             }
 
             Conditions?.SetAll(ConditionTypes.AddressConflict, conflicts);
+            stored = number;
+            membershipChanged.NotifyAll();
             return true;
         }
         catch (Exception failure) when (!stop.IsCancellationRequested)

@@ -49,6 +49,7 @@ internal static class ResponseList
         ["GET /orch/stacks/{name}"] = typeof(StackSpec),
         ["PUT /orch/stacks/{name}"] = typeof(StackReply),
         ["DELETE /orch/stacks/{name}"] = typeof(StackReply),
+        ["GET /orch/stacks/{name}/env"] = typeof(StackEnv),
         ["POST /orch/stacks/{name}/preview"] = typeof(StackPreview),
         ["GET /orch/stacks/{name}/history"] = typeof(IReadOnlyList<HistoryEntry>),
         ["POST /orch/stacks/{name}/rollback"] = typeof(StackReply),

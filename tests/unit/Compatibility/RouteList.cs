@@ -46,6 +46,8 @@ internal static class RouteList
         });
         ClusterApi.Map(router, null!, new(null!, null!), time, NullLoggerFactory.Instance);
         new ClusterVolumeApi(null!, time).Map(router);
+        new NodeEntryApi(null!, time).Map(router);
+        new ServiceEntryApi(null!, null!, null!, time).Map(router);
         new StorageApi(null!, null!, time).Map(router);
         new VolumeRemovalApi(null!, null!, null!, null!, time).Map(router);
         new SnapshotApi(null!, null!).Map(router);

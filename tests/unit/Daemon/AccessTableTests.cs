@@ -90,6 +90,8 @@ public sealed class AccessTableTests
                 "POST /orch/images/prune",
                 "POST /orch/network/probe",
                 "POST /orch/networks/prune",
+                "POST /orch/node/command",
+                "POST /orch/node/forward",
                 "POST /orch/snapshots/list",
                 "POST /orch/snapshots/read",
                 "POST /orch/swarm/snapshots",

@@ -19,7 +19,7 @@ internal static class CompletionNames
         using var deadline = new Deadline(Timeout, call.Shell.Time, stop);
         try
         {
-            return noun.Split('|', '[', '=', ':')[0] switch
+            return noun.Replace("[LOCAL:]", "", StringComparison.Ordinal).Split('|', '[', '=', ':')[0] switch
             {
                 "SERVICE" => await NamesAsync("/services", "Spec", "Name"),
                 "STACK" => await NamesAsync("/orch/stacks", "Name"),

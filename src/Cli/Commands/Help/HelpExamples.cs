@@ -31,6 +31,7 @@ internal static class HelpExamples
         new("orch stack logs --follow --tail 20 shop", "the logs of all its services"),
         new("orch stack rollback shop", "undo the last deploy"),
         new("orch stack rollback --to 3 shop", "go to a version of its history"),
+        new("orch stack env set shop MODE=live", "keep a variable for its file"),
         new("orch stack rm shop", "remove it; its volumes stay"),
     ];
 
@@ -45,6 +46,8 @@ internal static class HelpExamples
         new("orch service update --image shop:8 shop_web", "roll out another image"),
         new("orch service update --env-add MODE=live shop_web", "set a variable"),
         new("orch service update --force shop_web", "replace all tasks"),
+        new("orch service run -it shop_web -- sh", "a console beside its tasks"),
+        new("orch service run shop_report", "run a job now"),
         new("orch service rollback shop_web", "undo the last update"),
     ];
 
@@ -74,6 +77,8 @@ internal static class HelpExamples
         new("orch run -d --name web -p 8080:80 nginx", "in the background, on port 8080"),
         new("orch exec -it shop_db sh", "a shell in a service's only task"),
         new("orch exec shop_web.2 env", "in the second replica, on any node"),
+        new("orch forward shop_db:5432", "the database on localhost:5432"),
+        new("orch forward 8080:shop_web:80", "on another local port"),
         new("orch logs --follow --tail 20 web", "a container's log"),
         new("orch logs shop_web", "the logs of a service's replicas"),
         new("orch user create ci --role deployer --stack shop", "a token for a CI job; set ORCH_TOKEN to it"),

@@ -56,7 +56,7 @@ internal static class HelpGroups
         [
             ("Try it", "demo lab"),
             ("Applications", "stack service route volume secret config network"),
-            ("See what happens", "problems top dashboard alert logs exec events inspect"),
+            ("See what happens", "problems top dashboard alert logs exec forward events inspect"),
             ("The cluster", "swarm node user registry rebalance what-if"),
             ("Setup", "daemon system info version context completion help"),
             ($"Containers {OnThisHost}",
@@ -64,7 +64,7 @@ internal static class HelpGroups
                 + "commit runtime plugin"),
             ($"Images {OnThisHost}", "image images build pull push tag rmi login logout search history save load import manifest builder"),
         ],
-        "orch stack" => [("Change", "deploy rollback rm"), ("Look", "ls services ps logs history config")],
+        "orch stack" => [("Change", "deploy rollback env rm"), ("Look", "ls services ps logs history config")],
         "orch service" =>
         [
             ("Change", "create update scale rm"), ("Look", "ls ps logs inspect history"),

@@ -19,8 +19,12 @@ internal static class ServiceRunCommand
         var detach = Flags.Switch("--detach", "Print the run's number and exit instead of waiting for its result", "-d");
         var quiet = Flags.Quiet("Suppress the run's output");
         var name = Flags.One("SERVICE");
-        return new Command("run", "Run a job now").WithAction(shell, [detach, quiet, name], async (call, stop) =>
+        var oneOff = new OneOffCommand();
+        return new Command("run", "Run a job now, or a command like a service's task")
+            .WithAction(shell, [detach, quiet, name, .. oneOff.Symbols], async (call, stop) =>
         {
+            if (oneOff.IsRequested(call, [detach, quiet]))
+                return await oneOff.RunAsync(call, call.Get(name), stop);
             var job = await call.ServiceAsync(call.Get(name), stop);
             var run = await call.Client.SendRawAsync(
                 HttpMethod.Post, $"/orch/services/{job.Id.Value}/run", null, json => ModelJson.Read<JobRun>(json), stop);

@@ -48,7 +48,7 @@ internal static class StackDeploy
             shell, [files, detach, dryRun, prune, quiet, resolve, auth, name], async (call, stop) =>
         {
             var images = new StackImages(call, FlagValues.OneOf(call, resolve, "always", "changed", "never") ?? "always", call.Get(auth));
-            var file = await StackFiles.ReadAsync(shell, call.Get(files));
+            var file = await StackFiles.ReadAsync(call, call.Get(files), call.Get(name), stop);
             var stack = Name(call.Get(name) ?? file.Name);
             await call.WarnAsync(BindWarningPlan.Find(
                 file, StackFiles.FolderOf(shell, call.Get(files)), call.Client.Address is { Tcp: null, Ssh: null } ? Path.Exists : null));

@@ -12,12 +12,17 @@ internal static class StackFiles
         "docker-compose.yaml"];
 
     /// <exception cref="CommandException">A file cannot be read, or there are problems: all of them are in the message.</exception>
-    internal static async Task<ComposeFile> ReadAsync(Shell shell, string[]? given)
+    internal static Task<ComposeFile> ReadAsync(Shell shell, string[]? given) => ReadAsync(shell, Inputs(shell, given));
+
+    /// <summary>Reads the files with the variables that the cluster keeps for the stack. Files without variables need no daemon.</summary>
+    /// <param name="stack">Null: the name in the files.</param>
+    /// <exception cref="CommandException">A file cannot be read, or there are problems: all of them are in the message.</exception>
+    internal static async Task<ComposeFile> ReadAsync(Invocation call, string[]? given, string? stack, CancellationToken stop)
     {
-        var result = ComposeReader.Read(Inputs(shell, given));
-        foreach (var warning in result.Warnings)
-            await shell.Error.WriteLineAsync(warning + "\n");
-        return result.File ?? throw new CommandException(string.Join('\n', result.Problems.Select(p => p.ToString())));
+        var inputs = Inputs(call.Shell, given);
+        if ((stack ?? ComposeReader.ReadName(inputs)) is not { Length: > 0 } name)
+            return await ReadAsync(call.Shell, inputs);
+        return await ReadAsync(call.Shell, inputs with { Stored = StackEnvCommands.FetchLazily(call, name, stop) }) with { Name = name };
     }
 
     /// <summary>The merged files as YAML, with their variables.</summary>
@@ -34,6 +39,14 @@ internal static class StackFiles
     internal static string FolderOf(Shell shell, string[]? given) => given is [not "-" and var first, ..]
         ? Path.GetDirectoryName(Path.GetFullPath(Path.Combine(shell.Folder, first)))!
         : shell.Folder;
+
+    private static async Task<ComposeFile> ReadAsync(Shell shell, ComposeInputs inputs)
+    {
+        var result = ComposeReader.Read(inputs);
+        foreach (var warning in result.Warnings)
+            await shell.Error.WriteLineAsync(warning + "\n");
+        return result.File ?? throw new CommandException(string.Join('\n', result.Problems.Select(p => p.ToString())));
+    }
 
     private static ComposeInputs Inputs(Shell shell, string[]? given)
     {

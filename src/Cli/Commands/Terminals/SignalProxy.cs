@@ -25,10 +25,16 @@ internal sealed class SignalProxy : IAsyncDisposable
     private int terminationSignals;
 
     internal SignalProxy(Invocation call, string container)
+        : this(call.Shell, signal => KillAsync(call.Client, container, signal), endsOnHangup: false)
     {
-        shell = call.Shell;
+    }
+
+    /// <param name="endsOnHangup">SIGHUP is not forwarded, so this process ends with its terminal.</param>
+    internal SignalProxy(Shell shell, Func<int, Task> send, bool endsOnHangup)
+    {
+        this.shell = shell;
         shell.KeepsSignals = true;
-        foreach (var signal in Forwarded)
+        foreach (var signal in endsOnHangup ? Forwarded[1..] : Forwarded)
         {
             registrations.Add(PosixSignalRegistration.Create((PosixSignal)signal, context =>
             {
@@ -39,7 +45,7 @@ internal sealed class SignalProxy : IAsyncDisposable
             }));
         }
 
-        sending = SendAsync(call.Client, container);
+        sending = SendAsync(send);
     }
 
     public async ValueTask DisposeAsync()
@@ -51,29 +57,32 @@ internal sealed class SignalProxy : IAsyncDisposable
         await sending;
     }
 
-    /// <summary>Ends this process. The container keeps running.</summary>
+    /// <summary>Ends this process. A container that does not depend on its client keeps running.</summary>
     private void ForceExit()
     {
         shell.Error.WriteLine($"\ngot {ForceExitSignalCount} SIGTERM/SIGINTs, forcefully exiting");
         CurrentProcess.Exit(1);
     }
 
-    private async Task SendAsync(EngineClient client, string container)
+    private async Task SendAsync(Func<int, Task> send)
     {
         await foreach (var signal in signals.Reader.ReadAllAsync())
+            await send(signal);
+    }
+
+    private static async Task KillAsync(EngineClient client, string container, int signal)
+    {
+        try
         {
-            try
-            {
-                await client.SendAsync(
-                    HttpMethod.Post,
-                    EngineClient.Query(
-                        $"/containers/{EngineClient.Name(container)}/kill", ("signal", signal.ToString(CultureInfo.InvariantCulture))),
-                    CancellationToken.None);
-            }
-            catch (EngineException e) when (e.Status is 404 or 409)
-            {
-                // The container has ended.
-            }
+            await client.SendAsync(
+                HttpMethod.Post,
+                EngineClient.Query(
+                    $"/containers/{EngineClient.Name(container)}/kill", ("signal", signal.ToString(CultureInfo.InvariantCulture))),
+                CancellationToken.None);
+        }
+        catch (EngineException e) when (e.Status is 404 or 409)
+        {
+            // The container has ended.
         }
     }
 }

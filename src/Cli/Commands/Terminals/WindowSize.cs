@@ -19,9 +19,15 @@ internal sealed class WindowSize : IAsyncDisposable
     /// <param name="redraws">Send a different size first: a program that is already running redraws its screen only when the size
     /// changes.</param>
     internal WindowSize(EngineClient client, string path, bool redraws = false)
+        : this((rows, columns, stop) => ResizeAsync(client, path, rows, columns, stop), redraws)
+    {
+    }
+
+    /// <param name="resize">Takes rows and columns.</param>
+    internal WindowSize(Func<int, int, CancellationToken, Task> resize, bool redraws = false)
     {
         registration = PosixSignalRegistration.Create(PosixSignal.SIGWINCH, _ => changed.Set());
-        following = FollowAsync(client, path, redraws ? 1 : 0);
+        following = FollowAsync(resize, redraws ? 1 : 0);
     }
 
     /// <summary>Rows and columns of our terminal; empty when we have none.</summary>
@@ -35,8 +41,13 @@ internal sealed class WindowSize : IAsyncDisposable
         over.Dispose();
     }
 
+    private static Task ResizeAsync(EngineClient client, string path, int rows, int columns, CancellationToken stop) => client.SendAsync(
+        HttpMethod.Post,
+        EngineClient.Query(path, ("h", rows.ToString(CultureInfo.InvariantCulture)), ("w", columns.ToString(CultureInfo.InvariantCulture))),
+        stop);
+
     /// <param name="more">The extra rows and columns of the first size that is sent.</param>
-    private async Task FollowAsync(EngineClient client, string path, int more)
+    private async Task FollowAsync(Func<int, int, CancellationToken, Task> resize, int more)
     {
         var stop = over.Token;
         try
@@ -48,12 +59,7 @@ internal sealed class WindowSize : IAsyncDisposable
                 try
                 {
                     for (var extra = more; extra >= 0; extra--)
-                    {
-                        await client.SendAsync(
-                            HttpMethod.Post,
-                            EngineClient.Query(path, ("h", (rows + extra).ToString(CultureInfo.InvariantCulture)),
-                                ("w", (columns + extra).ToString(CultureInfo.InvariantCulture))), stop);
-                    }
+                        await resize(rows + extra, columns + extra, stop);
                     more = 0;
                 }
                 catch (EngineException)

@@ -91,9 +91,11 @@ internal sealed class ComposeFileParser(ParserContext context)
     /// </summary>
     private bool IsEnabled(IReadOnlyList<string> profiles)
     {
+        if (profiles.Count == 0)
+            return true;
         var wanted = enabledProfiles ??= (context.Variable("COMPOSE_PROFILES") ?? "")
             .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).ToHashSet(StringComparer.Ordinal);
-        return profiles.Count == 0 || wanted.Contains("*") || profiles.Any(wanted.Contains);
+        return wanted.Contains("*") || profiles.Any(wanted.Contains);
     }
 
     private List<ComposeNetwork> ReadNetworks(MapReader section)

@@ -36,6 +36,7 @@ internal static class AuditPlan
         RegistryChange a => (a.Type, Action(change), a.Id, a.Name),
         RebalanceRun r => ("swarm", change.Before is RebalanceRun { IsActive: true } ? "rebalance-cancel" : "rebalance", r.Id, ""),
         VolumeAction v => ("volume", v.Action, v.Name, v.Name),
+        ClientAction a => (a.Type, a.Action, a.Id, a.Name),
         ClusterUser u => ("user", Action(change), u.Id, u.Spec.Name),
         ProblemRecord r => ("problem", r.IsAcknowledged ? "ack" : "silence", r.Key, r.Problem?.Subject ?? ""),
         Swarm s => ("swarm", Action(change), s.Id, s.Spec.Name),

@@ -131,6 +131,8 @@ internal static class CommandApplier
             case AdvanceSchedule advance: ScheduleSteps.Advance(draft, advance); break;
             case StartRun start: ScheduleSteps.Start(draft, start); break;
             case EndRun end: ScheduleSteps.End(draft, end); break;
+            case PermitOneOff permit: OneOffSteps.Permit(draft, permit); break;
+            case ChangeStackEnv change: StackEnvSteps.Change(draft, change); break;
             case CreateNetwork create: NetworkSteps.Create(draft, create.Id, create.Spec); break;
             case RemoveNetwork remove: NetworkSteps.Remove(draft, remove); break;
             case AllocateNetwork allocate: NetworkSteps.Allocate(draft, allocate); break;

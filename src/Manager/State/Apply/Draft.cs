@@ -173,6 +173,8 @@ internal sealed class Draft(ClusterState start, ulong index, Command command)
 
     internal void RecordChange(VolumeAction act) => changes.Add(act, act, act);
 
+    internal void RecordChange(ClientAction act) => changes.Add(act, act, act);
+
     internal void RecordChange(CertificateEvent happened) => changes.Add(happened, happened, happened);
 
     internal ClusterState Finish()

@@ -31,6 +31,8 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(DeployStack), "stack-deploy")]
 [JsonDerivedType(typeof(RemoveStack), "stack-remove")]
 [JsonDerivedType(typeof(RestoreStack), "stack-restore")]
+[JsonDerivedType(typeof(ChangeStackEnv), "stack-env-change")]
+[JsonDerivedType(typeof(PermitOneOff), "one-off-permit")]
 [JsonDerivedType(typeof(RestoreService), "service-restore")]
 [JsonDerivedType(typeof(CreateUser), "user-create")]
 [JsonDerivedType(typeof(UpdateUser), "user-update")]
@@ -188,6 +190,12 @@ internal sealed record UpdateService(ServiceId Id, ulong Version, ServiceSpec Sp
 
 /// <summary>Removes a service, for <c>DELETE /services/{id}</c> or as part of a stack.</summary>
 internal sealed record RemoveService(ServiceId Id) : Command;
+
+/// <summary>Lets a node run a one-off command of a service.</summary>
+internal sealed record PermitOneOff(OneOffPermit Permit) : Command;
+
+/// <summary>Sets and removes variables of a stack.</summary>
+internal sealed record ChangeStackEnv(string Stack, StackEnvChange Change) : Command;
 
 /// <summary>Adds a network to the cluster state, for <c>POST /networks/create</c>.</summary>
 internal sealed record CreateNetwork(NetworkId Id, NetworkCreateRequest Spec) : Command;

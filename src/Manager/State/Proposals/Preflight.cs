@@ -44,6 +44,9 @@ internal static class Preflight
             PromoteVolume => ClusterCapabilities.BoundedFailover.Check(state.NodeIndex.Outdated.Values),
             VolumeCommand => ClusterCapabilities.OwnedVolumes.Check(state.NodeIndex.Outdated.Values),
             RunJob => ClusterCapabilities.Schedules.Check(state.NodeIndex.Outdated.Values),
+            PermitOneOff => ClusterCapabilities.OneOffCommands.Check(state.NodeIndex.Outdated.Values),
+            ChangeStackEnv env =>
+                [.. ClusterCapabilities.StackVariables.Check(state.NodeIndex.Outdated.Values), .. env.Change.Check(env.Stack)],
             SetPrivateCa => ClusterCapabilities.SiteCertificates.Check(state.NodeIndex.Outdated.Values),
             UserCommand => ClusterCapabilities.Users.Check(state.NodeIndex.Outdated.Values),
             CreateSecret create => PayloadValidation.Check(create.Spec),

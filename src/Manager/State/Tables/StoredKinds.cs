@@ -46,6 +46,18 @@ internal static class StoredKinds
         ToRecord = a => new() { Attachment = a }, FromRecord = record => record.Attachment, Part = StateParts.Work,
     };
 
+    internal static readonly StoredKind<ulong, OneOffPermit> OneOffPermits = new()
+    {
+        Key = p => p.Index, Get = state => state.OneOffPermits, Set = (state, table) => state with { OneOffPermits = table },
+        ToRecord = p => new() { OneOffPermit = p }, FromRecord = record => record.OneOffPermit,
+    };
+
+    internal static readonly StoredKind<string, StackEnv> StackEnvs = new()
+    {
+        Key = e => e.Stack, Get = state => state.StackEnvs, Set = (state, table) => state with { StackEnvs = table },
+        ToRecord = e => new() { StackEnv = e }, FromRecord = record => record.StackEnv,
+    };
+
     internal static readonly StoredKind<string, Secret> Secrets = new()
     {
         Key = s => s.Id, Get = state => state.Secrets, Set = (state, table) => state with { Secrets = table },
@@ -175,6 +187,6 @@ internal static class StoredKinds
     [
         Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins, CommandParts,
         RetiredPayloads, ServiceHistories, StackHistories, Volumes, ClusterVolumes, SiteCertificates, AcmeAccounts, PrivateCas, Rebalances,
-        Users, UserAuthorities, Alerts, Notifications, Images, ProblemRecords,
+        Users, UserAuthorities, Alerts, Notifications, Images, ProblemRecords, OneOffPermits, StackEnvs,
     ];
 }

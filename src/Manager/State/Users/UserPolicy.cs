@@ -22,6 +22,10 @@ internal static class UserPolicy
         if (user.Role == UserRole.Deployer && command is BackUpVolume or VerifyVolume or RestoreVolume
             && RightsFence.IsInForce(command.Rules))
             return [.. BackupRights.Refuse(before, user, (VolumeCommand)command).Select(refusal => new Problem("", refusal))];
+        if (user.Role == UserRole.Deployer && command is ChangeStackEnv env)
+            return user.HasStack(env.Stack) ? [] : [new("", $"user {user.Name} may not use stack {env.Stack}")];
+        if (user.Role == UserRole.Deployer && command is PermitOneOff { Permit.ServiceId: var id })
+            return new DeployerScope(before, user) is var own && own.OwnsService(id) ? [] : [own.Foreign($"service {id}")];
         if (user.Role != UserRole.Deployer || !IsForDeployers(command))
             return [new("", $"user {user.Name} is a {user.Role.ToWireName()}, and may not make this change")];
         var stack = command switch { DeployStack deploy => deploy.Name, RestoreStack restore => restore.Name, _ => null };

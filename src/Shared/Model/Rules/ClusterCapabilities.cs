@@ -61,6 +61,27 @@ public static partial class ClusterCapabilities
         StoredProperties = ["(kind=stack-remove)"],
     });
 
+    /// <summary>The cluster lets a container that is no task use a service's image and networks. Its node needs the release too.</summary>
+    public static ClusterCapability OneOffCommands { get; } = Add(new("a one-off command", Release12, Managers)
+    {
+        StoredProperties = ["OneOffPermit", "(kind=one-off-permit)"],
+    });
+
+    /// <summary>A node connects a manager's client with a port of a task.</summary>
+    public static ClusterCapability PortForwards { get; } = Add(new("a forwarded port", Release12, OneNode));
+
+    /// <summary>The cluster keeps variables for the files of stacks.</summary>
+    public static ClusterCapability StackVariables { get; } = Add(new("a variable of a stack", Release12, Managers)
+    {
+        StoredProperties = ["StackEnv", "(kind=stack-env-change)"],
+    });
+
+    /// <summary>An older manager would refuse every update of such a service. Older workers run its tasks and resolve its names.</summary>
+    public static ClusterCapability DottedNames { get; } = Add(new("a dot in a service's name", Release12, Managers)
+    {
+        IsUsedBy = spec => spec.Name.Contains('.', StringComparison.Ordinal),
+    });
+
     /// <summary>The leader checks a user's rights and writes the result into the entry. Apply does not run the policy.</summary>
     public static ClusterCapability RightsVerdicts { get; } = Add(new("the leader's check of a user's rights", Release12, Managers)
     {

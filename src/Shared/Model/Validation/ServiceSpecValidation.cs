@@ -8,6 +8,8 @@ namespace Orchestrator.Shared.Model.Validation;
 /// </summary>
 public static class ServiceSpecValidation
 {
+    internal const int MaxNameLength = 63;
+
     private const long MinMemory = 4 << 20;
     private const long MinNanoCpus = 1_000_000;
     internal const ulong MaxTasks = 100_000;
@@ -59,11 +61,14 @@ public static class ServiceSpecValidation
     {
         if (name.Length == 0)
             found.Add("Name", "a service needs a name");
-        else if (name.Length > 63)
-            found.Add("Name", $"name '{name}' is longer than 63 characters");
-        else if (!IsName(name))
+        else if (name.Length > MaxNameLength)
+            found.Add("Name", $"name '{name}' is longer than {MaxNameLength} characters");
+        else if (name.StartsWith("tasks.", StringComparison.OrdinalIgnoreCase))
+            found.Add("Name", $"name '{name}' must not begin with 'tasks.': in DNS, such a name means the tasks of another service");
+        else if (!name.Split('.').All(IsName))
             found.Add("Name",
-                $"name '{name}' must be valid as a DNS name component: letters, digits, '-' and '_', with a letter or digit at both ends");
+                $"name '{name}' must be valid as a DNS name component, or be several of them with dots between: "
+                + "letters, digits, '-' and '_', with a letter or digit at both ends");
     }
 
     /// <summary>Docker's grammar of names that become DNS names (swarmkit's isValidDNSName).</summary>

@@ -19,11 +19,16 @@ internal sealed record NodePayloads(
         ImmutableDictionary.Create<string, AssignedPayload>(StringComparer.Ordinal), ImmutableDictionary.Create<string, AssignedPayload>(
             StringComparer.Ordinal));
 
-    internal NodePayloads After(Assignments assignments) => new(
-        Secrets.RemoveRange(assignments.RemovedPayloads).SetItems(assignments.Secrets.Select(s => KeyValuePair.Create(s.Id, s))),
-        Configs.RemoveRange(assignments.RemovedPayloads).SetItems(assignments.Configs.Select(c => KeyValuePair.Create(c.Id, c))))
+    internal NodePayloads After(Assignments assignments) =>
+        new NodePayloads(Secrets.RemoveRange(assignments.RemovedPayloads), Configs.RemoveRange(assignments.RemovedPayloads))
+        {
+            Logins = Logins.RemoveRange(assignments.RemovedPayloads).SetItems(assignments.Logins.Select(l => KeyValuePair.Create(l.Id, l))),
+        }.With(assignments.Secrets, assignments.Configs);
+
+    internal NodePayloads With(IEnumerable<AssignedPayload> secrets, IEnumerable<AssignedPayload> configs) => this with
     {
-        Logins = Logins.RemoveRange(assignments.RemovedPayloads).SetItems(assignments.Logins.Select(l => KeyValuePair.Create(l.Id, l))),
+        Secrets = Secrets.SetItems(secrets.Select(secret => KeyValuePair.Create(secret.Id, secret))),
+        Configs = Configs.SetItems(configs.Select(config => KeyValuePair.Create(config.Id, config))),
     };
 
     /// <summary>The credentials of the task's service for the task's own image, which may be an older one.</summary>

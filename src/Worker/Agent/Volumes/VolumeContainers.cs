@@ -1,3 +1,4 @@
+using Orchestrator.Worker.Agent.OneOffs;
 using Orchestrator.Worker.Containers;
 
 namespace Orchestrator.Worker.Agent.Volumes;
@@ -13,7 +14,9 @@ internal sealed class VolumeContainers(VolumeContext volume)
     internal async Task<string?> DescribeManualWriterAsync(CancellationToken stop) => (await ListWritersAsync(stop))
         .Select(services.Containers.TryFind).OfType<ContainerSnapshot>()
         .FirstOrDefault(found => !found.Container.Config.Labels.ContainsKey(TaskLabels.TaskId)) is { } manual
-        ? $"container {ShortId(manual.Id)}, which was started by hand, writes the volume {volume.Name} of that node: stop it"
+        ? OneOffContainerPlan.IsOneOff(manual.Container)
+            ? $"the command {manual.Container.Name} of \"orch service run\" writes the volume {volume.Name} of that node: end it"
+            : $"container {ShortId(manual.Id)}, which was started by hand, writes the volume {volume.Name} of that node: stop it"
         : null;
 
     /// <summary>Returns when they have released the volume.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.Sockets;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Network.Kernel;
@@ -57,6 +58,11 @@ internal sealed class NetworkProber(HostState state, HostKernel kernel, Firewall
 
         PeerResult? Find(IPAddress? peer) => peer is null ? null : measured.GetValueOrDefault(peer);
     }
+
+    /// <summary>A socket in a container's namespace, or without <paramref name="sandboxId"/> in the host's.</summary>
+    internal Task<Socket> OpenTcpSocketAsync(string? sandboxId, AddressFamily family) =>
+        new ProbeSockets(kernel.Thread, sandboxId is null ? null : kernel.NetnsPath(sandboxId), time)
+            .OpenAsync(family, SocketType.Stream, ProtocolType.Tcp);
 
     /// <summary>The peers whose numbers are nearest to the host's own bit by bit, so that the hosts choose different ones.</summary>
     private static IEnumerable<IPAddress> SpreadPeers(TunnelTable table) => table.Local is not { } local

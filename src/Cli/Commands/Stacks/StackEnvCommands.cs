@@ -1,0 +1,84 @@
+using System.CommandLine;
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+
+namespace Orchestrator.Cli.Commands.Stacks;
+
+/// <summary><c>orch stack env …</c>: the variables that the cluster keeps for a stack's file.</summary>
+internal static class StackEnvCommands
+{
+    internal static Command Create(Shell shell) =>
+        Flags.Group("env", "Manage the variables that a stack's file can use", List(shell), Set(shell), Remove(shell));
+
+    /// <summary>Looks a stack's variables up by name. The first look-up asks the daemon. Earlier releases keep none.</summary>
+    internal static Func<string, string?> FetchLazily(Invocation call, string stack, CancellationToken stop)
+    {
+        Dictionary<string, string>? variables = null;
+        return name => (variables ??= Fetch()).GetValueOrDefault(name);
+
+        Dictionary<string, string> Fetch()
+        {
+            try
+            {
+                // The client's short calls block, so the task has completed.
+                return EnvironmentList.ByName(call.Client.GetAsync<StackEnv>(PathOf(stack), stop).GetAwaiter().GetResult().Env);
+            }
+            catch (EngineException e) when (e.IsUnknownRoute)
+            {
+                return [];
+            }
+        }
+    }
+
+    private static string PathOf(string stack) => $"/orch/stacks/{EngineClient.Name(StackDeploy.Name(stack))}/env";
+
+    private static Command List(Shell shell)
+    {
+        var (format, quiet, stack) = (Flags.Format(), Flags.Quiet("Only display names"), Flags.One("STACK"));
+        return new Command("ls", "List a stack's variables").Also("list").WithAction(shell, [format, quiet, stack], async (call, stop) =>
+        {
+            var listing = new Listing<string>(
+                [new("Name", "NAME", variable => variable.Split('=', 2)[0]), new("Value", "VALUE", variable => variable.Split('=', 2)[^1])],
+                ["Name", "Value"]);
+            var stored = await call.Client.GetAsync<StackEnv>(PathOf(call.Get(stack)), stop);
+            await call.WriteAsync(listing, stored.Env, call.FormatOf(null, format, quiet, "{{.Name}}"));
+            return 0;
+        });
+    }
+
+    private static Command Set(Shell shell)
+    {
+        var (files, stack) = (Flags.List("--env-file", "Read in a file of environment variables", "list"), Flags.One("STACK"));
+        var variables = new Argument<string[]>("VARIABLE")
+        {
+            Arity = ArgumentArity.ZeroOrMore, Description = "NAME=VALUE, or NAME for the value that this shell exports",
+        };
+        return new Command("set", "Set variables for the stack's next deploys").WithAction(shell, [files, stack, variables], (call, stop) =>
+        {
+            List<string> given = [.. EnvFileFlag.Read(call, call.Get(files)), .. call.Get(variables)];
+            var unset = given.FindAll(text => !text.Contains('=', StringComparison.Ordinal) && !shell.Environment.ContainsKey(text));
+            if (unset.Count > 0)
+                throw new CommandException($"this shell does not export {string.Join(", ", unset)}: write NAME=VALUE");
+            return ChangeAsync(call, call.Get(stack), new() { Set = FlagValues.Variables([], given, shell.Environment) }, stop);
+        });
+    }
+
+    private static Command Remove(Shell shell)
+    {
+        var (stack, names) = (Flags.One("STACK"), Flags.Several("VARIABLE"));
+        return new Command("rm", "Remove variables of a stack").Also("remove").WithAction(
+            shell, [stack, names], (call, stop) => ChangeAsync(call, call.Get(stack), new() { Remove = call.Get(names) }, stop));
+    }
+
+    private static async Task<int> ChangeAsync(Invocation call, string stack, StackEnvChange change, CancellationToken stop)
+    {
+        await call.Client.SendAsync(HttpMethod.Post, PathOf(stack), change, stop);
+        foreach (var variable in change.Set.Concat(change.Remove))
+            await call.Shell.Out.WriteLineAsync(variable.Split('=', 2)[0]);
+        await call.Shell.Out.FlushAsync(stop);
+        await call.WarnAsync([$"The change takes effect with the next deploy of {stack}."]);
+        return 0;
+    }
+}

@@ -1,0 +1,28 @@
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.Api;
+
+/// <summary>The variables of a stack. They do not depend on its other objects, so they exist before a deploy and after a removal.</summary>
+internal sealed class StackEnvApi(ClusterAccess access)
+{
+    internal void Map(ClusterRoutes router)
+    {
+        router.Map("GET", "/orch/stacks/{name}/env", Permission.ReadStack, ListAsync);
+        router.Map("POST", "/orch/stacks/{name}/env", Permission.Deploy, ChangeAsync);
+    }
+
+    private Task ListAsync(ApiRequest request)
+    {
+        var stack = StackApi.Name(request);
+        return request.ReplyAsync(access.State.StackEnvs.GetValueOrDefault(stack) ?? new() { Stack = stack });
+    }
+
+    private async Task ChangeAsync(ApiRequest request)
+    {
+        var stack = StackApi.Name(request);
+        await access.ProposeAsync(new ChangeStackEnv(stack, await request.StrictBodyAsync<StackEnvChange>()) { At = access.Now }, request);
+        await request.ReplyAsync(204);
+    }
+}

@@ -1,0 +1,49 @@
+using Orchestrator.Shared.Model.Validation;
+
+namespace Orchestrator.Shared.Model;
+
+/// <summary>The variables that the cluster keeps for a stack's file; the response of <c>GET /orch/stacks/{name}/env</c>.</summary>
+public sealed record StackEnv
+{
+    public const int MaxVariables = 1000;
+
+    /// <summary>The limit for all names and values of a stack.</summary>
+    public const int MaxCharacters = 256 << 10;
+
+    public string Stack { get => field ?? ""; init; } = "";
+
+    /// <summary>As <c>NAME=VALUE</c>, by name. The member has this name so that viewers do not get the values.</summary>
+    public IReadOnlyList<string> Env { get; init => field = value ?? []; } = [];
+}
+
+/// <summary>Body of <c>POST /orch/stacks/{name}/env</c>. Variables that it does not name stay as they are.</summary>
+public sealed record StackEnvChange
+{
+    /// <summary>As <c>NAME=VALUE</c>.</summary>
+    public IReadOnlyList<string> Set { get; init => field = value ?? []; } = [];
+
+    public IReadOnlyList<string> Remove { get; init => field = value ?? []; } = [];
+
+    /// <summary>No problem repeats a value, or a text that may be one.</summary>
+    public IEnumerable<Problem> Check(string stack)
+    {
+        if (stack.Length > ServiceSpecValidation.MaxNameLength || stack is not [var first, ..] || !char.IsAsciiLetterOrDigit(first)
+            || !stack.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-' or '.'))
+        {
+            yield return new("", $"invalid stack name: '{stack}': use up to {ServiceSpecValidation.MaxNameLength} letters, digits, '.', "
+                + "'_' and '-', beginning with a letter or digit");
+        }
+
+        if (Set.Count + Remove.Count == 0)
+            yield return new("Set", "name at least one variable");
+        for (var at = 0; at < Set.Count; at++)
+        {
+            if (Set[at].Split('=', 2) is not [var name, var value])
+                yield return new($"Set[{at}]", "write NAME=VALUE");
+            else if (name is "" or [>= '0' and <= '9', ..] || !name.All(c => char.IsAsciiLetterOrDigit(c) || c == '_'))
+                yield return new($"Set[{at}]", $"'{name}' is not a variable's name: use letters, digits and '_', and no digit at first");
+            else if (value.Contains('\0', StringComparison.Ordinal))
+                yield return new($"Set[{at}]", $"the value of {name} has a NUL character");
+        }
+    }
+}
