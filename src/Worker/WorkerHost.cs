@@ -131,7 +131,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     public NetworkProbeRunner NetworkProbes => new(Containers, networks.Prober);
     public PortConnector Ports => new(Containers, networks.Prober, options.Time);
 
-    /// <summary>Null while the node takes no one-off commands.</summary>
+    /// <summary>Null until the agent has started.</summary>
     public OneOffRunner? OneOffs { get; private set; }
 
     public IBuildRunner BuildRunner { get; }
@@ -291,7 +291,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     /// <summary>Kills and removes the containers of one-off commands, and takes no more of them until the agent starts again.</summary>
     public Task EndOneOffsAsync(CancellationToken stop)
     {
-        OneOffs = null;
+        OneOffs?.Close();
         return OneOffRunner.RemoveAllAsync(Containers, new("one-off commands", options.Time, logs.CreateLogger<NodeAgent>()), stop);
     }
 

@@ -88,13 +88,16 @@ internal static class ComposeReader
         var fromFile = new Dictionary<string, string>(StringComparer.Ordinal);
         if (inputs.ReadText(path, ".env", problems, budget) is { } text)
         {
-            foreach (var (name, value) in EnvFile.Parse(".env", text, OfShellOrCluster, problems, budget))
+            foreach (var (name, value) in EnvFile.Parse(".env", text, InEnvFile, problems, budget))
             {
                 if (value is not null)
                     fromFile[name] = value;
             }
         }
         return name => OfShellOrCluster(name) ?? fromFile.GetValueOrDefault(name);
+
+        // A value that the file builds from its own default must get the stored variable that replaces that default.
+        string? InEnvFile(string name, string? earlier) => inputs.Stored(name) is null ? earlier ?? OfShell(name) : OfShellOrCluster(name);
 
         // A variable that is left over in a shell must not replace a production value without a word.
         string? OfShellOrCluster(string name)

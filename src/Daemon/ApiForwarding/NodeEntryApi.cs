@@ -24,7 +24,7 @@ internal sealed class NodeEntryApi(WorkerHost worker, TimeProvider time)
             async request => await ForwardAsync(request, await request.StrictBodyAsync<ForwardOrder>()));
     }
 
-    internal Task RunAsync(ApiRequest request, OneOffOrder order) => worker.OneOffs is { } runner
+    internal Task RunAsync(ApiRequest request, OneOffOrder order) => worker.OneOffs is { IsOpen: true } runner
         ? ServeAsync(request, (client, stop) => runner.RunAsync(order, client, stop))
         : throw new ApiException(503, $"node {Environment.MachineName} is starting, shutting down or not in a cluster");
 

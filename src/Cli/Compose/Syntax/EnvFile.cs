@@ -11,12 +11,17 @@ internal static class EnvFile
 {
     /// <summary>A null value means that the line is only a name, whose value comes from the environment.</summary>
     internal static IReadOnlyList<KeyValuePair<string, string?>> Parse(
-        string file, string text, Func<string, string?> variable, ProblemList problems, StackBudget budget)
+        string file, string text, Func<string, string?> variable, ProblemList problems, StackBudget budget) =>
+        Parse(file, text, (key, earlier) => earlier ?? variable(key), problems, budget);
+
+    /// <param name="variable">Returns a variable's value. It gets the name, and the value that an earlier line has set, if any.</param>
+    internal static IReadOnlyList<KeyValuePair<string, string?>> Parse(
+        string file, string text, Func<string, string?, string?> variable, ProblemList problems, StackBudget budget)
     {
         var found = new List<KeyValuePair<string, string?>>();
         var values = new Dictionary<string, string>(StringComparer.Ordinal);
         var lines = text.Split(text.Contains('\n') ? '\n' : '\r'); // files of old Macintoshes have only \r
-        var interpolation = new Interpolation(name => values.GetValueOrDefault(name) ?? variable(name), problems, budget)
+        var interpolation = new Interpolation(name => variable(name, values.GetValueOrDefault(name)), problems, budget)
         {
             IsEnvFile = true,
         };

@@ -27,9 +27,16 @@ public sealed class OneOffRunner
     private readonly OneOffServices services;
     private readonly ContainerHost containers;
     private readonly LoopServices loop;
+    private volatile bool isClosed;
 
     internal OneOffRunner(OneOffServices services, LoopServices loop) =>
         (this.services, containers, this.loop) = (services, services.Containers, loop);
+
+    /// <summary>Whether the node takes commands.</summary>
+    public bool IsOpen => !isClosed;
+
+    /// <summary>Call it before <see cref="RemoveAllAsync"/>, so that the clients learn why their commands end.</summary>
+    internal void Close() => isClosed = true;
 
     /// <summary>Kills and removes the containers of all commands: at a daemon's start, and when the node shuts down or leaves.</summary>
     internal static async Task RemoveAllAsync(ContainerHost containers, LoopWork work, CancellationToken stop)
@@ -57,6 +64,8 @@ public sealed class OneOffRunner
                 : failure.Message;
         }
 
+        if (isClosed && code != 0)
+            (code, error) = (Failed, $"the command was killed: node {Environment.MachineName} shuts down or leaves the cluster");
         await new LoopWork("one-off commands", loop.Time, loop.Log).TryAsync(
             $"removing container {order.Name}", () => RemoveAsync(containers, order.Name), CancellationToken.None,
             failure => error ??= $"container {order.Name} is left on node {Environment.MachineName}: {failure.Message}");
