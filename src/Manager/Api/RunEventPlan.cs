@@ -6,12 +6,14 @@ namespace Orchestrator.Manager.Api;
 /// <summary>Lists the events of a job's runs and of its schedule.</summary>
 internal static class RunEventPlan
 {
-    /// <summary>One event <c>run</c> for each run with a new state, and one <c>schedule</c> when a problem begins or ends.</summary>
+    /// <summary>An event <c>run</c> for each run with a new state, and <c>schedule</c> when a problem or pause begins or ends.</summary>
     internal static IEnumerable<(string Action, Dictionary<string, string> Attributes)> List(ScheduleStatus? before, ScheduleStatus after)
     {
         if (ReferenceEquals(before, after))
             yield break;
-        if (before?.Problem != after.Problem)
+        if (before is not null && before.IsPaused != after.IsPaused)
+            yield return ("schedule", Attributes(("paused", after.IsPaused ? "true" : "false")));
+        else if (before?.Problem != after.Problem)
             yield return ("schedule", Attributes(("problem", after.Problem), ("next", after.Problem is null ? Time(after.Next) : null)));
         var known = (before?.Runs ?? []).Select(run => (run.Number, run.State)).ToHashSet();
         foreach (var run in after.Runs.Where(run => !known.Contains((run.Number, run.State))))

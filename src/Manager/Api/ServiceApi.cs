@@ -24,6 +24,7 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         router.Map("DELETE", "/services/{id}", Permission.Deploy, RemoveAsync);
         router.Map("POST", "/services/{id}/update", Permission.Deploy, UpdateAsync);
         router.Map("POST", "/orch/services/{id}/run", Permission.Deploy, RunAsync);
+        router.Map("POST", "/orch/services/{id}/cancel", Permission.Deploy, CancelAsync);
         router.Map("POST", "/orch/services/{id}/pause", Permission.Deploy, request => ControlAsync(request, UpdateAction.Pause));
         router.Map("POST", "/orch/services/{id}/resume", Permission.Deploy, request => ControlAsync(request, UpdateAction.Resume));
         router.Map("POST", "/orch/services/{id}/promote", Permission.Deploy, request => ControlAsync(request, UpdateAction.Promote));
@@ -157,10 +158,15 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         return null;
     }
 
-    private async Task ControlAsync(ApiRequest request, UpdateAction action)
+    private Task ControlAsync(ApiRequest request, UpdateAction action) =>
+        ProposeAsync(request, id => new ControlUpdate(id, action) { At = access.Now });
+
+    private Task CancelAsync(ApiRequest request) => ProposeAsync(request, id => new CancelRun(id) { At = access.Now });
+
+    private async Task ProposeAsync(ApiRequest request, Func<ServiceId, Command> command)
     {
         var service = ClusterLookup.Service(access.StateFor(request), request.Argument("id"));
-        await access.ProposeAsync(new ControlUpdate(service.Id, action) { At = access.Now }, request);
+        await access.ProposeAsync(command(service.Id), request);
         await request.ReplyAsync(204);
     }
 

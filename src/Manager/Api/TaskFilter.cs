@@ -83,10 +83,11 @@ internal sealed class TaskFilter
             : tasks.Scan(); // the response has all tasks, or a filter without an index
     }
 
-    /// <summary>Whether the task was made from the service's present task template and target ports.</summary>
+    /// <summary>Whether the task was made from the service's present task template and target ports, or for a job's present run.</summary>
     private bool IsUpToDate(ServiceTask task) => state.Services.TryGetValue(task.ServiceId, out var service)
-        && (ReferenceEquals(service.Spec.TaskTemplate, task.Spec) || Digest(service.Spec.TaskTemplate) == Digest(task.Spec))
-        && !FormerTargets.AreUsedBy(service, task);
+        && (JobTasks.IsOfPresentRun(service, task)
+            || ((ReferenceEquals(service.Spec.TaskTemplate, task.Spec) || Digest(service.Spec.TaskTemplate) == Digest(task.Spec))
+                && !FormerTargets.AreUsedBy(service, task)));
 
     private string Digest(TaskSpec spec) => digests.TryGetValue(spec, out var known) ? known : digests[spec] = ModelJson.Digest(spec);
 

@@ -68,6 +68,9 @@ internal static class KeyPlan
             keys.Add(new WaitingTaskKey(task.Id));
         if (ChangesCapacity(state, task, before, after))
             keys.Add(Capacity);
+        if (before is { JobIteration: not null, IsLive: true } && state.ServiceIndex.Global.TryGetValue(task.ServiceId, out var job)
+            && !JobTasks.IsOfPresentRun(job, before) && JobTasks.CountPrevious(state.Tasks, job) == 0)
+            keys.Add(new SlotRangeKey(job.Id)); // all nodes have waited for the previous run
         if (SlotVolumes.AreMountedBy(task))
             VolumeKeyPlan.AddTask(keys, task);
         if (task.Spec.Networks.Count > 0 && (KeptAddresses.HasFixed(task.Spec)

@@ -107,7 +107,7 @@ internal sealed class ServiceOrchestrator(WorkQueue queue, DateTimeOffset now, I
         var schedule = ScheduleOptions.Effective(context.Service.Spec);
         var runs = JobRunPlan.Plan(context, work.Job, schedule);
         queue.AddAt(runs.WakeAt, new ServiceKey(work.Id));
-        if (runs.Commands.Count > 0 || schedule is null)
+        if (runs.Commands.Count > 0 || schedule is null || context.Service.ScheduleStatus!.IsPaused)
             return runs.Commands;
         var times = JobSchedulePlan.Plan(context, schedule);
         queue.AddAtHostTime(times.WakeAt, new ServiceKey(work.Id));

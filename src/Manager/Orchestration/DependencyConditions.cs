@@ -74,7 +74,8 @@ internal static class DependencyConditions
     {
         var run = tasks.Templates.Where(t => t.JobIteration == other.JobStatus?.JobIteration.Index).ToList();
         var desired = other.Spec.Mode.IsGlobal ? Math.Max(1, run.Sum(t => t.Slots)) : SlotPlan.Count(other);
-        return run.Where(t => ReferenceEquals(t.Template, other.Spec.TaskTemplate)).Sum(t => t.CompletedSlots) >= desired;
+        return run.Where(t => other.Spec.Mode.IsJob || ReferenceEquals(t.Template, other.Spec.TaskTemplate))
+            .Sum(t => t.CompletedSlots) >= desired;
     }
 
     /// <summary>Describes the newest task of the other service's first slot. A slot with an error is preferred.</summary>

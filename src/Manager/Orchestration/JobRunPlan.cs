@@ -17,7 +17,7 @@ internal static class JobRunPlan
         var (running, queued) = (status.Running, status.Queued);
         var timeoutAt = running is null ? null : TimeoutAt(context, running, schedule);
         var deadlineAt = schedule is { Deadline.Ticks: > 0 } ? queued?.ScheduledAt + schedule.Deadline + context.State.ClockLead : null;
-        if (running is not null && progress.IsFinished(service))
+        if (running is not null && progress.IsFinished(service) && !context.AwaitsPreviousRun)
             return new([Finish(context, running)]);
         if (timeoutAt <= context.Now)
             return new([End(context, running!, RunState.TimedOut, ExplainTimeout(context))]);

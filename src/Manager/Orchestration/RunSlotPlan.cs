@@ -13,21 +13,17 @@ internal static class RunSlotPlan
     internal static ulong? FirstKept(ScheduleStatus? status) =>
         status?.Runs.FirstOrDefault(static run => run.StartedAt is not null)?.JobIteration?.Index;
 
-    internal static SlotDecision Plan(Slot slot)
+    /// <param name="former">The tasks of earlier runs that may be stopped.</param>
+    internal static SlotDecision Plan(Slot slot, IEnumerable<ServiceTask> former)
     {
         var context = slot.Context;
         var first = FirstKept(slot.Service.ScheduleStatus);
-        if (SlotDecision.Desire(TaskState.Remove, slot.Former.Where(t => !(t.JobIteration?.Index >= first))) is { Count: > 0 } removal)
+        if (SlotDecision.Desire(TaskState.Remove, former.Where(t => !(t.JobIteration?.Index >= first))) is { Count: > 0 } removal)
             return removal;
 
         // A lost task that gets no replacement would keep its run from ending.
         var ended = slot.Live.Where(t =>
             context.IsBetweenRuns || (context.IsLost(t) && (slot.Service.Spec.Mode.IsGlobal || !RestartRule.MayMove(t))));
-        if (SlotDecision.Desire(TaskState.Shutdown, slot.Former.Concat(ended)) is { Count: > 0 } stop)
-            return stop;
-
-        // The next run waits for a task on a silent node only until that counts as lost.
-        var lostAt = slot.Former.Concat(slot.Tasks).Where(t => !t.IsGone).Select(context.LostAt).Where(t => t > context.Now).Min();
-        return lostAt is null ? SlotDecision.Nothing : new() { WakeAt = lostAt };
+        return SlotDecision.Desire(TaskState.Shutdown, former.Concat(ended));
     }
 }

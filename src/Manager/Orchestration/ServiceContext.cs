@@ -33,6 +33,9 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
     /// <summary>The service is a job that waits for its schedule or for a request, so it gets no task.</summary>
     internal bool IsBetweenRuns { get; } = service.ScheduleStatus is { Running: null };
 
+    /// <summary>The service is a job whose present run gets no task yet, because tasks from before its last change still run.</summary>
+    internal bool AwaitsPreviousRun { get; } = JobTasks.CountPrevious(state.Tasks, service) > 0;
+
     /// <summary>The reason why its tasks may not start yet; null when they may.</summary>
     internal string? HoldsStart { get; } = DependencyConditions.HoldsStart(state, service);
 
@@ -145,10 +148,10 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
         return otherNode.Time;
     }
 
-    private IReadOnlyList<PortConfig> HostPorts => field ??= TaskSteps.HostPorts(service.Spec);
-
-    private bool HasNewestVersion(ServiceTask task) =>
+    internal bool HasNewestVersion(ServiceTask task) =>
         ReferenceEquals(task.Spec, service.Spec.TaskTemplate) && task.HostPorts.SequenceEqual(HostPorts) && !HasFormerTarget(task);
+
+    private IReadOnlyList<PortConfig> HostPorts => field ??= TaskSteps.HostPorts(service.Spec);
 
     private bool HasFormerTarget(ServiceTask task)
     {

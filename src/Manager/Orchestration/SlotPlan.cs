@@ -55,18 +55,17 @@ internal static class SlotPlan
     }
 
     /// <summary>
-    /// Removes the tasks of a job's earlier runs, and all tasks of a slot that the service does not have. <see cref="ScalePlan"/> chooses
-    /// those of a replicated service, and <see cref="RunSlotPlan"/> those of a job with a history of runs.
+    /// Removes the tasks of a slot that the service does not have. <see cref="ScalePlan"/> chooses those of a replicated service, and
+    /// <see cref="JobSlotPlan"/> those of a job.
     /// </summary>
     private static SlotDecision Empty(Slot slot)
     {
         var isUnwanted = slot.Service.PendingDelete || (slot.Service.Spec.Mode.IsGlobal
             ? slot.Context.State.Nodes.TryGetValue(slot.Id.Node, out var node) && !MayRunOn(slot.Service, node)
             : slot.Service.Spec.Mode.IsJob && slot.Id.Number > Count(slot.Service));
-        return isUnwanted ? SlotDecision.Desire(TaskState.Remove, [.. slot.Former, .. slot.Tasks])
-            : slot.Service.ScheduleStatus is not null ? RunSlotPlan.Plan(slot)
-            : slot.Former.IsEmpty ? SlotDecision.Nothing
-            : SlotDecision.Desire(TaskState.Remove, slot.Former);
+        return slot.Service is { Spec.Mode.IsJob: true, PendingDelete: false } ? JobSlotPlan.Plan(slot, isUnwanted)
+            : isUnwanted ? SlotDecision.Desire(TaskState.Remove, [.. slot.Former, .. slot.Tasks])
+            : SlotDecision.Nothing;
     }
 
     /// <summary>
@@ -76,7 +75,8 @@ internal static class SlotPlan
     private static SlotDecision Fill(Slot slot)
     {
         var (context, service) = (slot.Context, slot.Service);
-        if (slot.IsFilled || service.PendingDelete || service.Spec.Mode.ReplicatedJob is not null || context.IsBetweenRuns)
+        if (slot.IsFilled || service.PendingDelete || service.Spec.Mode.ReplicatedJob is not null || context.IsBetweenRuns
+            || context.AwaitsPreviousRun)
             return SlotDecision.Nothing;
         var isWanted = service.Spec.Mode.IsGlobal
             ? context.State.Nodes.GetValueOrDefault(slot.Id.Node) is { TakesTasks: true } node && MayRunOn(service, node)

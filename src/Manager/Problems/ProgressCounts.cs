@@ -27,7 +27,7 @@ internal sealed class ProgressCounts(ClusterState state, Service service)
             // Comparing a template may cost its digest, and most templates of a history have nothing to count.
             if (counts.JobIteration != service.JobStatus?.JobIteration.Index || counts.Tasks.Serving + counts.CompletedSlots == 0)
                 continue;
-            if (IsPresent(counts.Template))
+            if (service.Spec.Mode.IsJob || IsPresent(counts.Template))
                 (running, finished) = (running + counts.Tasks.Serving, finished + (mayEnd ? counts.CompletedSlots : 0));
             else
                 outdated += counts.Tasks.Serving;
@@ -41,9 +41,9 @@ internal sealed class ProgressCounts(ClusterState state, Service service)
             : new((ulong)(running - CountLost()), (ulong)finished, ServiceProgress.DesiredFor(service, unplaced: 0));
     }
 
-    /// <summary>Whether the task was made from the service's present template, target ports and run.</summary>
+    /// <summary>Whether the task was made from the service's present template and target ports, or for a job's present run.</summary>
     internal bool IsUpToDate(ServiceTask task) =>
-        IsPresent(task.Spec) && task.JobIteration == service.JobStatus?.JobIteration && !FormerTargets.AreUsedBy(service, task);
+        service.Spec.Mode.IsJob ? JobTasks.IsOfPresentRun(service, task) : IsPresent(task.Spec) && !FormerTargets.AreUsedBy(service, task);
 
     internal ServiceProgress CountTasks() => ServiceProgress.Count(
         service,

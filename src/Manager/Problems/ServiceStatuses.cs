@@ -45,6 +45,7 @@ internal sealed class ServiceStatuses(ClusterState state)
                 _ => replicas - Math.Min((ulong)doneSlots, replicas),
             },
             CompletedTasks = (ulong)(mode.IsJob ? complete : doneSlots),
+            PreviousRunTasks = (ulong)JobTasks.CountPrevious(state.Tasks, service),
         };
     }
 

@@ -89,7 +89,7 @@ internal static class MovePlan
         if (moving.FindAll(volume => !volume.Move!.IsStopping) is [_, ..] ahead)
         {
             return ahead.TrueForAll(volume => volume is { Move.FailingSince: null, Progress: { IsCaughtUp: true, Error: null } })
-                && group.Live.All(task => IsPrepared(group, task))
+                && group.Live.All(task => IsPrepared(group, task) && !IsAwaitedJob(state, task, ahead))
                 ? VolumeDecision.Edit(ahead.Select(volume => volume with { Move = volume.Move! with { IsStopping = true } }))
                 : VolumeDecision.Nothing;
         }
@@ -98,6 +98,13 @@ internal static class MovePlan
             ? VolumeDecision.Nothing
             : VolumeDecision.Edit(moving.Where(v => !v.Move!.IsFinal).Select(v => v with { Move = v.Move! with { IsFinal = true } }));
     }
+
+    /// <summary>A move that only the specs of other services call for waits for the end of a job's task.</summary>
+    private static bool IsAwaitedJob(ClusterState state, ServiceTask task, List<OwnedVolume> moving) =>
+        task is { JobIteration: not null, MayRun: true } && !moving.Exists(volume => volume.Move!.IsRequested)
+        && state.Nodes.GetValueOrDefault(task.NodeId) is
+            { Status: { State: NodeState.Ready, ShutdownAt: null }, Spec.Availability: not NodeAvailability.Drain } node
+        && NodeFit.Allows(node, task.Spec);
 
     /// <summary>
     /// The task's slot can go on at the target without a download. A task that waits for the old one's address cannot do more.

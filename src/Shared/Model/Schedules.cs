@@ -45,8 +45,11 @@ public enum RunOverlap
 /// <summary>The runs of a job that has a schedule, or was run on request. Such a job has tasks only for these runs.</summary>
 public sealed record ScheduleStatus
 {
-    /// <summary>The next scheduled time, as the leader computed it. Null: the job has no schedule, or a new one.</summary>
+    /// <summary>The next scheduled time, as the leader computed it. Null: the job has no schedule, a new or a paused one.</summary>
     public DateTimeOffset? Next { get; init; }
+
+    /// <summary>An operator has paused the schedule. Its times pass without a run or a record.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsPaused { get; init; }
 
     /// <summary>The reason why the leader cannot follow the schedule, such as a time zone that its host lacks.</summary>
     public string? Problem { get; init; }
@@ -100,6 +103,9 @@ public sealed record JobRun
     /// <summary>The reason why it did not succeed.</summary>
     public string? Reason { get; init; }
 
+    /// <summary>A user has ended the run, so it has failed. It has no state of its own, which released clients would refuse.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsCancelled { get; init; }
+
     [JsonIgnore] public bool HasEnded => State is not (RunState.Queued or RunState.Running);
 
     /// <summary>Its work was not done, and no rule for overlap wanted that.</summary>
@@ -120,7 +126,7 @@ public enum RunState
     /// <summary>It was stopped for the next run.</summary>
     [JsonStringEnumMemberName("replaced")] Replaced,
 
-    /// <summary>It was due while the previous run had not ended.</summary>
+    /// <summary>It was due while the previous run had not ended, or was queued when its schedule was paused.</summary>
     [JsonStringEnumMemberName("skipped")] Skipped,
 
     /// <summary>It could not start before its deadline, or before the next scheduled time.</summary>

@@ -146,6 +146,9 @@ public sealed record ServiceStatus
     /// <summary>The tasks whose readiness check does not pass. They do not count as running. Not in Docker's API.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public ulong NotReadyTasks { get; init; }
 
+    /// <summary>The tasks of a job that had begun before its last change. The new run waits for their end. Not in Docker's API.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public ulong PreviousRunTasks { get; init; }
+
     public ServiceVerdict? Verdict { get; init; }
 }
 

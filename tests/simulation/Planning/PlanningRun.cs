@@ -43,6 +43,9 @@ internal sealed class PlanningRun
     /// <summary>Whether services also mount cluster volumes.</summary>
     internal bool HasClusterVolumes { get; init; }
 
+    /// <summary>Whether an operator also changes, cancels and pauses jobs, and replaces their secret.</summary>
+    internal bool HasJobs { get; init; }
+
     /// <summary>Whether an operator also rebalances, whenever a task can move.</summary>
     internal bool Rebalances { get; init; }
 
@@ -56,10 +59,13 @@ internal sealed class PlanningRun
         Apply(events.ForNetwork(state, now));
         Apply(events.ForNetwork(state, now));
         var volumes = HasClusterVolumes ? new ClusterVolumeEvents(random, ids, () => (state, now), Apply) : null;
+        var jobs = HasJobs ? new JobEvents(random, ids) : null;
         for (var i = 0; i < Events; i++)
         {
             Apply(volumes?.Adapt(events.Next(state, now)) ?? events.Next(state, now));
             volumes?.Step();
+            if (jobs is not null)
+                Apply(jobs.Next(state, now));
             if (Rebalances)
                 Rebalance();
             if (random.Chance(2))
@@ -114,6 +120,7 @@ internal sealed class PlanningRun
             }
 
             var turn = new Turn(decision.Commands) { At = now };
+            JobRules.Check(state, turn, queue.State);
             if (random.Chance(10))
                 Apply(events.Next(state, now));
             if (turn.Steps.Count > 0 && random.Chance(95))
@@ -127,6 +134,8 @@ internal sealed class PlanningRun
     private void Apply(Command command)
     {
         var applied = CommandApplier.Run(state, state.Index + 1, command with { Rules = ApplyRules.Newest });
+        if (command is not Turn)
+            JobRules.Check(state, command, applied.State);
         state = applied.Fault is { } fault ? throw fault : applied.State;
         now += TimeSpan.FromMilliseconds(1);
     }
@@ -164,7 +173,13 @@ internal sealed class PlanningRun
         {
             var slots = state.Tasks.OfService(service.Id).Where(t => t.DesiredState < TaskState.Remove).ToLookup(SlotId.For);
             if (service.ScheduleStatus is { } runs)
-                Assert.All(slots.SelectMany(s => s).Where(t => t.IsLive), t => Assert.Equal(runs.Running?.JobIteration, t.JobIteration));
+            {
+                // Only a task from before the job had a history can be of another run.
+                Assert.All(
+                    slots.SelectMany(s => s).Where(t => t.IsLive && (t.JobIteration == service.JobStatus!.JobIteration || !t.MayRun)),
+                    t => Assert.Equal(runs.Running?.JobIteration, t.JobIteration));
+            }
+
             if (service.Spec.Mode.Replicated is not null)
                 Assert.Equal((int)ReplicaCount.For(service), slots.Count);
         }

@@ -18,6 +18,10 @@ public sealed class PlanningTests
         Run(Seeds.Take(40), seed => new(seed) { HasClusterVolumes = true });
 
     [Fact]
+    public void No_change_stops_a_running_job_and_no_secret_repeats_a_finished_one() =>
+        Run(Seeds.Take(100), seed => new(seed) { HasJobs = true });
+
+    [Fact]
     public void The_keys_miss_no_step_of_a_rebalancing()
     {
         var states = new HashSet<RebalanceMoveState>();

@@ -115,6 +115,8 @@ internal sealed class ServiceText
 
         if (status?.Problem is { } problem)
             Line($" Problem:\t{problem}");
+        else if (status is { IsPaused: true })
+            Line(" Next run:\tnone, the schedule is paused");
         else if (status?.Next is { } next)
             Line($" Next run:\t{ScheduleText.Time(next)}");
         if (status?.LastResult is { } last)

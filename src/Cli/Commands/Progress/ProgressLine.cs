@@ -32,9 +32,13 @@ internal sealed record ProgressLine(string Name, VerdictState State, string Text
         var isFailed = verdict.State == VerdictState.Failed;
         if (service.ScheduleStatus is { } runs)
         {
-            var next = ScheduleText.DescribeNext(runs) ?? (verdict.State == VerdictState.Running ? "runs on request" : "scheduling");
+            var next = ScheduleText.DescribeNext(runs) ?? problem?.Argument("error")
+                ?? (verdict.State == VerdictState.Running ? "runs on request" : "scheduling");
             return Line(next, $"{name}: {next}");
         }
+
+        if (service.ServiceStatus is { PreviousRunTasks: > 0 })
+            return Line($"waits for its previous run, which \"orch service run --cancel {name}\" would end");
 
         var error = problem?.Argument("error") ?? "";
         var task = tasks.FirstOrDefault(t => problem?.Tasks.Contains(t.Id) == true);

@@ -27,7 +27,7 @@ internal static class ServiceRow
     {
         _ when service.UpdateStatus is { IsPaused: true } && !service.UpdatesPaused => Severity.Bad,
         _ when service.ScheduleStatus is { Problem: not null } or { Running: null, LastResult.HasFailed: true } => Severity.Bad,
-        _ when service.ScheduleStatus is { Running: null } => Severity.Good,
+        _ when service.ScheduleStatus is { Running: null } runs => runs.IsPaused ? Severity.Faint : Severity.Good,
         var status when service.Spec.Mode.IsJob => status.CompletedTasks >= Completions(service) ? Severity.Good : Severity.Busy,
         { DesiredTasks: 0, RunningTasks: 0, CompletedTasks: 0 } => Severity.Faint,
         { DesiredTasks: > 0, RunningTasks: 0 } => Severity.Bad,
@@ -40,7 +40,8 @@ internal static class ServiceRow
     internal static string ReplicasInWords(Service service) => service.ScheduleStatus switch
     {
         { Running: null, Problem: not null } => "schedule stopped",
-        { Running: null, LastResult: { HasFailed: true } last } => $"last run {ScheduleText.State(last.State)}",
+        { Running: null, IsPaused: true } => "schedule paused",
+        { Running: null, LastResult: { HasFailed: true } last } => $"last run {ScheduleText.State(last)}",
         { Running: null, Next: not null } => "scheduled",
         _ => TasksInWords(service),
     };
@@ -69,7 +70,10 @@ internal static class ServiceRow
         if (service.Spec.Mode.IsJob)
         {
             var total = Completions(service);
-            return $"{status?.RunningTasks ?? 0}/{status?.DesiredTasks ?? 0} ({status?.CompletedTasks ?? 0}/{total} completed)";
+            var note = service.ScheduleStatus is { IsPaused: true } ? " (paused)"
+                : status is { PreviousRunTasks: > 0 } ? " (waits for its previous run)"
+                : "";
+            return $"{status?.RunningTasks ?? 0}/{status?.DesiredTasks ?? 0} ({status?.CompletedTasks ?? 0}/{total} completed){note}";
         }
 
         var done = status?.CompletedTasks is > 0 and var d ? $" ({d} completed)" : "";

@@ -8,7 +8,7 @@ using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Services;
 
-/// <summary><c>orch service run</c>: starts a run of a job, prints its output, and exits with its result.</summary>
+/// <summary><c>orch service run</c>: starts a run of a job, prints its output, and exits with its result; or cancels a run.</summary>
 internal static class ServiceRunCommand
 {
     /// <summary>The exit code of timeout(1).</summary>
@@ -18,14 +18,22 @@ internal static class ServiceRunCommand
     {
         var detach = Flags.Switch("--detach", "Print the run's number and exit instead of waiting for its result", "-d");
         var quiet = Flags.Quiet("Suppress the run's output");
+        var cancel = Flags.Switch("--cancel", "End the job's run in progress instead of starting one; the run counts as failed");
         var name = Flags.One("SERVICE");
         var oneOff = new OneOffCommand();
         return new Command("run", "Run a job now, or a command like a service's task")
-            .WithAction(shell, [detach, quiet, name, .. oneOff.Symbols], async (call, stop) =>
+            .WithAction(shell, [cancel, detach, quiet, name, .. oneOff.Symbols], async (call, stop) =>
         {
-            if (oneOff.IsRequested(call, [detach, quiet]))
+            if (oneOff.IsRequested(call, [cancel, detach, quiet]))
                 return await oneOff.RunAsync(call, call.Get(name), stop);
             var job = await call.ServiceAsync(call.Get(name), stop);
+            if (call.Get(cancel))
+            {
+                await call.Client.SendAsync(HttpMethod.Post, $"/orch/services/{job.Id.Value}/cancel", stop);
+                await call.Shell.Out.WriteLineAsync(call.Get(name));
+                return 0;
+            }
+
             var run = await call.Client.SendRawAsync(
                 HttpMethod.Post, $"/orch/services/{job.Id.Value}/run", null, json => ModelJson.Read<JobRun>(json), stop);
             var number = run.Number.ToString(CultureInfo.InvariantCulture);
@@ -56,6 +64,23 @@ internal static class ServiceRunCommand
         { ExitCode: > 0 and < 256 and var code } => code,
         _ => 1,
     };
+
+    /// <summary>
+    /// A change of a job without a schedule ends its history, and lets the tasks that have begun finish. Null: the run has no task left.
+    /// </summary>
+    private static JobRun? FromTasks(Service job, JobRun run, List<ServiceTask> tasks)
+    {
+        if (tasks.Count == 0)
+            return null;
+        if (tasks.Exists(task => !task.Status.State.IsTerminal()))
+            return run with { State = RunState.Running };
+        run = run with { StartedAt = tasks.Min(task => task.CreatedAt), EndedAt = tasks.Max(task => task.UpdatedAt) };
+        if (tasks.Find(task => task.Status.State != TaskState.Complete)?.Status is { } failed)
+            return run with { State = RunState.Failed, Reason = failed.Err ?? failed.Message, ExitCode = failed.ContainerStatus?.ExitCode };
+        return (ulong)tasks.Count < job.Spec.Mode.ReplicatedJob?.TotalCompletions
+            ? run with { State = RunState.Replaced, Reason = "the job was changed, and runs again" }
+            : run with { State = RunState.Succeeded };
+    }
 
     private static async Task<int> ReportAsync(Invocation call, Service job, JobRun run)
     {
@@ -107,6 +132,7 @@ internal static class ServiceRunCommand
             await watch.WaitForChangeAsync(Timeout.InfiniteTimeSpan, call.Shell.Time, stop);
             var status = watch.Services.FirstOrDefault()?.ScheduleStatus;
             var now = status?.Runs.FirstOrDefault(one => one.JobIteration == run.JobIteration)
+                ?? FromTasks(job, run, [.. watch.Tasks.Where(task => task.JobIteration == run.JobIteration)])
                 ?? throw new CommandException($"run {run.Number} is gone: {job.Spec.Name} was removed or changed during the wait");
             if (now.HasEnded)
                 return now;

@@ -34,7 +34,7 @@ internal static class ServiceRunsCommand
             new("Started", "STARTED", run => run.StartedAt is { } time ? Humanized.Ago(time, now) : "") { Brief = Humanized.Abbreviate },
             new("StartedAt", "STARTED AT", run => run.StartedAt is { } time ? CellFormat.Time(time) : ""),
             new("Duration", "DURATION", run => Duration(run, now)),
-            new("State", "STATE", run => ScheduleText.State(run.State)) { Severity = SeverityOf },
+            new("State", "STATE", ScheduleText.State) { Severity = SeverityOf },
             new("ExitCode", "EXIT CODE", run => run.ExitCode?.ToString(CultureInfo.InvariantCulture) ?? "") { BriefHeader = "EXIT" },
             new("Reason", "REASON", Reason),
         ],

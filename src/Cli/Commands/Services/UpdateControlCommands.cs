@@ -10,7 +10,7 @@ internal static class UpdateControlCommands
     internal static Command Pause(Shell shell)
     {
         var names = Flags.Several("SERVICE");
-        return new Command("pause", "Pause the updates of one or more services; their tasks keep running")
+        return new Command("pause", "Pause the updates of services, or the schedules of jobs; their tasks keep running")
             .WithAction(shell, [names], (call, stop) => call.EachAsync(call.Get(names), async name =>
             {
                 await SendAsync(call, await call.ServiceAsync(name, stop), "pause", stop);
@@ -18,7 +18,8 @@ internal static class UpdateControlCommands
             }));
     }
 
-    internal static Command Resume(Shell shell) => Continuing(shell, "resume", "Resume a service's paused update");
+    internal static Command Resume(Shell shell) =>
+        Continuing(shell, "resume", "Resume a service's paused update, or a job's paused schedule");
 
     internal static Command Promote(Shell shell) =>
         Continuing(shell, "promote", "Give the canary's version to all tasks of a service");

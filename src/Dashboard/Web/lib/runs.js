@@ -11,7 +11,7 @@ export const runsOf = service => service.ScheduleStatus?.Runs ?? [];
 /** { word, tone } */
 export function runState(run) {
     const [word, tone] = states[run.State] ?? [run.State, 'ended'];
-    return { word, tone };
+    return { word: run.IsCancelled ? 'Cancelled' : word, tone };
 }
 
 export const isOpen = run => ['queued', 'running'].includes(run.State);
@@ -31,6 +31,8 @@ export function idleState(service) {
         return null;
     if (service.ScheduleStatus.Problem)
         return { word: 'Schedule stopped', tone: 'waits' };
+    if (service.ScheduleStatus.IsPaused)
+        return { word: 'Schedule paused', tone: 'ended' };
     const last = lastResult(service);
     if (last && last.State !== 'succeeded')
         return { word: runState(last).word, tone: 'waits' };

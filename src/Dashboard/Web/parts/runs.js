@@ -18,13 +18,13 @@ const scheduled = ({ ScheduledAt: first, ScheduledUntil: last }) =>
 const length = run => run.StartedAt && run.EndedAt && span((Date.parse(run.EndedAt) - Date.parse(run.StartedAt)) / 1000);
 
 export function runCards(service) {
-    const { Next: next, Problem: problem } = service.ScheduleStatus;
+    const { Next: next, Problem: problem, IsPaused: isPaused } = service.ScheduleStatus;
     const [schedule, last] = [scheduleOf(service), lastResult(service)];
     const logLink = run => h('a', { href: `${servicePath(service.Spec.Name, 'logs')}&run=${run.Number}` }, 'Log');
     return [
         schedule && card('Schedule', null, errorNote(problem && `The schedule is stopped: ${problem}`), facts([
             ['Times', [h('code', schedule.Cron), ` in ${schedule.Zone ?? 'UTC'}`]],
-            ['Next run', !problem && next && [due(next), ` (${localTime(next)})`]],
+            ['Next run', isPaused ? 'None: the schedule is paused' : !problem && next && [due(next), ` (${localTime(next)})`]],
             ['Last result', last && [tag(runState(last)), ' ', time(last.EndedAt)]],
         ])),
         card('Runs', null, table('runs', runsOf(service).toReversed(), [

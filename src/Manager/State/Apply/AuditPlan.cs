@@ -13,10 +13,11 @@ internal static class AuditPlan
         if (command.By is not { Length: > 0 } by || !ApplyRules.Includes(command.Rules, ClusterCapabilities.AuditTrail))
             return state;
         var trail = state.Audit;
+        var verb = command switch { RunJob => "run", CancelRun => "cancel", _ => null };
         foreach (var change in changes)
         {
             if (Describe(change) is var (type, action, id, name))
-                trail = trail.Add(new(state.Index, command.At, by, type, command is RunJob ? "run" : action, id, name));
+                trail = trail.Add(new(state.Index, command.At, by, type, verb ?? action, id, name));
         }
 
         return state with { Audit = trail };

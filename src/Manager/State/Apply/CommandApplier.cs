@@ -128,6 +128,7 @@ internal static class CommandApplier
             case SetSlotAddresses set: ServiceSteps.SetAddresses(draft, set); break;
             case DeleteServices delete: ServiceSteps.Delete(draft, delete); break;
             case RunJob run: ScheduleSteps.Request(draft, run); break;
+            case CancelRun cancel: ScheduleSteps.Cancel(draft, cancel); break;
             case AdvanceSchedule advance: ScheduleSteps.Advance(draft, advance); break;
             case StartRun start: ScheduleSteps.Start(draft, start); break;
             case EndRun end: ScheduleSteps.End(draft, end); break;

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
@@ -6,7 +7,7 @@ using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Apply;
 
-/// <summary>Applies the commands that queue, start and end the runs of a job. It reads neither a cron expression nor a zone.</summary>
+/// <summary>Applies the commands that queue, start and end a job's runs. It reads neither a cron expression nor a zone.</summary>
 internal static class ScheduleSteps
 {
     internal static bool IsScheduled(Draft draft, ServiceSpec spec) => ScheduleOf(draft, spec) is not null;
@@ -20,25 +21,72 @@ internal static class ScheduleSteps
             return null;
         var (status, old) = (service.ScheduleStatus ?? Adopt(service), ScheduleOptions.Effective(service.Spec));
         var hasSameTimes = old?.Cron == schedule?.Cron && old?.Zone == schedule?.Zone;
-        return Trim(hasSameTimes ? status : status with { Next = null, Problem = null }, spec);
+        return Trim(
+            hasSameTimes ? status : status with { Next = null, Problem = null, IsPaused = status.IsPaused && schedule is not null }, spec);
     }
 
     internal static void Request(Draft draft, RunJob command)
     {
-        if (!draft.Services.TryGetValue(command.Id, out var service) || service.PendingDelete)
-            draft.Refuse(RefusalKind.NotFound, $"service {command.Id} not found");
-        else if (!service.Spec.Mode.IsJob)
-            draft.Refuse(RefusalKind.Invalid, $"service {service.Spec.Name} is not a job: its mode must be replicated-job or global-job");
-        else if (FindOverlap(draft, service) is { } overlap)
+        if (FindJob(draft, command.Id) is not { } service)
+            return;
+        if (FindOverlap(draft, service) is { } overlap)
             draft.Refuse(RefusalKind.Conflict, $"job {service.Spec.Name} cannot run now: {overlap}");
         else
             Store(draft, service, Append(draft, service.ScheduleStatus ?? Adopt(service), new() { State = RunState.Queued }));
     }
 
+    /// <summary>The tasks are stopped in this entry. A task that was left to the leader could be spared by a change of the job.</summary>
+    internal static void Cancel(Draft draft, CancelRun command)
+    {
+        if (FindJob(draft, command.Id) is not { } job)
+            return;
+        var live = draft.Tasks.OfService(job.Id).Where(task => task.IsLive).ToList();
+        var status = job.ScheduleStatus ?? (IsUnfinished(draft, job, live) ? Adopt(job) : new());
+        if (JobTasks.CountPrevious(draft.Tasks, job) > 0)
+        {
+            live.RemoveAll(task => JobTasks.IsOfPresentRun(job, task));
+            draft.Record(job); // the run has no record, and the audit trail lists no tasks
+        }
+        else if ((status.Running ?? status.Queued) is { } run)
+        {
+            var reason = command.By is { Length: > 0 } by ? $"cancelled by {by}" : "cancelled on request";
+            var cancelled = run with { State = RunState.Failed, IsCancelled = true, EndedAt = draft.At, Reason = reason };
+            Store(draft, job, Replace(status, cancelled));
+        }
+        else
+        {
+            draft.Refuse(RefusalKind.Conflict, $"job {job.Spec.Name} has no run in progress");
+            return;
+        }
+
+        foreach (var task in live)
+            draft.Put(task, task with { DesiredState = TaskState.Shutdown });
+    }
+
+    /// <summary>Pauses or resumes a schedule. Without a next time the leader begins at the present, and catches nothing up.</summary>
+    internal static void Control(Draft draft, Service job, UpdateAction action)
+    {
+        var isPaused = action == UpdateAction.Pause;
+        if (!IsScheduled(draft, job.Spec) || job.ScheduleStatus is not { } status)
+        {
+            draft.Refuse(RefusalKind.Conflict, $"job {job.Spec.Name} has no schedule to {(isPaused ? "pause" : "resume")}");
+        }
+        else if (!isPaused && !status.IsPaused)
+        {
+            draft.Refuse(RefusalKind.Conflict, $"job {job.Spec.Name} is not paused");
+        }
+        else
+        {
+            if (status.Queued is { ScheduledAt: not null } due)
+                status = Replace(status, due with { State = RunState.Skipped, EndedAt = draft.At, Reason = "the schedule was paused" });
+            Store(draft, job, status with { IsPaused = isPaused, Next = null, Problem = null });
+        }
+    }
+
     /// <summary>A time that was handled is refused, whichever leader names it and whatever its clock says.</summary>
     internal static void Advance(Draft draft, AdvanceSchedule command)
     {
-        if (ServiceSteps.Current(draft, command.Id, command.SpecVersion) is not { ScheduleStatus: { } status } service
+        if (ServiceSteps.Current(draft, command.Id, command.SpecVersion) is not { ScheduleStatus: { IsPaused: false } status } service
             || status.Next != command.From
             || command.Runs.Any(run => run.ScheduledAt is not { } time || status.Handled.Any(range => range.Contains(time))))
             return;
@@ -65,6 +113,24 @@ internal static class ScheduleSteps
         if (ended.HasEnded)
             Store(draft, service, Replace(status, ended));
     }
+
+    /// <summary>Refuses the entry and returns null unless the service is a job.</summary>
+    private static Service? FindJob(Draft draft, ServiceId id)
+    {
+        if (!draft.Services.TryGetValue(id, out var service) || service.PendingDelete)
+            draft.Refuse(RefusalKind.NotFound, $"service {id} not found");
+        else if (!service.Spec.Mode.IsJob)
+            draft.Refuse(RefusalKind.Invalid, $"service {service.Spec.Name} is not a job: its mode must be replicated-job or global-job");
+        else
+            return service;
+        return null;
+    }
+
+    /// <summary>The run of a job without a status has a task that is still to complete, or a slot that has had no task yet.</summary>
+    private static bool IsUnfinished(Draft draft, Service job, List<ServiceTask> live) =>
+        live.Exists(task => task.Status.State != TaskState.Complete)
+        || draft.Tasks.IndexFor(job.Id).Templates.Sum(t => t.JobIteration == job.JobStatus?.JobIteration.Index ? t.Slots : 0)
+            < ServiceIndex.SlotsOf(job);
 
     private static JobSchedule? ScheduleOf(Draft draft, ServiceSpec spec) =>
         spec.Mode.IsJob && draft.Has(ClusterCapabilities.Schedules) ? ScheduleOptions.Effective(spec) : null;

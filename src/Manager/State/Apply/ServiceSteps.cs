@@ -188,7 +188,8 @@ internal static class ServiceSteps
         var template = known.OfType<TaskSpec>().Distinct(ReferenceEqualityComparer.Instance).Cast<TaskSpec>()
             .FirstOrDefault(t => StateJson.Same(t, spec.TaskTemplate, StateJson.TaskSpec)) ?? spec.TaskTemplate;
         var isKept = ReferenceEquals(template, service.Spec.TaskTemplate)
-            || (draft.Has(ClusterCapabilities.EquivalentSpecs) && SpecEquivalence.HasSameTasks(draft, service.Spec, spec));
+            || (draft.Has(ClusterCapabilities.EquivalentSpecs) && SpecEquivalence.HasSameTasks(draft, service.Spec, spec))
+            || SpecEquivalence.HasSameWork(draft, service.Spec, spec);
         if (draft.Has(ClusterCapabilities.EquivalentSpecs))
         {
             GiveTemplate(draft, service.Id, spec with { TaskTemplate = template });
@@ -207,7 +208,7 @@ internal static class ServiceSteps
             UpdateStatus = spec.Mode.IsJob ? null : continues ? UpdateSteps.Continue(service, spec) : status,
             UpdatesPaused = service.UpdatesPaused && status is null, // a rollback does not wait
             // A job runs again when its template changes, which --force does, too. When only its counts change, the present run continues.
-            // With a schedule, the next run gets the template.
+            // With a schedule, or with only new versions of its secrets and configs, the next run gets the template.
             JobStatus = isKept || runs is not null ? service.JobStatus : Run(draft, spec),
             ScheduleStatus = runs,
         });

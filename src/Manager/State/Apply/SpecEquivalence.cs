@@ -33,6 +33,22 @@ internal static class SpecEquivalence
         : HasSameTasks(a, b) && (draft.Has(ClusterCapabilities.BoundedFailover)
             || VolumeMounts.FailoverSettings(a.TaskTemplate).ToHashSet().SetEquals(VolumeMounts.FailoverSettings(b.TaskTemplate)));
 
+    /// <summary>A job's tasks differ at most in the versions of their secrets and configs. Such a change starts no run.</summary>
+    internal static bool HasSameWork(Draft draft, ServiceSpec a, ServiceSpec b) =>
+        a.Mode.IsJob && draft.Has(ClusterCapabilities.JobControl) && HasSameTasks(draft, WithoutVersions(a), WithoutVersions(b));
+
+    private static ServiceSpec WithoutVersions(ServiceSpec spec) => spec.TaskTemplate.ContainerSpec is not { } container ? spec : spec with
+    {
+        TaskTemplate = spec.TaskTemplate with
+        {
+            ContainerSpec = container with
+            {
+                Secrets = [.. container.Secrets.Select(secret => secret with { SecretId = secret.SecretName })],
+                Configs = [.. container.Configs.Select(config => config with { ConfigId = config.ConfigName })],
+            },
+        },
+    };
+
     private static bool IsSame(ServiceMode mode, TaskSpec a, TaskSpec b) =>
         IsSame(new() { Mode = mode, TaskTemplate = a }, new() { Mode = mode, TaskTemplate = b });
 

@@ -20,6 +20,12 @@ internal static class UpdateSteps
             return;
         }
 
+        if (service.Spec.Mode.IsJob && command.Action != UpdateAction.Promote && draft.Has(ClusterCapabilities.JobControl))
+        {
+            ScheduleSteps.Control(draft, service, command.Action);
+            return;
+        }
+
         if (FindProblem(service, command.Action) is { } problem)
         {
             draft.Refuse(RefusalKind.Conflict, $"service {service.Spec.Name} {problem}");

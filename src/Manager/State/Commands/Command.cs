@@ -16,6 +16,7 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(ControlUpdate), "service-control-update")]
 [JsonDerivedType(typeof(RemoveService), "service-remove")]
 [JsonDerivedType(typeof(RunJob), "job-run")]
+[JsonDerivedType(typeof(CancelRun), "job-cancel")]
 [JsonDerivedType(typeof(AdvanceSchedule), "schedule-advance")]
 [JsonDerivedType(typeof(StartRun), "run-start")]
 [JsonDerivedType(typeof(EndRun), "run-end")]

@@ -5,6 +5,9 @@ namespace Orchestrator.Manager.State.Commands;
 /// <summary>Queues a run of a job, on a client's request. The run's iteration is the index of this entry.</summary>
 internal sealed record RunJob(ServiceId Id) : Command;
 
+/// <summary>Ends the oldest run of a job that has not ended, on a client's request.</summary>
+internal sealed record CancelRun(ServiceId Id) : Command;
+
 /// <summary>Records the scheduled times that have come, and the next one. The leader computes them: hosts differ in their zones.</summary>
 /// <param name="From">The next time that the job had when this was planned. With another one, the command does nothing.</param>
 internal sealed record AdvanceSchedule(ServiceId Id, ulong SpecVersion, DateTimeOffset? From, DateTimeOffset? Next) : LeaderCommand

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Manager.State.Commands;
 
-/// <summary>Pauses, resumes or promotes a service's update. The spec stays as it is.</summary>
+/// <summary>Pauses, resumes or promotes a service's update, or pauses or resumes a job's schedule. The spec stays as it is.</summary>
 internal sealed record ControlUpdate(ServiceId Id, UpdateAction Action) : Command;
 
 /// <summary>The leader's verdict that too many of a canary's requests have failed. The update's plan reacts to it.</summary>

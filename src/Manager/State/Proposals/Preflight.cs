@@ -39,6 +39,9 @@ internal static class Preflight
                 ClusterCapability.CountsAsManager(node) ? [] : NewManager(state, node),
             ForgetVolume => ClusterCapabilities.VolumeInventory.Check(state.NodeIndex.Outdated.Values),
             MarkProblems => ClusterCapabilities.ProblemCodes.Check(state.NodeIndex.Outdated.Values),
+            CancelRun => ClusterCapabilities.JobControl.Check(state.NodeIndex.Outdated.Values),
+            ControlUpdate control when state.Services.GetValueOrDefault(control.Id) is { Spec.Mode.IsJob: true } =>
+                ClusterCapabilities.JobControl.Check(state.NodeIndex.Outdated.Values),
             ControlUpdate => ClusterCapabilities.ResumableUpdates.Check(state.NodeIndex.Outdated.Values),
             BeginRebalance or CancelRebalance => ClusterCapabilities.Rebalancing.Check(state.NodeIndex.Outdated.Values),
             PromoteVolume => ClusterCapabilities.BoundedFailover.Check(state.NodeIndex.Outdated.Values),

@@ -42,7 +42,7 @@ internal static class UserPolicy
 
     private static bool IsForDeployers(Command command) => command is CreateService or UpdateService or ControlUpdate or RemoveService
         or RestoreService or DeployStack or RestoreStack or CreateNetwork or RemoveNetwork or CreateSecret or UpdateSecret or RemoveSecret
-        or CreateConfig or UpdateConfigLabels or RemoveConfig or ReplacePayload or RunJob or RemoveStack;
+        or CreateConfig or UpdateConfigLabels or RemoveConfig or ReplacePayload or RunJob or CancelRun or RemoveStack;
 
     private static string Locate(ObjectChange change) => (change.After ?? change.Before) switch
     {

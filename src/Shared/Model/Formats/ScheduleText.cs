@@ -9,7 +9,7 @@ public static class ScheduleText
         string.Create(CultureInfo.InvariantCulture, $"{time.UtcDateTime:yyyy-MM-dd HH:mm} UTC");
 
     /// <summary><c>timed out</c></summary>
-    public static string State(RunState state) => state.ToWireName().Replace('_', ' ');
+    public static string State(JobRun run) => run.IsCancelled ? "cancelled" : Words(run.State);
 
     /// <summary><c>run 7 failed: task: non-zero exit (3)</c></summary>
     public static string Describe(JobRun run)
@@ -21,7 +21,7 @@ public static class ScheduleText
             _ => "",
         };
         var reason = run.Reason is null ? "" : ": " + run.Reason;
-        return string.Create(CultureInfo.InvariantCulture, $"run {run.Number} {verb}{State(run.State)}{reason}");
+        return string.Create(CultureInfo.InvariantCulture, $"run {run.Number} {verb}{Words(run.State)}{reason}");
     }
 
     /// <summary>The present run, the last result and the next time, as far as the job has them.</summary>
@@ -33,6 +33,9 @@ public static class ScheduleText
 
     /// <summary>The next time, or the reason why the job has none. Null without a schedule.</summary>
     public static string? DescribeNext(ScheduleStatus status) => status.Problem is { } problem ? $"its schedule is stopped: {problem}"
+        : status.IsPaused ? "its schedule is paused"
         : status.Next is { } time ? $"next run at {Time(time)}"
         : null;
+
+    private static string Words(RunState state) => state.ToWireName().Replace('_', ' ');
 }

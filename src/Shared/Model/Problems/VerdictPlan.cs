@@ -44,11 +44,17 @@ public static class VerdictPlan
         // A change starts no run of such a job, so it has succeeded when the leader has taken up the schedule.
         if (service.ScheduleStatus is { } runs)
         {
-            var isTakenUp = runs.Next is not null || ScheduleOptions.Effective(service.Spec) is null;
+            // Without a schedule, the first run is that of the job's last change.
+            var hasSchedule = ScheduleOptions.Effective(service.Spec) is not null;
+            if (!hasSchedule && runs.Runs is [{ Number: 1, IsCancelled: true }])
+                return Verdict(VerdictState.Failed, ServiceProblemPlan.FindFailedRun(service));
+            var isTakenUp = runs.Next is not null || runs.IsPaused || !hasSchedule;
             return ServiceProblemPlan.FindStoppedSchedule(service) is { } stopped ? Verdict(VerdictState.Failed, stopped)
                 : Verdict(isTakenUp ? VerdictState.Running : VerdictState.Progressing);
         }
 
+        if (service.ServiceStatus is { PreviousRunTasks: > 0 })
+            return Verdict(VerdictState.Progressing);
         var isOwnRollback = scope.IsRollback || service.SpecVersion.Index <= scope.Since;
         if (ServiceProblemPlan.FindUpdate(service, isAutomaticRollback: !isOwnRollback, error: null) is { } update)
         {
@@ -88,7 +94,10 @@ public static class VerdictPlan
         var status = slot.Newest.Status;
         if (slot.Type == TaskNodeDown ? lasted >= NodeGrace : IsFinalWait(service, progress, slot, lasted))
             return slot with { Failures = [] };
-        var ended = slot.Failures.Where(t => !(t.Version.Index <= scope.Since)).ToList();
+
+        // A change that starts no run does not repair a job that has failed for good.
+        var ended = slot.Failures.Where(t => !(t.Version.Index <= scope.Since) || (service.Spec.Mode.IsJob && status.GivenUp is not null))
+            .ToList();
         if (service.UpdateStatus is { IsInProgress: true } || status.State == TaskState.Running || ended is not [var last, ..])
             return null;
         var policy = service.Spec.TaskTemplate.RestartPolicy ?? new();

@@ -123,6 +123,12 @@ public static partial class ClusterCapabilities
         StoredProperties = ["(kind=volume-restore).SourceVolume", "(kind=volume-restore).With"],
     });
 
+    /// <summary>A run can be cancelled and a schedule paused, and a new version of a secret or config starts no run.</summary>
+    public static ClusterCapability JobControl { get; } = Add(new("the control of a job's runs", Release12, Managers)
+    {
+        StoredProperties = ["(kind=job-cancel)", "Runs[].IsCancelled", "ScheduleStatus.IsPaused", "ServiceStatus.PreviousRunTasks"],
+    });
+
     private static ClusterCapability Add(ClusterCapability capability)
     {
         entries ??= [];

@@ -7,6 +7,10 @@ public sealed class ServiceRunTests
 {
     private const string Queued = """{"Number":4,"State":"queued","JobIteration":{"Index":9}}""";
 
+    private const string Ended = """
+        {"ID":"t1","Spec":{},"JobIteration":{"Index":9},"Status":{"State":"failed","Err":"exit (3)","ContainerStatus":{"ExitCode":3}}}
+        """;
+
     [Theory]
     [InlineData("""  "State":"succeeded","ExitCode":0  """, 0, "report: run 4 succeeded")]
     [InlineData("""  "State":"failed","ExitCode":3,"Reason":"exit (3)"  """, 3, "report: run 4 failed: exit (3)")]
@@ -28,6 +32,25 @@ public sealed class ServiceRunTests
     {
         await using var fake = await StartAsync(Queued);
         Assert.Equal(new CliResult(0, "4\n", ""), await fake.RunAsync("service", "run", "-d", "report"));
+    }
+
+    [Fact]
+    public async Task A_cancel_starts_no_run_and_the_run_is_listed_as_cancelled()
+    {
+        await using var fake = await StartAsync("""{"Number":1,"State":"failed","IsCancelled":true}""");
+        fake.On("POST /orch/services/s1/cancel", "", 204);
+        Assert.Equal(new CliResult(0, "report\n", ""), await fake.RunAsync("service", "run", "--cancel", "report"));
+        Assert.Equal("POST /orch/services/s1/cancel", fake.Calls.Last().Call);
+        Assert.Equal("cancelled\n", (await fake.RunAsync("service", "runs", "--format", "{{.State}}", "report")).Out);
+    }
+
+    [Fact]
+    public async Task A_run_whose_history_a_change_has_ended_gets_the_result_of_its_tasks()
+    {
+        await using var fake = await StartAsync(Queued);
+        fake.OnWatch(Change(Queued), $$"""{"Services":[{{Job("")}}],"Tasks":[{{Ended}}]}""".ReplaceLineEndings(""));
+        var ran = await fake.RunAsync("service", "run", "-q", "report");
+        Assert.Equal((3, "report: run 4 failed: exit (3)\n"), (ran.Code, ran.Error));
     }
 
     [Fact]

@@ -44,5 +44,8 @@ public sealed class JobRunApiTests : AppliedApiScene
         SetManagerRelease("0.10.0");
         Assert.Contains("upgrade host-1 first", await RefusalAsync("POST", "/services/create", Json(Report)), StringComparison.Ordinal);
         Assert.Contains("upgrade host-1 first", await RefusalAsync("POST", "/orch/services/plain/run"), StringComparison.Ordinal);
+        SetManagerRelease("0.11.0");
+        Assert.Contains("upgrade host-1 first", await RefusalAsync("POST", "/orch/services/plain/cancel"), StringComparison.Ordinal);
+        Assert.Contains("upgrade host-1 first", await RefusalAsync("POST", "/orch/services/plain/pause"), StringComparison.Ordinal);
     }
 }

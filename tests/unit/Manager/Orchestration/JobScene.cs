@@ -1,7 +1,9 @@
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Tests.Unit.Manager.Orchestration;
 
@@ -22,6 +24,9 @@ internal sealed class JobScene
     internal Service Service => Scene.State.Services[Id];
     internal ScheduleStatus Status => Service.ScheduleStatus!;
     internal IReadOnlyList<ServiceTask> Running => [.. Scene.Tasks.Where(t => t.IsServing)];
+
+    internal ServiceVerdict Verdict => new ServiceProblems().Judge(
+        Scene.State, Service with { ServiceStatus = new ServiceStatuses(Scene.State).For(Service) }, scope: null, Scene.Now);
 
     /// <summary>The states of the runs, oldest first.</summary>
     internal string States => string.Join(' ', Status.Runs.Select(run => run.State.ToWireName()));

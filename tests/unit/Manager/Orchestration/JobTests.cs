@@ -70,11 +70,10 @@ public sealed class JobTests
         scene.Advance(10);
         Assert.Null(scene.Update(id, s => s with { TaskTemplate = s.TaskTemplate with { ForceUpdate = 1 } }).Refusal);
         scene.Settle();
-        Assert.Equal(TaskState.Remove, scene.State.Tasks[first[1].Id].DesiredState);
-        Assert.Equal([1], scene.Tasks.Where(t => t.JobIteration == scene.State.Services[id].JobStatus!.JobIteration).Select(t => t.Slot));
-        Run();
+        Assert.Equal((first[1].Id, TaskState.Running), (Assert.Single(scene.Tasks).Id, scene.Tasks[0].DesiredState));
+        End(first[1], TaskState.Complete);
         Assert.Equal([1, 2], Running().Select(t => t.Slot));
-        Assert.DoesNotContain(scene.Tasks, t => first.Any(f => f.Id == t.Id));
+        Assert.DoesNotContain(Running(), t => first.Any(f => f.Id == t.Id));
         Assert.Equal(scene.Now, scene.State.Services[id].JobStatus!.LastExecution);
         Assert.Null(scene.State.Services[id].UpdateStatus);
     }
@@ -89,8 +88,9 @@ public sealed class JobTests
         Run();
         Assert.Equal([2, 3], Running().Select(t => t.Slot));
         scene.Update(id, s => s with { Mode = new() { ReplicatedJob = new() { TotalCompletions = 2, MaxConcurrent = 5 } } });
-        Run();
-        Assert.Equal([2], Running().Select(t => t.Slot));
+        Assert.Equal([2, 3], Running().Select(t => t.Slot));
+        End(Running()[1], TaskState.Failed);
+        Assert.Equal([1, 2], scene.Tasks.Select(t => t.Slot));
     }
 
     [Fact]

@@ -65,6 +65,7 @@ public sealed class DeployerTests
     [InlineData("POST", "/services/bank_db/update?version=1")]
     [InlineData("POST", "/orch/services/bank_db/pause")]
     [InlineData("POST", "/orch/services/bank_db/run")]
+    [InlineData("POST", "/orch/services/bank_db/cancel")]
     [InlineData("POST", "/orch/services/bank_db/rollback?to=1")]
     [InlineData("PUT", "/orch/secrets/bank_key/data")]
     [InlineData("DELETE", "/services/bank_db")]
@@ -86,6 +87,15 @@ public sealed class DeployerTests
         Assert.Equal(403, (await scene.SendAsync("eve", "POST", "/orch/services/shop_web/run")).Status);
         await scene.SucceedAsync("ci", "POST", "/orch/services/shop_web/run");
         Assert.NotNull(scene.State.ServiceIndex.Named("shop_web")!.ScheduleStatus!.Queued);
+        scene.Run();
+        foreach (var action in (string[])["pause", "cancel", "resume"])
+        {
+            var path = $"/orch/services/shop_web/{action}";
+            Assert.Equal(403, (await scene.SendAsync("eve", "POST", path)).Status);
+            await scene.SucceedAsync("ci", "POST", path);
+        }
+
+        Assert.True(scene.State.ServiceIndex.Named("shop_web")!.ScheduleStatus!.LastResult!.IsCancelled);
     }
 
     [Theory]

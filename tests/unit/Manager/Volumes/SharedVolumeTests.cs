@@ -21,6 +21,18 @@ public sealed class SharedVolumeTests : VolumeScene
     }
 
     [Fact]
+    public void A_move_for_another_service_s_spec_waits_for_a_running_job()
+    {
+        Add(Scene.Spec("other") with { Mode = new() { ReplicatedJob = new() } });
+        Constrain("node.id==node-3");
+        ReportMove(new() { Number = Volume.Move!.Number, IsCaughtUp = true });
+        Assert.False(Volume.Move!.IsStopping);
+        Scene.Report(Serving("other").Single(), TaskState.Complete);
+        FinishMove();
+        Assert.Equal(Third, Running.NodeId);
+    }
+
+    [Fact]
     public void A_drain_chooses_a_node_that_the_reader_can_use_too()
     {
         Add(Placed(Scene.Spec("other"), new() { Constraints = ["node.id!=node-2"] }));

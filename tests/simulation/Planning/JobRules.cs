@@ -1,0 +1,74 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Tests.Simulation.Planning;
+
+/// <summary>The promises of jobs, stated without the plans.</summary>
+internal static class JobRules
+{
+    /// <param name="before">For a turn, the state from which it was planned.</param>
+    internal static void Check(ClusterState before, Command command, ClusterState after)
+    {
+        foreach (var (_, earlier, task) in after.Tasks.ChangesSince(before.Tasks))
+        {
+            if (task is not { JobIteration: not null })
+                continue;
+            if (earlier is null)
+                CheckCreation(after, task);
+            else if (Runs(earlier) && task is { IsLive: false, OccupiesNode: true })
+                Require(command is CancelRun || MustStop(after, task), "no change of a job stops a task that runs", task);
+        }
+
+        foreach (var (id, old, job) in after.Services.ChangesSince(before.Services))
+        {
+            if (old is null || job is null)
+                continue;
+            if (command is ReplacePayload)
+                Require((old.JobStatus, Queued(old)) == (job.JobStatus, Queued(job)), "a secret starts no run", id);
+            if (old.ScheduleStatus is not { IsPaused: true } paused || ScheduleOptions.Effective(job.Spec) is null)
+                continue;
+            var status = job.ScheduleStatus!;
+            Require(status.IsPaused || command is ControlUpdate, "only a resume ends the pause of a schedule", id);
+            Require(status.Runs.All(run => run.ScheduledAt is null || paused.Runs.Any(known => known.Number == run.Number
+                && known.StartedAt == run.StartedAt)), "a paused schedule starts no run and misses none", id);
+        }
+    }
+
+    private static JobRun? Queued(Service job) => job.ScheduleStatus?.Queued;
+
+    private static bool Runs(ServiceTask task) =>
+        task is { DesiredState: TaskState.Running, Status.State: TaskState.Starting or TaskState.Running };
+
+    private static void CheckCreation(ClusterState state, ServiceTask task)
+    {
+        var job = state.Services[task.ServiceId];
+        Require(!state.Tasks.OfService(job.Id).Any(t => Runs(t) && t.JobIteration != task.JobIteration), "a run waits for the last", task);
+        Require(
+            !state.Tasks.InSlot(job.Id, SlotId.For(task)).Any(t => t.JobIteration == task.JobIteration && t.Id != task.Id
+                && t is { Status.State: TaskState.Complete, DesiredState: < TaskState.Remove } && task.Replaces is null),
+            "a slot completes once in a run", task);
+        Require(
+            job.ScheduleStatus?.Runs.Any(run => run.IsCancelled && run.JobIteration == task.JobIteration) != true,
+            "a cancelled run is not retried", task);
+    }
+
+    /// <summary>The job is removed, its schedule's own limits have ended the run, or the task cannot stay on its node.</summary>
+    private static bool MustStop(ClusterState state, ServiceTask task) => state.Services[task.ServiceId] is var job
+        && (job.PendingDelete || TaskVolumes.MustFollow(state, task)
+            || job.ScheduleStatus?.Runs.FirstOrDefault(run => run.JobIteration == task.JobIteration)
+                is { State: RunState.TimedOut or RunState.Replaced }
+            || state.Nodes.GetValueOrDefault(task.NodeId) is not { Status.State: not NodeState.Down } node
+            || node.Spec.Availability == NodeAvailability.Drain || node.Evicts(task)
+            || !PlacementConstraint.AllHold(task.Spec.Placement, node)
+            || state.Tasks.InSlot(job.Id, SlotId.For(task)).Any(t => t.Replaces?.TaskId == task.Id || task.Replaces?.TaskId == t.Id));
+
+    private static void Require(bool holds, string rule, object subject)
+    {
+        if (!holds)
+            throw new InvalidOperationException($"broken: {rule}: {subject}");
+    }
+}
