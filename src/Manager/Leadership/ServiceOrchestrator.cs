@@ -122,7 +122,8 @@ internal sealed class ServiceOrchestrator(WorkQueue queue, DateTimeOffset now, I
             return runs;
         if (context.Service.Spec.Mode.ReplicatedJob is not null)
             return SlotDecision.ToCommands(JobPlan.Plan(context, work.Job, maxTasks), now);
-        if (context.Service.Spec.Mode.Replicated is not null && Scale(context, work, maxTasks) is [_, ..] scaling)
+        if (context.Service.Spec.Mode.Replicated is not null && !context.AwaitsUpdateStart
+            && Scale(context, work, maxTasks) is [_, ..] scaling)
             return SlotDecision.ToCommands(scaling, now);
         if (CanaryPlan.EndsAt(context) is { } canaryEnds && canaryEnds > now)
             queue.AddAt(canaryEnds, new ServiceKey(work.Id));

@@ -1,9 +1,11 @@
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Orchestration;
 
-/// <summary>Decides when an update's canary runs, and when the update goes on to the other slots.</summary>
+/// <summary>Decides when an update's canary runs, when the other slots follow, and what becomes of a canary that fails.</summary>
 internal static class CanaryPlan
 {
     /// <summary>
@@ -39,6 +41,28 @@ internal static class CanaryPlan
             }
             : EndsAt(context) <= context.Now ? status with { IsPromoted = true }
             : null;
+    }
+
+    /// <summary>
+    /// The steps that stop a failed canary's tasks at once, and give their slots the version that serves in the other slots. A task with
+    /// data or an identity of its own stays: the old version may not read what the new one wrote, and its stop could cost a quorum.
+    /// </summary>
+    internal static IReadOnlyList<SlotDecision> Revert(ServiceContext context)
+    {
+        var spec = context.Service.Spec;
+        if (context is not { Canary: not null, StableTask: { } stable } || !context.KeepsVersionOf(stable)
+            || TaskVolumes.WritesStorage(spec.TaskTemplate) || MemberSets.AreNamedBySlot(spec) || KeptAddresses.AreUsedBy(spec))
+            return [];
+        return
+        [
+            .. from id in context.Index.Slots.Keys
+               let slot = new Slot(context, id)
+               where slot.IsUpdatable && slot.Tasks[^1].DesiredState < TaskState.Remove && slot.Tasks.Any(context.HasNewestVersion)
+               select SlotDecision.Desire(TaskState.Shutdown, slot.Live.Where(context.HasNewestVersion)) with
+               {
+                   Create = slot.Live.All(context.HasNewestVersion) ? slot.CreateTask(TaskState.Ready, stable) : null,
+               },
+        ];
     }
 
     internal static string Explain(ServiceContext context, UpdateProgress progress)

@@ -67,7 +67,7 @@ internal static class DependencyConditions
     /// <summary>
     /// The service is scaled to zero, or global and no node may run it. Others do not wait for a service that was switched off.
     /// </summary>
-    private static bool WantsNoTask(ClusterState state, Service other) => ReplicaCount.For(other) == 0
+    private static bool WantsNoTask(ClusterState state, Service other) => (other.AutoscaleStatus is null && ReplicaCount.For(other) == 0)
         || (other.Spec.Mode.IsGlobal && !state.Nodes.Values.Any(n => PlacementConstraint.AllHold(other.Spec.TaskTemplate.Placement, n)));
 
     private static bool HasCompleted(Service other, ServiceTasks tasks)

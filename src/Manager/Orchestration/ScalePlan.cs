@@ -39,9 +39,9 @@ internal static class ScalePlan
     }
 
     /// <summary>
-    /// Chooses the slots to remove: first those in which nothing runs, then those that do not serve, and of equal ones those of the fullest
-    /// groups of the placement preferences, then of the fullest nodes, then the highest. It reads every slot, because the choice depends on
-    /// all of them; the control loop keeps the result until it is carried out.
+    /// Chooses the slots to remove: first those in which nothing runs, then those that do not serve, and last those that autoscaling
+    /// found busy. Of equal ones it takes those of the fullest groups of the placement preferences, then of the fullest nodes, then the
+    /// highest. It reads every slot, because the choice depends on all of them; the control loop keeps the result until it is carried out.
     /// </summary>
     internal static IEnumerable<SlotId> ChooseExcess(ServiceContext context)
     {
@@ -54,8 +54,10 @@ internal static class ScalePlan
         var groupings = MemberSets.AreNamedBySlot(context.Service.Spec)
             ? []
             : attributes.Select(Grouping).Append(node => node?.Id.Value).ToList();
-        var order = held.Select(id => Describe(new(context, id))).GroupBy(slot => slot.Worth).OrderBy(equal => equal.Key)
-            .SelectMany(equal => FullestFirst([.. equal], groupings)).ToList();
+        var busy = (context.Service.AutoscaleStatus?.BusySlots ?? []).ToHashSet();
+        var order = held.Select(id => Describe(new(context, id)))
+            .GroupBy(slot => slot.Worth == Worth.Serving && busy.Contains(slot.Id.Number) ? Worth.Busy : slot.Worth)
+            .OrderBy(equal => equal.Key).SelectMany(equal => FullestFirst([.. equal], groupings)).ToList();
 
         // A single replica owns its volumes, so the slot that stays is one that has their data.
         if (SlotPlan.Count(context.Service) == 1 && order.FindLast(slot => HasOwnedData(context, slot.Id)) is { } owner)
@@ -120,6 +122,7 @@ internal static class ScalePlan
         Starting,
         Unsteady,
         Serving,
+        Busy,
     }
 
     private sealed record HeldSlot(SlotId Id, Node? Node, Worth Worth);

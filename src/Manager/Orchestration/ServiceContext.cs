@@ -59,6 +59,9 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
 
     internal DateTimeOffset UpdateBegan => service.UpdateStatus?.StartedAt ?? now;
 
+    /// <summary>The update has no start time yet. No slot is filled until then, or the update would not watch its task.</summary>
+    internal bool AwaitsUpdateStart => service.UpdateStatus is { IsInProgress: true, StartedAt: null };
+
     /// <summary>Null if the update was never resumed.</summary>
     internal DateTimeOffset? ResumedAt => service.UpdateStatus is { IsResumed: true } status ? status.ResumedAt ?? now : null;
 

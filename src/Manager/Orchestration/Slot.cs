@@ -61,7 +61,7 @@ internal sealed class Slot
         {
             "stop-first" => true,
             "start-first" => false,
-            _ => task.Spec.ContainerSpec?.Mounts.Any(m => m is { ReadOnly: false, Source.Length: > 0, Type: not "tmpfs" }) ?? false,
+            _ => TaskVolumes.WritesStorage(task.Spec),
         };
 
     /// <summary>Whether a task with this template is the one writer of an owned volume.</summary>

@@ -76,7 +76,7 @@ internal static class SlotPlan
     {
         var (context, service) = (slot.Context, slot.Service);
         if (slot.IsFilled || service.PendingDelete || service.Spec.Mode.ReplicatedJob is not null || context.IsBetweenRuns
-            || context.AwaitsPreviousRun)
+            || context.AwaitsPreviousRun || context.AwaitsUpdateStart)
             return SlotDecision.Nothing;
         var isWanted = service.Spec.Mode.IsGlobal
             ? context.State.Nodes.GetValueOrDefault(slot.Id.Node) is { TakesTasks: true } node && MayRunOn(service, node)

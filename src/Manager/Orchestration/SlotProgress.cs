@@ -54,6 +54,12 @@ internal readonly record struct SlotProgress
     /// <summary>The most nodes that may reject a slot's new task before that counts as a failure of the update.</summary>
     private const int MaxRejectingNodes = 3;
 
+    /// <summary>The first tasks of a new service may fail while the services beside it start, so it gets this many further ones.</summary>
+    private const int FirstStartRetries = 2;
+
+    /// <summary>Such a retry is not waited for if its delay is longer than this.</summary>
+    private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMinutes(2);
+
     internal bool IsOutdated { get; private init; }
 
     /// <summary>An update is in progress and includes the slot. All members below are set only then.</summary>
@@ -117,8 +123,9 @@ internal readonly record struct SlotProgress
     internal static bool IsBlockedTask(ServiceTask task) =>
         task is { IsLive: true, Status: { State: TaskState.Pending, Err: not null }, Replaces: null };
 
-    internal static ServiceTask? FailedTask(Slot slot) =>
-        slot.Tasks.FirstOrDefault(t => EndedEarly(slot.Context, t) && !(t.CreatedAt < slot.Context.ResumedAt) && !TriesOtherNode(slot, t));
+    internal static ServiceTask? FailedTask(Slot slot) => slot.Tasks
+        .Where(t => EndedEarly(slot.Context, t) && !(t.CreatedAt < slot.Context.ResumedAt) && !TriesOtherNode(slot, t))
+        .Where((task, earlier) => !IsRetriedFirstStart(slot, task, earlier)).FirstOrDefault();
 
     /// <summary>The update does not wait for what runs on a lost node.</summary>
     internal static ServiceTask? NewTask(Slot slot) =>
@@ -137,6 +144,17 @@ internal readonly record struct SlotProgress
         && !slot.Service.Spec.Mode.IsGlobal && slot.Context.State.Nodes.Count > 1 && slot.Context.Has(ClusterCapabilities.NodePenalties)
         && (task.Penalties ?? []) is { Count: < MaxRejectingNodes - 1 } earlier && earlier.All(p => p.NodeId != task.NodeId)
         && (task.Id != slot.Tasks[^1].Id || (task.IsLive && RestartRule.WantsAnother(task, slot.Tasks)));
+
+    /// <summary>
+    /// The update is the one that watches a new service which scales to zero. Failures are counted in the slot's history, so a short
+    /// history allows fewer retries.
+    /// </summary>
+    /// <param name="earlier">The number of the slot's failures before this one.</param>
+    private static bool IsRetriedFirstStart(Slot slot, ServiceTask task, int earlier) =>
+        slot.Service is { PreviousSpec: null, AutoscaleStatus: not null } && !slot.Context.IsRollingBack
+        && earlier < FirstStartRetries && task.Status.State != TaskState.Rejected && !slot.IsGivenUp(task)
+        && RestartRule.Delay(task) <= MaxRetryDelay
+        && slot.Context.State.Swarm?.Spec.Orchestration.TaskHistoryRetentionLimit is null or < 0 or > FirstStartRetries + 1;
 
     private static DateTimeOffset? RunsSince(ServiceContext context, ServiceTask task) =>
         task.RunningSince is { } since ? context.State.CountedFrom(since) : null;

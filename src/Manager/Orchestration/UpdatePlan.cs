@@ -21,10 +21,10 @@ internal static class UpdatePlan
         if (status is { StartedAt: null } or { IsResumed: true, ResumedAt: null })
             return [Write(context, status with { StartedAt = context.UpdateBegan, ResumedAt = context.ResumedAt })];
         if (context.IsPaused)
-            return [Pause(context, OnRequest(context))];
+            return [Write(context, Paused(context, OnRequest(context)))];
         if (ReactToFailures(context, progress) is { } reaction)
-            return [reaction];
-        if (progress is { Outdated: 0, Busy: 0 }
+            return [.. SlotDecision.ToCommands(CanaryPlan.Revert(context), context.Now), reaction];
+        if (progress is { Outdated: 0, Busy: 0 } && FirstTaskWithoutNode(context, progress) is null
             && (progress is { Monitored: 0, OnProbation: 0 } || context.Rollout.OnFailure == FailureAction.Continue))
             return [Complete(context)];
         if (CanaryPlan.Plan(context, progress) is { } next)
@@ -96,11 +96,21 @@ internal static class UpdatePlan
 
     private static string? NodeWait(ServiceContext context, UpdateProgress progress)
     {
-        if (progress.StalledAt is not { } slot)
+        if ((progress.StalledAt is { } slot ? SlotProgress.NewTask(new(context, slot)) : FirstTaskWithoutNode(context, progress))
+            is not { } task)
             return null;
-        var name = slot.Number > 0 ? FormattableString.Invariant($"{context.Service.Spec.Name}.{slot.Number}") : context.Service.Spec.Name;
-        return $"waits for a node for {name} ({SlotProgress.NewTask(new(context, slot))!.Status.Err})";
+        var name = task.Slot > 0 ? FormattableString.Invariant($"{context.Service.Spec.Name}.{task.Slot}") : context.Service.Spec.Name;
+        return $"waits for a node for {name} ({task.Status.Err})";
     }
+
+    /// <summary>
+    /// A slot that had no node before the update does not hold it up. But the version of an autoscaled service that was at zero is proved
+    /// only by a task that serves.
+    /// </summary>
+    private static ServiceTask? FirstTaskWithoutNode(ServiceContext context, UpdateProgress progress) =>
+        context is { Service.AutoscaleStatus: not null, Index.Counts.Serving: 0 } && progress.Blocked.Count > 0
+            ? new Slot(context, progress.Blocked.First()).Live.First(SlotProgress.IsBlockedTask)
+            : null;
 
     private static Command? ReactToFailures(ServiceContext context, UpdateProgress progress)
     {
@@ -108,11 +118,11 @@ internal static class UpdatePlan
         if (FindFailure(context, progress) is not { } reason)
             return null;
         if (context.Rollout.OnFailure != FailureAction.RollBack || service.PreviousSpec is not { } previous || context.IsRollingBack)
-            return Pause(context, reason);
+            return Fail(context, reason);
         if (context.FindRemoved(previous.TaskTemplate) is { } removed)
-            return Pause(context, $"{reason}; it is not rolled back, because the previous spec needs the removed {removed}");
+            return Fail(context, $"{reason}; it is not rolled back, because the previous spec needs the removed {removed}");
         return RouteChecks.FindRollbackProblem(context.State, service) is { } conflict
-            ? Pause(context, $"{reason}; it is not rolled back, because of the previous spec: {conflict}")
+            ? Fail(context, $"{reason}; it is not rolled back, because of the previous spec: {conflict}")
             : new RollBackService(service.Id, service.SpecVersion.Index, "update rolled back " + reason) { At = context.Now };
     }
 
@@ -145,11 +155,16 @@ internal static class UpdatePlan
 
     private static string OnRequest(ServiceContext context) => $"until \"orch service resume {context.Service.Spec.Name}\"";
 
-    private static SetUpdateStatus Pause(ServiceContext context, string reason) => Write(context, context.Service.UpdateStatus! with
+    private static SetUpdateStatus Fail(ServiceContext context, string reason) => Write(context, Paused(context, reason) with
+    {
+        HasCanaryFailed = context.Canary is not null && context.Has(ClusterCapabilities.FailedCanaries),
+    });
+
+    private static UpdateStatus Paused(ServiceContext context, string reason) => context.Service.UpdateStatus! with
     {
         State = context.IsRollingBack ? UpdateState.RollbackPaused : UpdateState.Paused,
         Message = $"{(context.IsRollingBack ? "rollback" : "update")} paused {reason}",
-    });
+    };
 
     private static SetUpdateStatus Complete(ServiceContext context) => Write(context, new()
     {

@@ -70,7 +70,10 @@ internal sealed class BackendBalancer(ServiceId serviceId)
             return null;
         Volatile.Write(ref isHoldSignalled, 0); // a signal may have been lost, so one in each interval is repeated
         var (isOpen, arrived) = (Volatile.Read(ref requests) > 0, Interlocked.Exchange(ref arrivals, 0));
-        return isOpen || arrived > 0 ? new(serviceId, arrived) : null;
+        if (!isOpen)
+            return arrived > 0 ? new(serviceId, arrived) : null;
+        List<string> busy = [.. Backends.Where(backend => backend.InFlight > 0).Select(backend => backend.Address.ToString())];
+        return new(serviceId, arrived) { BusyBackends = busy.Count > 0 ? busy : null };
     }
 
     /// <summary>Chooses a target, and counts the request in at its backend. Null: no target can be used now.</summary>

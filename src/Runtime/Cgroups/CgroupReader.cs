@@ -44,20 +44,25 @@ public sealed class CgroupReader(CgroupLayout layout, string path)
     }
 
     /// <summary>
-    /// The CPU time so far and the memory without the inactive file cache; null if the group does not exist. It allocates only the paths,
-    /// so it suits a loop over all groups.
+    /// The CPU time so far, the memory without the inactive file cache, and the anonymous and shared memory alone; null if the group does
+    /// not exist. It allocates only the paths, so it suits a loop over all groups.
     /// </summary>
-    public (long CpuNanoseconds, long MemoryBytes)? Totals()
+    public (long CpuNanoseconds, long MemoryBytes, long OwnMemoryBytes)? Totals()
     {
         var cpu = layout.LegacyMount("cpuacct") is { } accounting
             ? Value(accounting, "cpuacct.usage", [])
             : Value(layout.Unified, "cpu.stat", "usage_usec"u8) * 1000;
         if (cpu is not { } nanoseconds)
             return null;
-        var memory = layout.LegacyMount("memory") is { } mount
-            ? Value(mount, "memory.usage_in_bytes", []) - Value(mount, "memory.stat", "total_inactive_file"u8)
-            : Value(layout.Unified, "memory.current", []) - Value(layout.Unified, "memory.stat", "inactive_file"u8);
-        return (nanoseconds, Math.Max(0, memory ?? 0));
+        var legacy = layout.LegacyMount("memory");
+        if ((legacy ?? layout.Unified) is not { } mount)
+            return (nanoseconds, 0, 0);
+        var stat = KernelFile.ReadStart($"{mount}{path}/memory.stat", stackalloc byte[4096]);
+        var memory = Value(mount, legacy is null ? "memory.current" : "memory.usage_in_bytes", [])
+            - CgroupStatParser.Value(stat, legacy is null ? "inactive_file"u8 : "total_inactive_file"u8);
+        var anonymous = CgroupStatParser.Value(stat, legacy is null ? "anon"u8 : "total_rss"u8);
+        var shared = CgroupStatParser.Value(stat, legacy is null ? "shmem"u8 : "total_shmem"u8);
+        return (nanoseconds, Math.Max(0, memory ?? 0), (anonymous ?? 0) + (shared ?? 0));
     }
 
     public PidsCounters? Processes() =>

@@ -35,7 +35,7 @@ public sealed record AutoscaleConfig
     /// <summary>Whether the nodes have to sample the service's tasks.</summary>
     [JsonIgnore] public bool MeasuresTasks => this is not { Cpu: null, Memory: null, MemoryBytes: null };
 
-    /// <summary>Whether the proxies have to count the service's requests.</summary>
+    /// <summary>Whether the count depends on the requests that the proxies count.</summary>
     [JsonIgnore] public bool MeasuresRoutes => Requests is not null || Min == 0;
 
     /// <summary>The nearest count in the range.</summary>
@@ -51,6 +51,9 @@ public sealed record AutoscaleStatus
 
     /// <summary>The reason why the count cannot follow the load. The text stays the same for as long as the problem lasts.</summary>
     public string? Problem { get; init; }
+
+    /// <summary>The slots that were working when the count fell, and that are removed last. Null instead of an empty list.</summary>
+    public IReadOnlyList<int>? BusySlots { get; init; }
 
     /// <summary>The latest changes of the count, oldest first.</summary>
     public IReadOnlyList<AutoscaleDecision> Decisions { get; init => field = value ?? []; } = [];

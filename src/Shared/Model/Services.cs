@@ -102,7 +102,7 @@ public sealed record UpdateStatus
     public DateTimeOffset? CompletedAt { get; init; }
     public string? Message { get; init; }
 
-    /// <summary>The update was paused and goes on. Not in Docker's API, like the four members below.</summary>
+    /// <summary>The update was paused and goes on. Not in Docker's API, like the five members below.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsResumed { get; init; }
 
     /// <summary>The time at which the leader learned of that. Failures of tasks that are older do not pause the update again.</summary>
@@ -113,6 +113,9 @@ public sealed record UpdateStatus
 
     /// <summary>Says how many of the canary's requests have failed, once their share is above the limit.</summary>
     public string? CanaryFailure { get; init; }
+
+    /// <summary>The update is paused because its canary has failed, by its tasks or by its requests.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool HasCanaryFailed { get; init; }
 
     /// <summary>The update is past its canary.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsPromoted { get; init; }

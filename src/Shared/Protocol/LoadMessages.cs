@@ -31,7 +31,7 @@ public sealed record LoadReport
     internal static bool Differ(double a, double b, double noise) => Math.Abs(a - b) > Math.Max(noise, Math.Min(a, b) / 10);
 }
 
-/// <summary>The usage of one running task.</summary>
+/// <summary>The usage of one running task. Its memory is without the page cache.</summary>
 public sealed record TaskLoad([property: JsonPropertyName("ID")] TaskId Id, int MilliCpus, long MemoryBytes)
 {
     /// <summary>Whether the change is large enough to be judged at once.</summary>
@@ -42,9 +42,16 @@ public sealed record TaskLoad([property: JsonPropertyName("ID")] TaskId Id, int 
 /// <summary>The requests for one service that arrive at one proxy in a second.</summary>
 public sealed record RequestRate([property: JsonPropertyName("ServiceID")] ServiceId ServiceId, double Rate)
 {
+    /// <summary>The addresses of the tasks that had an open request at the last two readings; null instead of an empty list.</summary>
+    public IReadOnlyList<string>? BusyBackends { get; init; }
+
     /// <inheritdoc cref="TaskLoad.DiffersFrom"/>
     public bool DiffersFrom(RequestRate? earlier) => earlier is null || LoadReport.Differ(Rate, earlier.Rate, 1);
 }
 
 /// <summary>The requests that have arrived for a service since the proxy was last asked. With 0, only earlier ones are open.</summary>
-public sealed record RequestCount([property: JsonPropertyName("ServiceID")] ServiceId ServiceId, long Requests);
+public sealed record RequestCount([property: JsonPropertyName("ServiceID")] ServiceId ServiceId, long Requests)
+{
+    /// <summary>The addresses of the tasks that have an open request; null instead of an empty list.</summary>
+    public IReadOnlyList<string>? BusyBackends { get; init; }
+}

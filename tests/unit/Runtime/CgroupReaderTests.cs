@@ -25,5 +25,19 @@ public sealed class CgroupReaderTests : IDisposable
         Assert.Equal((5L, 2L), (memory.Failures, memory.OomKills));
     }
 
+    [Fact]
+    public void The_own_memory_of_a_group_is_without_its_page_cache_in_both_versions()
+    {
+        Write("cpuacct.usage", "7000\n");
+        Write("memory.usage_in_bytes", "9000\n");
+        Write("memory.stat", "total_rss_huge 1\ntotal_rss 100\ntotal_shmem 20\ntotal_inactive_file 3000\ntotal_active_file 5000\n");
+        Assert.Equal((7000L, 6000L, 120L), new CgroupReader(new([new(mount, ["memory", "cpuacct"])], null, [], false), "").Totals());
+
+        Write("cpu.stat", "usage_usec 7\n");
+        Write("memory.current", "9000\n");
+        Write("memory.stat", "anon_thp 1\nanon 100\nfile 8020\nshmem 20\ninactive_file 3000\nactive_file 5000\n");
+        Assert.Equal((7000L, 6000L, 120L), new CgroupReader(new([], mount, ["memory"], false), "").Totals());
+    }
+
     private void Write(string file, string text) => File.WriteAllText(Path.Combine(mount, file), text);
 }

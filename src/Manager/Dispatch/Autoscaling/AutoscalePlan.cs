@@ -37,6 +37,9 @@ internal static class AutoscalePlan
     /// <summary>A longer time without a plan is a stall or a jump of the clock, after which the cooldown begins again.</summary>
     private static readonly TimeSpan MaxGap = TimeSpan.FromSeconds(30);
 
+    /// <summary>After this many tasks have ended, a service that is not in use may fall to zero although it has never served.</summary>
+    private const int MaxFailedStarts = 3;
+
     internal static AutoscaleStep Plan(AutoscaleContext context, AutoscaleHistory history)
     {
         var (service, now, demands) = (context.Service, context.Now, DemandPlan.Plan(context));
@@ -48,8 +51,8 @@ internal static class AutoscalePlan
         var isShort = highest is not null && highest.Low > context.Replicas * Tolerance;
         var unplaced = FindUnplaced(context);
         var (replicas, reason) = isShort && unplaced is null ? Rise(context, highest!) : Fall(context, peaks[0].Replicas);
-        if (replicas == 0 && (IsInUse(context) || !context.State.RouteIndex.Forwards(service.Id)))
-            (replicas, reason) = (1, IsInUse(context) ? "a request has arrived" : "no route leads to the service");
+        if (replicas == 0 && FindReasonToRun(context) is { } needed)
+            (replicas, reason) = (1, needed);
 
         var finding = FindProblem(context, demands, unplaced, isShort && replicas == context.Replicas);
         var since = isContinued && KindOf(finding) == KindOf(history.Finding) ? history.FindingSince : now;
@@ -60,6 +63,10 @@ internal static class AutoscalePlan
             : new SetAutoscaleStatus(service.Id, service.SpecVersion.Index, replicas, replicas == context.Replicas ? null : reason, problem)
             {
                 At = now,
+                BusySlots = replicas > 0 && replicas < context.Replicas
+                    && ClusterCapabilities.IdleReplicas.IsAvailable(context.State.NodeIndex.Managers.Values)
+                    ? BusySlotPlan.Plan(context)
+                    : null,
             };
         var peakEnds = peaks[0].Until + context.Cooldown;
         return new(command, new(peaks, finding, since), peaks.Length > 1 && peakEnds < now + Interval ? peakEnds : now + Interval);
@@ -93,9 +100,18 @@ internal static class AutoscalePlan
     /// <summary>At zero, a paused update would lose the version that works.</summary>
     private static ulong Floor(AutoscaleContext context) => context.Replicas > 0 && (context.Config.Min != 0
         || context.Loads.SumRequests(context.Service.Id) is not null || context.UncountedRequests is not null
-        || context.Service.UpdateStatus is { IsPaused: true }) ? 1UL : 0;
+        || context.Service is { UpdateStatus.IsPaused: true, PreviousSpec: not null } or { UpdateStatus.State: UpdateState.RollbackPaused }
+        || IsStarting(context) || context.ActiveDependent is not null) ? 1UL : 0;
 
-    private static bool IsInUse(AutoscaleContext context) => context.Now - context.LastRequest < context.Cooldown;
+    /// <summary>A service is idle only while it could respond, so the cooldown does not run before a task serves.</summary>
+    private static bool IsStarting(AutoscaleContext context) =>
+        context.Index.Counts is { Serving: 0, Live: > 0 } tasks && tasks.Failed + tasks.Complete < MaxFailedStarts;
+
+    private static string? FindReasonToRun(AutoscaleContext context) =>
+        context.Now - context.LastRequest < context.Cooldown ? "a request has arrived"
+        : !context.State.RouteIndex.Forwards(context.Service.Id) ? "no route leads to the service"
+        : context.ActiveDependent is { } dependent ? $"service {dependent.Spec.Name} depends on it"
+        : null;
 
     /// <summary>The last need has lasted until now.</summary>
     private static ImmutableArray<(ulong Replicas, DateTimeOffset Until)> Record(

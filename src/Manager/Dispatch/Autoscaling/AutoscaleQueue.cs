@@ -23,6 +23,7 @@ internal sealed class AutoscaleQueue
     private readonly Dictionary<ServiceId, Entry> entries = [];
     private readonly WakeTimes<Entry> due = new();
     private BTreeMap<ServiceId, Service> known = BTreeMap<ServiceId, Service>.Empty;
+    private BTreeMap<ServiceIndex.NameKey, Service> dependents = BTreeMap<ServiceIndex.NameKey, Service>.Empty;
 
     internal DateTimeOffset? WakeAt => due.Next;
 
@@ -92,7 +93,14 @@ internal sealed class AutoscaleQueue
             due.Set(entry, NextTick(now));
         }
 
-        known = state.ServiceIndex.Autoscaled;
+        // A dependent that is new or starts a run has its tasks by the next tick. One that has left zero has a client that waits.
+        foreach (var (need, _, dependent) in state.ServiceIndex.ByDependency.ChangesSince(dependents))
+        {
+            if (state.ServiceIndex.Named(need.Name) is { AutoscaleStatus.Replicas: 0 } idle && entries.TryGetValue(idle.Id, out var entry))
+                due.Set(entry, dependent?.AutoscaleStatus is null ? NextTick(now) : now);
+        }
+
+        (known, dependents) = (state.ServiceIndex.Autoscaled, state.ServiceIndex.ByDependency);
     }
 
     private static DateTimeOffset NextTick(DateTimeOffset time) => time.AddTicks(Tick.Ticks - (time.UtcTicks % Tick.Ticks));

@@ -62,6 +62,7 @@ internal static class DemandPlan
     /// <summary>
     /// A task that warms up counts with no more than the mean of the others: its start raises nothing, but the load that it has taken from
     /// them is not lost. A task on an older node counts with that mean. A task without a sample may have any load.
+    /// A task that is no longer ready may be overloaded although its samples are low, so the count does not fall for it.
     /// </summary>
     private static Demand OfTasks(
         AutoscaleContext context, ServingTasks tasks, Func<TaskLoad, double> value, double target, Func<double, string> describe)
@@ -71,7 +72,8 @@ internal static class DemandPlan
         var mean = tasks.Warm.Average(task => value(task.Load!));
         var known = mean * (tasks.Warm.Count + tasks.OnOlderNodes);
         var low = known + tasks.Warming.Sum(task => task.Load is null ? 0 : Math.Min(value(task.Load), mean));
-        var high = (known + (mean * tasks.Warming.Count)) / target;
+        var hidden = tasks.NotReady.Sum(load => Math.Max(0, target - value(load)));
+        var high = (known + hidden + (mean * tasks.Warming.Count)) / target;
         return new(low / target, Math.Max(high, tasks.Silent > 0 ? context.Replicas : 0), describe(mean)) { Problem = tasks.Problem };
     }
 
@@ -107,7 +109,10 @@ internal static class DemandPlan
     private static string DescribeBytes(double mean, double target) => string.Create(
         CultureInfo.InvariantCulture, $"memory is at {mean / (1 << 20):0.#} MiB, and the target is {target / (1 << 20):0.#} MiB");
 
-    /// <summary>The tasks that serve on nodes that are up, by the worth of their samples. Starting tasks are not among them.</summary>
+    /// <summary>
+    /// The tasks that serve on nodes that are up, by the worth of their samples. Starting tasks are not among them. Those that have served
+    /// and now fail a check are: overload is a common cause of that.
+    /// </summary>
     private sealed class ServingTasks
     {
         private Node? olderNode;
@@ -117,6 +122,9 @@ internal static class DemandPlan
         internal List<(DateTimeOffset? Since, TaskLoad? Load)> Warm { get; } = [];
 
         internal List<(DateTimeOffset? Since, TaskLoad? Load)> Warming { get; } = [];
+
+        /// <summary>The samples of the tasks in <see cref="Warm"/> that fail their readiness check.</summary>
+        internal List<TaskLoad> NotReady { get; } = [];
 
         internal int OnOlderNodes { get; private set; }
 
@@ -135,7 +143,7 @@ internal static class DemandPlan
             var warmBefore = context.Now - (context.Config.Warmup ?? AutoscaleConfig.DefaultWarmup);
             foreach (var task in context.State.Tasks.OfService(context.Service.Id))
             {
-                if (!task.IsServing || nodes.Down.ContainsKey(task.NodeId))
+                if (task is not { Status.State: TaskState.Running, IsLive: true } || nodes.Down.ContainsKey(task.NodeId))
                     continue;
                 var load = context.Loads.Find(task);
                 if (nodes.Outdated.TryGetValue(task.NodeId, out var node) && !ClusterCapabilities.LoadSamples.IsSupportedBy(node))
@@ -143,12 +151,19 @@ internal static class DemandPlan
                 else if (task.RunningSince > warmBefore)
                     tasks.Warming.Add((task.RunningSince, load));
                 else if (load is not null)
-                    tasks.Warm.Add((task.RunningSince, load));
+                    tasks.AddWarm(task, load);
                 else
                     (tasks.Silent, tasks.silentNode) = (tasks.Silent + 1, context.State.Nodes.GetValueOrDefault(task.NodeId));
             }
 
             return tasks;
+        }
+
+        private void AddWarm(ServiceTask task, TaskLoad load)
+        {
+            Warm.Add((task.RunningSince, load));
+            if (task.Status.NotReady)
+                NotReady.Add(load);
         }
     }
 }

@@ -59,6 +59,10 @@ internal sealed class LoadTable
         return sum;
     }
 
+    /// <summary>The service's <see cref="RequestRate.BusyBackends"/> at all proxies.</summary>
+    internal HashSet<string> BusyBackends(ServiceId service) =>
+        [.. reports.Values.SelectMany(report => report.Routes.GetValueOrDefault(service)?.BusyBackends ?? [])];
+
     /// <summary>The reason why the sums may lack requests; null if every proxy of a node that is up has reported.</summary>
     internal string? FindMissingProxy(ClusterState state)
     {

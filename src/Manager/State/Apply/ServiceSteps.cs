@@ -170,7 +170,7 @@ internal static class ServiceSteps
         // Stock clients read the iteration of every job, so one that waits for its schedule has one too.
         draft.Put(ScheduleSteps.IsScheduled(draft, spec)
             ? service with { JobStatus = new() { JobIteration = draft.Version }, ScheduleStatus = new() }
-            : service with { JobStatus = Run(draft, spec) });
+            : AutoscaleSteps.StartOnce(draft, null, service with { JobStatus = Run(draft, spec) }));
     }
 
     private static JobStatus? Run(Draft draft, ServiceSpec spec) =>
@@ -199,7 +199,7 @@ internal static class ServiceSteps
 
         var continues = status is null && UpdateSteps.Continues(draft, service, spec);
         var runs = ScheduleSteps.AfterChange(draft, service, spec, hasSameTasks: isKept);
-        draft.Put(service with
+        var next = service with
         {
             Spec = spec with { TaskTemplate = template },
             PreviousSpec = continues || keepsPrevious ? service.PreviousSpec : service.Spec,
@@ -211,7 +211,8 @@ internal static class ServiceSteps
             // With a schedule, or with only new versions of its secrets and configs, the next run gets the template.
             JobStatus = isKept || runs is not null ? service.JobStatus : Run(draft, spec),
             ScheduleStatus = runs,
-        });
+        };
+        draft.Put(isKept && SpecEquivalence.HasSamePorts(service.Spec, spec) ? next : AutoscaleSteps.StartOnce(draft, service, next));
     }
 
     private static IReadOnlyList<FormerPort>? FormerPorts(Draft draft, Service service, ServiceSpec next) =>

@@ -35,7 +35,9 @@ internal static class UpdateSteps
         draft.Record(command.Action switch
         {
             UpdateAction.Pause => service with { UpdatesPaused = true },
-            UpdateAction.Resume => service with { UpdatesPaused = false, UpdateStatus = Resume(service.UpdateStatus) },
+            UpdateAction.Resume => service is { UpdateStatus: null, PreviousSpec: not null }
+                ? AutoscaleSteps.StartOnce(draft, service, service with { UpdatesPaused = false })
+                : service with { UpdatesPaused = false, UpdateStatus = Resume(service.UpdateStatus) },
             UpdateAction.Promote => service with { UpdateStatus = service.UpdateStatus! with { IsPromoted = true } },
             _ => throw new UnreachableException(),
         });
@@ -111,6 +113,7 @@ internal static class UpdateSteps
         ResumedAt = null,
         CanarySince = null,
         CanaryFailure = null,
+        HasCanaryFailed = false,
     };
 
     private static string? FindProblem(Service service, UpdateAction action) => (action, service.UpdateStatus) switch

@@ -15,12 +15,15 @@ internal sealed class BackendRule
     private readonly RoutePorts ports;
     private readonly (TaskSpec Template, RoutePorts Ports)? former;
     private readonly TaskSpec? canary;
+    private readonly TaskSpec? failed;
     private readonly int? usualPort;
 
     private BackendRule(ClusterState state, Service service, RoutePorts ports, IReadOnlyList<string> othersListen)
     {
         (this.ports, former, usualPort) = (ports, FindFormer(state, service), RouteTargets.ChoosePort(othersListen));
-        if (RouteTargets.CanaryOf(state, service) is { } config)
+        if (RouteTargets.HasFailedCanary(state, service))
+            failed = service.Spec.TaskTemplate;
+        else if (RouteTargets.CanaryOf(state, service) is { } config)
             (canary, CanaryWeight) = (service.Spec.TaskTemplate, config.Weight);
     }
 
@@ -38,10 +41,11 @@ internal sealed class BackendRule
 
     internal RoutePorts PortsOf(ServiceTask task) => former is { } old && ReferenceEquals(task.Spec, old.Template) ? old.Ports : ports;
 
-    /// <summary>Null if the proxies cannot reach the task.</summary>
+    /// <summary>Null if the proxies cannot reach the task, or if the task is a canary that has failed.</summary>
     /// <param name="node">The data address of the task's node.</param>
     internal RouteBackend? ToBackend(ClusterState state, ServiceTask task, string? node) =>
-        RouteTargets.AddressOf(state, task.NetworksAttachments, node) is not { } address ? null : new()
+        ReferenceEquals(task.Spec, failed) ? null
+        : RouteTargets.AddressOf(state, task.NetworksAttachments, node) is not { } address ? null : new()
         {
             Address = address,
             Port = OnlyPort(PortsOf(task)) ?? (task.Status.Listens.Count > 0 ? RouteTargets.ChoosePort(task.Status.Listens) : usualPort),
@@ -51,7 +55,8 @@ internal sealed class BackendRule
     internal bool IsSame(BackendRule? other) =>
         other is not null
         && (ports, former?.Ports, usualPort, CanaryWeight) == (other.ports, other.former?.Ports, other.usualPort, other.CanaryWeight)
-        && ReferenceEquals(former?.Template, other.former?.Template) && ReferenceEquals(canary, other.canary);
+        && ReferenceEquals(former?.Template, other.former?.Template) && ReferenceEquals(canary, other.canary)
+        && ReferenceEquals(failed, other.failed);
 
     private static int? OnlyPort(RoutePorts? ports) => ports is { HasUnnamed: false, Named: [var only] } ? only : null;
 

@@ -56,10 +56,16 @@ internal static class RouteTargets
     internal static CanaryConfig? CanaryOf(ClusterState state, Service service) =>
         service.UpdateStatus is { State: UpdateState.Updating or UpdateState.Paused, IsPromoted: false }
         && CanaryOptions.Effective(service.Spec) is { } canary && (canary.Weight is not null || canary.MaxErrorShare is not null)
-        && state.Tasks.IndexFor(service.Id).Templates
-            .Any(t => t.Tasks.Serving > 0 && !ReferenceEquals(t.Template, service.Spec.TaskTemplate))
+        && ServesOldVersion(state, service)
             ? canary
             : null;
+
+    /// <summary>The tasks of the present template get no requests: they have failed as a canary, and other tasks can respond.</summary>
+    internal static bool HasFailedCanary(ClusterState state, Service service) =>
+        service.UpdateStatus is { HasCanaryFailed: true } && ServesOldVersion(state, service);
+
+    private static bool ServesOldVersion(ClusterState state, Service service) =>
+        state.Tasks.IndexFor(service.Id).Templates.Any(t => t.Tasks.Serving > 0 && !ReferenceEquals(t.Template, service.Spec.TaskTemplate));
 
     private static bool IsReached(ClusterState state, NetworkId id) =>
         state.Networks.GetValueOrDefault(id) is not { } network || !(network.Internal || DirectNetworks.Contains(network));

@@ -17,6 +17,10 @@ internal static class TaskVolumes
             .Where(mounted =>
                 state.VolumeIndex.IsUsedBy(mounted.Name, service.Id, slot) || VolumeClaims.IsClaimed(state, service, mounted));
 
+    /// <summary>A task with this template can write to storage that outlives it, whether that is an owned volume or not.</summary>
+    internal static bool WritesStorage(TaskSpec template) =>
+        template.ContainerSpec?.Mounts.Any(m => m is { ReadOnly: false, Source.Length: > 0, Type: not "tmpfs" }) ?? false;
+
     /// <summary>The volumes that get a record when the task is placed.</summary>
     internal static IEnumerable<SlotVolume> Unrecorded(ClusterState state, ServiceTask task) =>
         SlotVolumes.For(task).Where(mounted => VolumeClaims.Decide(state, task, mounted) == VolumeClaim.Create);

@@ -50,7 +50,7 @@ internal sealed record RoutedService(
     internal ServiceRoutes ToTable() => new()
     {
         ServiceId = Id, ServiceName = Name, Routes = Routes, Withheld = Withheld,
-        CountsRequests = Autoscale is { MeasuresRoutes: true }, ScalesToZero = Autoscale is { Min: 0 },
+        CountsRequests = Autoscale is not null, ScalesToZero = Autoscale is { Min: 0 },
     };
 
     private byte[] Json() => ModelJson.Write(ToTable());

@@ -129,6 +129,18 @@ public static partial class ClusterCapabilities
         StoredProperties = ["(kind=job-cancel)", "Runs[].IsCancelled", "ScheduleStatus.IsPaused", "ServiceStatus.PreviousRunTasks"],
     });
 
+    /// <summary>The status of a paused update says whether its canary has failed.</summary>
+    public static ClusterCapability FailedCanaries { get; } = Add(new("the record of a failed canary", Release12, Managers)
+    {
+        StoredProperties = ["HasCanaryFailed"],
+    });
+
+    /// <summary>A new version of a service at zero is started once, and a decision for fewer replicas names the busy ones.</summary>
+    public static ClusterCapability IdleReplicas { get; } = Add(new("the start of an idle service for its update", Release12, Managers)
+    {
+        StoredProperties = ["BusySlots"],
+    });
+
     private static ClusterCapability Add(ClusterCapability capability)
     {
         entries ??= [];

@@ -25,13 +25,21 @@ internal static class LoadPlan
             let first = readings.First(reading => reading.Tasks.ContainsKey(task.Key))
             where !ReferenceEquals(first, readings[^1])
             let spent = Math.Max(0, task.Value.CpuNanoseconds - first.Tasks[task.Key].CpuNanoseconds)
-            select new TaskLoad(task.Key, int.CreateSaturating(Math.Round(spent / 1e6 / seconds)), task.Value.MemoryBytes);
+            select new TaskLoad(task.Key, int.CreateSaturating(Math.Round(spent / 1e6 / seconds)), task.Value.OwnMemoryBytes);
 
         // After a reading without the proxy, the next one has the requests of an unknown time.
         var isComplete = readings.All(reading => reading.Requests is not null);
+        var (before, last) = (ByService(readings[^2]), ByService(readings[^1]));
         var routes = readings.Skip(1).SelectMany(reading => reading.Requests ?? []).GroupBy(count => count.ServiceId)
-            .Select(same => new RequestRate(same.Key, isComplete ? Math.Round(same.Sum(count => count.Requests) / seconds, 1) : 0));
+            .Select(same => new RequestRate(same.Key, isComplete ? Math.Round(same.Sum(count => count.Requests) / seconds, 1) : 0)
+            {
+                BusyBackends = Busy(before[same.Key]).Intersect(Busy(last[same.Key])).ToList() is [_, ..] lasting ? lasting : null,
+            });
         return new() { Tasks = [.. tasks], Routes = [.. routes], HasAllRoutes = isComplete };
+
+        static ILookup<ServiceId, RequestCount> ByService(LoadReading reading) => (reading.Requests ?? []).ToLookup(c => c.ServiceId);
+
+        static IEnumerable<string> Busy(IEnumerable<RequestCount> counts) => counts.SelectMany(count => count.BusyBackends ?? []);
     }
 
     /// <summary>Whether the leader should not have to wait for the next heartbeat.</summary>
@@ -41,6 +49,7 @@ internal static class LoadPlan
             return true;
         var (tasks, routes) = (reported.Tasks.ToDictionary(task => task.Id), reported.Routes.ToDictionary(route => route.ServiceId));
         return load.Tasks.Any(task => task.DiffersFrom(tasks.GetValueOrDefault(task.Id)))
-            || load.Routes.Any(route => route.DiffersFrom(routes.GetValueOrDefault(route.ServiceId)));
+            || load.Routes.Any(route => route.DiffersFrom(routes.GetValueOrDefault(route.ServiceId))
+                || route.BusyBackends?.Except(routes[route.ServiceId].BusyBackends ?? []).Any() == true);
     }
 }

@@ -3,4 +3,9 @@ using Orchestrator.Shared.Model;
 namespace Orchestrator.Worker.Containers.Usage;
 
 /// <summary>The counters of one task's cgroup.</summary>
-public readonly record struct TaskCounters(ServiceId Service, long CpuNanoseconds, long MemoryBytes);
+/// <param name="MemoryBytes">The working set, as <c>docker stats</c> shows it.</param>
+public readonly record struct TaskCounters(ServiceId Service, long CpuNanoseconds, long MemoryBytes)
+{
+    /// <summary>The anonymous and the shared memory. The kernel can drop the rest, and more replicas would not lower it.</summary>
+    public long OwnMemoryBytes { get; init; }
+}

@@ -61,8 +61,8 @@ internal sealed class UsageReader(ContainerServices services, ContainerIndex ind
             var path = CgroupParentPlan.PathFor(services.Facts.CgroupParent, container.HostConfig.CgroupParent, container.Id);
 
             // A task that has just ended has no cgroup.
-            if (new CgroupReader(Layout, path).Totals() is var (cpu, memory))
-                tasks[new(task)] = new(new(service), cpu, memory);
+            if (new CgroupReader(Layout, path).Totals() is var (cpu, memory, own))
+                tasks[new(task)] = new(new(service), cpu, memory) { OwnMemoryBytes = own };
         }
 
         return tasks;

@@ -56,8 +56,8 @@ public sealed class CanaryTests
 
     [Theory]
     [InlineData("rollback", UpdateState.RollbackCompleted, "web:1 web:1 web:1")]
-    [InlineData("pause", UpdateState.Paused, "web:2 web:1 web:1")]
-    [InlineData("continue", UpdateState.Paused, "web:2 web:1 web:1")]
+    [InlineData("pause", UpdateState.Paused, "web:1 web:1 web:1")]
+    [InlineData("continue", UpdateState.Paused, "web:1 web:1 web:1")]
     public void A_canary_that_fails_long_after_the_monitor_period_fails_the_update(string action, UpdateState state, string images)
     {
         web.Run(Spec(seconds: 100) with { UpdateConfig = new() { Parallelism = 0, FailureAction = action, MaxFailureRatio = 0.5 } });

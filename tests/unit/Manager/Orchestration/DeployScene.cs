@@ -16,6 +16,9 @@ internal sealed class DeployScene(int nodes = 1)
     /// <summary>These nodes reject every task.</summary>
     internal HashSet<string> Rejecting { get; } = [];
 
+    /// <summary>Tasks are started, and do not serve yet.</summary>
+    internal bool IsSlow { get; set; }
+
     /// <summary>The nodes' clocks are this far ahead of the leader's.</summary>
     internal TimeSpan Skew { get; set; }
 
@@ -93,6 +96,7 @@ internal sealed class DeployScene(int nodes = 1)
         ( < TaskState.Ready, var image) =>
             image == "missing" || Rejecting.Contains(task.NodeId.Value) ? TaskState.Rejected : TaskState.Ready,
         (TaskState.Running, "crashing") => TaskState.Failed,
+        _ when IsSlow && task is { Status.State: < TaskState.Running, DesiredState: TaskState.Running } => TaskState.Starting,
         _ => task.DesiredState,
     };
 }

@@ -23,7 +23,7 @@ public sealed class CanaryTallyTests
 
     [Theory]
     [InlineData("rollback", UpdateState.RollbackCompleted, "web:1 web:1 web:1")]
-    [InlineData("pause", UpdateState.Paused, "web:2 web:1 web:1")]
+    [InlineData("pause", UpdateState.Paused, "web:1 web:1 web:1")]
     public void The_errors_of_all_proxies_fail_the_update(string action, UpdateState state, string images)
     {
         Deploy(action);
@@ -32,8 +32,31 @@ public sealed class CanaryTallyTests
         web.Pass(1);
         Assert.EndsWith(
             "6 of the canary's 12 requests have failed, more than 5%", web.Service.UpdateStatus!.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("web:2", web.Images, StringComparison.Ordinal);
         web.Pass(30);
         Assert.Equal((state, images), (web.State, web.Images));
+    }
+
+    [Fact]
+    public void A_canary_with_data_keeps_running_and_loses_its_requests_by_a_failure_but_not_by_a_pause()
+    {
+        Deploy("pause", new Mount { Type = "bind", Source = "/data", Target = "/data" });
+        var dispatch = new DispatchScene(web.Scene);
+        Assert.Equal((3, 1), After(UpdateAction.Pause));
+        After(UpdateAction.Resume);
+        web.Do(new Turn([Add(20, 20)!]) { At = web.Scene.Now });
+        web.Pass(5);
+        Assert.Equal(((2, 0), "web:2 web:1 web:1"), (After(UpdateAction.Pause), web.Images));
+        Assert.Equal((3, 1), After(UpdateAction.Resume));
+
+        (int Backends, int Canaries) After(UpdateAction action)
+        {
+            Assert.Null(web.Control(action));
+            web.Pass(5);
+            dispatch.Synchronize();
+            var sent = Assert.Single(dispatch[1].Proxy.Backends).Backends;
+            return (sent.Count, sent.Count(backend => backend.IsCanary));
+        }
     }
 
     [Fact]
@@ -45,7 +68,7 @@ public sealed class CanaryTallyTests
         Assert.Null(web.Control(UpdateAction.Resume));
         web.Pass(5);
         Assert.Null(Add(20, 0));
-        Assert.Equal(UpdateState.Updating, web.State);
+        Assert.Equal((UpdateState.Updating, "web:2 web:1 web:1"), (web.State, web.Images));
         Assert.NotNull(Add(20, 20));
     }
 
@@ -78,10 +101,11 @@ public sealed class CanaryTallyTests
 
     private FailCanary? Add(long requests, long errors) => tally.Add(web.Scene.State, new(web.Service.Id, requests, errors), web.Scene.Now);
 
-    private void Deploy(string onFailure)
+    private void Deploy(string onFailure, params Mount[] mounts)
     {
         web.Run(Scene.Spec("web", 3) with
         {
+            TaskTemplate = new() { ContainerSpec = new() { Image = "web:1", Mounts = mounts } },
             UpdateConfig = new() { Parallelism = 1, FailureAction = onFailure },
             Orch = new()
             {

@@ -32,6 +32,9 @@ internal sealed class AutoscaleScene
     /// <summary>The requests a second at the first node; null: none is open either.</summary>
     internal double? Requests { get; set; }
 
+    /// <summary>The address of the task that has a lasting request.</summary>
+    internal string? BusyBackend { get; set; }
+
     /// <summary>The thousandths of a CPU that a running task uses.</summary>
     internal Func<ServiceTask, int> Cpu { get; set; } = _ => 0;
 
@@ -71,7 +74,9 @@ internal sealed class AutoscaleScene
     private LoadReport Report(NodeId node) => new()
     {
         HasAllRoutes = true,
-        Routes = Requests is { } rate && node.Value == "node-1" ? [new(Web.Service.Id, rate)] : [],
+        Routes = Requests is { } rate && node.Value == "node-1"
+            ? [new(Web.Service.Id, rate) { BusyBackends = BusyBackend is null ? null : [BusyBackend] }]
+            : [],
         Tasks = [.. Web.Scene.Tasks.Where(t => t.NodeId == node && t.Status.State == TaskState.Running)
             .Select(task => new TaskLoad(task.Id, Cpu(task), Memory))],
     };

@@ -28,6 +28,18 @@ public sealed class LoadPlanTests
         Assert.Equal((new RequestRate(Web, 0), false), (Assert.Single(load.Routes), load.HasAllRoutes));
     }
 
+    [Fact]
+    public void A_backend_is_busy_with_open_requests_at_two_readings_and_that_is_reported_early()
+    {
+        var load = LoadPlan.Measure([Open(0, "10.0.0.2", "10.0.0.3"), Open(1, "10.0.0.3", "10.0.0.4")]);
+        Assert.Equal(["10.0.0.3"], Assert.Single(load.Routes).BusyBackends);
+        Assert.True(LoadPlan.HasChanged(new() { HasAllRoutes = true, Routes = [new(Web, 0)] }, load));
+        Assert.False(LoadPlan.HasChanged(load, load));
+
+        static LoadReading Open(int second, params string[] busy) =>
+            Reading(second, 0) with { Requests = [new(Web, 0) { BusyBackends = busy }] };
+    }
+
     [Theory]
     [InlineData(105, false)]
     [InlineData(115, true)]
@@ -36,6 +48,7 @@ public sealed class LoadPlanTests
         Assert.Equal(isEarly, LoadPlan.HasChanged(new() { Routes = [new(Web, 100)] }, new() { Routes = [new(Web, rate)] }));
 
     private static LoadReading Reading(int second, int? requests, params (string Id, long Milliseconds)[] tasks) => new(
-        TimeSpan.FromSeconds(second), tasks.ToDictionary(t => new TaskId(t.Id), t => new TaskCounters(Web, t.Milliseconds * 1_000_000, 1)),
+        TimeSpan.FromSeconds(second),
+        tasks.ToDictionary(t => new TaskId(t.Id), t => new TaskCounters(Web, t.Milliseconds * 1_000_000, 9) { OwnMemoryBytes = 1 }),
         requests is { } count ? [new(Web, count)] : null);
 }

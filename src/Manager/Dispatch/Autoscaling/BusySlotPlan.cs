@@ -1,0 +1,31 @@
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.Dispatch.Autoscaling;
+
+/// <summary>
+/// Finds the replicas whose removal would interrupt work. It does not rank them by their load: among replicas that are about equally
+/// busy, the spread over the nodes decides.
+/// </summary>
+internal static class BusySlotPlan
+{
+    /// <summary>The thousandths of a CPU by which idle tasks differ.</summary>
+    private const int Noise = 20;
+
+    /// <summary>The slots whose task has a lasting request or over twice the CPU of the idlest task; null if there are none.</summary>
+    internal static IReadOnlyList<int>? Plan(AutoscaleContext context)
+    {
+        var (state, loads) = (context.State, context.Loads);
+        var tasks = state.Tasks.OfService(context.Service.Id).Where(task => task.IsServing).ToList();
+        var (backends, least) = (loads.BusyBackends(context.Service.Id), tasks.Min(task => loads.Find(task)?.MilliCpus));
+        List<int> busy =
+        [
+            .. tasks.Where(task => loads.Find(task)?.MilliCpus > (2L * least) + Noise || HasRequest(task)).Select(t => t.Slot).Distinct(),
+        ];
+        return busy.Count == 0 ? null : busy;
+
+        bool HasRequest(ServiceTask task) => state.Nodes.TryGetValue(task.NodeId, out var node)
+            && RouteTargets.AddressOf(state, task.NetworksAttachments, TunnelAddress.From(node)) is { } address
+            && backends.Contains(address);
+    }
+}
