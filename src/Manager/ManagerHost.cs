@@ -5,6 +5,7 @@ using Orchestrator.Manager.Acme;
 using Orchestrator.Manager.Alerts;
 using Orchestrator.Manager.Certificates;
 using Orchestrator.Manager.Csi;
+using Orchestrator.Manager.Deploys;
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.Dispatch.Autoscaling;
 using Orchestrator.Manager.Dispatch.Routes;
@@ -136,6 +137,7 @@ public sealed class ManagerHost : IAsyncDisposable
             [
                 ("control plane", control.RunAsync), ("dispatcher", dispatcher.RunAsync),
                 ("autoscaling", autoscale.RunAsync), ("canaries", canaries.RunAsync),
+                ("deploys", new DeployLoop(For<DeployLoop>(), Finder, ids).RunAsync),
                 ("cluster volumes", stop => clusterVolumes?.RunAsync(stop) ?? IdleAsync(stop)),
                 ("copies of images", stop => images?.RunAsync(stop) ?? IdleAsync(stop)),
                 ("parts of commands", stop => cluster.DiscardAbandonedPartsAsync(options.Time, stop)),

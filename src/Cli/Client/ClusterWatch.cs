@@ -81,6 +81,10 @@ internal sealed class ClusterWatch(
         }
     }
 
+    /// <summary>A period as the value of a query parameter.</summary>
+    internal static string? Milliseconds(TimeSpan? period) =>
+        period is { } stated ? FormattableString.Invariant($"{(long)stated.TotalMilliseconds}ms") : null;
+
     public async ValueTask DisposeAsync()
     {
         if (stream is not null)
@@ -96,7 +100,7 @@ internal sealed class ClusterWatch(
             ("brief", IsBrief ? "1" : null), ("conditions", NodesOnlyForConditions ? "1" : null), ("problems", WithProblems ? "1" : null),
             ("change", Change switch { null => null, { IsRollback: true } => "rollback", { IsScaling: true } => "scale", _ => "update" }),
             ("since", Change?.Since?.ToString(CultureInfo.InvariantCulture)),
-            ("monitor", Change?.Monitor is { } period ? FormattableString.Invariant($"{(long)period.TotalMilliseconds}ms") : null));
+            ("monitor", Milliseconds(Change?.Monitor)));
         WatchStream begun;
         try
         {

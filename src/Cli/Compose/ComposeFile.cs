@@ -12,6 +12,7 @@ namespace Orchestrator.Cli.Compose;
 internal sealed record ComposeFile
 {
     public string? Name { get; init; }
+    public DeployFailureAction? OnFailure { get; init; }
     public IReadOnlyList<ComposeService> Services { get; init; } = [];
     public IReadOnlyList<ComposeNetwork> Networks { get; init; } = [];
     public IReadOnlyList<ComposePayload> Secrets { get; init; } = [];
@@ -71,6 +72,7 @@ internal sealed record ComposeService
     public IReadOnlyList<ComposeDependency> DependsOn { get; init; } = [];
     public CanaryConfig? Canary { get; init; }
     public bool StableAddresses { get; init; }
+    public bool RunsBeforeDeploy { get; init; }
     public JobSchedule? Schedule { get; init; }
     public AutoscaleConfig? Autoscale { get; init; }
     public IReadOnlyList<ComposeRoute> Routes { get; init; } = [];

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Http;
@@ -26,7 +27,8 @@ internal sealed class HistoryApi(ClusterAccess access)
     private StackHistory ReadStack(ApiRequest request)
     {
         var name = StackApi.Name(request);
-        return StackHistory.Read(access.State, name) is { Revisions.Count: > 0 } history
+        var (state, history) = (access.State, StackHistory.Read(access.State, name));
+        return history.Revisions.Count > 0 || state.Deploys.ContainsKey(name)
             ? history
             : throw new ApiException(404, $"stack {name} not found");
     }
@@ -42,13 +44,21 @@ internal sealed class HistoryApi(ClusterAccess access)
     {
         var (history, state) = (ReadStack(request), access.State);
         var number = request.OptionalNumber("to") is { } asked ? ToNumber(asked)
-            : history.Revisions is [.., var previous, _] ? previous.Stamp.Number
-            : throw new ApiException(400, $"stack {history.Name} does not have a previous version");
+            : PreviousVersion(state, history) ?? throw new ApiException(400, $"stack {history.Name} does not have a previous version");
         var ids = history.ItemsAt(number).Values.Where(m => m.Service is not null && state.ServiceIndex.Named(m.Name) is null)
             .ToDictionary(m => m.Name, _ => ClusterAccess.NewId(), StringComparer.Ordinal);
         var outcome = await access.ProposeAsync(new RestoreStack(history.Name, number) { At = access.Now, ServiceIds = ids }, request);
         await request.ReplyAsync(outcome.Stack ?? new StackReply());
     }
+
+    /// <summary>
+    /// A deploy that has made no version, or was rolled back, leaves the stack at the version before that deploy. A rollback stays there.
+    /// </summary>
+    private static int? PreviousVersion(ClusterState state, StackHistory history) =>
+        state.Deploys.GetValueOrDefault(history.Name) is { Status: { IsRollback: false, Step.State: not DeployState.Updating } } deploy
+            && deploy.IsUnproven(state) ? deploy.Status.PreviousVersion
+        : history.Revisions is [.., var previous, _] ? previous.Stamp.Number
+        : null;
 
     private static int ToNumber(ulong number) => number <= int.MaxValue
         ? (int)number

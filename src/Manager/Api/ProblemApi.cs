@@ -106,7 +106,8 @@ internal sealed class ProblemApi(ISwarmNode node, ClusterAccess access, TimeProv
         if (!state.ProblemRecords.ContainsKey(key))
         {
             if (name.Length > 0 && !state.Volumes.ContainsKey(name) && state.ServiceIndex.Named(name) is null
-                && !state.RouteIndex.OfHost(name).Any() && !state.Nodes.Values.Any(known => NodeFaults.NameOf(known) == name)
+                && !state.Deploys.ContainsKey(name) && !state.RouteIndex.OfHost(name).Any()
+                && !state.Nodes.Values.Any(known => NodeFaults.NameOf(known) == name)
                 && !access.Manager.Problems.Report().Problems.Any(problem => problem.Subject == name))
                 throw new ApiException(404, $"no node, volume, service or route has the name '{name}'");
             if (state.ProblemRecords.Count >= ProblemRecord.MaxCount)

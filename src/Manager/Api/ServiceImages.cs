@@ -12,6 +12,6 @@ public static class ServiceImages
     public static IReadOnlyCollection<string> Collect(ClusterState state) =>
     [
         .. state.Services.Values.SelectMany(service => ImageNames.For(state, service))
-            .Union(state.StackHistories.Values.SelectMany(ImageNames.For), StringComparer.Ordinal),
+            .Union(state.StackHistories.Keys.SelectMany(stack => ImageNames.ForStack(state, stack)), StringComparer.Ordinal),
     ];
 }

@@ -63,6 +63,7 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
     {
         var spec = new StackSpec
         {
+            OnFailure = state.Deploys.GetValueOrDefault(name)?.OnFailure is DeployFailureAction.Rollback and var action ? action : null,
             Services = [.. ServicesOf(state, name).Select(s => s.Spec)],
             Secrets = [.. PayloadsOf(state.Secrets.Values, name).Select(s => PayloadApi.Masked(s).Spec)],
             Configs = [.. PayloadsOf(state.Configs.Values, name).Select(c => c.Spec)],
@@ -102,11 +103,15 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
     {
         var warnings = new List<string>();
         var deploy = await ReadAsync(request, warnings);
-        var outcome = Unchanging(access.State, deploy) ?? await access.ProposeAsync(deploy, request);
+        var present = access.State.Deploys.GetValueOrDefault(deploy.Name)?.Status;
+        var reply = Unchanging(access.State, deploy) ?? (await access.ProposeAsync(deploy, request)).Stack ?? new();
+        if (access.State.Deploys.GetValueOrDefault(deploy.Name) is { Earlier: [var overtaken, ..], Status: var own }
+            && own.Id == reply.DeployId && overtaken.Id == present?.Id && !present.HasEnded)
+            warnings.Add($"this deploy has taken over from {DeployText.Describe(present)}");
         warnings.AddRange(RouteWarnings.Find(access.State, deploy.Spec.Services.Select(service => service.Name)));
         warnings.AddRange(await MtuWarning.BuildAsync(host, deploy.Spec.Networks, request.Stop));
         warnings.AddRange(await access.Manager.AwaitImageCopies(deploy.Spec.Services.Select(service => service.Name), request.Stop));
-        await request.ReplyAsync((outcome.Stack ?? new StackReply()) with { Warnings = warnings });
+        await request.ReplyAsync(reply with { Warnings = warnings });
     }
 
     /// <summary>Returns what a deploy of the same body would change, or refuses it with the same message. Nothing is changed.</summary>
@@ -155,6 +160,15 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
             Registries = Credentials(request, spec),
             UserId = request.User?.User.Id, // dry runs check the user's rights too
         };
+        if (ClusterCapabilities.Deploys.IsAvailable(nodes))
+        {
+            deploy = deploy with
+            {
+                HoldsDependents = request.Flag("steps"), IsExclusive = request.Flag("exclusive"),
+                Monitor = WatchApi.ReadDuration(request, "monitor"), Waited = WatchApi.ReadDuration(request, "waited"),
+            };
+        }
+
         deploy = FixedAddressAdmission.RemoveUnusable(access.State, deploy, warnings);
         return await new TagResolver(access.State, pin, warnings) { Skipped = request.Queries("unresolved") }
             .ResolveAsync(deploy, request.Stop);
@@ -176,17 +190,27 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
     }
 
     /// <summary>
-    /// The outcome of a deploy that changes nothing, so that its data need not be written to the log again; null if it changes something.
+    /// The reply to a deploy that changes nothing, so that its data need not be written to the log again; null if it changes something.
+    /// Such a deploy joins the update that is under way. After a failure it is written, because its migration may run again.
     /// </summary>
-    private static Outcome? Unchanging(ClusterState state, DeployStack deploy) =>
-        Preflight.Check(state, deploy) is null
-            && CommandApplier.DryRun(state, deploy) is { Outcome: { Refusal: null } outcome, Changes.IsEmpty: true } applied
-        && ReferenceEquals(applied.State.RegistryLogins, state.RegistryLogins) ? outcome : null;
+    private static StackReply? Unchanging(ClusterState state, DeployStack deploy)
+    {
+        var last = state.Deploys.GetValueOrDefault(deploy.Name);
+        var isSettled = last is null ? deploy.Spec.OnFailure is null
+            : (last.Status.HasSucceeded || last.Status.State == DeployState.Updating)
+                && DeploySteps.OnFailure(last, deploy) == last.OnFailure;
+        return isSettled && Preflight.Check(state, deploy) is null
+            && CommandApplier.DryRun(state, deploy) is { Outcome: { Refusal: null, Stack: { } reply }, Changes.IsEmpty: true } applied
+            && ReferenceEquals(applied.State.RegistryLogins, state.RegistryLogins)
+            ? reply with { DeployId = last?.Status is { HasEnded: false } status ? status.Id : null }
+            : null;
+    }
 
     private async Task RemoveAsync(ApiRequest request)
     {
         var (state, remove) = (access.State, new RemoveStack(Name(request)) { At = access.Now, UserId = request.User?.User.Id });
-        _ = Inspect(state, remove.Name); // 404 without the stack
+        if (!state.Deploys.ContainsKey(remove.Name))
+            _ = Inspect(state, remove.Name); // 404 without the stack
         if (ClusterCapabilities.StackRemoval.IsAvailable(state.NodeIndex.Outdated.Values))
         {
             await request.ReplyAsync((await access.ProposeAsync(remove, request)).Stack ?? new());

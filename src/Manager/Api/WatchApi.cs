@@ -45,6 +45,10 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
         json.Writer.WriteEndObject();
     }
 
+    internal static TimeSpan? ReadDuration(ApiRequest request, string name) => request.Query(name) is not { } text ? null
+        : GoDuration.Parse(text) is { Ticks: >= 0, Days: < 366 } period ? period
+        : throw new ApiException(400, $"the query parameter '{name}' must be a duration such as 30s, of at most a year");
+
     private async Task WatchAsync(ApiRequest request)
     {
         var manager = access.Manager;
@@ -143,9 +147,7 @@ internal sealed class WatchApi(ClusterAccess access, TimeProvider time)
             : throw new ApiException(400, "the query parameter 'since' must be the index of a version");
         return new(since, access.Now)
         {
-            IsRollback = kind == "rollback", IsScaling = kind == "scale",
-            Monitor = request.Query("monitor") is not { } period ? null
-                : GoDuration.Parse(period) ?? throw new ApiException(400, "the query parameter 'monitor' must be a duration such as 30s"),
+            IsRollback = kind == "rollback", IsScaling = kind == "scale", Monitor = ReadDuration(request, "monitor"),
         };
     }
 

@@ -32,8 +32,9 @@ internal sealed class ImageDemand
             edited.UnionWith(state.VolumeIndex.UsedBy(id));
         }
 
-        foreach (var (name, _, stack) in state.StackHistories.ChangesSince(before.StackHistories))
-            changed.UnionWith(stacks.Set(name, stack is null ? [] : ImageNames.For(stack)));
+        foreach (var name in state.StackHistories.ChangesSince(before.StackHistories).Select(change => change.Key)
+            .Union(state.Deploys.ChangesSince(before.Deploys).Select(change => change.Key), StringComparer.Ordinal))
+            changed.UnionWith(stacks.Set(name, ImageNames.ForStack(state, name)));
         foreach (var name in edited)
         {
             var uses = state.Volumes.GetValueOrDefault(name) is { Standbys.Count: > 0 } volume ? ImageNames.For(state, volume) : [];

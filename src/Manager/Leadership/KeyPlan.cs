@@ -143,7 +143,7 @@ internal static class KeyPlan
         || !ReferenceEquals(before.FormerPorts, after.FormerPorts)
         || before.Spec.UpdateConfig != after.Spec.UpdateConfig || before.Spec.RollbackConfig != after.Spec.RollbackConfig
         || before.JobStatus?.JobIteration != after.JobStatus?.JobIteration || UpdatePhase(before) != UpdatePhase(after)
-        || RunPhase(before) != RunPhase(after)
+        || RunPhase(before) != RunPhase(after) || before.Migration?.Hold != after.Migration?.Hold
         || KeptAddresses.AreStable(before.Spec) != KeptAddresses.AreStable(after.Spec)
         || before.UpdatesPaused != after.UpdatesPaused || CanaryOptions.Effective(before.Spec) != CanaryOptions.Effective(after.Spec);
 
@@ -201,7 +201,8 @@ internal static class KeyPlan
         var prepared = after.Tasks.IndexFor(service.Id).PreparedSlots;
         if (DependencyConditions.RestartsSince(before, old) != DependencyConditions.RestartsSince(after, service))
             keys.Add(new SlotRangeKey(service.Id));
-        else if (prepared.Count > 0 && DependencyConditions.HoldsStart(before, old) != DependencyConditions.HoldsStart(after, service))
+        else if (prepared.Count > 0
+            && !DependencyConditions.Reasons(before, old).SequenceEqual(DependencyConditions.Reasons(after, service)))
             keys.AddRange(prepared.Keys.Select(slot => new SlotKey(service.Id, slot)));
     }
 }

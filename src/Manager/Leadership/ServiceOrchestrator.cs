@@ -118,6 +118,8 @@ internal sealed class ServiceOrchestrator(WorkQueue queue, DateTimeOffset now, I
     {
         if (context.Service.PendingDelete)
             return context.State.Tasks.IndexFor(work.Id).Counts.All == 0 ? [new DeleteServices([work.Id]) { At = now }] : [];
+        if (context.Service.Migration?.Hold is not null)
+            return [];
         if (context.Service.ScheduleStatus is not null && PlanRuns(context, work) is var runs && (runs.Count > 0 || context.IsBetweenRuns))
             return runs;
         if (context.Service.Spec.Mode.ReplicatedJob is not null)

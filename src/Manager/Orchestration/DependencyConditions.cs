@@ -1,5 +1,6 @@
 using System.Globalization;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
@@ -13,16 +14,25 @@ namespace Orchestrator.Manager.Orchestration;
 /// </remarks>
 internal static class DependencyConditions
 {
-    /// <summary>Returns the reason why tasks of the service may not start yet; null when they may.</summary>
-    internal static string? HoldsStart(ClusterState state, Service service) =>
-        service.Spec.Orch?.DependsOn.Select(need => Reason(state, service, need)).FirstOrDefault(reason => reason is not null);
+    /// <summary>Returns the reason why the service's tasks of this version may not start yet; null when they may.</summary>
+    internal static string? HoldsStart(ClusterState state, Service service, ulong version) =>
+        Needs(state, service, version).Select(need => Reason(state, service, need)).FirstOrDefault(reason => reason is not null);
+
+    /// <summary>The reasons of all dependencies, whichever version they hold back.</summary>
+    internal static IEnumerable<string?> Reasons(ClusterState state, Service service) =>
+        (service.Spec.Orch?.DependsOn ?? []).Select(need => Reason(state, service, need))
+        .Append(HoldsStart(state, service, Migrations.VersionOf(service)));
 
     /// <summary>
-    /// Returns the reason why running tasks of the service may not be replaced yet: updates follow the same order as starts.
+    /// Returns the reason why running tasks of the service may not be replaced yet: updates follow the same order as starts, and
+    /// stop no migration half-way.
     /// </summary>
     internal static string? HoldsUpdate(ClusterState state, Service service)
     {
-        foreach (var need in service.Spec.Orch?.DependsOn ?? [])
+        if (Migrations.Includes(state, service) && state.Tasks.OfService(service.Id)
+            .Any(task => Migrations.MayBeRunning(task) && !ReferenceEquals(task.Spec, service.Spec.TaskTemplate)))
+            return "waits for the end of its previous run";
+        foreach (var need in Needs(state, service, Migrations.VersionOf(service)))
         {
             if (state.ServiceIndex.Named(need.Service) is { } other && IsBeingUpdated(other, state.Tasks.IndexFor(other.Id)))
                 return $"waits for {Short(service, other.Spec.Name)} to be updated ({Detail(state, service, other)})";
@@ -36,6 +46,11 @@ internal static class DependencyConditions
     /// <summary>The service's tasks have to be newer than this, because a service that it restarts with was updated then.</summary>
     internal static DateTimeOffset? RestartsSince(ClusterState state, Service service) => service.Spec.Orch?.DependsOn.Where(d => d.Restart)
         .Max(d => state.ServiceIndex.Named(d.Service)?.UpdateStatus is { IsCompleted: true } update ? update.CompletedAt : null);
+
+    /// <summary>A task waits only for the run of a migration that belongs to the task's own version.</summary>
+    private static IEnumerable<ServiceDependency> Needs(ClusterState state, Service service, ulong version) =>
+        service.Spec.Orch is not { DependsOn: [_, ..] all } ? [] : all.Where(need => need.Condition != DependencyCondition.Completed
+            || state.ServiceIndex.Named(need.Service) is not { } migration || Migrations.IsOfVersion(migration, version));
 
     /// <summary>
     /// The service still has old tasks, or new ones that do not run yet. An update that is paused or waits for its promotion does not
@@ -56,7 +71,7 @@ internal static class DependencyConditions
         {
             DependencyCondition.Started => (tasks.Counts.Started > 0, "be started"),
             DependencyCondition.Healthy => (tasks.Counts.Serving > 0, "be healthy"),
-            DependencyCondition.Completed => (HasCompleted(other, tasks), "complete"),
+            DependencyCondition.Completed => (Migrations.HasCompleted(state, other), "complete"),
             _ => throw new System.Diagnostics.UnreachableException(),
         };
         return holds || (need.Optional && tasks.Counts.Failed > 0) || WantsNoTask(state, other)
@@ -69,14 +84,6 @@ internal static class DependencyConditions
     /// </summary>
     private static bool WantsNoTask(ClusterState state, Service other) => (other.AutoscaleStatus is null && ReplicaCount.For(other) == 0)
         || (other.Spec.Mode.IsGlobal && !state.Nodes.Values.Any(n => PlacementConstraint.AllHold(other.Spec.TaskTemplate.Placement, n)));
-
-    private static bool HasCompleted(Service other, ServiceTasks tasks)
-    {
-        var run = tasks.Templates.Where(t => t.JobIteration == other.JobStatus?.JobIteration.Index).ToList();
-        var desired = other.Spec.Mode.IsGlobal ? Math.Max(1, run.Sum(t => t.Slots)) : SlotPlan.Count(other);
-        return run.Where(t => other.Spec.Mode.IsJob || ReferenceEquals(t.Template, other.Spec.TaskTemplate))
-            .Sum(t => t.CompletedSlots) >= desired;
-    }
 
     /// <summary>Describes the newest task of the other service's first slot. A slot with an error is preferred.</summary>
     private static string Detail(ClusterState state, Service service, Service other)

@@ -36,8 +36,13 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
     /// <summary>The service is a job whose present run gets no task yet, because tasks from before its last change still run.</summary>
     internal bool AwaitsPreviousRun { get; } = JobTasks.CountPrevious(state.Tasks, service) > 0;
 
-    /// <summary>The reason why its tasks may not start yet; null when they may.</summary>
-    internal string? HoldsStart { get; } = DependencyConditions.HoldsStart(state, service);
+    /// <summary>The reason why the tasks of its present spec may not start yet; null when they may.</summary>
+    internal string? HoldsStart { get; } = DependencyConditions.HoldsStart(state, service, Migrations.VersionOf(service));
+
+    /// <summary>As <see cref="HoldsStart"/>, for a task that may have kept an older version.</summary>
+    internal string? HoldsStartOf(ServiceTask task) => ReferenceEquals(task.Spec, service.Spec.TaskTemplate)
+        ? HoldsStart
+        : DependencyConditions.HoldsStart(state, service, task.SpecVersion?.Index ?? 0);
 
     /// <summary>A task that has to wait for other services is prepared while it waits.</summary>
     internal TaskState FirstDesiredState => HoldsStart is null ? TaskState.Running : TaskState.Ready;
@@ -117,7 +122,8 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
 
     /// <summary>The task awaits its handover and has its node, image, mounts and secrets: it starts once the old one has ended.</summary>
     internal bool IsPrepared(ServiceTask task) =>
-        task is { AwaitsHandover: true, Status.State: TaskState.Ready } && HoldsStart is null && !(task.NotBefore > now) && MayStay(task)
+        task is { AwaitsHandover: true, Status.State: TaskState.Ready } && HoldsStartOf(task) is null
+        && !(task.NotBefore > now) && MayStay(task)
         && TaskVolumes.Used(state, task).All(volume => !volume.PinsTasks(state) || volume.IsMountableOn(state, task.NodeId));
 
     /// <summary>The task has no reason to leave its node.</summary>

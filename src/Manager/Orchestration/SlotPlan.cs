@@ -16,11 +16,9 @@ internal static class SlotPlan
     /// </summary>
     private const int UnlimitedSlots = 100;
 
-    internal static SlotDecision Plan(Slot slot) => Empty(slot)
-        .OrElse(QuorumPlan.Plan, slot)
-        .OrElse(StartPlan.Plan, slot)
-        .OrElse(Fill, slot)
-        .OrElse(ReapPlan.Plan, slot);
+    internal static SlotDecision Plan(Slot slot) => slot.Service is { Migration.Hold: not null, PendingDelete: false }
+        ? HeldMigrationPlan.Plan(slot).OrElse(ReapPlan.Plan, slot)
+        : Empty(slot).OrElse(QuorumPlan.Plan, slot).OrElse(StartPlan.Plan, slot).OrElse(Fill, slot).OrElse(ReapPlan.Plan, slot);
 
     /// <summary>The slots that the service has or should have, from this one on, in their order.</summary>
     internal static IEnumerable<SlotId> List(ClusterState state, Service service, SlotId first)

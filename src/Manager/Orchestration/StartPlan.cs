@@ -24,7 +24,7 @@ internal static class StartPlan
             {
                 wake = Decision.Earlier(wake, task.NotBefore);
             }
-            else if (context.HoldsStart is { } reason)
+            else if (context.HoldsStartOf(task) is { } reason)
             {
                 if (task.Status.State == TaskState.Ready && task.Status.Err != reason)
                     return new() { Explain = new(task.Id, reason, ProblemTypes.TaskAwaitsService.Code) };

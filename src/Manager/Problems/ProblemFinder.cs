@@ -27,6 +27,7 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
     private readonly Lock guard = new();
     private readonly ServiceProblems services = new();
     private readonly TableSweep<string, OwnedVolume> volumes = new();
+    private readonly TableSweep<string, StoredDeploy> deploys = new();
     private readonly TableSweep<ServiceId, RoutedService> routes = new();
 
     /// <summary>The problems of the last report by key, with those that are not shown.</summary>
@@ -72,6 +73,7 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
                 ? [ProblemTypes.BackupPasswordShared.On(new(ProblemSubject.Cluster, "", "backups"), ("user", sharer))]
                 : Array.Empty<ClusterProblem>(),
             .. volumes.Evaluate(state.Volumes, onChangedNodes, volume => VolumeProblems.List(state, volume, now)),
+            .. deploys.Evaluate(state.Deploys, [], DeployProblems.List),
             .. services.List(state, now, unknown),
             .. routes.Evaluate(state.RouteIndex.ByService, [], service => RouteProblems.List(state, service, now)),
         ];

@@ -39,6 +39,7 @@ internal sealed class ServiceStatuses(ClusterState state)
             NotReadyTasks = (ulong)notReady.Count(t => t.IsLive),
             DesiredTasks = mode switch
             {
+                _ when service.Migration?.Hold is not null => 0,
                 { Global: not null } => (ulong)(live - Leaving(service.Id)),
                 { GlobalJob: not null } => (ulong)slots,
                 { ReplicatedJob: { } job } => service.ScheduleStatus is { Running: null } ? 0 : job.MaxConcurrent ?? 1,

@@ -33,7 +33,7 @@ internal sealed class SuspectService
 
         // Between two runs of a job, the result of the last one stands for its tasks.
         List<ClusterProblem> ofTasks = ServiceProblemPlan.FindFailedRun(service) is { } run ? [run]
-            : service.ScheduleStatus is { Running: null } ? []
+            : service.ScheduleStatus is { Running: null } || service.Migration?.Hold is not null ? []
             : [.. ServiceProblemPlan.ListTasks(service, failures)];
         if (service.UpdateStatus is { IsInProgress: true } or { IsPaused: true })
             unknown.Add($"{key}/{ProblemTypes.UpdateFailed.Aspect}");
@@ -88,13 +88,14 @@ internal sealed class SuspectService
     private static ClusterProblem? FindUpdate(ClusterState state, Service service)
     {
         var isAutomatic = WasRolledBackByFailure(state, service);
-        if (ServiceProblemPlan.FindUpdate(service, isAutomatic, error: null) is not { } problem)
+        var stack = DeployProblems.FindStackToRollBack(state, service);
+        if (ServiceProblemPlan.FindUpdate(service, isAutomatic, error: null, stack) is not { } problem)
             return null;
         var failed = state.Tasks.IndexFor(service.Id).SlotsWithErrors.Keys.Take(ServiceProblemPlan.MaxSlots)
             .SelectMany(slot => state.Tasks.InSlot(service.Id, slot)).Where(task => task.Status.Err is { Length: > 0 })
             .MaxBy(task => task.CreatedAt);
         return failed is null ? problem
-            : ServiceProblemPlan.FindUpdate(service, isAutomatic, failed.Status.Err)!
+            : ServiceProblemPlan.FindUpdate(service, isAutomatic, failed.Status.Err, stack)!
                 with { IsConfidential = Confidential.IsErrorOf(failed) };
     }
 
@@ -108,7 +109,7 @@ internal sealed class SuspectService
         var counts = service.ServiceStatus!;
         var present = found.Find(problem => problem.Key == key);
         var serves = counts.RunningTasks >= counts.DesiredTasks && counts.RunningTasks + counts.CompletedTasks > 0;
-        if (service.Spec.Mode.IsJob || present is not null || serves)
+        if (service.Spec.Mode.IsJob || present is not null || serves || service.Migration?.Hold is not null)
         {
             last = service.Spec.Mode.IsJob ? null : present;
             return null;

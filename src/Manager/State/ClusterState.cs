@@ -169,6 +169,9 @@ public sealed record ClusterState
     /// <summary>By the stack's name. Read them with <see cref="StackHistory.Read"/>.</summary>
     internal BTreeMap<string, StackHistory> StackHistories { get; init; } = BTreeMap<string, StackHistory>.Empty;
 
+    /// <summary>The newest deploy of each stack, by the stack's name.</summary>
+    internal BTreeMap<string, StoredDeploy> Deploys { get; init; } = BTreeMap<string, StoredDeploy>.Empty;
+
     /// <summary>Registry credentials, by the service that they were sent with.</summary>
     public BTreeMap<ServiceId, RegistryLogin> RegistryLogins { get; init; } = BTreeMap<ServiceId, RegistryLogin>.Empty;
 

@@ -28,4 +28,7 @@ internal enum StateParts
 
     /// <summary>The locations of images, and the owned volumes and registry credentials by which standbys get theirs.</summary>
     Images = 128,
+
+    /// <summary>The deploys of stacks.</summary>
+    Deploys = 256,
 }

@@ -36,6 +36,7 @@ internal sealed record SnapshotRecord
     public RetiredPayload? RetiredPayload { get; init; }
     public ServiceHistory? ServiceHistory { get; init; }
     public StackHistory? StackHistory { get; init; }
+    public StoredDeploy? StoredDeploy { get; init; }
     public OwnedVolume? OwnedVolume { get; init; }
     public RebalanceRun? Rebalance { get; init; }
     public SiteCertificate? SiteCertificate { get; init; }

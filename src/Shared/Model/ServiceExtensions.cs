@@ -28,9 +28,14 @@ public sealed record ServiceExtension
     /// <summary>Labels can say the same: read them through <c>RouteLabels.Effective</c>.</summary>
     public IReadOnlyList<HttpRoute> Routes { get; init => field = value ?? []; } = [];
 
+    /// <summary>The job runs to its end before a deploy changes any other service of the stack.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RunsBeforeDeploy { get; init; }
+
     [JsonIgnore]
-    public bool IsEmpty =>
-        this is { DependsOn.Count: 0, Canary: null, Schedule: null, Autoscale: null, StableAddresses: false, Routes.Count: 0 };
+    public bool IsEmpty => this is
+    {
+        DependsOn.Count: 0, Canary: null, Schedule: null, Autoscale: null, StableAddresses: false, Routes.Count: 0, RunsBeforeDeploy: false,
+    };
 }
 
 /// <summary>The canary of a service's updates: the new version runs in some slots first, and the others wait.</summary>

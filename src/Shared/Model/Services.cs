@@ -25,6 +25,13 @@ public sealed record Service
     public JobStatus? JobStatus { get; init; }
     /// <summary>Set for a job that has a schedule, or was run on request. Not in Docker's API.</summary>
     public ScheduleStatus? ScheduleStatus { get; init; }
+    /// <summary>Set for a migration that has had more than one run, or is held. Not in Docker's API.</summary>
+    public MigrationStatus? Migration { get; init; }
+    /// <summary>
+    /// For a service that awaits a migration: the spec version that brought its task template, or 0 after a rollback. Null:
+    /// <see cref="SpecVersion"/>. Not in Docker's API.
+    /// </summary>
+    public ulong? TemplateVersion { get; init; }
     /// <summary>Filled in for <c>GET /services?status=true</c> only; never stored.</summary>
     public ServiceStatus? ServiceStatus { get; init; }
 

@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Shared.Model;
 
-/// <summary>Body of <c>PUT /orch/stacks/{name}</c>: the whole stack, applied in one log entry or refused with every problem.</summary>
+/// <summary>Body of <c>PUT /orch/stacks/{name}</c>: the whole stack, accepted in one log entry or refused with every problem.</summary>
 /// <remarks>Names are already scoped (<c>NAME_web</c>), and every object has the label <see cref="NamespaceLabel"/>.</remarks>
 public sealed record StackSpec
 {
@@ -23,6 +23,10 @@ public sealed record StackSpec
     public bool Prune { get; init; }
     /// <summary>Recorded in the versions that the deploy makes. It changes no spec, so it makes no version by itself.</summary>
     public GitCommit? Commit { get; init; }
+    /// <summary>
+    /// Null means <see cref="DeployFailureAction.Pause"/>, except that a client of an older release keeps the stack's setting.
+    /// </summary>
+    public DeployFailureAction? OnFailure { get; init; }
 }
 
 /// <summary>The changes that a stack deploy made, by object name.</summary>
@@ -32,6 +36,11 @@ public sealed record StackReply
 
     /// <summary>Settings that were ignored or changed.</summary>
     public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
+
+    /// <summary>
+    /// The deploy that makes the changes. Null if the stack is at this version already, or a manager runs an older release.
+    /// </summary>
+    [System.Text.Json.Serialization.JsonPropertyName("DeployID")] public ulong? DeployId { get; init; }
 }
 
 /// <summary>Response of <c>POST /orch/stacks/{name}/preview</c>: what a deploy would do, and the stack before and after it.</summary>

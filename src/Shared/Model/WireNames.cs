@@ -8,6 +8,10 @@ public static class WireNames
 {
     public static string ToWireName(this UpdateState state) => SnakeCase(state.ToString());
 
+    public static string ToWireName(this DeployState state) => SnakeCase(state.ToString());
+
+    public static string ToWireName(this DeployFailureAction action) => SnakeCase(action.ToString());
+
     public static string ToWireName(this NodeState state) => SnakeCase(state.ToString());
 
     public static string ToWireName(this TaskState state) => SnakeCase(state.ToString());

@@ -51,6 +51,7 @@ internal static class ResponseList
         ["DELETE /orch/stacks/{name}"] = typeof(StackReply),
         ["GET /orch/stacks/{name}/env"] = typeof(StackEnv),
         ["POST /orch/stacks/{name}/preview"] = typeof(StackPreview),
+        ["GET /orch/stacks/{name}/deploys"] = typeof(IReadOnlyList<DeployStatus>),
         ["GET /orch/stacks/{name}/history"] = typeof(IReadOnlyList<HistoryEntry>),
         ["POST /orch/stacks/{name}/rollback"] = typeof(StackReply),
         ["GET /orch/services/{name}/history"] = typeof(IReadOnlyList<HistoryEntry>),

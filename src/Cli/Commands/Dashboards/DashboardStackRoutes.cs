@@ -25,7 +25,7 @@ internal sealed class DashboardStackRoutes(Invocation call)
         routes.Map("POST /own/stacks/{name}/preview", async request =>
             await request.ReplyAsync(await SendToManagerAsync<StackPreview>(request, HttpMethod.Post, "/preview")));
         routes.Map("PUT /own/stacks/{name}", async request =>
-            await request.ReplyAsync(await SendToManagerAsync<StackReply>(request, HttpMethod.Put, "")));
+            await request.ReplyAsync(await SendToManagerAsync<StackReply>(request, HttpMethod.Put, "?steps=1")));
     }
 
     private async Task SendFileAsync(ApiRequest request)
@@ -40,7 +40,7 @@ internal sealed class DashboardStackRoutes(Invocation call)
     }
 
     /// <summary>Sends the stack that the browser's file describes to the manager.</summary>
-    /// <param name="what">The end of the path.</param>
+    /// <param name="what">The end of the path, or its query.</param>
     private async Task<T> SendToManagerAsync<T>(ApiRequest request, HttpMethod method, string what)
     {
         try

@@ -3,7 +3,6 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Stacks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.History;
@@ -23,16 +22,14 @@ internal static class StackRollbackCommand
             var stack = call.Get(name);
             var path = EngineClient.Query(
                 $"/orch/stacks/{EngineClient.Name(stack)}/rollback", ("to", FlagValues.Count(call, to) is { } number ? $"{number}" : null));
-            var wait = new ServiceWaiter(call) { Quiet = call.Get(quiet), IsRollback = true };
+            var wait = new ServiceWaiter(call) { Quiet = call.Get(quiet), IsRollback = true, Stack = stack };
             if (!call.Get(detach))
                 await wait.RecordBaselineAsync(Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}")), stop);
             var reply = await call.Client.SendRawAsync(HttpMethod.Post, path, null, body => ModelJson.Read<StackReply>(body), stop);
             foreach (var change in call.Get(quiet) ? [] : reply.Changes)
                 await shell.Out.WriteLineAsync(StackDeploy.Words(change));
             await shell.Out.FlushAsync(stop);
-            return call.Get(detach) ? 0 : await wait.WaitAsync(
-                [.. reply.Changes.Where(c => c is { Kind: "service", Action: not StackAction.Removed }).Select(c => c.Id)],
-                $"orch stack ps {ShellQuoting.Quote(stack)}", stop);
+            return call.Get(detach) ? 0 : await wait.WaitAsync(reply, stop);
         });
     }
 }

@@ -21,7 +21,7 @@ internal static class OutagePlan
             : $"{name} still serves ({serving}/{desired}).";
     }
 
-    /// <param name="stack">Set if the deploy has also updated other services of this stack.</param>
+    /// <param name="stack">Set if the deploy has also updated other services of this stack, which must not be left behind.</param>
     internal static string Remedy(Service service, string? stack)
     {
         var name = ShellQuoting.Quote(service.Spec.Name);
@@ -30,7 +30,7 @@ internal static class OutagePlan
             return $"See: orch service ps {name}";
         return service.PreviousSpec is null ? $"It has no earlier version. Remove it: orch service rm {name}"
             : stack is null ? $"Go back: orch service rollback {name}"
-            : $"Go back: orch service rollback {name}, or with all services: orch stack rollback {ShellQuoting.Quote(stack)}";
+            : $"Go back with all services: orch stack rollback {ShellQuoting.Quote(stack)}";
     }
 
     /// <summary>A task that listens on a wrong port or is not ready; else the newest one that failed during the wait.</summary>

@@ -1,10 +1,8 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Progress;
 
@@ -12,9 +10,6 @@ namespace Orchestrator.Cli.Commands.Progress;
 internal sealed class ServiceWaiter(Invocation call)
 {
     private const string PeriodVariable = "ORCH_MONITOR";
-
-    /// <summary>The interval at which the monitor period is checked, also while nothing changes.</summary>
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly WaitBaseline baseline = new();
 
@@ -38,6 +33,9 @@ internal sealed class ServiceWaiter(Invocation call)
     /// <summary>Replaces the monitor period of every service.</summary>
     internal TimeSpan? Period { get; init; }
 
+    /// <summary>The period that replaces those of the services, from the command or from the user's environment.</summary>
+    internal TimeSpan? Monitor => Period ?? usersPeriod;
+
     /// <summary>Records the tasks and services as they are. Call it before the change.</summary>
     internal async Task RecordBaselineAsync(IReadOnlyDictionary<string, IReadOnlyList<string>> filters, CancellationToken stop)
     {
@@ -52,11 +50,43 @@ internal sealed class ServiceWaiter(Invocation call)
 
     /// <summary>Waits for services and returns the exit code. On Ctrl-C it prints that the change continues.</summary>
     /// <param name="statusCommand">The command that shows the services.</param>
-    internal async Task<int> WaitAsync(IReadOnlyList<string> ids, string statusCommand, CancellationToken stop)
+    internal Task<int> WaitAsync(IReadOnlyList<string> ids, string statusCommand, CancellationToken stop) =>
+        ToExitCodeAsync(RunAsync(ids, stop), statusCommand, stop);
+
+    /// <summary>Waits for the deploy or rollback of <see cref="Stack"/>, and for all services that the reply names.</summary>
+    internal Task<int> WaitAsync(StackReply reply, CancellationToken stop)
+    {
+        List<string> ids = [.. reply.Changes.Where(c => c is { Kind: "service", Action: not StackAction.Removed }).Select(c => c.Id)];
+        return ToExitCodeAsync(
+            reply.DeployId is { } id ? new DeployWaiter(call, this, Stack!, id, ids).RunAsync(stop) : RunAsync(ids, stop),
+            DeployOutcomePlan.StatusCommand(Stack!), stop);
+    }
+
+    internal ProgressFeed Follow(IReadOnlyList<string> ids, bool isRollback) =>
+        new(call, baseline, Scope(isRollback), ids) { Quiet = Quiet };
+
+    /// <param name="offersRollback">False if the caller names the way back itself.</param>
+    internal VerdictWriter Verdicts(bool offersRollback = false) =>
+        new(call, baseline) { OffersRollback = offersRollback && !IsRollback, Stack = Stack, Quiet = Quiet };
+
+    /// <summary>Prints the verdict on services that are done or have failed, and returns whether all of them work.</summary>
+    internal async Task<bool> ConcludeAsync(ProgressFeed feed, bool offersRollback, CancellationToken stop)
+    {
+        await call.WarnAsync(VolumeText.Warnings(feed.Volumes));
+        if (feed.IsDone)
+            return IsScaling || await Verdicts(offersRollback).WriteEndpointsAsync(feed.Watch, stop);
+        await Verdicts(offersRollback).WriteFailureAsync(feed.Watch, feed.Lines, stop);
+        return false;
+    }
+
+    private ChangeScope Scope(bool isRollback) =>
+        new(baseline.Index, call.Now) { IsRollback = isRollback, IsScaling = IsScaling, Monitor = Monitor };
+
+    private async Task<int> ToExitCodeAsync(Task<bool> works, string statusCommand, CancellationToken stop)
     {
         try
         {
-            return ids.Count == 0 || await RunAsync(ids, stop) ? 0 : 1;
+            return await works ? 0 : 1;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -66,69 +96,18 @@ internal sealed class ServiceWaiter(Invocation call)
         }
     }
 
-    /// <summary>The verdict names the conflicts of the services' own ports, so a terminal does not get them twice.</summary>
-    private NodeHealth ForDisplay(NodeHealth node) => call.Shell.ErrorIsTerminal && !IsScaling
-        ? node with { Conditions = [.. node.Conditions.Where(c => c.Type != ConditionTypes.PortConflict)] }
-        : node;
-
     /// <summary>Returns whether all services work.</summary>
     private async Task<bool> RunAsync(IReadOnlyList<string> ids, CancellationToken stop)
     {
-        var lines = new ServiceProgressDisplay(call.Shell);
-        var scope = new ChangeScope(baseline.Index, call.Now)
+        if (ids.Count == 0)
+            return true;
+        await using var feed = Follow(ids, IsRollback);
+        while (!feed.IsOver)
         {
-            IsRollback = IsRollback, IsScaling = IsScaling, Monitor = Period ?? usersPeriod,
-        };
-        var monitor = new ServiceMonitor(baseline, scope);
-        var verdict = new VerdictWriter(call, baseline) { IsRollback = IsRollback, Stack = Stack, Quiet = Quiet };
-        var time = call.Shell.Time;
-        var began = time.GetTimestamp();
-        await using var watch = new ClusterWatch(
-            call.Client,
-            new Dictionary<string, IReadOnlyList<string>> { ["id"] = ids },
-            new Dictionary<string, IReadOnlyList<string>> { ["service"] = ids, ["_up-to-date"] = ["true"] })
-        {
-            WithNodes = true, NodesOnlyForConditions = true, Change = scope,
-        };
-        var poll = new VolumePoll(call.Client, time);
-        IReadOnlyList<VolumeOverview> volumes = [];
-        var warned = new HashSet<string>(StringComparer.Ordinal);
-        while (true)
-        {
-            await watch.WaitForChangeAsync(PollInterval, time, stop);
-            foreach (var missing in ids.Except(watch.Services.Select(s => s.Id.Value), StringComparer.Ordinal))
-                throw new CommandException($"service {missing} was removed during the wait");
-            var seen = await EvaluateAsync();
-            if (IsOver(seen))
-            {
-                poll.Expire(); // the verdict must not rest on volumes that are older than the tasks
-                seen = await EvaluateAsync();
-            }
-
-            if (NodeHealth.Warnings(NodeHealth.FromNodes(watch.Nodes).Select(ForDisplay)).Where(warned.Add).ToList()
-                is { Count: > 0 } warnings)
-            {
-                await call.WarnAsync(warnings);
-                lines.StartBelow();
-            }
-
-            if (!Quiet)
-                await lines.ShowAsync(seen);
-            if (!IsOver(seen))
-                continue;
-            await call.WarnAsync(VolumeText.Warnings(volumes));
-            if (monitor.IsDone)
-                return IsScaling || await verdict.WriteEndpointsAsync(watch, stop);
-            await verdict.WriteFailureAsync(watch, seen, stop);
-            return false;
+            await feed.AdvanceAsync(stop);
+            feed.ThrowIfRemoved();
         }
 
-        bool IsOver(IReadOnlyList<ProgressLine> seen) => monitor.IsDone || seen.Any(s => s.State == VerdictState.Failed);
-
-        async Task<IReadOnlyList<ProgressLine>> EvaluateAsync()
-        {
-            volumes = await VolumeQueries.UsedByAsync(watch.Services, poll.ReadAsync, stop);
-            return monitor.Evaluate(watch.Services, watch.Tasks, volumes, time.GetElapsedTime(began));
-        }
+        return await ConcludeAsync(feed, offersRollback: true, stop);
     }
 }

@@ -15,8 +15,8 @@ namespace Orchestrator.Cli.Commands.Progress;
 /// <summary>Prints the last lines of a deploy: the services' addresses, or the failure, its extent and the way back.</summary>
 internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
 {
-    /// <summary>The user asked for a rollback. Another one would return to the spec that the user has left.</summary>
-    internal bool IsRollback { get; init; }
+    /// <summary>Not set after a rollback that the user asked for: another one would return to the spec that the user has left.</summary>
+    internal bool OffersRollback { get; init; }
 
     internal string? Stack { get; init; }
 
@@ -61,6 +61,17 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
             : $"{o.Progress.Name} has not settled yet: {o.Progress.Text}"));
     }
 
+    /// <summary>Prints a failure that the cluster has recorded, with the details of its task if that still exists.</summary>
+    internal async Task ExplainAsync(DeployFailure failure, CancellationToken stop)
+    {
+        await call.WarnAsync([failure.Message]);
+        if (failure.TaskId is not { } id)
+            return;
+        var query = EngineClient.Query("/tasks", ("filters", EngineClient.Filters(Flags.Filters(null, ("id", id.Value)))));
+        if (await ReadOptionalAsync<ServiceTask>(query, stop) is [var task, ..])
+            await WriteDetailsAsync(failure.Service ?? task.ServiceId.Value, task.Spec, task, null, stop);
+    }
+
     /// <summary>The problems of labels are left out: the manager's response to the change has named them.</summary>
     private async Task WriteRoutesAsync(IEnumerable<Service> services, CancellationToken stop)
     {
@@ -75,7 +86,7 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
             routes.SelectMany(route => route.Problems.Except(route.LabelProblems).Select(p => $"WARNING: {route.Url}: {p}")));
     }
 
-    private string Remedy(Service service, ClusterWatch watch) => IsRollback
+    private string Remedy(Service service, ClusterWatch watch) => !OffersRollback
         ? $"See: orch service ps {ShellQuoting.Quote(service.Spec.Name)}"
         : OutagePlan.Remedy(service, watch.Services.Any(s => s.Id != service.Id && baseline.WasUpdated(s)) ? Stack : null);
 
@@ -86,7 +97,12 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
             && !reason.Contains(cause, StringComparison.Ordinal))
             reason += $": {cause}";
         await call.WarnAsync([reason]);
-        var type = culprit?.Status.Err is { Length: > 0 } ? SlotJudge.CauseOf(culprit.Status) : progress.Problem?.Type;
+        await WriteDetailsAsync(service.Spec.Name, culprit?.Spec ?? service.Spec.TaskTemplate, culprit, progress.Problem?.Type, stop);
+    }
+
+    private async Task WriteDetailsAsync(string name, TaskSpec template, ServiceTask? culprit, ProblemType? type, CancellationToken stop)
+    {
+        type = culprit?.Status.Err is { Length: > 0 } ? SlotJudge.CauseOf(culprit.Status) : type;
         if (call.Shell.ErrorIsTerminal && type == ProblemTypes.TaskOutOfMemory
             && culprit?.Spec.Resources?.Limits is { MemoryBytes: > 0 and var limit })
             await call.WarnAsync([$"Its limit is {Humanized.BinarySize(limit)}: raise deploy.resources.limits.memory, or --limit-memory."]);
@@ -95,17 +111,17 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
         {
             var query = EngineClient.Query("/nodes", ("filters", EngineClient.Filters(Flags.Filters(null, ("id", id)))));
             await call.WarnAsync((await ReadOptionalAsync<Node>(query, stop)).Where(node => node.Id == culprit.NodeId)
-                .Select(node => $"The node {NodeFaults.NameOf(node)} rejected {service.Spec.Name}.{TaskSlotKey.From(culprit)}."));
+                .Select(node => $"The node {NodeFaults.NameOf(node)} rejected {name}.{TaskSlotKey.From(culprit)}."));
         }
 
-        var image = (culprit?.Spec ?? service.Spec.TaskTemplate).ContainerSpec?.Image;
+        var image = template.ContainerSpec?.Image;
         if (image is not null && type == ProblemTypes.TaskImageMissing
             && await FindSimilarImageAsync(CellFormat.Image(image, noTrunc: false), stop) is { } similar)
             await call.WarnAsync([$"Did you mean {similar}?"]);
         if (culprit?.Status.ContainerStatus is not { ContainerId.Length: > 0 }
             || await TaskLogTail.ReadAsync(call, culprit, stop) is not { Count: > 0 } lines)
             return;
-        var task = $"{service.Spec.Name}.{TaskSlotKey.From(culprit)}";
+        var task = $"{name}.{TaskSlotKey.From(culprit)}";
         var taskId = CellFormat.Id(culprit.Id.Value, noTrunc: !call.Shell.ErrorIsTerminal);
         await call.WarnAsync([$"Last lines of {task} (all of them: orch service logs {taskId}):", .. lines.Select(l => $"  | {l}")]);
     }

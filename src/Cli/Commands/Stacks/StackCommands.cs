@@ -4,6 +4,7 @@ using Orchestrator.Cli.Commands.History;
 using Orchestrator.Cli.Commands.Logs;
 using Orchestrator.Cli.Commands.Names;
 using Orchestrator.Cli.Commands.Problems;
+using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Cli.Compose.Conversion;
@@ -85,7 +86,11 @@ internal static class StackCommands
                 throw new CommandException($"nothing found in stack: {call.Get(name)}");
             await call.WriteAsync(TaskRow.Listing(rows, call.Get(noTrunc), call.Now), rows,
                 call.FormatOf("tasksFormat", format, quiet));
-            await call.WarnAsync(call.Has(format) || call.Get(quiet) ? [] : warnings);
+            if (call.Has(format) || call.Get(quiet))
+                return 0;
+            await call.WarnAsync(warnings);
+            if (await call.Client.DeploysAsync(call.Get(name), stop) is [var deploy, ..])
+                await call.WarnAsync(DeployOutcomePlan.Summarize(call.Get(name), deploy));
             return 0;
         });
     }

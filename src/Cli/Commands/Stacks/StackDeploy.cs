@@ -66,21 +66,24 @@ internal static class StackDeploy
         var output = options.Quiet ? TerminalWriter.Discard : call.Shell.Out;
         var wait = new ServiceWaiter(call) { Quiet = options.Quiet, Stack = stack, Period = options.Monitor };
         await images.BuildAsync(file, stack, output, stop);
-        if (!options.Detach)
-            await wait.RecordBaselineAsync(Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}")), stop);
         var spec = await images.ResolveAsync(StackConversion.Convert(file, stack, options.Prune), file, stack, stop);
-        var reply = await WithLocationsAsync(file, stack, call.Client.SendAsync<StackSpec, StackReply>(
-            HttpMethod.Put, images.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}", file, stack), spec, stop,
-            await images.CredentialsAsync(spec, stop)));
+        var path = EngineClient.Query(
+            images.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}", file, stack), ("steps", "1"),
+            ("exclusive", options.Detach ? null : "1"), ("monitor", ClusterWatch.Milliseconds(wait.Monitor)));
+        var reply = await WithLocationsAsync(file, stack, DeployQueue.SendAsync(call, stack, options.Detach, async waited =>
+        {
+            if (!options.Detach)
+                await wait.RecordBaselineAsync(Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}")), stop);
+            var credentials = await images.CredentialsAsync(spec, stop);
+            return await call.Client.SendAsync<StackSpec, StackReply>(
+                HttpMethod.Put, EngineClient.Query(path, ("waited", ClusterWatch.Milliseconds(waited))), spec, stop, credentials);
+        }, stop));
         foreach (var warning in reply.Warnings)
             await call.Shell.WriteErrorAsync(ControlCharacters.Escape(warning));
         foreach (var change in reply.Changes)
             await output.WriteLineAsync(Words(change));
         await output.FlushAsync(stop);
-        if (options.Detach)
-            return 0;
-        List<string> services = [.. reply.Changes.Where(c => c is { Kind: "service", Action: not StackAction.Removed }).Select(c => c.Id)];
-        return await wait.WaitAsync(services, $"orch stack ps {ShellQuoting.Quote(stack)}", stop);
+        return options.Detach ? 0 : await wait.WaitAsync(reply, stop);
     }
 
     /// <summary>Waits for the manager's response to the spec that was made from the file.</summary>

@@ -40,7 +40,8 @@ internal sealed class RecoveredFile(StackSpec spec, string stack, Func<string, s
             Config(config.Name);
         if (networks.TryGetValue("default", out var usual) && usual.IsEmpty)
             networks.Remove("default"); // every stack has it
-        return new YamlMap().Add("services", services).Add("networks", All(networks)).Add("volumes", Volumes)
+        return new YamlMap().Add(ExtensionParser.Key, new YamlMap().Add("on_failure", spec.OnFailure?.ToWireName()))
+            .Add("services", services).Add("networks", All(networks)).Add("volumes", Volumes)
             .Add("configs", All(configs)).Add("secrets", All(secrets));
     }
 

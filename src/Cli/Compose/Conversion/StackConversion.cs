@@ -39,6 +39,7 @@ internal static class StackConversion
                 .Select(s => Service(s, stack, networks, volumes, payloads))],
             ClusterVolumes = [.. ClusterVolumes(file, stack, payloads)],
             Prune = prune,
+            OnFailure = file.OnFailure,
         };
     }
 
@@ -127,6 +128,7 @@ internal static class StackConversion
                     .Select(r => ComposeRoute.RenameSecrets(r.Route, key => payloads.Secrets.GetValueOrDefault(key, key)))],
                 Canary = service.Canary,
                 StableAddresses = service.StableAddresses,
+                RunsBeforeDeploy = service.RunsBeforeDeploy,
                 Schedule = service.Schedule,
                 Autoscale = service.Autoscale,
                 DependsOn = [.. service.DependsOn.OrderBy(d => d.Service, StringComparer.Ordinal).Select(d => new ServiceDependency

@@ -18,6 +18,7 @@ internal sealed class ComposeFileParser(ParserContext context)
         var top = new MapReader(source, "", problems, context.Types);
         top.TextOrNumber("version");
         var name = top.Text("name");
+        var onFailure = ExtensionParser.ReadStack(top);
         top.Refuse("models", "does not work: orch runs containers only");
 
         var networks = top.Map("networks") is { } section ? ReadNetworks(section) : [];
@@ -31,7 +32,7 @@ internal sealed class ComposeFileParser(ParserContext context)
             services = ReadServices(all, declared);
             CheckNetworks(services, networks);
             CountUses(services, volumes, networks, [.. secrets, .. configs]);
-            services = new DependencyChecks(leftOut, problems).Check(services);
+            services = MigrationDependencies.Add(new DependencyChecks(leftOut, problems).Check(services));
             payloads.Check("secrets", "secret", services, s => s.Secrets, secrets);
             payloads.Check("configs", "config", services, s => s.Configs, configs);
         }
@@ -51,6 +52,7 @@ internal sealed class ComposeFileParser(ParserContext context)
         return new ComposeFile
         {
             Name = name, Services = services, Networks = networks, Volumes = volumes, Secrets = secrets, Configs = configs, Source = source,
+            OnFailure = onFailure,
         };
     }
 

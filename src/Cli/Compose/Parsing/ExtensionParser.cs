@@ -1,4 +1,6 @@
 using Orchestrator.Cli.Compose.Parsing.Services;
+using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Compose.Parsing;
@@ -10,6 +12,17 @@ namespace Orchestrator.Cli.Compose.Parsing;
 internal static class ExtensionParser
 {
     internal const string Key = "x-orch";
+    internal const string BeforeDeploy = "before-deploy";
+
+    /// <summary>The default is left out, so that such a file also deploys while a manager runs an older release.</summary>
+    internal static DeployFailureAction? ReadStack(MapReader top)
+    {
+        if (top.Map(Key) is not { } map)
+            return null;
+        var action = map.OneOf("on_failure", "rollback", "pause");
+        map.Close();
+        return action == "rollback" ? DeployFailureAction.Rollback : null;
+    }
 
     /// <returns>The service with everything that the key sets.</returns>
     internal static ComposeService ReadService(MapReader body, ComposeService service)
@@ -23,8 +36,27 @@ internal static class ExtensionParser
             Schedule = SettingParser.Read(map, ScheduleOptions.Table),
             Autoscale = SettingParser.Read(map, AutoscaleOptions.Table),
         };
+        if (map.OneOf("run", BeforeDeploy) is not null)
+            service = AsMigration(body, service);
         map.Close();
         return service;
+    }
+
+    /// <summary>
+    /// The service is a job, and has one attempt unless the file gives it more. The settings of updates are dropped without a word,
+    /// because they usually come with an anchor that the job shares with the servers.
+    /// </summary>
+    private static ComposeService AsMigration(MapReader body, ComposeService service)
+    {
+        var statesMode = body.Take("deploy") is MappingNode deploy && deploy.Find("mode") is not null;
+        var replicas = service.Mode.Replicated?.Replicas ?? 1;
+        return service with
+        {
+            RunsBeforeDeploy = true, UpdateConfig = null, RollbackConfig = null,
+            Mode = statesMode ? service.Mode
+                : new() { ReplicatedJob = new() { MaxConcurrent = 1, TotalCompletions = Math.Min(replicas, 1) } },
+            RestartPolicy = service.RestartPolicy is { MaxAttempts: > 0 } limited ? limited : new() { Condition = RestartCondition.None },
+        };
     }
 
     private static ComposeService WithMemberSettings(MapReader map, ComposeService service) => service with

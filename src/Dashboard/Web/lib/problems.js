@@ -1,5 +1,5 @@
 // Orders and words the manager's problems, which src/Shared/Model/Problems/ClusterProblem.cs describes. The pages find none themselves.
-import { nodePath, routePath, servicePath, volumePath } from './paths.js';
+import { nodePath, routePath, servicePath, stackPath, volumePath } from './paths.js';
 import { capitalized } from './words.js';
 
 export const needsPerson = problem => problem.Severity !== 'notice' && !problem.SilencedUntil;
@@ -11,7 +11,8 @@ export const byHarm = problems => [...problems].sort((a, b) => rankOf(a) - rankO
 
 /** The page of a problem's subject. */
 export const pathOf = ({ Kind: kind, Subject: name, SubjectID: id }) =>
-    ({ node: nodePath(id), volume: volumePath(name), service: servicePath(name), route: routePath(name) })[kind] ?? '/nodes';
+    ({ node: nodePath(id), volume: volumePath(name), stack: stackPath(name), service: servicePath(name), route: routePath(name) })[kind]
+    ?? '/nodes';
 
 /** The problems of one kind of subject; with `ids`, those of these subjects. A route's id is that of its service. */
 export const problemsOf = (problems, kind, ids) => problems.filter(one => one.Kind === kind && (ids?.includes(one.SubjectID) ?? true));

@@ -1,4 +1,4 @@
-// A stack: its services, its versions and its file.
+// A stack: its services, its deploys, its versions and its file.
 import { remove } from '../lib/api.js';
 import { go } from '../lib/navigation.js';
 import { mayDeploy } from '../lib/session.js';
@@ -9,6 +9,7 @@ import { problems, serviceStates } from '../lib/status.js';
 import { followUsage } from '../lib/usage.js';
 import { count } from '../lib/words.js';
 import { addresses } from '../parts/addresses.js';
+import { followDeploys } from '../parts/deploys.js';
 import { ask } from '../parts/dialog.js';
 import { button, dotted, head, tabs } from '../parts/layout.js';
 import { problemList } from '../parts/problems.js';
@@ -25,6 +26,7 @@ const parents = [['Stacks', '/stacks']];
 export function open(view) {
     const { id: name } = view.params;
     const [usage, versions, file] = [followUsage(view), followVersions(view, 'stack', name), stackFile(view, name)];
+    const deploys = followDeploys(view, name);
     view.show(() => {
         const services = stacks().get(name);
         if (!services)
@@ -40,8 +42,10 @@ export function open(view) {
             tabs(view, [
                 ['services', 'Services', () => [
                     problemList(problems().filter(one => one.Stack === name || services.some(({ ID: id }) => id === one.SubjectID))),
+                    deploys.current(),
                     serviceTable(`stack ${name}`, services, { stateOf, usage, stack: name }), usageNote(usage),
                 ]],
+                ['deploys', 'Deploys', deploys.all],
                 ['versions', 'Versions', () => versions(mayDeploy(name))],
                 ['file', 'File', file],
             ]),

@@ -71,6 +71,9 @@ internal static class CommandApplier
     {
         var draft = new Draft(state, index, command);
         var stack = step(draft, command);
+        DeployLock.RefuseUpdates(draft, state, command);
+        if (draft.Refused is null)
+            MigrationSteps.Record(draft, state, command);
         RouteSteps.RefuseConflicts(draft, state, command);
         UserSteps.RefuseDenied(draft, state, command);
         var refused = draft.Refused is not null;
@@ -195,9 +198,10 @@ internal static class CommandApplier
             case AddPart add: PartSteps.Add(draft, add.Part); break;
             case ApplyParts: PartSteps.RefuseIncomplete(draft); break; // Run has not found its parts
             case DiscardParts: PartSteps.Discard(draft); break;
-            case DeployStack deploy: return StackSteps.Deploy(draft, deploy);
+            case AdvanceDeploy advance: DeploySteps.Advance(draft, advance); break;
+            case DeployStack deploy: return DeploySteps.Begin(draft, deploy);
             case RemoveStack remove: return StackSteps.Remove(draft, remove);
-            case RestoreStack restore: return RestoreSteps.Restore(draft, restore);
+            case RestoreStack restore: return DeploySteps.BeginRollback(draft, restore);
             case RestoreService restore: RestoreSteps.Restore(draft, restore); break;
             case ReplacePayload replace: return RetiredPayloadSteps.Replace(draft, replace);
             case Turn turn:

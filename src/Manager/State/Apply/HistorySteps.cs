@@ -19,7 +19,7 @@ internal static class HistorySteps
                 draft.Remove(StoredKinds.ServiceHistories, id);
             else if (draft.Has(ClusterCapabilities.History) && old?.SpecVersion != service.SpecVersion)
                 draft.Put(StoredKinds.ServiceHistories,
-                    Next(draft, old is null ? null : ServiceHistory.Read(before, old), service, command));
+                    Next(draft, old is null ? null : ServiceHistory.Read(before, old), service, command, CommitOf(before, command)));
         }
 
         if (!draft.Has(ClusterCapabilities.History))
@@ -28,17 +28,23 @@ internal static class HistorySteps
             UpdateLogin(draft, change.Key);
         if (command is not (Turn or RollBackService))
             StackHistorySteps.Record(draft, before, command);
+        DeploySteps.FollowHistory(draft, before, command);
         RetiredPayloadSteps.Collect(draft, before);
     }
 
     /// <summary>The commit that a command deploys.</summary>
-    internal static GitCommit? CommitOf(Command command) => (command as DeployStack)?.Spec.Commit;
+    internal static GitCommit? CommitOf(ClusterState before, Command command) => command switch
+    {
+        DeployStack deploy => deploy.Spec.Commit,
+        AdvanceDeploy { Action: DeployAction.Continue } step => before.Deploys.GetValueOrDefault(step.Name)?.Pending?.Spec.Commit,
+        _ => null,
+    };
 
     /// <param name="history">Null for a new service.</param>
-    private static ServiceHistory Next(Draft draft, ServiceHistory? history, Service service, Command command)
+    private static ServiceHistory Next(Draft draft, ServiceHistory? history, Service service, Command command, GitCommit? commit)
     {
         var version = service.SpecVersion.Index;
-        var stamp = new RevisionStamp(1, draft.At, RevisionCause.Create) { By = command.By, Commit = CommitOf(command) };
+        var stamp = new RevisionStamp(1, draft.At, RevisionCause.Create) { By = command.By, Commit = commit };
         if (history is null)
             return new(service.Id, version, [Revision(stamp)]);
 
@@ -49,6 +55,9 @@ internal static class HistorySteps
         {
             Turn or RollBackService => RevisionCause.AutomaticRollback,
             UpdateService { Rollback: true } or RestoreService or RestoreStack => RevisionCause.Rollback,
+
+            // The stack's version has the cause: these services did not fail themselves.
+            AdvanceDeploy { Action: not DeployAction.Continue } => RevisionCause.Rollback,
             _ => RevisionCause.Update,
         };
         var restored = cause == RevisionCause.Update ? null : (command as RestoreService)?.Number

@@ -4,6 +4,12 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Apply;
 
+/// <summary>The version to which a stack returns.</summary>
+/// <param name="ServiceIds">The ids for the services that have to be created again, by their names.</param>
+/// <param name="Status">The status with which the rollback of each service begins.</param>
+internal sealed record StackTarget(
+    string Name, IReadOnlyList<StackItem> Items, IReadOnlyDictionary<string, string> ServiceIds, UpdateStatus Status);
+
 /// <summary>Rolls a service or a stack back to a version of its history. The old specs are checked as new ones are.</summary>
 internal static class RestoreSteps
 {
@@ -22,7 +28,7 @@ internal static class RestoreSteps
             return;
         }
 
-        Put(draft, service, revision, "");
+        Put(draft, service, revision, UpdateSteps.ManualRollback(draft), "");
         ServiceSteps.RefuseTakenPorts(draft, service.Id, revision.Spec, "");
         DependencySteps.Refuse(draft, revision.Spec, "");
     }
@@ -37,11 +43,18 @@ internal static class RestoreSteps
         if (draft.Refused is not null)
             return null;
 
-        var items = history.ItemsAt(command.Number).Values;
+        var target = new StackTarget(
+            command.Name, [.. history.ItemsAt(command.Number).Values], command.ServiceIds, UpdateSteps.ManualRollback(draft));
+        return new() { Changes = Restore(draft, target) };
+    }
+
+    internal static List<StackChange> Restore(Draft draft, StackTarget target)
+    {
+        var items = target.Items;
         var (services, payloads) = (items.Where(m => m.Service is not null).ToList(), items.Where(m => m.Service is null).ToList());
-        var changes = payloads.ConvertAll(item => Payload(draft, command.Name, item));
-        changes.AddRange(StackSteps.Prune(draft, command.Name, services.Select(m => m.Name)));
-        var restored = services.ConvertAll(item => Service(draft, command, item));
+        var changes = payloads.ConvertAll(item => Payload(draft, target.Name, item));
+        changes.AddRange(StackSteps.Prune(draft, target.Name, services.Select(m => m.Name)));
+        var restored = services.ConvertAll(item => Service(draft, target, item));
         changes.AddRange(restored);
 
         // As in a deploy, ports and dependencies are checked when every service has its spec.
@@ -52,9 +65,9 @@ internal static class RestoreSteps
             DependencySteps.Refuse(draft, item.Service.Spec, Where(item), cycle);
         }
 
-        changes.AddRange(RetiredPayloadSteps.UpdateUsers(draft, RetiredPayloadSteps.Successors(draft, changes), command.Name));
-        changes.AddRange(StackPayloads.Prune(draft, command.Name, payloads.Select(m => (m.Kind, m.Name))));
-        return new() { Changes = changes };
+        changes.AddRange(RetiredPayloadSteps.UpdateUsers(draft, RetiredPayloadSteps.Successors(draft, changes), target.Name));
+        changes.AddRange(StackPayloads.Prune(draft, target.Name, payloads.Select(m => (m.Kind, m.Name))));
+        return changes;
     }
 
     private static StackChange Payload(Draft draft, string stack, StackItem item)
@@ -75,7 +88,7 @@ internal static class RestoreSteps
         return new(noun, name, wanted.Id, present is null ? StackAction.Created : StackAction.Updated);
     }
 
-    private static StackChange Service(Draft draft, RestoreStack command, StackItem item)
+    private static StackChange Service(Draft draft, StackTarget target, StackItem item)
     {
         // The service's own history has a login that was renewed after the stack's version was recorded.
         var revision = draft.State.ServiceHistories.GetValueOrDefault(new(item.Id))?.Find(item.Service!.Stamp.Number)
@@ -83,8 +96,8 @@ internal static class RestoreSteps
         var (name, where) = (item.Name, Where(item));
         if (draft.ServiceIndex.Named(name) is not { } existing)
         {
-            var id = command.ServiceIds.GetValueOrDefault(name) ?? item.Id;
-            if (!command.ServiceIds.ContainsKey(name))
+            var id = target.ServiceIds.GetValueOrDefault(name) ?? item.Id;
+            if (!target.ServiceIds.ContainsKey(name))
                 draft.Refuse(RefusalKind.Conflict, $"service {name} was removed during the rollback: try again", where);
             SpecReferences.Resolve(draft, revision.Spec, where);
             ServiceSteps.Put(draft, new(id), revision.Spec);
@@ -92,19 +105,19 @@ internal static class RestoreSteps
             return new(item.Kind, name, id, StackAction.Created);
         }
 
-        if (!StackSteps.InStack(existing.Spec.Labels, command.Name))
-            draft.Refuse(RefusalKind.Conflict, $"service {name} exists and is not part of stack {command.Name}", where);
+        if (!StackSteps.InStack(existing.Spec.Labels, target.Name))
+            draft.Refuse(RefusalKind.Conflict, $"service {name} exists and is not part of stack {target.Name}", where);
         if (SpecEquivalence.IsSame(existing.Spec, revision.Spec))
             return new(item.Kind, name, existing.Id.Value, StackAction.Unchanged);
-        Put(draft, existing, revision, where);
+        Put(draft, existing, revision, target.Status, where);
         return new(item.Kind, name, existing.Id.Value, StackAction.Updated);
     }
 
-    private static void Put(Draft draft, Service service, ServiceRevision revision, string where)
+    private static void Put(Draft draft, Service service, ServiceRevision revision, UpdateStatus status, string where)
     {
         SpecReferences.Resolve(draft, revision.Spec, where); // refuses networks, secrets and configs that are gone
         ServiceSteps.RefuseChangedIdentity(draft, service, revision.Spec, where);
-        ServiceSteps.Replace(draft, service, revision.Spec, UpdateSteps.ManualRollback(draft));
+        ServiceSteps.Replace(draft, service, revision.Spec, status);
         LoginSteps.Update(draft, service, revision.Spec, isRollback: true);
         LoginSteps.Set(draft, service.Id, revision.Login);
     }

@@ -36,11 +36,16 @@ internal static class RetiredPayloadSteps
         if (PayloadSteps.HasSameContent(stored.Content, wanted.Content))
             return PayloadSteps.Relabel(draft, stored, labels);
 
-        // Content that comes back gets its former id, so that the tasks that still have it are not replaced.
-        wanted = PayloadSteps.With(wanted, labels, wanted.Content.Data ?? stored.Content.Data);
-        var next = VersionsOf(draft, stored).Find(retired => PayloadSteps.HasSameContent(retired.Content, wanted.Content)) ?? wanted;
+        var next = NextVersion(draft, stored, wanted);
         MakeCurrent(draft, PayloadSteps.With(next, labels, next.Content.Data) with { CreatedAt = stored.CreatedAt });
         return new(noun, name, next.Id, StackAction.Updated);
+    }
+
+    /// <summary>Content that comes back gets its former id, so that the tasks that still have it are not replaced.</summary>
+    internal static StoredPayload NextVersion(Draft draft, StoredPayload stored, StoredPayload wanted)
+    {
+        wanted = PayloadSteps.With(wanted, wanted.Content.Labels, wanted.Content.Data ?? stored.Content.Data);
+        return VersionsOf(draft, stored).Find(retired => PayloadSteps.HasSameContent(retired.Content, wanted.Content)) ?? wanted;
     }
 
     /// <summary>Makes the payload's name lead to it, and retires the version that had the name.</summary>

@@ -8,12 +8,12 @@ namespace Orchestrator.Manager.State.Apply;
 /// <summary>Applies the rules of routes, which hold for every command that changes a spec or a setting.</summary>
 internal static class RouteSteps
 {
-    /// <summary>Refuses the entry if it adds a conflict. The leader's own commands cannot: its rollback checks for itself.</summary>
+    /// <summary>Refuses the entry if it adds a conflict. A turn cannot: the control plane's rollback checks for itself.</summary>
     /// <param name="before">The state before the entry.</param>
     internal static void RefuseConflicts(Draft draft, ClusterState before, Command command)
     {
         if (draft.State.RouteIndex.IsEmpty || !draft.Has(ClusterCapabilities.Routes) || command is not (CreateService or UpdateService
-            or RestoreService or DeployStack or RestoreStack or UpdateSwarm or SetRegistry))
+            or RestoreService or DeployStack or RestoreStack or AdvanceDeploy or UpdateSwarm or SetRegistry))
             return;
         foreach (var (kind, message, service, member) in RouteChecks.Find(before, draft.State))
             draft.Refuse(kind, message, service is not null && command is DeployStack or RestoreStack ? $"services.{service}" : "", member);

@@ -7,7 +7,7 @@ namespace Orchestrator.Manager.State.Apply;
 
 /// <summary>
 /// Records a version of each stack that a client has changed. An automatic rollback of a service makes none, so the version before a failed
-/// deploy stays the one that <c>stack rollback</c> goes to.
+/// deploy stays the one that <c>stack rollback</c> goes to. The steps of a deploy make none until its migrations have succeeded.
 /// </summary>
 internal static class StackHistorySteps
 {
@@ -16,19 +16,32 @@ internal static class StackHistorySteps
 
     internal static void Record(Draft draft, ClusterState before, Command command)
     {
-        foreach (var stack in Written(before, draft.State).Distinct().GroupBy(w => w.Stack, w => w.Key, StringComparer.Ordinal))
+        var written = Written(before, draft.State).Distinct().ToLookup(w => w.Stack, w => w.Key, StringComparer.Ordinal);
+
+        // A deploy's last step makes a version also if only a migration has changed.
+        string[] advanced = command is AdvanceDeploy { Action: DeployAction.Continue } step
+            && before.Deploys.GetValueOrDefault(step.Name)?.Pending is not null ? [step.Name] : [];
+        foreach (var stack in written.Select(keys => keys.Key).Union(advanced, StringComparer.Ordinal))
         {
-            if (StackHistory.ReadItems(draft.State, stack.Key) is { Count: > 0 } items)
-                draft.Put(StoredKinds.StackHistories, Next(StackHistory.Read(before, stack.Key), items, [.. stack], command));
-            else
-                draft.Remove(StoredKinds.StackHistories, stack.Key);
+            if (StackHistory.ReadItems(draft.State, stack) is not { Count: > 0 } items)
+                draft.Remove(StoredKinds.StackHistories, stack);
+            else if (draft.State.Deploys.GetValueOrDefault(stack)?.Pending is null
+                && command is not AdvanceDeploy { Action: DeployAction.Fail })
+                draft.Put(StoredKinds.StackHistories, Next(before, stack, items, [.. written[stack]], command));
         }
     }
 
     /// <param name="written">The keys of the items that the command wrote.</param>
-    private static StackHistory Next(StackHistory history, List<StackItem> items, List<string> written, Command command)
+    private static StackHistory Next(ClusterState before, string stack, List<StackItem> items, List<string> written, Command command)
     {
-        var isComplete = command is DeployStack or RestoreStack or ReplacePayload { DeployedStack: null };
+        var history = StackHistory.Read(before, stack);
+        var restored = command switch
+        {
+            RestoreStack restore => restore.Number,
+            AdvanceDeploy { Action: DeployAction.RollBack } step when step.Name == stack => before.Deploys[stack].Status.PreviousVersion,
+            _ => null,
+        };
+        var isComplete = command is DeployStack or RestoreStack or AdvanceDeploy or ReplacePayload { DeployedStack: null };
         var series = !isComplete && history.Series is { } open && open.By == command.By && (command.At - open.At).Duration() <= MaxPause
             && !written.Exists(key => open.Keys.Contains(key, StringComparer.Ordinal))
             ? open
@@ -36,11 +49,12 @@ internal static class StackHistorySteps
         var stamp = new RevisionStamp(history.NewestNumber + 1, command.At, command switch
         {
             RestoreStack => RevisionCause.Rollback,
+            AdvanceDeploy { Action: DeployAction.RollBack } => RevisionCause.AutomaticRollback,
             _ => history.Revisions.Count == 0 ? RevisionCause.Create : RevisionCause.Update,
         })
         {
-            By = command.By, RestoredNumber = (command as RestoreStack)?.Number,
-            Commit = command is RestoreStack restore ? history.CommitOf(restore.Number) : HistorySteps.CommitOf(command),
+            By = command.By, RestoredNumber = restored,
+            Commit = restored is { } number ? history.CommitOf(number) : HistorySteps.CommitOf(before, command),
         };
         if (series is { HasRevision: true })
             (stamp, history) = (history.Revisions[^1].Stamp, history with { Revisions = [.. history.Revisions.SkipLast(1)] });

@@ -20,7 +20,8 @@ internal static class StackPayloads
             return new(noun, name, wanted.Id, StackAction.Created);
         }
 
-        if (existing.Id == wanted.Id || existing.Version == draft.Version)
+        // An early step of this deploy may have created the payload with the wanted id.
+        if ((existing.Id == wanted.Id && !draft.Has(ClusterCapabilities.Deploys)) || existing.Version == draft.Version)
             draft.Refuse(RefusalKind.Invalid, $"{noun} {name} is named twice in stack {stack}", where);
         else if (!StackSteps.InStack(existing.Content.Labels, stack))
             draft.Refuse(RefusalKind.Conflict, $"{noun} {name} exists and is not part of stack {stack}", where);

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
@@ -60,6 +61,7 @@ internal static class StackSteps
     internal static StackReply Remove(Draft draft, RemoveStack command)
     {
         var changes = Prune(draft, command.Name, []).ToList();
+        draft.Remove(StoredKinds.Deploys, command.Name);
 
         // A cluster volume outlives its stack, and its plugin still needs its secrets.
         foreach (var payload in draft.Secrets.Values.Concat<StoredPayload>(draft.Configs.Values)

@@ -30,6 +30,7 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(RemoveConfig), "config-remove")]
 [JsonDerivedType(typeof(ReplacePayload), "payload-replace")]
 [JsonDerivedType(typeof(DeployStack), "stack-deploy")]
+[JsonDerivedType(typeof(AdvanceDeploy), "deploy-advance")]
 [JsonDerivedType(typeof(RemoveStack), "stack-remove")]
 [JsonDerivedType(typeof(RestoreStack), "stack-restore")]
 [JsonDerivedType(typeof(ChangeStackEnv), "stack-env-change")]
@@ -226,7 +227,7 @@ internal sealed record RemoveConfig(string Id) : Command;
 internal sealed record RemoveStack(string Name) : Command;
 
 /// <summary>
-/// Deploys a whole stack in one step. There is an id for each of the spec's objects, in their order; an object that exists keeps its own.
+/// Begins the deploy of a whole stack. There is an id for each of the spec's objects, in their order; an object that exists keeps its own.
 /// </summary>
 internal sealed record DeployStack(
     string Name, StackSpec Spec, IReadOnlyList<NetworkId> NetworkIds, IReadOnlyList<ServiceId> ServiceIds) : Command
@@ -239,6 +240,20 @@ internal sealed record DeployStack(
 
     /// <summary>Registry credentials, by the name of the service whose image needs them.</summary>
     public IReadOnlyDictionary<string, RegistryAuth> Registries { get; init => field = value ?? NoRegistries; } = NoRegistries;
+
+    /// <summary>
+    /// Services keep their specs until the jobs that they await have completed. Clients of older releases expect the new specs at once.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool HoldsDependents { get; init; }
+
+    /// <summary>The command is refused while another deploy updates the stack. Otherwise it takes over from that deploy.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsExclusive { get; init; }
+
+    /// <summary>The time for which the client has waited for other deploys of the stack; null if it has not.</summary>
+    public TimeSpan? Waited { get; init; }
+
+    /// <summary>Replaces the monitor period of every service for the deploy's state.</summary>
+    public TimeSpan? Monitor { get; init; }
 
     private static readonly IReadOnlyDictionary<string, RegistryAuth> NoRegistries =
         System.Collections.Frozen.FrozenDictionary<string, RegistryAuth>.Empty;

@@ -15,6 +15,9 @@ internal sealed record StackItem(string Kind, string Name, string Id)
 
     internal bool IsRemoved => Id.Length == 0;
 
+    internal static StackItem From(ClusterState state, Service service) =>
+        new(ServiceKind, service.Spec.Name, service.Id.Value) { Service = ServiceHistory.Read(state, service).Newest };
+
     internal static string KeyOf(string kind, string name) => $"{kind} {name}";
 }
 
@@ -69,8 +72,7 @@ internal sealed record StackHistory(string Name, IReadOnlyList<StackRevision> Re
         .. state.Secrets.Values.Concat<StoredPayload>(state.Configs.Values)
             .Where(p => p.Content.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) == name)
             .Select(p => new StackItem(p.Noun, p.Content.Name, p.Id)),
-        .. state.ServiceIndex.InStack(name).Select(s =>
-            new StackItem(StackItem.ServiceKind, s.Spec.Name, s.Id.Value) { Service = ServiceHistory.Read(state, s).Newest }),
+        .. state.ServiceIndex.InStack(name).Select(service => StackItem.From(state, service)),
     ];
 
     internal bool Has(int number) => Revisions.Any(r => r.Stamp.Number == number);

@@ -178,6 +178,8 @@ internal static class Preflight
         var problems = new List<Problem>();
         if (deploy.Spec.Commit is { } commit && !GitCommit.IsValidId(commit.Id))
             problems.Add(new("Commit.Id", $"expected {GitCommit.Syntax}"));
+        if (deploy.Spec.OnFailure is not null)
+            problems.AddRange(ClusterCapabilities.Deploys.Check(state.NodeIndex.Outdated.Values, "OnFailure"));
         foreach (var network in deploy.Spec.Networks)
         {
             problems.AddRange(Network(state, network).Select(p => p with { Where = $"networks.{network.Name}.{p.Where}" }));

@@ -1,4 +1,3 @@
-using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -17,8 +16,14 @@ internal static class ImageNames
         .Append(service.Spec).Append(service.PreviousSpec).Where(_ => !service.PendingDelete).Select(spec => spec?.TaskTemplate)
         .Concat(LiveTemplates(state, service.Id)));
 
-    internal static IEnumerable<string> For(StackHistory stack) =>
-        For(stack.KeptItems().Select(member => member.Service?.Spec.TaskTemplate));
+    /// <summary>Those of the stack's versions, and of the specs that its deploy holds back or may return to.</summary>
+    internal static IEnumerable<string> ForStack(ClusterState state, string name)
+    {
+        var deploy = state.Deploys.GetValueOrDefault(name);
+        var items = (state.StackHistories.GetValueOrDefault(name)?.KeptItems() ?? []).Concat(deploy?.Before ?? []);
+        return For(items.Select(item => item.Service?.Spec).Concat(deploy?.Pending?.Spec.Services ?? [])
+            .Select(spec => spec?.TaskTemplate));
+    }
 
     /// <summary>The versions with which the volume's users may go on after a failover.</summary>
     internal static IEnumerable<(string Image, Service Service, TaskSpec Template)> For(ClusterState state, OwnedVolume volume) =>

@@ -109,6 +109,13 @@ internal static class StoredKinds
         ToRecord = h => new() { StackHistory = h }, FromRecord = record => record.StackHistory,
     };
 
+    internal static readonly StoredKind<string, StoredDeploy> Deploys = new()
+    {
+        Key = d => d.Name, Get = state => state.Deploys, Set = (state, table) => state with { Deploys = table },
+        ToRecord = d => new() { StoredDeploy = d }, FromRecord = record => record.StoredDeploy,
+        Part = StateParts.Deploys | StateParts.Images,
+    };
+
     internal static readonly StoredKind<string, OwnedVolume> Volumes = new()
     {
         Key = v => v.Name, Get = state => state.Volumes, Set = (state, table) => state with { Volumes = table },
@@ -187,6 +194,6 @@ internal static class StoredKinds
     [
         Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins, CommandParts,
         RetiredPayloads, ServiceHistories, StackHistories, Volumes, ClusterVolumes, SiteCertificates, AcmeAccounts, PrivateCas, Rebalances,
-        Users, UserAuthorities, Alerts, Notifications, Images, ProblemRecords, OneOffPermits, StackEnvs,
+        Users, UserAuthorities, Alerts, Notifications, Images, ProblemRecords, OneOffPermits, StackEnvs, Deploys,
     ];
 }

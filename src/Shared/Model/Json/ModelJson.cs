@@ -165,6 +165,7 @@ internal sealed partial class ShortJsonContext : JsonSerializerContext;
 [JsonSerializable(typeof(StackSpec))]
 [JsonSerializable(typeof(StackReply))]
 [JsonSerializable(typeof(StackPreview))]
+[JsonSerializable(typeof(IReadOnlyList<DeployStatus>))]
 [JsonSerializable(typeof(RebalanceRun))]
 [JsonSerializable(typeof(RebalancePreview))]
 [JsonSerializable(typeof(RebalanceRequest))]

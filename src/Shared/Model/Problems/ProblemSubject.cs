@@ -5,10 +5,10 @@ namespace Orchestrator.Shared.Model.Problems;
 /// <summary>The object that has a problem. <see cref="ClusterProblem"/> describes the members.</summary>
 public sealed record ProblemSubject(string Kind, string Id, string Name, string? Stack = null)
 {
-    public const string Cluster = "cluster", Node = "node", Volume = "volume", Service = "service", Route = "route";
+    public const string Cluster = "cluster", Node = "node", Volume = "volume", StackKind = "stack", Service = "service", Route = "route";
 
     /// <summary>A cause comes before its effects.</summary>
-    private static readonly string[] Kinds = [Cluster, Node, Volume, Service, Route];
+    private static readonly string[] Kinds = [Cluster, Node, Volume, StackKind, Service, Route];
 
     public static ProblemSubject For(Node node) => new(Node, node.Id.Value, NodeFaults.NameOf(node));
 

@@ -81,8 +81,14 @@ public static partial class ProblemTypes
     public static ProblemType UpdateFailed { get; } = Add(new(Warning, "the update of service {name} has failed", "it is paused: {error}")
     {
         Advice = "roll it back, or resume it if the cause is fixed",
-        Command = "[rollback!orch service rollback {name}][rollback?" + Ps + "]",
-        Remedies = "[rollback!rollBack] resume", Aspect = "update",
+        Command = "[alone?orch service rollback {name}][stack?orch stack rollback {stack}][rollback?" + Ps + "]",
+        Remedies = "[alone?rollBack] resume", Aspect = "update",
+    });
+
+    public static ProblemType DeployFailed { get; } = Add(new(
+        Warning, "the deploy of stack {name} has failed", "[rollback?it was rolled back][rollback!the old version runs on]: {error}")
+    {
+        Advice = "fix the cause, and deploy again", Remedies = "acknowledge", IsPast = true,
     });
 
     public static ProblemType UpdateRolledBack { get; } = Add(new(

@@ -50,7 +50,8 @@ public static class ServiceProblemPlan
 
     /// <summary>A pause or a rollback that a person has asked for is no failure.</summary>
     /// <param name="error">That of a task of the update, which says more than the update's message.</param>
-    public static ClusterProblem? FindUpdate(Service service, bool isAutomaticRollback, string? error)
+    /// <param name="stack">Set if the service must be rolled back together with this stack.</param>
+    public static ClusterProblem? FindUpdate(Service service, bool isAutomaticRollback, string? error, string? stack = null)
     {
         var update = service.UpdateStatus;
         var type = update switch
@@ -61,9 +62,11 @@ public static class ServiceProblemPlan
         };
         if (type is null)
             return null;
+        var mayRollBack = update!.State == UpdateState.Paused && type == UpdateFailed;
         var problem = type.On(
             ProblemSubject.For(service),
-            ("error", update!.CanaryFailure ?? error ?? update.Message), ("rollback", update.State == UpdateState.RollbackPaused));
+            ("error", update.CanaryFailure ?? error ?? update.Message), ("rollback", update.State == UpdateState.RollbackPaused),
+            ("alone", mayRollBack && stack is null), ("stack", mayRollBack ? stack : null));
         return type.IsPast ? problem with { Since = update.StartedAt } : problem;
     }
 

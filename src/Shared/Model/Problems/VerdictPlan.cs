@@ -41,6 +41,9 @@ public static class VerdictPlan
     {
         var (progress, slots, portsBlocked) = findings;
 
+        if (service.Migration?.Hold is not null)
+            return Verdict(VerdictState.Running);
+
         // A change starts no run of such a job, so it has succeeded when the leader has taken up the schedule.
         if (service.ScheduleStatus is { } runs)
         {

@@ -82,6 +82,18 @@ public static partial class ClusterCapabilities
         IsUsedBy = spec => spec.Name.Contains('.', StringComparison.Ordinal),
     });
 
+    /// <summary>The cluster keeps a deploy's state, runs its migrations first, and rolls the whole stack back.</summary>
+    public static ClusterCapability Deploys { get; } = Add(new("run: before-deploy or on_failure: rollback", Release12, Managers)
+    {
+        IsUsedBy = spec => spec.Orch is { RunsBeforeDeploy: true },
+        StoredProperties =
+        [
+            "StoredDeploy", "(kind=deploy-advance)", "Orch.RunsBeforeDeploy", "Service.Migration", "Service.TemplateVersion", "DeployID",
+            "Spec.OnFailure", "(kind=stack-deploy).HoldsDependents", "(kind=stack-deploy).IsExclusive", "(kind=stack-deploy).Monitor",
+            "(kind=stack-deploy).Waited",
+        ],
+    });
+
     /// <summary>The leader checks a user's rights and writes the result into the entry. Apply does not run the policy.</summary>
     public static ClusterCapability RightsVerdicts { get; } = Add(new("the leader's check of a user's rights", Release12, Managers)
     {

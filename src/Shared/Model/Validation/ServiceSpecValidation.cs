@@ -38,6 +38,7 @@ public static class ServiceSpecValidation
         ScheduleValidation.Check(found, spec);
         AutoscaleValidation.Check(found, spec);
         StableAddressValidation.Check(found, spec);
+        MigrationValidation.Check(found, spec);
         Endpoint(found, spec);
         found.When(spec.Labels.ContainsKey(DeregistrationDelay.Label) && DeregistrationDelay.Read(spec) is null, "Labels",
             $"the label {DeregistrationDelay.Label} must be a duration of at most {DeregistrationDelay.Max.Minutes}m, such as 20s");

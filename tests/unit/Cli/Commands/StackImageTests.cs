@@ -166,7 +166,7 @@ public sealed class StackImageTests
         Assert.Equal(0, (await DeployAsync(engine, $"image: shop:1, pull_policy: {policy}")).Code);
         Assert.Contains($"\"Image\":\"{image}\"", Sent(engine), StringComparison.Ordinal);
         Assert.Equal(isAsked, engine.Calls.Exists(c => c.Call.StartsWith("GET /distribution/", StringComparison.Ordinal)));
-        Assert.Equal(policy == "never", engine.Calls.Exists(c => c.Call == "PUT /orch/stacks/shop?unresolved=shop_web"));
+        Assert.Equal(policy == "never", engine.Calls.Exists(c => c.Call.Contains("?unresolved=shop_web&", StringComparison.Ordinal)));
     }
 
     private static async Task<FakeEngine> StartAsync() =>

@@ -57,7 +57,8 @@ public sealed class VerdictTests
         var updated = Web() with { PreviousSpec = new() };
         Assert.Equal("It has no earlier version. Remove it: orch service rm web", OutagePlan.Remedy(Web(), null));
         Assert.Equal("Go back: orch service rollback web", OutagePlan.Remedy(updated, null));
-        Assert.EndsWith("or with all services: orch stack rollback shop", OutagePlan.Remedy(updated, "shop"), StringComparison.Ordinal);
+        Assert.EndsWith(
+            "Go back with all services: orch stack rollback shop", OutagePlan.Remedy(updated, "shop"), StringComparison.Ordinal);
         Assert.Equal(
             "See: orch service ps web",
             OutagePlan.Remedy(updated with { UpdateStatus = new() { State = UpdateState.RollbackCompleted } }, "shop"));

@@ -1,0 +1,78 @@
+using System.Globalization;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+
+namespace Orchestrator.Cli.Commands.Progress;
+
+/// <summary>Words the state of a deploy: its steps, and after a failure the versions that run and the safe way back.</summary>
+internal static class DeployOutcomePlan
+{
+    internal static string StatusCommand(string stack) => $"orch stack ps {ShellQuoting.Quote(stack)}";
+
+    internal static string Heading(DeployStep step) => step.State switch
+    {
+        DeployState.Preparing => $"Preparing {DeployText.Names(step)} for the migration",
+        DeployState.Migrating => $"Migrating with {DeployText.Names(step)}",
+        DeployState.RollingBack => $"Rolling back {DeployText.Names(step)}",
+        _ => $"Updating {DeployText.Names(step)}",
+    };
+
+    /// <summary>The lines about a stack's newest deploy below a table; none if that deploy has succeeded.</summary>
+    internal static IReadOnlyList<string> Summarize(string stack, DeployStatus deploy) => deploy switch
+    {
+        { HasSucceeded: true } => [],
+        { HasEnded: false } =>
+            [$"In progress: {DeployText.Describe(deploy)}{(deploy.AwaitsOperator ? ", which waits for a promote or a resume" : "")}"],
+        _ => [.. deploy.Steps.Select(step => step.Failure?.Message).OfType<string>(), .. Describe(stack, deploy)],
+    };
+
+    /// <summary>The last lines about a deploy that has ended without success.</summary>
+    internal static IReadOnlyList<string> Describe(string stack, DeployStatus deploy)
+    {
+        var previous = string.Create(CultureInfo.InvariantCulture, $"version {deploy.PreviousVersion}");
+        var prepared = deploy.Steps.Where(step => step is { State: DeployState.Preparing, StartedAt: not null }).Select(DeployText.Names);
+        var except = string.Join(", ", prepared) is { Length: > 0 } names ? $" except {names}" : "";
+        return deploy switch
+        {
+            { State: DeployState.RolledBack } => [$"The deploy of {stack} has failed, and all services are back at {previous}."],
+            { Step.State: DeployState.RollingBack } => [$"The rollback of {stack} has failed. See: {StatusCommand(stack)}"],
+            { Step.IsEarly: true } =>
+            [
+                $"The deploy of {stack} has failed while {DeployText.Word(deploy.Step.State)}. "
+                + (deploy.PreviousVersion is null ? $"No service was started{except}."
+                    : $"No service was changed{except}: {previous} runs on."),
+            ],
+            _ => DescribeVersions(stack, deploy) is [_, ..] lines ? lines
+                : [$"The deploy of {stack} has failed. See: {StatusCommand(stack)}"],
+        };
+    }
+
+    /// <summary>Empty unless the deploy has failed after it had changed several services of an earlier version.</summary>
+    internal static IReadOnlyList<string> DescribeVersions(string stack, DeployStatus deploy)
+    {
+        var services = deploy.Step.Services.Where(service => service.Running is not null).ToList();
+        if (services.Count < 2 || deploy.PreviousVersion is not { } previous)
+            return [];
+        var width = services.Max(service => service.Name.Length);
+        var to = previous == deploy.Version - 1 ? "" : string.Create(CultureInfo.InvariantCulture, $" --to {previous}");
+        return
+        [
+            string.Create(CultureInfo.InvariantCulture, $"The deploy of {stack} from version {previous} to {deploy.Version} has failed:"),
+            .. services.Select(service => $"  {service.Name.PadRight(width)}  {Versions(service.Running!, deploy)}"),
+            $"Go back with all services: orch stack rollback {ShellQuoting.Quote(stack)}{to}",
+        ];
+    }
+
+    private static string Versions(RunningVersions running, DeployStatus deploy)
+    {
+        var (newer, older) =
+            (FormattableString.Invariant($"version {deploy.Version}"), FormattableString.Invariant($"version {deploy.PreviousVersion}"));
+        var parts = new[] { Part(running.New, newer), Part(running.Previous, older), Part(running.Other, "a version between them") };
+        return string.Join(" and ", parts.OfType<string>()) is { Length: > 0 } text
+            ? $"runs {text}{(running is { HasNewSpec: false, New: > 0 } ? ", and is being rolled back" : "")}"
+            : $"has no task that serves; its next one gets {(running.HasNewSpec ? newer : older)}";
+
+        static string? Part(int tasks, string version) =>
+            tasks == 0 ? null : FormattableString.Invariant($"{version} ({tasks} task{(tasks == 1 ? "" : "s")})");
+    }
+}

@@ -1,0 +1,130 @@
+using Orchestrator.Cli.Client;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Problems;
+
+namespace Orchestrator.Cli.Commands.Progress;
+
+/// <summary>
+/// Follows the steps of a deploy that the cluster carries out, and prints its result. The deploy does not need this client.
+/// </summary>
+/// <param name="ids">The services of the stack's file, also the unchanged ones: the command fails if any of them does not work.</param>
+internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, string stack, ulong deployId, IReadOnlyList<string> ids)
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The time for which the manager may be away or without a leader.</summary>
+    private static readonly TimeSpan OutageTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>The time that this client's own verdict, which has more details, may lag behind the leader's.</summary>
+    private static readonly TimeSpan VerdictLag = TimeSpan.FromSeconds(2);
+
+    private readonly TimeProvider time = call.Shell.Time;
+    private DeployStatus status = new();
+    private long readAt = call.Shell.Time.GetTimestamp();
+    private bool isSuperseded;
+    private int announced = -1;
+    private DeployFailure? explained;
+
+    /// <summary>Returns whether the deploy has succeeded.</summary>
+    internal async Task<bool> RunAsync(CancellationToken stop)
+    {
+        for (var hasWarned = false; ;)
+        {
+            try
+            {
+                await ReadAsync(stop);
+                if (await FollowStepAsync(stop) is { } hasSucceeded)
+                    return hasSucceeded;
+            }
+            catch (Exception e) when (e is EngineUnreachableException or EngineException { Status: 503 })
+            {
+                if (time.GetElapsedTime(readAt) >= OutageTimeout)
+                    throw new CommandException(
+                        $"{e.Message}\nThe deploy continues. See its state with: {DeployOutcomePlan.StatusCommand(stack)}");
+                await call.WarnAsync(hasWarned ? [] : ["The manager does not respond. The deploy continues; trying again."]);
+                hasWarned = true;
+                await Task.Delay(PollInterval * 5, time, stop);
+            }
+        }
+    }
+
+    /// <returns>Null if another step follows.</returns>
+    private async Task<bool?> FollowStepAsync(CancellationToken stop)
+    {
+        var (index, step) = (status.StepIndex, status.Step);
+        var isMain = step.State == DeployState.Updating || status.IsRollback;
+        if (!isMain && status.Failure is not null)
+            await ExplainAsync(status.Failure, stop);
+        if (status.HasEnded && (!isMain || (isSuperseded && !status.HasSucceeded)))
+            return await ReportAsync(stop);
+        await AnnounceAsync(stop);
+        IReadOnlyList<string> watched = isMain ? ids : [.. step.Services.Select(service => service.Id.Value)];
+        await using var feed = watched.Count == 0 ? null : services.Follow(watched, step.State == DeployState.RollingBack);
+        for (long? failedAt = null; ;)
+        {
+            await (feed?.AdvanceAsync(stop) ?? Task.Delay(PollInterval, time, stop));
+            if (feed?.Removed is not null || time.GetElapsedTime(readAt) >= PollInterval / 2)
+                await ReadAsync(stop);
+            if (status.StepIndex != index || (status.HasEnded && (!isMain || (isSuperseded && !status.HasSucceeded))))
+                return null;
+            if (!isMain)
+                continue;
+            if (status.HasSucceeded && (isSuperseded || feed is null))
+                return true;
+            feed?.ThrowIfRemoved();
+            failedAt = status.State == DeployState.Failed ? failedAt ?? time.GetTimestamp() : null;
+            if (feed is { IsOver: true } && (status.HasEnded || status.AwaitsOperator || HasUnchangedFailure(feed)))
+                return await ConcludeAsync(feed, stop);
+            if (failedAt is { } since && time.GetElapsedTime(since) >= VerdictLag)
+                return await ReportAsync(stop);
+        }
+    }
+
+    /// <summary>The cluster judges only the services that the deploy has changed.</summary>
+    private bool HasUnchangedFailure(ProgressFeed feed) =>
+        feed.Lines.Any(line => line.State == VerdictState.Failed && status.Step.Services.All(service => service.Name != line.Name));
+
+    private async Task<bool> ConcludeAsync(ProgressFeed feed, CancellationToken stop)
+    {
+        var lastLines = status.State == DeployState.Failed ? DeployOutcomePlan.DescribeVersions(stack, status) : [];
+        if (await services.ConcludeAsync(feed, offersRollback: lastLines.Count == 0, stop))
+            return status.State != DeployState.Failed || await ReportAsync(stop);
+        await call.WarnAsync(lastLines);
+        return false;
+    }
+
+    private async Task<bool> ReportAsync(CancellationToken stop)
+    {
+        if (status.Step.Failure is { } failure)
+            await ExplainAsync(failure, stop);
+        await call.WarnAsync(DeployOutcomePlan.Describe(stack, status));
+        return false;
+    }
+
+    private async Task ExplainAsync(DeployFailure failure, CancellationToken stop)
+    {
+        if (failure != explained)
+            await services.Verdicts().ExplainAsync(explained = failure, stop);
+    }
+
+    /// <summary>A deploy of one step has no headings.</summary>
+    private async Task AnnounceAsync(CancellationToken stop)
+    {
+        while (announced < status.StepIndex)
+        {
+            if (status.Steps[++announced] is { Services.Count: > 0 } step && status.Steps.Count > 1 && !services.Quiet)
+                await call.Shell.Out.WriteLineAsync(DeployOutcomePlan.Heading(step));
+        }
+
+        await call.Shell.Out.FlushAsync(stop);
+    }
+
+    private async Task ReadAsync(CancellationToken stop)
+    {
+        var deploys = await call.Client.DeploysAsync(stack, stop);
+        status = deploys.FirstOrDefault(deploy => deploy.Id == deployId)
+            ?? throw new CommandException($"stack {stack} was {(deploys.Count == 0 ? "removed" : "deployed again")} during the wait");
+        (isSuperseded, readAt) = (deploys[0].Id != deployId, time.GetTimestamp());
+    }
+}

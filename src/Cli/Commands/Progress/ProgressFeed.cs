@@ -1,0 +1,87 @@
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Volumes;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Cli.Commands.Progress;
+
+/// <summary>Watches some services after a change, and shows their progress and the warnings of their nodes.</summary>
+internal sealed class ProgressFeed(Invocation call, WaitBaseline baseline, ChangeScope scope, IReadOnlyList<string> ids) : IAsyncDisposable
+{
+    /// <summary>The interval at which the monitor period is checked, also while nothing changes.</summary>
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+
+    private readonly ServiceProgressDisplay display = new(call.Shell);
+    private readonly ServiceMonitor monitor = new(baseline, scope);
+    private readonly VolumePoll poll = new(call.Client, call.Shell.Time);
+    private readonly HashSet<string> warned = new(StringComparer.Ordinal);
+    private readonly long began = call.Shell.Time.GetTimestamp();
+
+    /// <summary>Shows no progress.</summary>
+    internal bool Quiet { get; init; }
+
+    internal ClusterWatch Watch { get; } = new(
+        call.Client,
+        new Dictionary<string, IReadOnlyList<string>> { ["id"] = ids },
+        new Dictionary<string, IReadOnlyList<string>> { ["service"] = ids, ["_up-to-date"] = ["true"] })
+    {
+        WithNodes = true, NodesOnlyForConditions = true, Change = scope,
+    };
+
+    internal IReadOnlyList<ProgressLine> Lines { get; private set; } = [];
+
+    internal IReadOnlyList<VolumeOverview> Volumes { get; private set; } = [];
+
+    /// <summary>All services run, and have done so for long enough.</summary>
+    internal bool IsDone => monitor.IsDone;
+
+    internal bool IsOver => IsDone || Lines.Any(line => line.State == VerdictState.Failed);
+
+    /// <summary>The id of a service that no longer exists.</summary>
+    internal string? Removed => ids.Except(Watch.Services.Select(s => s.Id.Value), StringComparer.Ordinal).FirstOrDefault();
+
+    /// <summary>Waits for the next change, but only briefly, and shows it.</summary>
+    internal async Task AdvanceAsync(CancellationToken stop)
+    {
+        await Watch.WaitForChangeAsync(PollInterval, call.Shell.Time, stop);
+        if (Removed is not null)
+            return;
+        var wasOver = IsOver;
+        await EvaluateAsync(stop);
+        if (IsOver && !wasOver)
+        {
+            poll.Expire(); // the verdict must not rest on volumes that are older than the tasks
+            await EvaluateAsync(stop);
+        }
+
+        if (NodeHealth.Warnings(NodeHealth.FromNodes(Watch.Nodes).Select(ForDisplay)).Where(warned.Add).ToList() is { Count: > 0 } warnings)
+        {
+            await call.WarnAsync(warnings);
+            display.StartBelow();
+        }
+
+        if (!Quiet)
+            await display.ShowAsync(Lines);
+    }
+
+    internal void ThrowIfRemoved()
+    {
+        if (Removed is { } id)
+            throw new CommandException($"service {id} was removed during the wait");
+    }
+
+    public ValueTask DisposeAsync() => Watch.DisposeAsync();
+
+    private async Task EvaluateAsync(CancellationToken stop)
+    {
+        Volumes = await VolumeQueries.UsedByAsync(Watch.Services, poll.ReadAsync, stop);
+        Lines = monitor.Evaluate(Watch.Services, Watch.Tasks, Volumes, call.Shell.Time.GetElapsedTime(began));
+    }
+
+    /// <summary>The verdict names the conflicts of the services' own ports, so a terminal does not get them twice.</summary>
+    private NodeHealth ForDisplay(NodeHealth node) => call.Shell.ErrorIsTerminal && !scope.IsScaling
+        ? node with { Conditions = [.. node.Conditions.Where(c => c.Type != ConditionTypes.PortConflict)] }
+        : node;
+}

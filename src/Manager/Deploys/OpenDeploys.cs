@@ -1,0 +1,70 @@
+using Orchestrator.Manager.Problems;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
+
+namespace Orchestrator.Manager.Deploys;
+
+/// <summary>
+/// The deploys that one leader follows during its term. Verdicts change with time alone, so each deploy is judged at an interval. Stacks
+/// whose deploy has ended cost nothing.
+/// </summary>
+/// <param name="time">The clock of <paramref name="finder"/>.</param>
+internal sealed class OpenDeploys(ProblemFinder finder, TimeProvider time, IdSource ids)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>For a deploy that has failed or awaits an operator, which may last for days.</summary>
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(2);
+
+    private readonly SortedDictionary<string, WatchedStep> steps = new(StringComparer.Ordinal);
+    private ClusterState seen = ClusterState.Empty;
+
+    internal Decision Plan(ClusterState state, DateTimeOffset now)
+    {
+        Follow(state, now);
+        var commands = new List<Command>();
+        foreach (var (name, step) in steps.Where(entry => entry.Value.DueAt <= now).ToList())
+        {
+            var deploy = state.Deploys[name];
+            if (deploy.Status.HasEnded && !deploy.MayRecover(state))
+            {
+                steps.Remove(name);
+                continue;
+            }
+
+            var scope = new ChangeScope(deploy.Status.Id - 1, step.Began)
+            {
+                IsRollback = deploy.Status.Step.State == DeployState.RollingBack, Monitor = deploy.Monitor,
+            };
+            var verdicts = finder.Judge(deploy.Status.Step.Services.Select(service => service.Id), scope);
+            if (DeployPlan.Plan(state, deploy, new(scope, verdicts, time.GetUtcNow() - step.Began), now, ids) is { } command)
+                commands.Add(command);
+            step.DueAt = now + (deploy.Status is { HasEnded: false, AwaitsOperator: false } ? Interval : IdleInterval);
+        }
+
+        return new(commands, steps.Count == 0 ? null : steps.Values.Min(step => step.DueAt));
+    }
+
+    private void Follow(ClusterState state, DateTimeOffset now)
+    {
+        foreach (var (name, _, deploy) in state.Deploys.ChangesSince(seen.Deploys))
+        {
+            if (deploy is null)
+                steps.Remove(name);
+            else if (steps.GetValueOrDefault(name) is { } known && (known.Id, known.Index) == (deploy.Status.Id, deploy.Status.StepIndex))
+                known.DueAt = now;
+            else
+                steps[name] = new(deploy.Status.Id, deploy.Status.StepIndex, time.GetUtcNow()) { DueAt = now };
+        }
+
+        seen = ClusterState.Empty with { Deploys = state.Deploys };
+    }
+
+    /// <param name="Began">The time at which this leader first saw the step. Grace periods begin again with each leader.</param>
+    private sealed record WatchedStep(ulong Id, int Index, DateTimeOffset Began)
+    {
+        internal DateTimeOffset DueAt { get; set; }
+    }
+}

@@ -1,0 +1,94 @@
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Manager.State.Apply;
+
+/// <summary>
+/// Records at the end of an entry which run of a migration belongs to which version of its dependents. The records follow from the
+/// difference between two states, so they hold for every command that changes a spec.
+/// </summary>
+internal static class MigrationSteps
+{
+    internal static void Record(Draft draft, ClusterState before, Command command)
+    {
+        if (!draft.Has(ClusterCapabilities.Deploys) || ReferenceEquals(draft.Services, before.Services))
+            return;
+        foreach (var (_, old, service) in draft.Services.ChangesSince(before.Services))
+        {
+            if (service is not { PendingDelete: false }
+                || (old?.SpecVersion == service.SpecVersion && old.JobStatus?.JobIteration == service.JobStatus?.JobIteration
+                    && command is not RunJob))
+                continue;
+            var hasOtherTasks = old is null || !SpecEquivalence.HasSameTasks(old.Spec, service.Spec);
+            var isRollback = hasOtherTasks && IsRollback(command);
+
+            // A version that comes back by a rollback counts as older than every run, so its tasks wait for none.
+            var next = service with
+            {
+                TemplateVersion = !AwaitsMigration(service) ? null : isRollback ? 0 : hasOtherTasks ? null : Migrations.VersionOf(old!),
+            };
+            if (service.Migration is not null || Migrations.Includes(draft.State, service))
+            {
+                if (isRollback && command is UpdateService or RestoreService)
+                    RefuseReleasing(draft, before, old!);
+                next = isRollback ? Hold(Follow(draft, before, old, next), MigrationHold.Completed)
+                    : RunsAgain(old, service, hasOtherTasks, command) ? Follow(draft, before, old, next)
+                    : next;
+            }
+
+            if (next != service)
+                draft.Put(StoredKinds.Services, next);
+        }
+    }
+
+    /// <summary>A job that is held waits for a request, as a job does between the times of its schedule.</summary>
+    internal static Service Hold(Service migration, MigrationHold hold) => migration with
+    {
+        Migration = (migration.Migration ?? new()) with { Hold = hold },
+        ScheduleStatus = migration.Spec.Mode.IsJob ? new() : null,
+        UpdateStatus = null,
+    };
+
+    /// <summary>The only spec that a turn of the control plane gives to a service is the service's previous spec.</summary>
+    private static bool IsRollback(Command command) =>
+        command is RestoreStack or RestoreService or UpdateService { Rollback: true } or Turn or RollBackService
+            or AdvanceDeploy { Action: not DeployAction.Continue };
+
+    private static bool RunsAgain(Service? old, Service service, bool hasOtherTasks, Command command) =>
+        old is not null && (command is RunJob || (service.Spec.Mode.IsJob
+            ? old.JobStatus?.JobIteration != service.JobStatus?.JobIteration || HasOtherQueuedRun(old, service)
+            : hasOtherTasks));
+
+    private static bool HasOtherQueuedRun(Service old, Service service) =>
+        service.ScheduleStatus?.Queued is { } queued && queued.Number != old.ScheduleStatus?.Queued?.Number;
+
+    /// <summary>
+    /// The migration's last run ends being the present one. If that run had succeeded, it stays valid for older versions.
+    /// </summary>
+    private static Service Follow(Draft draft, ClusterState before, Service? old, Service next) => next with
+    {
+        Migration = new()
+        {
+            SucceededUpTo = old is not null && Migrations.HasCompleted(before, old) ? draft.Version.Index - 1
+                : old?.Migration?.SucceededUpTo ?? 0,
+        },
+    };
+
+    private static bool AwaitsMigration(Service service) =>
+        service.Spec.Orch?.DependsOn.Any(need => need.Condition == DependencyCondition.Completed) == true;
+
+    /// <summary>The migration's earlier spec counts as completed, which would start a version whose own run has not succeeded.</summary>
+    private static void RefuseReleasing(Draft draft, ClusterState before, Service migration)
+    {
+        if (Migrations.HasCompleted(before, migration)
+            || Migrations.Awaiting(before, migration).FirstOrDefault(s => Migrations.IsOfVersion(migration, Migrations.VersionOf(s)))
+                is not { } waiting)
+            return;
+        draft.Refuse(RefusalKind.Conflict,
+            $"the new version of {waiting.Spec.Name} waits for this version of {migration.Spec.Name}, and would start without it: "
+            + $"roll back the whole stack, or {waiting.Spec.Name} first");
+    }
+}

@@ -1,0 +1,226 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using Orchestrator.Manager.Deploys;
+using Orchestrator.Manager.Leadership;
+using Orchestrator.Manager.Problems;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Tests.Doubles;
+
+/// <summary>
+/// The stack "app" under a leader's control plane and deploy loop, second by second. A task's program is in its arguments:
+/// <c>serve</c>, <c>crash</c>, or <c>work SECONDS CODE</c>. Its version is the tag of its image.
+/// </summary>
+internal sealed class StackLab : TimeProvider
+{
+    internal const string Stack = "app";
+
+    private static readonly NodeId Manager = new("node-1");
+
+    private WorkQueue queue = new();
+    private OpenDeploys deploys;
+    private ulong counter;
+
+    internal StackLab(int nodes = 1)
+    {
+        Ids = new(bytes =>
+        {
+            bytes.Clear();
+            BinaryPrimitives.WriteUInt64LittleEndian(bytes, ++counter);
+        });
+        (Finder, deploys) = NewLeader();
+        Apply(new InitSwarm(new() { Id = "swarm" }, NewNode(1)) { At = Now });
+        foreach (var number in Enumerable.Range(2, nodes - 1))
+            Apply(new JoinNode(NewNode(number)) { At = Now });
+    }
+
+    internal ClusterState State { get; private set; } = ClusterState.Empty;
+
+    internal DateTimeOffset Now { get; private set; } = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    internal IdSource Ids { get; }
+
+    internal ProblemFinder Finder { get; private set; }
+
+    /// <summary>Gets the states before and after each command.</summary>
+    internal Action<ClusterState, Command, ClusterState>? Observe { get; set; }
+
+    /// <summary>The programs that have started, in their order, such as <c>web:2</c>.</summary>
+    internal List<string> Started { get; } = [];
+
+    internal DeployStatus Status => State.Deploys[Stack].Status;
+
+    public override DateTimeOffset GetUtcNow() => Now;
+
+    internal static string VersionOf(TaskSpec template) => template.ContainerSpec!.Image!.Split(':')[1];
+
+    internal static ServiceSpec Server(string name, int version, string program = "serve", params ServiceDependency[] needs) => new()
+    {
+        Name = $"{Stack}_{name}",
+        Labels = new Dictionary<string, string> { [StackSpec.NamespaceLabel] = Stack },
+        Mode = new() { Replicated = new() { Replicas = 1 } },
+        TaskTemplate = new()
+        {
+            ContainerSpec = new() { Image = FormattableString.Invariant($"{name}:{version}"), Args = program.Split(' ') },
+            RestartPolicy = new() { Condition = RestartCondition.Any, Delay = TimeSpan.FromSeconds(1) },
+        },
+        Orch = needs.Length == 0 ? null : new() { DependsOn = needs },
+    };
+
+    /// <summary>A job that is tried again without a limit.</summary>
+    internal static ServiceSpec Job(string name, int version, string program = "work 3 0", params ServiceDependency[] needs)
+    {
+        var spec = Server(name, version, program, needs);
+        return spec with
+        {
+            Mode = new() { ReplicatedJob = new() },
+            TaskTemplate =
+                spec.TaskTemplate with { RestartPolicy = spec.TaskTemplate.RestartPolicy! with { Condition = RestartCondition.OnFailure } },
+        };
+    }
+
+    /// <summary>A job with <c>run: before-deploy</c>, as a stack file gives it.</summary>
+    internal static ServiceSpec Migration(int version, string program = "work 3 0", params ServiceDependency[] needs)
+    {
+        var job = Job("migrate", version, program);
+        return job with
+        {
+            Orch = new() { RunsBeforeDeploy = true, DependsOn = needs },
+            TaskTemplate = job.TaskTemplate with { RestartPolicy = new() { Condition = RestartCondition.None } },
+        };
+    }
+
+    internal static ServiceDependency Needs(string name, DependencyCondition condition = DependencyCondition.Healthy) =>
+        new() { Service = $"{Stack}_{name}", Condition = condition };
+
+    internal Service Service(string name) => State.ServiceIndex.Named($"{Stack}_{name}")!;
+
+    /// <summary>The versions of the service's tasks that serve.</summary>
+    internal string Serving(string name) => string.Join(' ', State.Tasks.OfService(Service(name).Id)
+        .Where(task => task is { DesiredState: TaskState.Running, Status.State: TaskState.Running }).Select(task => VersionOf(task.Spec))
+        .Order());
+
+    /// <summary>The request of this release's client.</summary>
+    internal DeployStack Request(StackSpec spec) => new(Stack, spec, [], [.. spec.Services.Select(_ => new ServiceId(Ids.Next()))])
+    {
+        At = Now, By = "alice", HoldsDependents = true, IsExclusive = true, SecretIds = [.. spec.Secrets.Select(_ => Ids.Next())],
+    };
+
+    internal RestoreStack Rollback(int number) => new(Stack, number)
+    {
+        At = Now,
+        ServiceIds = State.StackHistories[Stack].ItemsAt(number).Values.Where(item => item.Service is not null)
+            .ToDictionary(item => item.Name, _ => Ids.Next()),
+    };
+
+    internal Outcome Update(string name, Func<ServiceSpec, ServiceSpec> change) =>
+        Apply(new UpdateService(Service(name).Id, Service(name).Version.Index, change(Service(name).Spec)) { At = Now });
+
+    internal Outcome Apply(Command command)
+    {
+        var before = State;
+        var applied = CommandApplier.Run(State, State.Index + 1, command with { Rules = ApplyRules.Newest });
+        State = applied.Fault is { } fault ? throw fault : applied.State;
+        Now += TimeSpan.FromMilliseconds(1);
+        Observe?.Invoke(before, command, State);
+        return applied.Outcome;
+    }
+
+    internal void Pass(int seconds)
+    {
+        Settle();
+        for (var i = 0; i < seconds; i++)
+        {
+            Now += TimeSpan.FromSeconds(1);
+            foreach (var task in State.Tasks.Scan().Where(t => t.Status.State is >= TaskState.Assigned and <= TaskState.Running).ToList())
+            {
+                if (State.Nodes[task.NodeId].Status.State == NodeState.Ready && NextState(task) is { } next)
+                    Report(task, next);
+            }
+
+            Settle();
+        }
+    }
+
+    /// <summary>Lets time pass until the deploy has ended, and returns its state.</summary>
+    internal DeployState Finish()
+    {
+        for (var seconds = 0; !Status.HasEnded; seconds++)
+        {
+            Assert.True(seconds < 600, $"the deploy stays in the state {Status.State}");
+            Pass(1);
+        }
+
+        return Status.State;
+    }
+
+    internal void Report(ServiceTask task, TaskState state)
+    {
+        if (state == TaskState.Running)
+            Started.Add(task.Spec.ContainerSpec!.Image!);
+        var error = state == TaskState.Failed ? "task: non-zero exit (1)" : null;
+        var status = new ServiceTaskStatus { State = state, Timestamp = Now, Err = error };
+        Apply(new ReportTasks([new(task.NodeId, [new() { TaskId = task.Id, Status = status }])]) { At = Now });
+    }
+
+    /// <summary>The new leader knows only the snapshot.</summary>
+    internal async Task ChangeLeaderAsync()
+    {
+        using var snapshot = new MemoryStream([.. StateSnapshot.Lines(State).SelectMany(line => line)]);
+        var loaded = await StateSnapshot.ReadAsync(snapshot, CancellationToken.None);
+        Assert.Equal(StateSnapshot.Digest(State), StateSnapshot.Digest(loaded));
+        (State, queue, (Finder, deploys)) = (loaded, new(), NewLeader());
+    }
+
+    private static Node NewNode(int number) => new()
+    {
+        Id = new(FormattableString.Invariant($"node-{number}")),
+        Spec = new() { Role = number == 1 ? NodeRole.Manager : NodeRole.Worker },
+        Status = new() { State = NodeState.Ready },
+        Description =
+            new() { Hostname = FormattableString.Invariant($"host-{number}"), Engine = new() { EngineVersion = Release.Version } },
+    };
+
+    private (ProblemFinder, OpenDeploys) NewLeader()
+    {
+        var finder = new ProblemFinder(() => State, () => new(Manager, Manager, []), this);
+        return (finder, new(finder, this, Ids));
+    }
+
+    private TaskState? NextState(ServiceTask task) => task switch
+    {
+        { DesiredState: > TaskState.Running } => TaskState.Shutdown,
+        { DesiredState: TaskState.Ready, Status.State: < TaskState.Ready } => TaskState.Ready,
+        { DesiredState: TaskState.Ready } => null,
+        { Status.State: < TaskState.Running } => TaskState.Running,
+        { Spec.ContainerSpec.Args: ["crash"] } => TaskState.Failed,
+        { Spec.ContainerSpec.Args: ["work", var seconds, var code] }
+            when (Now - task.RunningSince!.Value).TotalSeconds + 0.5 >= int.Parse(seconds, CultureInfo.InvariantCulture) =>
+            code == "0" ? TaskState.Complete : TaskState.Failed,
+        _ => null,
+    };
+
+    private void Settle()
+    {
+        for (var turns = 0; ; turns++)
+        {
+            Assert.True(turns < 100, "the leader does not rest");
+            var turn = ControlTurn.Plan(queue, State, Now, Ids);
+            if (turn.Commands.Count > 0)
+            {
+                Apply(new Turn(turn.Commands) { At = Now });
+            }
+            else if (!queue.HasWork)
+            {
+                ReferenceChecks.NoWorkIsMissed(State, Now, turn.WakeAt);
+                if (deploys.Plan(State, Now).Commands is not [var step, ..])
+                    return;
+                Assert.Null(Apply(step).Refusal);
+            }
+        }
+    }
+}

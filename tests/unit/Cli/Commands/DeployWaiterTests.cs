@@ -1,0 +1,90 @@
+using Microsoft.AspNetCore.Http;
+
+namespace Orchestrator.Tests.Unit.Cli.Commands;
+
+public sealed class DeployWaiterTests
+{
+    private const string Web = """{"Name":"hello_web","ID":"svc1svc1svc1svc1svc1svc1s"}""";
+    private const string Begun = "\"StartedAt\":\"2026-01-01T12:00:00Z\"";
+
+    private const string Accepted =
+        """{"DeployID":7,"Changes":[{"Kind":"service","Name":"hello_web","Id":"svc1svc1svc1svc1svc1svc1s","Action":"unchanged"}]}""";
+
+    private static readonly string Migrating = Deploy(7, "migrating", Step("migrating"), """{"State":"updating"}""");
+
+    [Fact]
+    public async Task A_failed_migration_ends_with_its_reason_and_offers_no_rollback()
+    {
+        var failure = Step("migrating", ""","Failure":{"Message":"hello_web: task: non-zero exit (1)"}""");
+        await using var engine = await StartAsync($"[{Migrating}]", $"[{Deploy(7, "failed", failure, """{"State":"updating"}""")}]");
+        var ran = await DeployAsync(engine);
+        Assert.Contains("Migrating with hello_web\n", ran.Out, StringComparison.Ordinal);
+        Assert.Equal(
+            (1, "hello_web: task: non-zero exit (1)\n"
+                + "The deploy of hello has failed while migrating. No service was changed: version 3 runs on.\n"),
+            (ran.Code, ran.Error));
+    }
+
+    [Fact]
+    public async Task A_deploy_that_was_rolled_back_fails_although_all_services_run()
+    {
+        var failed = Step("updating", ""","Failure":{"Message":"hello_web: task: non-zero exit (1)"}""");
+        await using var engine = await StartAsync(
+            $"[{Deploy(7, "rolling_back", failed, Step("rolling_back"))}]", $"[{Deploy(7, "rolled_back", failed, Step("rolling_back"))}]");
+        var ran = await DeployAsync(engine);
+        Assert.Equal(
+            (1, "hello_web: task: non-zero exit (1)\nThe deploy of hello has failed, and all services are back at version 3.\n"),
+            (ran.Code, ran.Error));
+    }
+
+    [Fact]
+    public async Task A_second_deploy_names_the_first_and_is_sent_again_when_that_has_ended()
+    {
+        var done = Deploy(7, "done", Step("updating"));
+        await using var engine = await StartAsync($"[{Migrating}]", $"[{done}]");
+        var requests = 0;
+        engine.On("PUT /orch/stacks/hello", (http, _) =>
+        {
+            http.Response.StatusCode = requests++ == 0 ? 409 : 200;
+            return http.Response.WriteAsync(
+                requests > 1 ? Accepted : """{"message":"held","Problems":[{"Where":"","Message":"held","Member":"Deploy"}]}""");
+        });
+        var ran = await DeployAsync(engine);
+        Assert.Equal(
+            (0, "Waiting for the deploy by alice of 2026-01-01 12:00:00 UTC (migrating: hello_web).\n", 2),
+                (ran.Code, ran.Error, requests));
+        Assert.Matches(@"&waited=\d+ms", engine.Calls.FindLast(call => call.Call.StartsWith("PUT", StringComparison.Ordinal)).Call);
+    }
+
+    [Fact]
+    public async Task A_wait_outlasts_an_election_and_learns_its_result_although_another_deploy_has_followed()
+    {
+        var followed = $"[{Deploy(9, "updating", Step("updating"))},{Deploy(7, "done", Step("updating"))}]";
+        await using var engine = await StartAsync($"[{Migrating}]", null, followed);
+        var ran = await DeployAsync(engine);
+        Assert.Equal((0, "The manager does not respond. The deploy continues; trying again.\n"), (ran.Code, ran.Error));
+    }
+
+    private static string Step(string state, string more = "") => $$"""{"State":"{{state}}","Services":[{{Web}}],{{Begun}}{{more}}}""";
+
+    private static string Deploy(int id, string state, params string[] steps) =>
+        $$"""{"ID":{{id}},"State":"{{state}}","By":"alice","PreviousVersion":3,{{Begun}},"Steps":[{{string.Join(',', steps)}}]}""";
+
+    /// <param name="lists">The responses about the deploys, of which the last is repeated. Null: there is no leader.</param>
+    private static async Task<FakeEngine> StartAsync(params string?[] lists)
+    {
+        var (engine, next) = (await FakeEngine.StartAsync(), 0);
+        return engine.On("GET /services", "[]").On("GET /tasks", "[]").On("GET /nodes", "[]").On("PUT /orch/stacks/hello", Accepted)
+            .On("GET /orch/stacks/hello/deploys", (http, _) =>
+            {
+                var list = lists[Math.Min(next++, lists.Length - 1)];
+                http.Response.StatusCode = list is null ? 503 : 200;
+                return http.Response.WriteAsync(list ?? """{"message":"no leader"}""");
+            })
+            .OnWatch($$"""{"Services":[{{ListedService.Json}}],"Tasks":[{{ListedService.Task("running")}}]}""");
+    }
+
+    private static Task<CliResult> DeployAsync(FakeEngine engine) => Run.OrchAsync(
+        ["-H", "unix://" + engine.Socket, "stack", "deploy", "--resolve-image=never", "-c", "-", "hello"], "/",
+        "services: {web: {image: 'web:1'}}", ("ORCH_MONITOR", "1s"));
+}
