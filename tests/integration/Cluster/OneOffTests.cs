@@ -11,6 +11,7 @@ public sealed class OneOffTests
             stop_signal: SIGKILL
             volumes: [data:/data]
             deploy:
+              update_config: {monitor: 1ms}
               placement:
                 constraints: [node.role == worker]
         volumes:
