@@ -2,6 +2,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Worker.Build.Caches;
 using Orchestrator.Worker.Cleanup;
 using Orchestrator.Worker.Containers.Cdi;
+using Orchestrator.Worker.Containers.Logs.Archive;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Images.Registry;
 
@@ -26,6 +27,8 @@ public sealed record EngineSettings
 
     /// <summary>Null: the host removes nothing when its disk fills.</summary>
     public CleanupMarks? Cleanup { get; init; } = new();
+
+    public LogRetention TaskLogs { get; init; } = new();
 
     /// <summary>The resources that the node offers beside the devices of its CDI files.</summary>
     public IReadOnlyList<GenericResource> GenericResources { get; init; } = [];

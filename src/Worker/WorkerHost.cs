@@ -15,6 +15,7 @@ using Orchestrator.Worker.Build.Steps;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Containers.AppArmor;
 using Orchestrator.Worker.Containers.Cdi;
+using Orchestrator.Worker.Containers.Logs.Archive;
 using Orchestrator.Worker.Events;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.ManagedPlugins;
@@ -73,9 +74,10 @@ public sealed partial class WorkerHost : IAsyncDisposable
         };
         AppArmor = AppArmorHost.Open(conditions);
         Cdi = new(options.CdiDirectories, conditions);
+        LogArchive = new(Path.Combine(agentRoot, "logs"), logs.CreateLogger<ContainerHost>());
         var services = options.Wrap(new ContainerServices
         {
-            Cdi = Cdi,
+            Cdi = Cdi, LogArchive = LogArchive,
             AppArmor = AppArmor,
             Volumes = Volumes,
             Runtime = runtime,
@@ -112,7 +114,8 @@ public sealed partial class WorkerHost : IAsyncDisposable
         Stop = new(new(OwnedVolumes, suspension, BootTimer.Now), new(options.Time, logs.CreateLogger<NodeAgent>()));
         Id = EngineId.LoadOrCreate(options.DataRoot);
         BuildRunner = new BuildStepRunner(services, Path.Combine(options.ExecRoot, "build"));
-        TaskLogs = new HostTaskLogs(Containers, events);
+        TaskLogs = new HostTaskLogs(Containers, LogArchive, events);
+        ArchivedLogs = new HostArchivedLogs(LogArchive, Containers.Snapshots, services.Root);
         loops = new LoopSupervisor(options.Time, logs.CreateLogger<LoopSupervisor>(), Jitter)
         {
             Backoff = new Backoff { First = TimeSpan.FromMilliseconds(20), Max = TimeSpan.FromSeconds(2) },
@@ -150,8 +153,9 @@ public sealed partial class WorkerHost : IAsyncDisposable
     /// <summary>Receives records of this data root that cannot be read.</summary>
     public CorruptRecordStore Unreadable { get; }
 
-    /// <summary>Logs of tasks whose containers are on this host.</summary>
     public ITaskLogs TaskLogs { get; }
+    public IArchivedLogs ArchivedLogs { get; }
+    public TaskLogArchive LogArchive { get; }
 
     /// <summary>The engine's ID, as <c>info</c> shows it.</summary>
     public string Id { get; }
@@ -276,6 +280,8 @@ public sealed partial class WorkerHost : IAsyncDisposable
             ("removing the tunnels to other nodes", () => networks.ApplyTunnelsAsync(TunnelTable.None, stop)),
             ("forgetting networks", () => executor.EnsureNetworksAsync([], stop)),
             ("removing networks", () => executor.PruneNetworksAsync(stop)),
+            ("deleting the logs of tasks", () => Task.Run(() => LogArchive.Remove(LogArchive.ListServices()), stop)),
+            ("forgetting which images were deployed", () => Task.Run(Images.Content.Deployed.Clear, stop)),
             ("deleting task records", () =>
             {
                 var records = Path.Combine(agentRoot, "tasks");

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Orchestrator.Shared.Http;
 
 namespace Orchestrator.Cli.Client;
 
@@ -37,7 +38,7 @@ internal static class LogDemultiplexer
         }
     }
 
-    /// <summary>Passes on every frame with its kind: 2 is stderr, the others are stdout.</summary>
+    /// <summary>Passes on every frame with its kind: 2 is stderr, and <see cref="LogFrames.NoticeKind"/> comes only on request.</summary>
     internal static async Task CopyAsync(Stream from, Func<int, ReadOnlyMemory<byte>, Task> take, CancellationToken stop)
     {
         var header = new byte[8];
@@ -65,7 +66,7 @@ internal static class LogDemultiplexer
     private static int Length(ReadOnlySpan<byte> header)
     {
         var length = BinaryPrimitives.ReadInt32BigEndian(header[4..]);
-        return header[0] > 3 || length is < 0 or > MaxFrameLength
+        return header[0] > LogFrames.NoticeKind || length is < 0 or > MaxFrameLength
             ? throw new InvalidDataException("the log stream is not framed as stdout and stderr")
             : length;
     }

@@ -293,6 +293,7 @@ public sealed class DaemonHost
             Events = worker.Events,
             BuildRunner = worker.BuildRunner,
             Cdi = worker.Cdi,
+            LogArchive = worker.LogArchive,
             Swarm = membership.Info,
             Warnings = monitor.Warnings,
             ServiceImages = stop => new ClusterImageSource(membership, log).ListKeptAsync(worker.Images, stop),

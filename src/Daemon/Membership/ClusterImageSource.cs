@@ -14,7 +14,10 @@ internal sealed class ClusterImageSource(NodeMembership membership, ILogger log)
 {
     /// <summary>A manager's side. An old state could lack the image of a version that was deployed since.</summary>
     internal static ServiceImagesCall Serve(ManagerHost manager) => async stop =>
-        new ServiceImagesReply { Images = [.. ServiceImages.Collect(await ImageLocator.FreshAsync(manager, stop))] };
+    {
+        var state = await ImageLocator.FreshAsync(manager, stop);
+        return new() { Images = [.. ServiceImages.Collect(state)], Services = ServiceImages.ListServices(state), HasServices = true };
+    };
 
     /// <summary>The images that a prune keeps. If no manager responds, any copy on this node may be the last one.</summary>
     internal async Task<IReadOnlyCollection<string>> ListKeptAsync(ImageStore images, CancellationToken stop) =>
@@ -30,7 +33,11 @@ internal sealed class ClusterImageSource(NodeMembership membership, ILogger log)
             member.Manager, member.Managers, Serve, ServiceImagesRpc.Client, keep: false);
         try
         {
-            return new((await managers.AskAsync(list => list(stop), stop)).Images, member.Managers.ImageSources);
+            var reply = await managers.AskAsync(list => list(stop), stop);
+            return new(reply.Images, member.Managers.ImageSources)
+            {
+                IsFromManager = true, Services = reply.HasServices ? reply.Services : null,
+            };
         }
         catch (RpcException failure)
         {

@@ -47,6 +47,7 @@ internal sealed class ClusterPortServices
         manager.Health.Map(Rpc);
         GossipCalls.Map(Rpc, () => manager.Host?.GossipCalls);
         TaskLogsRpc.Map(Rpc, parts.Worker.TaskLogs, call => call.Peer is { } peer ? RefuseProxyCall(peer) : null);
+        ArchivedLogsRpc.Map(Rpc, parts.Worker.ArchivedLogs, call => call.Peer is { } peer ? RefuseProxyCall(peer) : null);
     }
 
     internal RpcServer Rpc { get; }

@@ -113,8 +113,8 @@ internal sealed class LocalManager(
             throw;
         }
 
-        running =
-            new(own.NodeId, manager.Cluster, new ClusterTaskLogs(own.NodeId, parts.Worker.TaskLogs, nodes, manager.Cluster))
+        var taskLogs = new ClusterTaskLogs(own.NodeId, parts.Worker, nodes, manager.Cluster);
+        running = new(own.NodeId, manager.Cluster, taskLogs, taskLogs)
         {
             Managers = manager.Managers,
             Problems = manager.Finder,

@@ -37,7 +37,7 @@ public sealed record BuildCacheOptions
     private static long Bytes(string text) => Read(text) ?? 0;
 
     /// <summary>Docker also takes <c>20 GiB</c> here.</summary>
-    private static long? Read(string text) =>
+    internal static long? Read(string text) =>
         LogOptions.Size(text.Replace(" ", "", StringComparison.Ordinal).Replace("ib", "b", StringComparison.OrdinalIgnoreCase));
 
     private static DaemonSetting Size(string flag, string key, string help, Func<BuildCacheOptions, string, BuildCacheOptions> set) =>

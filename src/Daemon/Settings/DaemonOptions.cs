@@ -120,6 +120,8 @@ public sealed record DaemonOptions
 
     public BuildCacheOptions BuildCache { get; init; } = new();
     public CleanupOptions Cleanup { get; init; } = new();
+
+    public TaskLogOptions TaskLogs { get; init; } = new();
     public DeviceOptions Devices { get; init; } = new();
 
     /// <summary>The maximum number of concurrent layer uploads of a push; 0: Docker's default.</summary>
@@ -207,6 +209,7 @@ public sealed record DaemonOptions
                 ContainerDefaults = Containers.Reloadable,
                 BuildCache = BuildCache.Limits,
                 Cleanup = Cleanup.Marks,
+                TaskLogs = TaskLogs.Retention,
                 GenericResources = Devices.Resources,
                 Registries = transfers with
                 {

@@ -171,6 +171,7 @@ public static class DaemonSettings
             "Let builds ask for privileged steps (default true)",
             (o, v) => o with { Defaults = o.Defaults with { AllowsInsecureBuilds = IsOn(v) } }),
         .. CleanupOptions.Settings,
+        .. TaskLogOptions.Settings,
         .. DeviceOptions.Settings,
         new("--backup-to", "backup-to", SettingKind.Text, "While this host is a manager, back the swarm up into this directory",
             (o, v) => o with { BackupTo = v[0] })

@@ -44,6 +44,7 @@ internal sealed class OptionsCheck(DaemonOptions options)
         problems.AddRange(BackupOptions.Check(options));
         problems.AddRange(options.BuildCache.Check());
         problems.AddRange(options.Cleanup.Check());
+        problems.AddRange(options.TaskLogs.Check());
         problems.AddRange(options.Devices.Check());
         CheckTransfers();
         Add("--label", options.Labels.Where(l => l.IndexOf('=', StringComparison.Ordinal) < 1).Select(l => $"'{l}' is not key=value"));

@@ -48,7 +48,8 @@ internal static class ChangedSettings
         var container = spec.TaskTemplate.ContainerSpec ?? new();
         var rest = spec with
         {
-            Labels = spec.Labels.Where(label => label.Key != StackSpec.ImageLabel).ToDictionary(StringComparer.Ordinal), // repeats Image
+            Labels = spec.Labels.Where(label => label.Key is not (StackSpec.ImageLabel or StackSpec.BuildLabel)) // they repeat Image
+                .ToDictionary(StringComparer.Ordinal),
             Orch = spec.Orch is { } own ? own with { Routes = [] } : null,
             TaskTemplate = spec.TaskTemplate with
             {

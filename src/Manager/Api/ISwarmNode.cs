@@ -59,7 +59,7 @@ public interface ISwarmNode
 }
 
 /// <summary>The parts of a running manager that the API uses.</summary>
-public sealed record RunningManager(NodeId Self, ICluster Cluster, ITaskLogs Logs)
+public sealed record RunningManager(NodeId Self, ICluster Cluster, ITaskLogs Logs, IArchivedLogs ArchivedLogs)
 {
     /// <summary>The members of the Raft group.</summary>
     public required IManagers Managers { get; init; }

@@ -1,6 +1,5 @@
-using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Manager.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -8,100 +7,114 @@ using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Manager.Api;
 
-/// <summary>
-/// <c>/services/{id}/logs</c> and <c>/tasks/{id}/logs</c>: the output of tasks. With <c>details</c>, each line names its task.
-/// </summary>
+/// <summary><c>/services/{id}/logs</c> and <c>/tasks/{id}/logs</c>: the output of tasks, also of those that have no record.</summary>
 /// <param name="sent">Gets every task whose lines were sent.</param>
 internal sealed class LogApi(ClusterAccess access, LoggedTasks sent, TimeProvider time, ILogger log)
 {
+    /// <summary>The length of a short id. A shorter text is not worth a call to every node.</summary>
+    private const int MinArchivedIdLength = 12;
+
     internal void Map(ClusterRoutes router)
     {
-        router.Map("GET", "/services/{id}/logs", Permission.ReadStack, r =>
-        {
-            var service = ClusterLookup.Service(access.StateFor(r), r.Argument("id"));
-            var scope = new LogScope(service.Id) { Run = r.OptionalNumber("run") is { } number ? IterationOf(service, number) : null };
-            return RespondAsync(r, service.Spec.TaskTemplate.ContainerSpec?.Tty ?? false, scope);
-        });
-        router.Map("GET", "/tasks/{id}/logs", Permission.ReadStack, r =>
-        {
-            var task = ClusterLookup.Task(access.StateFor(r), r.Argument("id"));
-            return RespondAsync(r, task.Spec.ContainerSpec?.Tty ?? false, new(task.ServiceId, task.Id));
-        });
+        router.Map("GET", "/services/{id}/logs", Permission.ReadStack, RespondForServiceAsync);
+        router.Map("GET", "/tasks/{id}/logs", Permission.ReadStack, RespondForTaskAsync);
     }
 
-    private static ObjectVersion IterationOf(Service job, ulong number) =>
+    private static JobRun RunOf(Service job, ulong number) =>
         job.ScheduleStatus?.Runs.FirstOrDefault(run => (ulong)run.Number == number) switch
         {
             null => throw new ApiException(404, $"service {job.Spec.Name} has no run {number} in its history"),
-            { JobIteration: { } iteration } => iteration,
+            { JobIteration: not null } run => run,
             var run => throw new ApiException(409, $"{job.Spec.Name} has no log of this run: {ScheduleText.Describe(run)}"),
         };
 
-    private async Task RespondAsync(ApiRequest request, bool tty, LogScope scope)
+    private async Task RespondForServiceAsync(ApiRequest request)
     {
-        var manager = access.Manager;
+        var state = access.StateFor(request);
+        var service = ClusterLookup.Service(state, request.Argument("id"));
+        var run = request.OptionalNumber("run") is { } number ? RunOf(service, number) : null;
+        var scope = new LogScope(service.Id) { Run = run?.JobIteration };
         var query = request.LogQuery(time.GetUtcNow());
-        var details = request.Flag("details");
-        var frames = await request.LogAsync(tty ? LogFraming.Raw : LogFraming.Multiplexed, request.Flag("timestamps"));
-        var missing = new ConcurrentQueue<string>();
-        var lines = query.Follow
-            ? new LogFollower(manager.Cluster, manager.Logs, scope, query, new(time, log)).ReadAsync(request.Stop)
-            : ReadExistingAsync(manager, scope, query, missing, request.Stop);
-        await frames.WriteAllAsync(lines, Write, request.Stop);
-        if (!missing.IsEmpty)
-            await frames.WriteErrorAsync($"Error grabbing logs: {LogText.Incomplete(missing)}", request.Stop);
+        List<ServiceTask> recorded = [.. scope.Tasks(state).Where(LogText.HasLog)];
+        var byNode = recorded.ToLookup(task => task.NodeId.Value, task => task.Id, StringComparer.Ordinal);
+        var began = run?.StartedAt ?? service.CreatedAt;
+        var archives = await new ArchiveSearch(access.Manager).AskAsync(
+            ArchiveSearch.Candidates(state, query.Since > began ? query.Since.Value : began),
+            node => new() { Service = service.Id, Iteration = scope.Run?.Index ?? 0, Recorded = [.. byNode[node.Id.Value]], Lines = query },
+            request.Stop);
 
-        void Write(TaskLine line, LogFrames frame)
-        {
-            if (details)
-                sent.Remember(line.Task);
-            // The attributes may hold values of the environment.
-            frame.Write(
-                line.Record, details ? Context(line.Task, request.IsRedacted ? null : line.Record.Attributes) : "");
-        }
+        // The nodes know the gaps of a service, and not which run they belong to.
+        if (run is not null)
+            archives = [.. archives.Where(one => one.Problem != LogNoticePlan.Outdated).Select(one => Within(one, run))];
+        await RespondAsync(request, new(scope, query, service, service.Spec.TaskTemplate) { Recorded = recorded, Archives = archives });
     }
 
-    /// <summary>The docker client uses these three labels to find the task that wrote a line.</summary>
-    private static string Context(ServiceTask task, IEnumerable<KeyValuePair<string, string>>? attributes) => LogFrames.Details(
-    [
-        .. attributes?.Where(a => !a.Key.StartsWith("com.docker.swarm.", StringComparison.Ordinal)) ?? [],
-        new("com.docker.swarm.node.id", task.NodeId.Value),
-        new("com.docker.swarm.service.id", task.ServiceId.Value),
-        new("com.docker.swarm.task.id", task.Id.Value),
-    ]);
-
-    private IAsyncEnumerable<TaskLine> ReadExistingAsync(
-        RunningManager manager, LogScope scope, LogQuery query, ConcurrentQueue<string> missing, CancellationToken stop) =>
-        LogMerge.ByTimeAsync(
-            [.. scope.Tasks(manager.Cluster.Current).Where(LogText.HasLog)
-                .Select(t => ReadTaskAsync(manager, t, query, missing, stop))], stop);
-
-    /// <summary>
-    /// If this task's log cannot be read, the others are still sent and the reason follows after them. A task that was deleted in the
-    /// meantime is no reason.
-    /// </summary>
-    private async IAsyncEnumerable<TaskLine> ReadTaskAsync(
-        RunningManager manager, ServiceTask task, LogQuery query, ConcurrentQueue<string> missing,
-        [EnumeratorCancellation] CancellationToken stop)
+    private static NodeArchive Within(NodeArchive archive, JobRun run) => archive with
     {
-        await using var records = manager.Logs.ReadAsync(task, query, stop).GetAsyncEnumerator(stop);
-        while (true)
+        Summary = archive.Summary with
         {
-            try
-            {
-                if (!await records.MoveNextAsync())
-                    yield break;
-            }
-            catch (Exception e) when (e is not OperationCanceledException)
-            {
-                if (LogText.IsDeleted(manager.Cluster, task))
-                    yield break;
-                log.TaskLogFailed(e, task.Id);
-                missing.Enqueue($"task {TaskText.Name(task)}: {e.Message}");
-                yield break;
-            }
+            Gaps = [.. archive.Summary.Gaps.Where(gap => !(gap.To < run.StartedAt || gap.From > run.EndedAt))],
+        },
+    };
 
-            yield return new TaskLine(task, records.Current);
+    private async Task RespondForTaskAsync(ApiRequest request)
+    {
+        var (state, id) = (access.StateFor(request), request.Argument("id"));
+        if (id.Length >= MinArchivedIdLength && id.All(char.IsAsciiLetterOrDigit) && !state.Tasks.WithIdPrefix(id).Any()
+            && await FindArchivedAsync(request, state, id) is { } archived)
+        {
+            await RespondAsync(request, archived);
+            return;
         }
+
+        var task = ClusterLookup.Task(state, id);
+        var query = request.LogQuery(time.GetUtcNow());
+        List<ServiceTask> recorded = LogText.HasLog(task) ? [task] : [];
+        var archives = await new ArchiveSearch(access.Manager).AskAsync(
+            recorded.Where(_ => query.HasPeriod()).Select(one => state.Nodes.GetValueOrDefault(one.NodeId)).OfType<Node>(),
+            _ => new() { TaskPrefix = task.Id.Value, Recorded = [task.Id], Lines = query }, request.Stop);
+        var service = state.Services.GetValueOrDefault(task.ServiceId)
+            ?? new() { Id = task.ServiceId, Spec = new() { Name = task.ServiceName } };
+
+        // If the task's node fails, the read of the log says so.
+        await RespondAsync(request, new(new(task.ServiceId, task.Id), query, service, task.Spec)
+        {
+            Recorded = recorded, Archives = [.. archives.Where(one => one.Problem is null)],
+        });
     }
+
+    /// <summary>Null if no node has the task's log, or if the caller cannot see the task's service.</summary>
+    private async Task<LogSelection?> FindArchivedAsync(ApiRequest request, ClusterState state, string id)
+    {
+        var query = request.LogQuery(time.GetUtcNow()) with { Follow = false };
+        var archives = await new ArchiveSearch(access.Manager).AskAsync(
+            ArchiveSearch.Candidates(state, DateTimeOffset.MinValue), _ => new() { TaskPrefix = id }, request.Stop);
+        if (archives.FirstOrDefault(one => one.Summary.Sample is not null) is not { Summary.Sample: { } task } found
+            || state.Services.GetValueOrDefault(task.Service) is not { PendingDelete: false } service)
+            return null;
+        return new(new(service.Id, task.Id), query, service, service.Spec.TaskTemplate)
+        {
+            Archives =
+            [
+                found with
+                {
+                    Query = found.Query with { Service = service.Id, TaskPrefix = task.Id.Value, Lines = query },
+                    Summary = found.Summary with { Gaps = [.. found.Summary.Gaps.Where(gap => query.Overlaps(gap.From, gap.To))] },
+                },
+            ],
+        };
+    }
+
+    private Task RespondAsync(ApiRequest request, LogSelection selection) =>
+        new LogResponse(request, access.Manager, selection, sent, new(time, log)).WriteAsync();
+}
+
+/// <summary>The logs that one request reads.</summary>
+/// <param name="Spec">Says whether the tasks have a terminal.</param>
+internal sealed record LogSelection(LogScope Scope, LogQuery Query, Service Service, TaskSpec Spec)
+{
+    /// <summary>The tasks with a record and a log. The archives leave out exactly these.</summary>
+    internal IReadOnlyList<ServiceTask> Recorded { get; init; } = [];
+
+    internal IReadOnlyList<NodeArchive> Archives { get; init; } = [];
 }

@@ -23,6 +23,13 @@ internal sealed class LogFollower(ICluster cluster, ITaskLogs logs, LogScope sco
     private readonly ILogger log = services.Log;
     private readonly Channel<TaskLine> lines = Channel.CreateBounded<TaskLine>(256); // full: the readers wait for the client
     private readonly Dictionary<TaskId, Task> readers = [];
+    private Task archiveRead = Task.CompletedTask;
+
+    /// <summary>The tasks that <see cref="Archived"/> leaves out. They are read even if their records have been deleted since.</summary>
+    internal IReadOnlyList<ServiceTask> Recorded { get; init; } = [];
+
+    /// <summary>The lines of tasks without a record, which are sent before all others.</summary>
+    internal IAsyncEnumerable<TaskLine>? Archived { get; init; }
 
     internal async IAsyncEnumerable<TaskLine> ReadAsync([EnumeratorCancellation] CancellationToken stop)
     {
@@ -44,7 +51,9 @@ internal sealed class LogFollower(ICluster cluster, ITaskLogs logs, LogScope sco
     {
         try
         {
+            archiveRead = CopyArchivedAsync(leaving);
             await BeginReadersAsync(leaving);
+            await archiveRead;
             if (scope.HasEnded(cluster.Current))
                 await Task.WhenAll(readers.Values);
             lines.Writer.TryComplete();
@@ -59,7 +68,26 @@ internal sealed class LogFollower(ICluster cluster, ITaskLogs logs, LogScope sco
         }
         finally
         {
-            await Task.WhenAll(readers.Values);
+            await Task.WhenAll(readers.Values.Append(archiveRead));
+        }
+    }
+
+    private async Task CopyArchivedAsync(CancellationToken leaving)
+    {
+        if (Archived is null)
+            return;
+        try
+        {
+            await foreach (var line in Archived.WithCancellation(leaving))
+            {
+                // A task that has started since the request began has a reader of its own.
+                if (!cluster.Current.Tasks.ContainsKey(line.Task.Id))
+                    await lines.Writer.WriteAsync(line, leaving);
+            }
+        }
+        catch (Exception ended) when (ended is OperationCanceledException or ChannelClosedException)
+        {
+            // The client left, or the reader gets the failure of the watch.
         }
     }
 
@@ -70,7 +98,7 @@ internal sealed class LogFollower(ICluster cluster, ITaskLogs logs, LogScope sco
         using var watching = CancellationTokenSource.CreateLinkedTokenSource(leaving);
         await using var changes = cluster.WatchAsync(watching.Token).GetAsyncEnumerator(watching.Token);
         var change = changes.MoveNextAsync().AsTask();
-        Begin(scope.Tasks(cluster.Current), query, leaving);
+        Begin(Recorded.Concat(scope.Tasks(cluster.Current)), query, leaving);
         var withoutTail = query with { Tail = null }; // of a task that starts during the call, every line is new
         while (!scope.HasEnded(cluster.Current))
         {
@@ -99,6 +127,7 @@ internal sealed class LogFollower(ICluster cluster, ITaskLogs logs, LogScope sco
     {
         try
         {
+            await archiveRead;
             var cursor = new LogCursor(from);
             var reported = false;
             while (true)

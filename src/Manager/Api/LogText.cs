@@ -14,9 +14,7 @@ internal static class LogText
     internal static bool HasLog(ServiceTask task) => task.NodeId.Value is { Length: > 0 } && task.Status.State >= TaskState.Starting
         && task.Status.ContainerStatus is { ContainerId.Length: > 0 };
 
-    /// <summary>
-    /// The task is no longer in the state, or is about to go. Its log goes with its container, as that of every old task.
-    /// </summary>
+    /// <summary>The task is no longer in the state, or is about to go. The removal of its container may break a read of its log.</summary>
     internal static bool IsDeleted(ICluster cluster, ServiceTask task) =>
         !cluster.Current.Tasks.TryGetValue(task.Id, out var now) || now.DesiredState == TaskState.Remove;
 }

@@ -8,8 +8,11 @@ namespace Orchestrator.Manager.Api;
 /// </summary>
 internal sealed class LoggedTasks
 {
-    /// <summary>Beyond this number, the tasks that were remembered first are forgotten.</summary>
-    private const int Capacity = 4096;
+    /// <summary>
+    /// Beyond this number, the tasks that were remembered first are forgotten. In a crash loop each line may have another task, and a
+    /// connection's buffers hold many lines.
+    /// </summary>
+    private const int Capacity = 32_768;
 
     private readonly Lock guard = new();
     private readonly Dictionary<TaskId, ServiceTask> known = [];

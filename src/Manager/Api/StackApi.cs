@@ -146,6 +146,7 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
         List<Node> nodes = [.. access.State.NodeIndex.Outdated.Values];
         var services = spec.Services.Select(s => OmittedSettings.Merge(access.State, ReadinessLabels.CopyToTemplate(s), null, warnings));
         spec = spec with { Services = [.. services.Select(s => ServiceCapabilities.RemoveIgnored(s, nodes, warnings))] };
+        spec = ImageReusePlan.Plan(access.State, name, spec, warnings);
         spec = ClusterCapabilities.GitCommits.IsAvailable(nodes) ? spec : spec with { Commit = null };
         var deploy = new DeployStack(
             name,

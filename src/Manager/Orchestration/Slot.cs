@@ -78,6 +78,7 @@ internal sealed class Slot
         {
             TemplateOf = kept?.Id,
             Penalties = PenaltyPlan.Plan(this, kept?.Spec ?? Service.Spec.TaskTemplate),
+            EarlierFailures = FailureStreakPlan.Plan(this, kept?.Spec ?? Service.Spec.TaskTemplate),
         };
     }
 

@@ -31,7 +31,10 @@ public sealed class LogRotation(LogTarget target, Action<Exception> failed) : ID
         lock (gate)
         {
             foreach (var suffix in (ReadOnlySpan<string>)["", Compressed])
-                File.Delete(NameOf(target.Path, target.MaxFiles - 1) + suffix); // with one file only, the newest itself
+            {
+                if (NameOf(target.Path, target.MaxFiles - 1) + suffix is var oldest && File.Exists(oldest))
+                    Discard(oldest); // with one file only, the newest itself
+            }
             for (var number = target.MaxFiles - 1; number > 0; number--)
             {
                 foreach (var suffix in (ReadOnlySpan<string>)["", Compressed])
@@ -73,7 +76,7 @@ public sealed class LogRotation(LogTarget target, Action<Exception> failed) : ID
             foreach (var older in Older())
             {
                 File.OpenHandle(older.FullName, FileMode.Truncate, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete).Dispose();
-                older.Delete();
+                Discard(older.FullName);
             }
         }
     }
@@ -90,7 +93,7 @@ public sealed class LogRotation(LogTarget target, Action<Exception> failed) : ID
                     var oldest = NameOf(target.Path, number) + suffix;
                     if (!File.Exists(oldest))
                         continue;
-                    File.Delete(oldest);
+                    Discard(oldest);
                     failed(new IOException($"{oldest} was removed to make room on a full disk"));
                     return true;
                 }
@@ -109,6 +112,25 @@ public sealed class LogRotation(LogTarget target, Action<Exception> failed) : ID
 
     public static string NameOf(string path, int number) =>
         number == 0 ? path : string.Create(CultureInfo.InvariantCulture, $"{path}.{number}");
+
+    /// <summary>Whether a file of the log has been deleted, so that the log no longer has its beginning.</summary>
+    public static bool HasDiscarded(string path) => File.Exists(MarkerOf(path));
+
+    private static string MarkerOf(string path) => Path.ChangeExtension(path, "rotated");
+
+    /// <summary>The marker is written second, because a full disk has room for it only then.</summary>
+    private void Discard(string file)
+    {
+        File.Delete(file);
+        try
+        {
+            File.WriteAllBytes(MarkerOf(target.Path), []);
+        }
+        catch (IOException error)
+        {
+            failed(error);
+        }
+    }
 
     private List<FileInfo> Older() =>
     [

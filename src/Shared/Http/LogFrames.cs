@@ -12,6 +12,10 @@ namespace Orchestrator.Shared.Http;
 /// </summary>
 public sealed class LogFrames(PipeWriter target, LogFraming framing, bool timestamps)
 {
+    /// <summary>The kind of a frame with a sentence about missing lines. A client asks for these with <c>notices=1</c>.</summary>
+    public const byte NoticeKind = 4;
+
+    private const byte ErrorKind = 3;
     private const int FlushThreshold = 32 << 10;
 
     /// <summary>Puts one record into the target's buffer; <paramref name="details"/> are already encoded, empty for none.</summary>
@@ -37,14 +41,18 @@ public sealed class LogFrames(PipeWriter target, LogFraming framing, bool timest
     /// Reports that the stream is incomplete, and why, in a frame of kind 3: stock clients stop there and show it as an error. A raw stream
     /// has no frames, so there it is an ordinary line.
     /// </summary>
-    public async Task WriteErrorAsync(string sentence, CancellationToken stop)
+    public Task WriteErrorAsync(string sentence, CancellationToken stop) => WriteSentenceAsync(ErrorKind, sentence, stop);
+
+    public Task WriteNoticeAsync(string sentence, CancellationToken stop) => WriteSentenceAsync(NoticeKind, sentence, stop);
+
+    private async Task WriteSentenceAsync(byte kind, string sentence, CancellationToken stop)
     {
         var text = Encoding.UTF8.GetBytes(sentence + "\n");
         if (framing == LogFraming.Multiplexed)
         {
             var frame = target.GetSpan(8);
             frame[..4].Clear();
-            frame[0] = 3;
+            frame[0] = kind;
             BinaryPrimitives.WriteInt32BigEndian(frame[4..], text.Length);
             target.Advance(8);
         }

@@ -12,6 +12,9 @@ public sealed record StackSpec
     /// <summary>The label that keeps the image reference as the user wrote it.</summary>
     public const string ImageLabel = "com.docker.stack.image";
 
+    /// <summary>The label of a built service: <c>SOURCE@DIGEST</c>, the digests of the build's sources and of the image.</summary>
+    public const string BuildLabel = "orch.build";
+
     public IReadOnlyList<NetworkCreateRequest> Networks { get; init => field = value ?? []; } = [];
     /// <summary>A secret without data must already exist. Services refer to secrets by name.</summary>
     public IReadOnlyList<SecretSpec> Secrets { get; init => field = value ?? []; } = [];

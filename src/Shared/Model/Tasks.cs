@@ -91,6 +91,9 @@ public sealed record ServiceTask
     /// <summary>The nodes on which the slot's earlier tasks of this template could not start; null instead of an empty list.</summary>
     public IReadOnlyList<NodePenalty>? Penalties { get; init; }
 
+    /// <summary>The failures in a row of the slot's tasks before this one; null if the last of them did not fail.</summary>
+    public FailureStreak? EarlierFailures { get; init; }
+
     /// <summary>The volumes of its mounts of type <c>cluster</c>, in their order, once it has a node; null if it has none.</summary>
     public IReadOnlyList<VolumeAttachment>? Volumes { get; init; }
 }
@@ -103,6 +106,17 @@ public sealed record TaskHandover
 {
     /// <summary>Old tasks of other slots that stop too, because the new task needs more than its own slot frees.</summary>
     public IReadOnlyList<TaskId> Evicts { get; init => field = value ?? []; } = [];
+}
+
+/// <summary>Failures in a row of one slot's tasks with the same template.</summary>
+/// <param name="Since">The time of the first failure.</param>
+public sealed record FailureStreak(int Count, DateTimeOffset Since)
+{
+    /// <summary>The streak that ends with this failed task. A task that ran for a while begins a new streak.</summary>
+    public static FailureStreak EndingWith(ServiceTask failed) =>
+        failed.EarlierFailures is { } earlier && failed.Status.RanFor < Problems.SlotJudge.CrashLoopWindow
+            ? earlier with { Count = earlier.Count + 1 }
+            : new(1, failed.Status.Timestamp);
 }
 
 /// <summary>A node that the scheduler takes last for a task, because the slot's earlier tasks could not start there.</summary>

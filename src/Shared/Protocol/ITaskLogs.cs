@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Shared.Protocol;
 
-/// <summary>Reads a task's log, whichever host it runs on. On that host the log is read from the task's container.</summary>
+/// <summary>Reads a task's log, whichever host it runs on. That host reads it from the task's container, or from its archive.</summary>
 public interface ITaskLogs
 {
     /// <summary>

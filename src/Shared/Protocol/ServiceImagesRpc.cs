@@ -10,6 +10,12 @@ public sealed record ServiceImagesQuery;
 public sealed record ServiceImagesReply
 {
     public IReadOnlyList<string> Images { get; init => field = value ?? []; } = [];
+
+    /// <summary>The ids of all services. A node deletes the logs of others.</summary>
+    public IReadOnlyList<string> Services { get; init => field = value ?? []; } = [];
+
+    /// <summary>False from an older manager, whose reply has no services.</summary>
+    public bool HasServices { get; init; }
 }
 
 /// <summary>Lists the images from the newest state of the cluster.</summary>

@@ -42,14 +42,14 @@ public static class TaskLogsRpc
     /// <summary>The client.</summary>
     public static ITaskLogs Client(RpcChannel channel) => new Caller(channel);
 
-    private static void Check(string? refusal)
+    internal static void Check(string? refusal)
     {
         if (refusal is not null)
             throw new RpcException(RpcStatus.PermissionDenied, refusal);
     }
 
     /// <param name="check">Throws when the caller may not read the log. Called at the beginning and before each message.</param>
-    private static async IAsyncEnumerable<IReadOnlyList<LogRecord>> BatchesAsync(
+    internal static async IAsyncEnumerable<IReadOnlyList<LogRecord>> BatchesAsync(
         IAsyncEnumerable<LogRecord> records, Action check, [EnumeratorCancellation] CancellationToken stop)
     {
         check();

@@ -34,6 +34,7 @@ internal sealed class DiskUsageApi(EngineDependencies parts)
                 Containers = Wants("container") ? await parts.Containers.Content.WithSizesAsync(containers, request.Stop) : [],
                 Volumes = Wants("volume") ? await Task.Run(() => Volumes(request), request.Stop) : [],
                 BuildCache = Wants("build-cache") ? [.. parts.Builds.BuildCache().Select(Row)] : [],
+                TaskLogs = parts.LogArchive?.List() is [_, ..] logs ? new(logs.Count, logs.Sum(log => log.Bytes)) : null,
             });
     }
 

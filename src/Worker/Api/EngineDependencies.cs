@@ -8,6 +8,7 @@ using Orchestrator.Worker.Build.Steps;
 using Orchestrator.Worker.Containers;
 using Orchestrator.Worker.Containers.AppArmor;
 using Orchestrator.Worker.Containers.Cdi;
+using Orchestrator.Worker.Containers.Logs.Archive;
 using Orchestrator.Worker.Events;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.ManagedPlugins;
@@ -36,6 +37,8 @@ public sealed record EngineDependencies
 
     /// <summary>The cluster's part of the routes for volumes; null: this engine is in no cluster.</summary>
     public Func<IClusterVolumes?> ClusterVolumes { get; init; } = () => null;
+
+    public TaskLogArchive? LogArchive { get; init; }
 
     /// <summary>Null: the host reads no CDI files.</summary>
     public CdiRegistry? Cdi { get; init; }

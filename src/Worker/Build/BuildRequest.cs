@@ -52,6 +52,9 @@ internal sealed record BuildRequest
     /// </summary>
     public bool IsClassic { get; init; }
 
+    /// <summary>A deploy asks for the image. The build reports the digest of its sources, and the clean-up may remove the image.</summary>
+    public bool IsForDeploy { get; init; }
+
     /// <summary>Run every step, even if the cache has its result.</summary>
     public bool NoCache { get; init; }
 

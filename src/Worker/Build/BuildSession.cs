@@ -85,7 +85,7 @@ internal sealed record BuildSession
     /// <summary>The files of a stage or image.</summary>
     internal BuildFiles FilesOf(StageState state) =>
         new(Content.Layers.DirectoriesOf(state.Layers.Select(l => l.DiffId)),
-            BuildCache.Key("layers", [.. state.Layers.Select(l => l.DiffId)]));
+            BuildCache.Key("layers", [.. state.Layers.Select(l => l.DiffId)])) { Source = state.Source };
 
     /// <summary>The time, or <see cref="Latest"/> if that is earlier.</summary>
     internal DateTimeOffset Dated(DateTimeOffset time) => Latest is { } latest && time > latest ? latest : time;

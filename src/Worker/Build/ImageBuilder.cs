@@ -61,7 +61,7 @@ internal sealed class ImageBuilder(
             var image = await new BuildResultWriter(content, request, started).WriteAsync(platforms.Built, context.Dockerfile, stop);
             foreach (var location in request.CacheTo.Where(c => c.Kind != CacheKind.Image))
                 await caches.ExportAsync(location, session.Results, image, stop);
-            return await FinishAsync(session, image, tags, stop);
+            return await FinishAsync(session, image, tags, SourceOf(request, platforms.Built), stop);
         }
         finally
         {
@@ -93,8 +93,16 @@ internal sealed class ImageBuilder(
     private Action<string> ProgressWriter(BuildRequest request) => request.Quiet ? _ => { } : text =>
         progress.Report(ProgressMessage.Text(text));
 
+    /// <summary>Null if the client wants a new image whatever its sources are.</summary>
+    private static string? SourceOf(BuildRequest request, ImmutableArray<BuiltPlatform> built) =>
+        request is { IsForDeploy: true, NoCache: false }
+            ? BuildCache.Key(
+                $"{request.Provenance} {Latest(request)?.ToUnixTimeSeconds()}",
+                [.. built.Select(one => one.State.Source), .. request.Labels.Select(label => $"{label.Key}={label.Value}")])
+            : null;
+
     private async Task<string> FinishAsync(
-        BuildSession session, StoredImage image, ImmutableArray<ImageReference> tags, CancellationToken stop)
+        BuildSession session, StoredImage image, ImmutableArray<ImageReference> tags, string? source, CancellationToken stop)
     {
         var request = session.Request;
         if (request.Outputs is null)
@@ -102,7 +110,11 @@ internal sealed class ImageBuilder(
         request.Hold?.Invoke(held.Hold(image));
         if (request.Outputs is { } outputs)
             await new BuildExporter(content, session.Client, request.Events).RunAsync(image, outputs, stop);
-        progress.Report(ProgressMessage.Built(image.Id));
+        if (request.IsForDeploy)
+            content.Deployed.MarkBuilt(image.Id, tags.Select(tag => tag.Canonical));
+        progress.Report(request.IsForDeploy
+            ? new() { Aux = new(image.Id) { Digest = image.Manifest.Digest, Source = source } }
+            : ProgressMessage.Built(image.Id));
         if (request.Quiet)
             progress.Report(ProgressMessage.Text(image.Id + "\n"));
         var write = ProgressWriter(request);

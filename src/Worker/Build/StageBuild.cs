@@ -198,6 +198,7 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
         state = state with
         {
             Key = keys.After(cached.DiffId),
+            Source = session.Request.IsForDeploy ? SourceAfter(step, prepared) : "",
             Config = prepared.Config,
             Author = prepared.Author ?? state.Author,
             Created = created,
@@ -209,6 +210,14 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
             }),
         };
     }
+
+    private string SourceAfter(Instruction step, PreparedStep prepared) => BuildCache.Key(
+        state.Source,
+        [
+            step.Text, .. step.Documents.Select(document => document.Content), $"{state.Platform}", .. prepared.Sources,
+            .. state.Args.Where(arg => !BuildArguments.IsProxy(arg.Key)).Select(arg => $"{arg.Key}={arg.Value}"),
+            JsonSerializer.Serialize(prepared.Config, ImageJson.Default.ImageConfig),
+        ]);
 
     /// <summary>Makes the result, or waits for it if another stage makes the same one.</summary>
     private async Task<CachedStep> MakeOnceAsync(string key, Func<Task<BuiltLayer?>>? make)

@@ -29,6 +29,12 @@ internal sealed record StageState
     /// <summary>The cache key of everything up to here that later steps depend on.</summary>
     public required string Key { get; init; }
 
+    /// <summary>
+    /// A digest of the base image, the instructions and the files up to here. Unlike <see cref="Key"/>, it depends on neither the user nor
+    /// the results of commands. It is complete only in a build <see cref="BuildRequest.IsForDeploy"/>.
+    /// </summary>
+    public string Source { get; init; } = "";
+
     internal static StageState Scratch { get; } = new() { Key = BuildCache.Key("", "scratch") };
 
     internal OciPlatform Platform => new() { Os = Os, Architecture = Architecture, Variant = Variant };
@@ -50,6 +56,7 @@ internal sealed record StageState
     internal static StageState From(StoredImage image) => new()
     {
         Key = BuildCache.Key("", "image", image.Id),
+        Source = image.Id,
         Config = image.Document.Config ?? new(),
         Layers = [.. image.Layers.Select((l, i) => new BuiltLayer(l, image.Document.Rootfs.DiffIds[i]))],
         History = image.Document.History ?? [],
@@ -81,6 +88,9 @@ internal sealed record PreparedStep(ImageConfig Config, string CreatedBy)
     /// The inputs of the step that the instruction's text does not show. They decide whether a cached result can be used.
     /// </summary>
     public ImmutableArray<string> Reads { get; init; } = [];
+
+    /// <summary>The digests of the files that the step reads, for <see cref="StageState.Source"/>.</summary>
+    public ImmutableArray<string> Sources { get; init; } = [];
 
     /// <summary>Makes the layer; null: the step has none.</summary>
     public Func<Task<BuiltLayer?>>? Make { get; init; }

@@ -12,10 +12,19 @@ namespace Orchestrator.Worker.Cleanup;
 /// <summary>The cluster's part in a host's clean-up.</summary>
 /// <param name="Needed">The images of services and their rollbacks; null: no manager has listed them, so all images stay.</param>
 /// <param name="Managers">The other managers, which give their images to nodes.</param>
-public sealed record ClusterImages(IReadOnlyCollection<string>? Needed, ImmutableArray<RegistryEndpoint> Managers);
+public sealed record ClusterImages(IReadOnlyCollection<string>? Needed, ImmutableArray<RegistryEndpoint> Managers)
+{
+    /// <summary>False on a host that is in no cluster, which needs no image for services.</summary>
+    public bool IsFromManager { get; init; }
 
-/// <summary>Watches the data root's disk, and from its high mark on removes images and build cache until it is at its low mark.</summary>
-/// <param name="askCluster">Called only when the disk is above the high mark.</param>
+    /// <summary>The ids of all services; null: not known.</summary>
+    public IReadOnlyCollection<string>? Services { get; init; }
+}
+
+/// <summary>
+/// Keeps the logs of ended tasks within their limits, and removes what the cluster no longer names. From the high mark of the data root's
+/// disk on, it also removes images, build cache and those logs, until the disk is at its low mark.
+/// </summary>
 public sealed class CleanupLoop(
     WorkerHost host, string dataRoot, Func<CancellationToken, Task<ClusterImages>> askCluster, TimeProvider time, ILogger log)
 {
@@ -26,6 +35,8 @@ public sealed class CleanupLoop(
 
     private readonly CleanupInventory inventory = new(host, dataRoot, time);
     private readonly SourceCheck sources = new(host.Images.Registries, time);
+    private readonly HistoryCleanup history = new(host, askCluster, time, log);
+    private readonly LogCleanup logs = new(host.LogArchive, time);
     private long? blockedAt;
 
     public async Task RunAsync(CancellationToken stop)
@@ -34,8 +45,13 @@ public sealed class CleanupLoop(
         while (true)
         {
             await Task.Delay(PollInterval, time, stop);
+            await work.TryAsync("limiting the logs of ended tasks", () => logs.StepAsync(host.Settings.TaskLogs, stop), stop);
             if (host.Settings.Cleanup is { } marks)
+            {
                 await work.TryAsync("deleting the sources of moves", () => FreeSourcesAsync(marks, stop), stop);
+                await work.TryAsync("removing images of old versions", () => history.StepAsync(marks.MinAge, IsHigh(marks), stop), stop);
+            }
+
             await work.TryAsync("freeing disk space", () => StepAsync(stop), stop);
         }
     }
@@ -66,6 +82,9 @@ public sealed class CleanupLoop(
         }
         while (await RemoveAsync(items, marks, cluster, cause, stop));
 
+        // Logs go last, because nothing brings them back.
+        if (IsHigh(marks))
+            await logs.FreeAsync(host.Settings.TaskLogs, FileSystemUsage.Read(dataRoot), marks, stop);
         var disk = FileSystemUsage.Read(dataRoot);
         Report(IsHigh(marks) ? CleanupPlan.Explain(items, await inventory.OthersAsync(stop), disk.Bytes, disk.AvailableBytes) : null);
     }

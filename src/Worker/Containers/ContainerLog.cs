@@ -53,4 +53,10 @@ internal static partial class ContainerLog
 
     [LoggerMessage(16, LogLevel.Warning, "Container {Id} was removed before the end of its log could be sent to {Address}")]
     public static partial void LogEndIsLost(this ILogger log, string id, string address);
+
+    [LoggerMessage(17, LogLevel.Warning, "The log of task {Task} could not be kept: {Reason}")]
+    public static partial void LogNotArchived(this ILogger log, Shared.Model.TaskId task, string reason);
+
+    [LoggerMessage(18, LogLevel.Warning, "A gap in the logs of service {Service} could not be recorded: {Reason}")]
+    public static partial void LogGapNotStored(this ILogger log, Shared.Model.ServiceId service, string reason);
 }

@@ -3,6 +3,7 @@ using Orchestrator.Runtime;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Containers.AppArmor;
 using Orchestrator.Worker.Containers.Cdi;
+using Orchestrator.Worker.Containers.Logs.Archive;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Events;
 using Orchestrator.Worker.Images;
@@ -39,6 +40,9 @@ public sealed record ContainerServices
 
     /// <summary>Decides what a bind of Docker's socket mounts.</summary>
     public DockerSocket DockerSocket { get; init; } = new(null);
+
+    /// <summary>Receives the logs of tasks' containers that are removed; null: a log ends with its container.</summary>
+    public TaskLogArchive? LogArchive { get; init; }
 
     /// <summary>Receives records that cannot be read.</summary>
     public required CorruptRecordStore Unreadable { get; init; }

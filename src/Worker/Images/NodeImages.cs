@@ -32,6 +32,8 @@ public sealed class NodeImages(
                 await store.Registries.PullFromPeersAsync(request.Image, from, new() { AllPlatforms = true }, stop);
             else if (held is null)
                 await PullAsync(request.Image, request.Login ?? RegistryAuth.Anonymous, stop);
+            if (request.From is not null && store.Content.Find(request.Image) is { } stored)
+                store.Content.Deployed.MarkUsed(stored.Id);
             return Describe(request.Image) is { } copy && !(copy.IsPartial && request.From is not null)
                 ? copy
                 : throw ImageException.NotFound(request.Image);
@@ -67,7 +69,14 @@ public sealed class NodeImages(
                 throw new ImageException(first.Fault, $"{first.Message}; {second.Message}", first) { RetryAfter = first.RetryAfter };
             }
         }
+
+        if (store.Content.Find(image) is { } pulled && IsBuilt(pulled))
+            store.Content.Deployed.MarkUsed(pulled.Id);
     }
+
+    /// <summary>orch's builder names its steps in the image's history, and stores layers as no registry sends them.</summary>
+    private static bool IsBuilt(StoredImage image) => (image.Document.History ?? []).Any(step => step.Step is not null)
+        || image.Layers.Any(layer => layer.MediaType is MediaTypes.Layer or MediaTypes.DockerLayer);
 
     private HeldImage? Describe(string image)
     {
@@ -77,6 +86,8 @@ public sealed class NodeImages(
         var isPulled = name!.Digest is { } digest
             ? store.Content.Catalog.State.Names.ContainsKey(name.WithDigest(digest).Canonical)
             : store.Registries.IsPulledTag(image);
+        if (!isPulled)
+            store.Content.Deployed.MarkUsed(stored.Id); // managers ask only about the images that services name
         return new(image, stored.Id) { IsLocal = !isPulled, IsPartial = IsPartial(store, stored, name) };
     }
 }

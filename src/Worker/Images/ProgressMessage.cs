@@ -42,4 +42,7 @@ internal sealed record ProgressAux([property: JsonPropertyName("ID")] string? Id
     public string? Tag { get; init; }
     public string? Digest { get; init; }
     public long? Size { get; init; }
+
+    /// <summary>The digest of what the image was built from.</summary>
+    public string? Source { get; init; }
 }

@@ -89,6 +89,7 @@ public sealed partial class LimitTableTests
         ["SandboxLinks.MaxInterfaces"],
         ["SandboxLinks.MaxBridgePorts"],
         ["InputFile.MaxBytes"],
+        ["LogRetention.MaxTasksOfService"],
         ["InputFile.MaxBytes"],
         ["DockerfileParser.MaxInstructions"],
         ["DockerfileParser.MaxDocuments"],

@@ -21,6 +21,7 @@ public sealed class AccessTableTests
         RpcPeerNetwork.Map(server, () => null);
         GossipCalls.Map(server, () => null);
         TaskLogsRpc.Map(server, new NoLogs(), _ => null);
+        ArchivedLogsRpc.Map(server, null!, _ => null);
         ServiceImagesRpc.Map(server, () => null);
         NodeImagesRpc.Map(server, null!, _ => null, () => null);
         new GrpcHealth().Map(server);
@@ -31,6 +32,8 @@ public sealed class AccessTableTests
             [
                 "/grpc.health.v1.Health/Check Node",
                 "/grpc.health.v1.Health/Watch Node",
+                "/orch.ArchivedLogs/Describe Manager",
+                "/orch.ArchivedLogs/Read Manager",
                 "/orch.Certificates/Confirm Node",
                 "/orch.Certificates/Issue Anyone",
                 "/orch.Certificates/Renew Node",

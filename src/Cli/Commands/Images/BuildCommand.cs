@@ -67,8 +67,8 @@ internal static class BuildCommand
             await using var caches = extras.Caches(call);
             var source = await BuildSource.FindAsync(call, requested, extras.Inputs(call, caches), call.Get(compress), stop);
             using var body = source.Body;
-            var id = await SendAsync(call, requested, source, [.. settings.Query(call), .. caches.Query], progressOutput, stop);
-            if (id is null)
+            var built = await SendAsync(call, requested, source, [.. settings.Query(call), .. caches.Query], progressOutput, stop);
+            if (built?.Id is not { } id)
                 return 1;
             await caches.SaveAsync(stop);
             foreach (var result in results)
@@ -86,16 +86,16 @@ internal static class BuildCommand
         return build;
     }
 
-    /// <summary>Builds an image of a stack file: sends the context, prints the daemon's progress, and returns the image's id.</summary>
-    internal static async Task<string?> RunAsync(
+    /// <summary>Builds an image of a stack file: sends the context, prints the daemon's progress, and returns the image.</summary>
+    internal static async Task<BuiltImage?> RunAsync(
         Invocation call, ComposeBuild build, BuildInputs inputs, TerminalWriter output, CancellationToken stop)
     {
         var source = await BuildSource.FindAsync(call, build, inputs, compresses: false, stop);
         using var body = source.Body;
-        return await SendAsync(call, build, source, BuildSettings.Query(build), output, stop);
+        return await SendAsync(call, build, source, [.. BuildSettings.Query(build), (BuildExtras.ForDeploy, "")], output, stop);
     }
 
-    private static async Task<string?> SendAsync(
+    private static async Task<BuiltImage?> SendAsync(
         Invocation call, ComposeBuild build, BuildSource source, IReadOnlyList<(string Name, string? Value)> settings,
         TerminalWriter output, CancellationToken stop)
     {

@@ -6,14 +6,19 @@ using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Images;
 
+/// <summary>The image that a build has made.</summary>
+/// <param name="Digest">Of its manifest. Only the build of a deploy reports it, and <paramref name="Source"/>.</param>
+/// <param name="Source">The digest of what the image was built from.</param>
+internal sealed record BuiltImage(string Id, string? Digest, string? Source);
+
 /// <summary>Prints the daemon's progress messages (docker's jsonmessage) as they arrive.</summary>
 internal static class ProgressStream
 {
     /// <summary>The length of a layer's id in progress messages.</summary>
     private const int LayerId = 12;
 
-    /// <summary>Returns the last image id that the daemon sent, for <c>build -q</c>.</summary>
-    internal static async Task<string?> WriteAsync(
+    /// <summary>Returns the last image that the daemon reported.</summary>
+    internal static async Task<BuiltImage?> WriteAsync(
         HttpResponseMessage response, TerminalWriter to, CancellationToken stop, bool isTerminal = false)
     {
         await using var stream = await response.Content.ReadAsStreamAsync(stop);
@@ -28,9 +33,9 @@ internal static class ProgressStream
     }
 
     /// <inheritdoc cref="WriteAsync(HttpResponseMessage, TerminalWriter, CancellationToken, bool)"/>
-    internal static async Task<string?> WriteAsync(Stream stream, TerminalWriter to, CancellationToken stop, bool isTerminal = false)
+    internal static async Task<BuiltImage?> WriteAsync(Stream stream, TerminalWriter to, CancellationToken stop, bool isTerminal = false)
     {
-        string? id = null;
+        BuiltImage? built = null;
         var layers = isTerminal ? new TransferLines(to) : null;
         await foreach (var line in JsonStreamReader.ReadAsync(stream, stop))
         {
@@ -39,15 +44,15 @@ internal static class ProgressStream
                 throw new CommandException(message.GetString() ?? "the daemon reported an error without a message");
             if (line.Text("error") is { } error)
                 throw new CommandException(error);
-            if (line.TryGetProperty("aux", out var aux) && aux.ValueKind == JsonValueKind.Object && aux.TryGetProperty("ID", out var given))
-                id = given.GetString();
+            if (line.TryGetProperty("aux", out var aux) && aux.ValueKind == JsonValueKind.Object && aux.Text("ID") is { } id)
+                built = new(id, aux.Text("Digest"), aux.Text("Source"));
             if (line.Text("stream") is { } text)
                 await to.Raw.WriteAsync(text); // the output of a build's steps, which is raw as logs are
             else if (line.Text("status") is { } status)
                 await WriteAsync(line, status, layers, to);
             await to.FlushAsync(stop);
         }
-        return id;
+        return built;
     }
 
     /// <summary>

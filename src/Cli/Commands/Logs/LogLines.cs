@@ -7,6 +7,14 @@ namespace Orchestrator.Cli.Commands.Logs;
 /// <summary>Reads the log of a service or task line by line.</summary>
 internal static class LogLines
 {
+    /// <summary>A daemon that sends notices also frames the log of a terminal. An older daemon does not.</summary>
+    internal static bool IsFramed(HttpResponseMessage response, bool hasTerminal) =>
+        !hasTerminal || response.Content.Headers.ContentType?.MediaType == "application/vnd.docker.multiplexed-stream";
+
+    /// <summary>Prints a frame of <see cref="Shared.Http.LogFrames.NoticeKind"/>.</summary>
+    internal static Task WriteNoticeAsync(Invocation call, ReadOnlyMemory<byte> text) =>
+        call.WarnAsync([$"WARNING: {Encoding.UTF8.GetString(text.Span).TrimEnd()}"]);
+
     /// <summary>Passes on every line with its kind: 2 is stderr, the others are stdout.</summary>
     /// <param name="spec">The log of a container with a terminal has no frames.</param>
     internal static async Task ReadAsync(
@@ -14,7 +22,7 @@ internal static class LogLines
     {
         using var response = await client.OpenAsync(HttpMethod.Get, path, null, stop);
         await using var stream = await response.Content.ReadAsStreamAsync(stop);
-        if (spec.ContainerSpec is not { Tty: true })
+        if (IsFramed(response, spec.ContainerSpec?.Tty ?? false))
         {
             await LogDemultiplexer.CopyAsync(stream, take, stop);
             return;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Orchestrator.Cli.Client;
 
 namespace Orchestrator.Cli.Commands.Logs;
 
@@ -15,6 +16,9 @@ internal sealed class ServiceLogFlags
     internal IEnumerable<Option> All => [.. Common.All, raw, noTrunc, noResolve, noTaskIds];
 
     internal bool IsRaw(Invocation call) => call.Get(raw);
+
+    internal string Path(Invocation call, string path, LogFlags? common = null) => EngineClient.Query(
+        (common ?? Common).Path(call, path, details: !IsRaw(call)), ("notices", "1"), ("names", IsRaw(call) ? null : "1"));
 
     internal LogNames Names(Invocation call) =>
         new(call) { NoResolve = call.Get(noResolve), NoTrunc = call.Get(noTrunc), NoTaskIds = call.Get(noTaskIds) };

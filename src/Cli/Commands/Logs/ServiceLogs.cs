@@ -1,11 +1,9 @@
 using System.CommandLine;
-using System.Text;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Names;
 using Orchestrator.Cli.Commands.Services;
-using Orchestrator.Cli.Commands.Tasks;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Logs;
 
@@ -24,8 +22,21 @@ internal static class ServiceLogs
             return await FindAsync(call, call.Get(name), stop) is { } found
                 ? await WriteAsync(call, flags, found, stop)
                 : await TryWriteAsync(call, flags, call.Get(name), stop)
-                    ?? throw new EngineException(404, $"no such task or service: {call.Get(name)}", []);
+                    ?? await WriteArchivedAsync(call, flags, call.Get(name), stop);
         });
+    }
+
+    /// <summary>The nodes may have the log of a task that the cluster no longer lists.</summary>
+    private static async Task<int> WriteArchivedAsync(Invocation call, ServiceLogFlags flags, string task, CancellationToken stop)
+    {
+        try
+        {
+            return await WriteAsync(call, flags, ($"/tasks/{EngineClient.Name(task)}/logs", false), stop);
+        }
+        catch (EngineException e) when (e.Status == 404)
+        {
+            throw new EngineException(404, $"no such task or service: {task}", []);
+        }
     }
 
     /// <summary>Prints the output of a job's run until its end. The lines name their tasks only if the run can have several.</summary>
@@ -48,7 +59,7 @@ internal static class ServiceLogs
     private static async Task<int> WriteAsync(
         Invocation call, ServiceLogFlags flags, (string Path, bool Tty) source, CancellationToken stop)
     {
-        var path = flags.Common.Path(call, source.Path, details: !flags.IsRaw(call));
+        var path = flags.Path(call, source.Path);
         await CopyAsync(call, (path, source.Tty), flags.IsRaw(call) ? null : flags.Names(call), flags.Common.Timestamps(call), stop);
         return 0;
     }
@@ -59,13 +70,19 @@ internal static class ServiceLogs
     {
         using var response = await call.Client.OpenAsync(HttpMethod.Get, source.Path, null, stop);
         await using var stream = await response.Content.ReadAsStreamAsync(stop);
-        if (source.Tty)
+        if (!LogLines.IsFramed(response, source.Tty))
         {
             await stream.CopyToAsync(call.Shell.RawOut, stop);
             return;
         }
         await LogDemultiplexer.CopyAsync(stream, async (kind, text) =>
         {
+            if (kind == LogFrames.NoticeKind)
+            {
+                await LogLines.WriteNoticeAsync(call, text);
+                return;
+            }
+
             var to = kind == 2 ? call.Shell.RawError : call.Shell.RawOut;
             await to.WriteAsync(names is null ? text : await names.PrefixAsync(text, timestamps, stop), stop);
         }, stop);
@@ -91,59 +108,6 @@ internal static class ServiceLogs
             {
                 return null;
             }
-        }
-    }
-}
-
-/// <summary>Turns a line's details into <c>web.1.abcdefghijkl@host    | </c>. Asks the daemon only once for each task and node.</summary>
-internal sealed class LogNames(Invocation call)
-{
-    private const string Prefix = "com.docker.swarm.";
-    private readonly Dictionary<string, string> known = new(StringComparer.Ordinal);
-
-    /// <summary>Shows the ids of services and nodes instead of their names.</summary>
-    internal bool NoResolve { get; init; }
-
-    /// <summary>Shows full ids.</summary>
-    internal bool NoTrunc { get; init; }
-
-    /// <summary>Leaves out the tasks' ids.</summary>
-    internal bool NoTaskIds { get; init; }
-
-    internal async Task<ReadOnlyMemory<byte>> PrefixAsync(ReadOnlyMemory<byte> line, bool timestamps, CancellationToken stop)
-    {
-        // "[TIMESTAMP ]k=v,k=v MESSAGE", as the daemon writes with details=1.
-        var text = Encoding.UTF8.GetString(line.Span);
-        var parts = text.Split(' ', timestamps ? 3 : 2);
-        var details = parts.Length > 1 ? parts[^2] : "";
-        if (!details.Contains(Prefix + "task.id", StringComparison.Ordinal))
-            return line;
-        if (!known.TryGetValue(details, out var prefix))
-            known[details] = prefix = ControlCharacters.Escape(await NameAsync(details, stop));
-        var time = timestamps ? parts[0] + " " : "";
-        return Encoding.UTF8.GetBytes($"{time}{prefix}    | {parts[^1]}");
-    }
-
-    private async Task<string> NameAsync(string details, CancellationToken stop)
-    {
-        var pairs = details.Split(',').Select(p => p.Split('=', 2)).Where(p => p.Length == 2)
-            .ToDictionary(p => p[0], p => Uri.UnescapeDataString(p[1]), StringComparer.Ordinal);
-        var (taskId, nodeId, serviceId) = (pairs.GetValueOrDefault(Prefix + "task.id", ""), pairs.GetValueOrDefault(Prefix + "node.id", ""),
-            pairs.GetValueOrDefault(Prefix + "service.id", ""));
-        var shortId = CellFormat.Id(taskId, NoTrunc);
-        if (NoResolve)
-            return $"{serviceId}.{shortId}@{nodeId}";
-        try
-        {
-            var task = await call.Client.GetAsync<ServiceTask>($"/tasks/{taskId}", stop);
-            var node = await call.Client.GetAsync<Node>($"/nodes/{nodeId}", stop);
-            var service = await call.ServiceAsync(serviceId, stop);
-            return $"{service.Spec.Name}.{TaskSlotKey.From(task)}{(NoTaskIds ? "" : "." + shortId)}@{node.Description?.Hostname ?? nodeId}";
-        }
-        catch (EngineException e) when (e.Status == 404)
-        {
-            // The task may have been removed from the history while its log can still be read.
-            return $"{serviceId}.{shortId}@{nodeId}";
         }
     }
 }

@@ -3,6 +3,7 @@ using System.Text;
 using System.Threading.Channels;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Services;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Logs;
@@ -94,7 +95,7 @@ internal sealed class StackLogs(Invocation call, ServiceLogFlags flags)
     /// <summary>The failure of one service's log is passed on as a line, and the other logs go on.</summary>
     private async Task ReadAsync(Service service, ChannelWriter<Line> lines, CancellationToken stop)
     {
-        var path = (flags.Common with { NeedsTimes = true }).Path(call, $"/services/{service.Id}/logs", details: !flags.IsRaw(call));
+        var path = flags.Path(call, $"/services/{service.Id}/logs", flags.Common with { NeedsTimes = true });
         try
         {
             await LogLines.ReadAsync(
@@ -136,6 +137,12 @@ internal sealed class StackLogs(Invocation call, ServiceLogFlags flags)
         {
             exitCode = 1;
             await call.WarnAsync([failure]);
+            return;
+        }
+
+        if (line.Kind == LogFrames.NoticeKind)
+        {
+            await LogLines.WriteNoticeAsync(call, line.Text);
             return;
         }
 

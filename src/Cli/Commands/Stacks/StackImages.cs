@@ -20,7 +20,11 @@ namespace Orchestrator.Cli.Commands.Stacks;
 /// <param name="sendsCredentials">Send the user's credentials for the images' registries to the nodes.</param>
 internal sealed class StackImages(Invocation call, string resolve, bool sendsCredentials)
 {
-    private readonly HashSet<string> built = new(StringComparer.Ordinal);
+    /// <summary>The results of the builds by the image's name. Null: the daemon reported none, or a dry run skipped the build.</summary>
+    private readonly Dictionary<string, BuiltImage?> built = new(StringComparer.Ordinal);
+
+    /// <summary>For a dry run: the deployed images that stand for their next builds, by the image's name.</summary>
+    private readonly Dictionary<string, ServiceImage> assumed = new(StringComparer.Ordinal);
 
     /// <summary>The images that a deploy would build, and that do not exist yet. No registry is asked for them.</summary>
     private readonly HashSet<string> unbuilt = new(StringComparer.Ordinal);
@@ -31,7 +35,18 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
         foreach (var service in file.Services.Where(s => s.Build is not null && (s.Image is null || s.Pull == PullPolicy.Build)))
         {
             var image = StackConversion.ImageOf(service, stack);
-            (await call.FindLocalAsync(image, stop) is null ? unbuilt : built).Add(image);
+            if (await call.FindLocalAsync(image, stop) is null)
+                unbuilt.Add(image);
+            else
+                built[image] = null;
+        }
+
+        var names = file.Services.Where(s => s.Build is not null).Select(s => StackConversion.ImageOf(s, stack)).ToList();
+        foreach (var spec in names.Count == 0 ? [] : (await DeployedAsync(stack, stop)).Select(service => service.Spec))
+        {
+            if (spec.Labels.ContainsKey(StackSpec.BuildLabel) && spec.Labels.GetValueOrDefault(StackSpec.ImageLabel) is { } name
+                && names.Contains(name))
+                assumed[name] = ImageOf(spec);
         }
     }
 
@@ -70,7 +85,7 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
             await using var steps = call.Shell.IsTerminal ? new CachedStepFilter(output.Raw) : null;
             try
             {
-                await BuildCommand.RunAsync(
+                built[image] = await BuildCommand.RunAsync(
                     call, build with { Tags = [image, .. build.Tags] }, inputs, steps is null ? output : new(steps), stop);
                 if (steps is { IsHolding: true })
                     await output.WriteLineAsync("  all steps are cached");
@@ -81,8 +96,6 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
                 var instead = here is null ? "" : "\nTo deploy the image that this host has, set pull_policy: missing";
                 throw new CommandException($"{build.At}: the build of service {service.Name} failed: {e.Message}{instead}");
             }
-
-            built.Add(image);
         }
     }
 
@@ -99,23 +112,39 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
         {
             var name = service.TaskTemplate.ContainerSpec!.Image;
             RegistryCalls.Name(name); // throws if the name is invalid, for example because a variable is empty
-            var isBuilt = built.Contains(name);
+            var isBuilt = built.TryGetValue(name, out var result);
             // In the registry, the tag of an image that was just built may mean another one.
             var policy = isBuilt ? PullPolicy.Missing : policies[service.Name];
-            if (isBuilt || !pinned.TryGetValue((service.Name, name), out var image))
+            if (!assumed.TryGetValue(name, out var image) && (isBuilt || !pinned.TryGetValue((service.Name, name), out image)))
             {
                 var isLeft = (resolve == "never" && !isBuilt) || unbuilt.Contains(name);
                 if (!images.TryGetValue((name, policy), out image))
                     images[(name, policy)] = image = isLeft ? new(name) : await ResolveAsync(name, policy, stop);
             }
 
-            services.Add(
-                service.WithImage(service.TaskTemplate.Placement is { Platforms: { Count: > 0 } platforms }
-                    ? image with { Platforms = platforms }
-                    : image));
+            // Another deploy may have built the same name since.
+            if (result?.Digest is { } digest && (await call.FindLocalAsync(image.Name, stop))?.Id != result.Id)
+                image = image with { Name = $"{RegistryCalls.Name(name).Familiar}@{digest}" };
+            if (service.TaskTemplate.Placement is { Platforms: { Count: > 0 } platforms })
+                image = image with { Platforms = platforms };
+            services.Add(WithSource(service, result?.Source, image).WithImage(image));
         }
         return spec with { Services = services };
     }
+
+    private static ServiceSpec WithSource(ServiceSpec service, string? source, ServiceImage image) =>
+        source is not null && image.Name.Split('@') is [_, var digest]
+            ? service with
+            {
+                Labels = new Dictionary<string, string>(service.Labels, StringComparer.Ordinal)
+                {
+                    [StackSpec.BuildLabel] = $"{source}@{digest}",
+                },
+            }
+            : service;
+
+    private static ServiceImage ImageOf(ServiceSpec spec) =>
+        new(spec.TaskTemplate.ContainerSpec?.Image ?? "", spec.TaskTemplate.Placement?.Platforms ?? []);
 
     /// <summary>Names the services for which the manager asks no registry in a deploy's path.</summary>
     internal string WithUnresolved(string path, ComposeFile file, string stack) => EngineClient.Query(
@@ -185,6 +214,6 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
         var services = await DeployedAsync(stack, stop);
         return services.ToDictionary(
             s => (s.Spec.Name, s.Spec.Labels.GetValueOrDefault(StackSpec.ImageLabel) ?? ""),
-            s => new ServiceImage(s.Spec.TaskTemplate.ContainerSpec?.Image ?? "", s.Spec.TaskTemplate.Placement?.Platforms ?? []));
+            s => ImageOf(s.Spec));
     }
 }

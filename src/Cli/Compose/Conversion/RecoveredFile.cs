@@ -29,7 +29,7 @@ internal sealed class RecoveredFile(StackSpec spec, string stack, Func<string, s
         name.StartsWith(stack + "_", StringComparison.Ordinal) && name.Length > stack.Length + 1 ? name[(stack.Length + 1)..] : name;
 
     internal static IEnumerable<KeyValuePair<string, string>> Own(IReadOnlyDictionary<string, string> labels) =>
-        labels.Where(l => l.Key is not (StackSpec.NamespaceLabel or StackSpec.ImageLabel));
+        labels.Where(l => l.Key is not (StackSpec.NamespaceLabel or StackSpec.ImageLabel or StackSpec.BuildLabel));
 
     private YamlMap BuildDocument()
     {

@@ -1,7 +1,11 @@
 // The Engine API's stream of stdout and stderr. Each frame has a header of 8 bytes: the kind, three zeros and the length.
 const errorKind = 3;
+const noticeKind = 4;
 
-/** The lines of a log: { isError, text }. A container with a terminal has no frames, which the content type tells. */
+/**
+ * The lines of a log: { isError, text }, and { notice } for a sentence about missing lines. A container with a terminal has no frames,
+ * which the content type tells.
+ */
 export async function* logLines(answer) {
     const isFramed = answer.headers.get('Content-Type')?.includes('multiplexed');
     const reader = answer.body.getReader();
@@ -24,7 +28,10 @@ export async function* logLines(answer) {
             const body = bytes.subarray(at + 8, at + 8 + length);
             if (bytes[at] === errorKind)
                 throw new Error(new TextDecoder().decode(body));
-            yield* texts[bytes[at] === 2 ? 2 : 1].add(body, bytes[at] === 2);
+            if (bytes[at] === noticeKind)
+                yield { notice: new TextDecoder().decode(body).trimEnd() };
+            else
+                yield* texts[bytes[at] === 2 ? 2 : 1].add(body, bytes[at] === 2);
             at += 8 + length;
         }
         held = bytes.slice(at);

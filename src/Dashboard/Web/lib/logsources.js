@@ -1,5 +1,5 @@
 // The logs that parts/log.js shows. A source is { name, read }: read(query, signal) resolves to the lines
-// { at, source, text, isError } of a query { since, until, tail, follow }.
+// { at, source, text, isError } of a query { since, until, tail, follow }, and to a { notice } for lines that are missing.
 import { follow, lines } from './api.js';
 import { logLines } from './frames.js';
 import { live } from './live.js';
@@ -10,24 +10,31 @@ import { short } from './words.js';
 /** The output of a container, a task or, with `hasTasks`, a service. `run` chooses one run of a job. */
 export const outputLog = (path, name, { hasTasks = false, run } = {}) => ({
     name,
-    read: async (query, signal) => parseOutput(
-        await follow(path, { signal, query: { stdout: 1, stderr: 1, timestamps: 1, details: hasTasks ? 1 : 0, run, ...query } }),
-        hasTasks),
+    read: async (query, signal) => parseOutput(await follow(path, {
+        signal, query: { stdout: 1, stderr: 1, timestamps: 1, notices: 1, details: Number(hasTasks), names: 1, run, ...query },
+    }), hasTasks),
 });
 
 async function* parseOutput(response, hasTasks) {
-    for await (const { isError, text } of logLines(response)) {
+    for await (const { isError, text, notice } of logLines(response)) {
+        if (notice) {
+            yield { notice };
+            continue;
+        }
         const [start, at, details = ''] = (hasTasks ? /^(\S+Z) (\S*) ?/ : /^(\S+Z) ?/).exec(text) ?? [''];
-        const task = /com\.docker\.swarm\.task\.id=(\w+)/.exec(details)?.[1];
-        yield {
-            at: sortableTime(at ?? new Date().toISOString()), source: task ? writerOf(task) : '', text: text.slice(start.length), isError,
-        };
+        yield { at: sortableTime(at ?? new Date().toISOString()), source: writerOf(details), text: text.slice(start.length), isError };
     }
 }
 
-function writerOf(id) {
+/** The slot or the node of a line's task. An older manager sends no name, and may have deleted the task. */
+function writerOf(details) {
+    const label = key => new RegExp(`(?:^|,)com\\.docker\\.swarm\\.${key}=([^,]+)`).exec(details)?.[1];
+    const [id, name, node] = [label('task.id'), label('task.name'), label('node.id')];
     const task = live.tasks.get(id);
-    return !task ? short(id) : task.Slot ? `#${task.Slot}` : nodeName(task.NodeID);
+    if (!name && !task)
+        return id ? short(id) : '';
+    const slot = name ? name.split('.').at(-1) : task.Slot || node;
+    return slot === node ? nodeName(node) : `#${slot}`;
 }
 
 /** The requests to a host name, from the proxies of all nodes. */

@@ -1,8 +1,9 @@
-// A stack: its services, its deploys, its versions and its file.
+// A stack: its services, its deploys, its logs, its versions and its file.
 import { remove } from '../lib/api.js';
 import { go } from '../lib/navigation.js';
 import { mayDeploy } from '../lib/session.js';
 import { quote } from '../lib/shell.js';
+import { stackLog } from '../lib/stacklog.js';
 import { stacks } from '../lib/stacks.js';
 import { replicasOf, stackState } from '../lib/states.js';
 import { problems, serviceStates } from '../lib/status.js';
@@ -12,6 +13,7 @@ import { addresses } from '../parts/addresses.js';
 import { followDeploys } from '../parts/deploys.js';
 import { ask } from '../parts/dialog.js';
 import { button, dotted, head, tabs } from '../parts/layout.js';
+import { log } from '../parts/log.js';
 import { problemList } from '../parts/problems.js';
 import { serviceTable } from '../parts/services.js';
 import { stackFile } from '../parts/stackfile.js';
@@ -46,6 +48,7 @@ export function open(view) {
                     serviceTable(`stack ${name}`, services, { stateOf, usage, stack: name }), usageNote(usage),
                 ]],
                 ['deploys', 'Deploys', deploys.all],
+                ['logs', 'Logs', () => log(stackLog(name, services))],
                 ['versions', 'Versions', () => versions(mayDeploy(name))],
                 ['file', 'File', file],
             ]),

@@ -27,7 +27,7 @@ async function read(key, task) {
     logs.set(key, log);
     try {
         const lines = [];
-        for await (const { text } of await outputLog(`/tasks/${task}/logs`).read({ tail: maxLines }))
+        for await (const { text } of await outputLog(`/tasks/${task}/logs`).read({ tail: maxLines, notices: 0 }))
             lines.push(plain(text));
         log.lines = lines.slice(-maxLines);
     } catch (failure) {

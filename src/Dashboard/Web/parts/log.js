@@ -16,7 +16,7 @@ const ranges = [['', 'Latest lines'], [900, 'Last 15 minutes'], [3600, 'Last hou
 
 /** log(source), with a source from lib/logsources.js. One that `isOver` gets no further lines. */
 export const log = (source, { isOver = false } = {}) =>
-    h('div.log', { key: `log ${source.name} ${isOver}`, own: element => new Log(element, source, isOver).end });
+    h('div.log', { key: `log ${source.key ?? source.name} ${isOver}`, own: element => new Log(element, source, isOver).end });
 
 const timeOf = milliseconds => sortableTime(new Date(milliseconds).toISOString());
 
@@ -26,6 +26,9 @@ function localTime(at) {
     return new Date(time - time.getTimezoneOffset() * 60_000).toISOString().slice(0, 19).replace('T', ' ');
 }
 
+/** A sentence of the manager, with the times as the lines have them. */
+const noticeText = notice => `${notice[0].toUpperCase()}${notice.slice(1).replace(/\d{4}-\d\d-\d\dT[\d:]{8}Z/g, localTime)}.`;
+
 class Log {
     #element;
     #source;
@@ -34,6 +37,7 @@ class Log {
     #reading = new AbortController();
     #choice = { range: '', from: '', to: '', search: '' };
     #state = '';
+    #notices = new Set();
     #isAtEnd = true;
     #timer = null;
     #lastKey = 0;
@@ -64,6 +68,7 @@ class Log {
         const isFollowed = !until && !this.#isOver;
         // The tail is cut before "until" is applied, so a range with an end is read from its beginning.
         const tail = until ? 'all' : this.#choice.range ? maxLines + 1 : latestLines;
+        const notices = this.#notices = new Set();
         this.#isAtEnd = true;
         this.#report('Reading the log…');
         do {
@@ -73,7 +78,9 @@ class Log {
                 const lines = await this.#source.read(query, signal);
                 this.#report('');
                 for await (const line of lines) {
-                    if (!(until && line.at > until))
+                    if (line.notice)
+                        notices.add(line.notice);
+                    else if (!(until && line.at > until))
                         buffer.add({ ...line, text: mask(line.text), key: ++this.#lastKey });
                     this.#timer ??= setTimeout(() => this.#draw(), drawDelay);
                 }
@@ -95,7 +102,7 @@ class Log {
         try {
             const query = { since, until, tail: until ? 'all' : maxDownloadLines };
             for await (const line of await this.#source.read(query, this.#reading.signal))
-                if (!(until && line.at > until) && this.#matches(line))
+                if (!line.notice && !(until && line.at > until) && this.#matches(line))
                     buffer.add(line);
         } catch (failure) {
             refused(failure);
@@ -146,6 +153,7 @@ class Log {
                 this.#choice.range === 'between' && [timeField('from', 'From'), timeField('to', 'To')],
                 h('button', { key: 'download', type: 'button', onclick: () => this.#download() }, 'Download')),
             h('p.note', { role: 'status' }, state),
+            h('ul.notices', { role: 'status' }, [...this.#notices].map(notice => h('li', { key: notice }, noticeText(notice)))),
             h('div.lines', { tabindex: 0, role: 'log', 'aria-label': 'Log', 'aria-live': 'off', onscroll: this.#scrolled }, shown.map(row)),
             h('button.newest', { type: 'button', hidden: this.#isAtEnd, onclick: toEnd }, 'Newest lines ↓'));
         if (this.#isAtEnd)

@@ -42,6 +42,7 @@ internal static class TaskSteps
                 Replaces = plan.Replaces,
                 Handover = TaskCompaction.Compact(plan.Handover),
                 Penalties = plan.Penalties,
+                EarlierFailures = plan.EarlierFailures,
                 JobIteration = service.JobStatus?.JobIteration,
                 Run = service.ScheduleStatus?.Running?.Number ?? 0,
                 HostPorts = model?.HostPorts ?? HostPorts(service.Spec),

@@ -34,6 +34,7 @@ internal sealed record NewTask(
 {
     public TaskHandover? Handover { get; init; }
     public IReadOnlyList<NodePenalty>? Penalties { get; init; }
+    public FailureStreak? EarlierFailures { get; init; }
 
     /// <summary>A task whose version the new one gets instead of the spec's, because the update has not reached the slot.</summary>
     public TaskId? TemplateOf { get; init; }

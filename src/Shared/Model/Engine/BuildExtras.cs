@@ -14,6 +14,9 @@ public sealed record BuildExtras
     /// <summary>The parameter of a build with the client's name for exactly the files that it sends, or sent before.</summary>
     public const string Mark = "contextmark";
 
+    /// <summary>The parameter of a deploy's build. It is empty, because older daemons refuse a deployer's unknown values.</summary>
+    public const string ForDeploy = "deploy";
+
     /// <summary>Values by the name that <c>RUN --mount=type=secret,id=NAME</c> uses.</summary>
     public IReadOnlyDictionary<string, byte[]> Secrets { get; init => field = value ?? none; } = none;
 

@@ -11,7 +11,13 @@ public sealed record DiskUsageReply
     public IReadOnlyList<ContainerSummary> Containers { get; init => field = value ?? []; } = [];
     public IReadOnlyList<Volume> Volumes { get; init => field = value ?? []; } = [];
     public IReadOnlyList<BuildCacheRow> BuildCache { get; init => field = value ?? []; } = [];
+
+    /// <summary>orch's own; null if the node keeps no such logs.</summary>
+    public TaskLogUsage? TaskLogs { get; init; }
 }
+
+/// <summary>The number and the bytes of the logs that a node keeps of tasks whose containers are gone.</summary>
+public sealed record TaskLogUsage(int Count, long Size);
 
 /// <summary>The images and volumes of one node: a part of the response of <c>GET /orch/storage</c>.</summary>
 public sealed record NodeStorage

@@ -10,6 +10,11 @@ public sealed record LogQuery
     public int? Tail { get; init; }
     public DateTimeOffset? Since { get; init; }
     public DateTimeOffset? Until { get; init; }
+
+    /// <summary>Whether the query asks for a period. The last lines of a log have no gap that a reader would miss.</summary>
+    public bool HasPeriod() => Tail is null || Since is not null;
+
+    public bool Overlaps(DateTimeOffset from, DateTimeOffset to) => !(to < Since) && !(from > Until);
 }
 
 /// <summary>One write of a container, up to a line.</summary>

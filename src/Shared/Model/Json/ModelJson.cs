@@ -154,6 +154,8 @@ internal sealed partial class ShortJsonContext : JsonSerializerContext;
 [JsonSerializable(typeof(JobRun))]
 [JsonSerializable(typeof(ServiceTask))]
 [JsonSerializable(typeof(Protocol.TaskLogsRequest))]
+[JsonSerializable(typeof(Protocol.ArchiveQuery))]
+[JsonSerializable(typeof(Protocol.ArchiveSummary))]
 [JsonSerializable(typeof(IReadOnlyList<ServiceTask>))]
 [JsonSerializable(typeof(Network))]
 [JsonSerializable(typeof(IReadOnlyList<Network>))]

@@ -32,7 +32,8 @@ public static class ServiceProblemPlan
         var problem = usual.Type.On(
             ProblemSubject.For(service),
             ("error", usual.Error), (effect, effect == "running" ? counts.RunningTasks : true), ("desired", counts.DesiredTasks),
-            ("slot", usual.Slot), ("slots", slots.Count), ("times", slots.Max(slot => slot.Failures.Count)),
+            ("slot", usual.Slot), ("slots", slots.Count),
+            ("times", slots.Max(slot => Math.Max(slot.Failures.Count, StreakOf(slot)?.Count ?? 0))),
             ("task", usual.Failures is [var last, ..] ? last.Id.Value : null),
             ("nextAttempt", slots.Min(slot => slot.Newest.Status.NextAttempt)),
             ("givenUp", slots.All(slot => slot.Newest.Status.GivenUp is not null) ? usual.Newest.Status.GivenUp : null),
@@ -43,10 +44,17 @@ public static class ServiceProblemPlan
             Severity = problem.Severity == ProblemSeverity.Warning && effect is "down" or "closed"
                 ? ProblemSeverity.Critical
                 : problem.Severity,
-            Since = slots.Min(slot => slot.Since), Tasks = [.. slots.Select(slot => slot.Newest.Id)],
+            Since = slots.Min(slot => StreakOf(slot)?.Since is { } first && first < slot.Since ? first : slot.Since),
+            Tasks = [.. slots.Select(slot => slot.Newest.Id)],
             IsConfidential = usual.Failures.Append(usual.Newest).Any(Confidential.IsErrorOf),
         };
     }
+
+    /// <summary>Null if the slot's problem is a wait, or if the last failure is its first.</summary>
+    private static FailureStreak? StreakOf(SlotFailure slot) =>
+        slot.Failures is [{ EarlierFailures: not null } last, ..] && last.Status.Timestamp == slot.Since
+            ? FailureStreak.EndingWith(last)
+            : null;
 
     /// <summary>A pause or a rollback that a person has asked for is no failure.</summary>
     /// <param name="error">That of a task of the update, which says more than the update's message.</param>

@@ -49,6 +49,15 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Spec.Commit", "Stamp.Commit"],
     });
 
+    /// <summary>A node keeps the logs of its tasks after their containers.</summary>
+    public static ClusterCapability LogArchive { get; } = Add(new("the logs of ended tasks", Release12, OneNode));
+
+    /// <summary>Each task passes the count of its slot's failures on to the next task.</summary>
+    public static ClusterCapability FailureStreaks { get; } = Add(new("the count of a slot's failures", Release12, Managers)
+    {
+        StoredProperties = ["EarlierFailures"],
+    });
+
     /// <summary>Nodes report their volumes without an owner, and a manager removes volumes on any node.</summary>
     public static ClusterCapability VolumeInventory { get; } = Add(new("the removal of another node's volume", Release12, Managers)
     {

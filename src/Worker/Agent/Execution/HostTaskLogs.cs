@@ -3,19 +3,30 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Containers.Logs.Archive;
 using Orchestrator.Worker.Events;
 
 namespace Orchestrator.Worker.Agent.Execution;
 
-/// <summary>Logs of the tasks whose containers are on this host.</summary>
-internal sealed class HostTaskLogs(ContainerHost containers, EngineEvents events) : ITaskLogs
+/// <summary>Logs of the tasks that ran on this host.</summary>
+internal sealed class HostTaskLogs(ContainerHost containers, TaskLogArchive archive, EngineEvents events) : ITaskLogs
 {
     public async IAsyncEnumerable<LogRecord> ReadAsync(ServiceTask task, LogQuery query, [EnumeratorCancellation] CancellationToken stop)
     {
         var name = TaskContainerPlan.NameOf(task);
-        if (query.Follow && !HasStarted(name))
+        if (query.Follow && !HasStarted(name) && archive.Find(task.Id) is null)
             await UntilStartedAsync(name, stop);
-        if (containers.TryFind(name) is not { } found)
+
+        // A log enters the archive before its container goes.
+        var found = containers.TryFind(name);
+        if (archive.Find(task.Id) is { } archived)
+        {
+            await foreach (var record in TaskLogMerge.ReadAsync(archived, query, stop))
+                yield return record;
+            yield break;
+        }
+
+        if (found is null)
             yield break;
         await using var records = containers.ReadLogsAsync(found.Id, query, stop).GetAsyncEnumerator(stop);
         while (await NextAsync(records, found.Id))

@@ -143,15 +143,23 @@ internal static class TaskContainerPlan
         },
     };
 
-    private static Dictionary<string, string> Labels(ServiceTask task, ContainerSpec spec) => new(spec.Labels, StringComparer.Ordinal)
+    private static Dictionary<string, string> Labels(ServiceTask task, ContainerSpec spec)
     {
-        [TaskLabels.Task] = "",
-        [TaskLabels.TaskId] = task.Id.Value,
-        [TaskLabels.TaskName] = NameOf(task),
-        [TaskLabels.NodeId] = task.NodeId.Value,
-        [TaskLabels.ServiceId] = task.ServiceId.Value,
-        [TaskLabels.ServiceName] = task.ServiceName,
-    };
+        var labels = new Dictionary<string, string>(spec.Labels, StringComparer.Ordinal)
+        {
+            [TaskLabels.Task] = "",
+            [TaskLabels.TaskId] = task.Id.Value,
+            [TaskLabels.TaskName] = NameOf(task),
+            [TaskLabels.NodeId] = task.NodeId.Value,
+            [TaskLabels.ServiceId] = task.ServiceId.Value,
+            [TaskLabels.ServiceName] = task.ServiceName,
+        };
+        if (task.JobIteration is { } iteration)
+            labels[TaskLabels.JobIteration] = iteration.Index.ToString(CultureInfo.InvariantCulture);
+        if (task.EarlierFailures is { } failures)
+            labels[TaskLabels.EarlierFailures] = failures.Count.ToString(CultureInfo.InvariantCulture);
+        return labels;
+    }
 
     /// <summary>Only the networks and addresses: names and aliases come with the endpoint table.</summary>
     private static Dictionary<string, EndpointSettings?> Endpoints(ServiceTask task)

@@ -11,6 +11,9 @@ internal sealed record BuildFiles(ImmutableArray<string> Folders, string? Key)
 {
     internal LayeredView View { get; } = new(Folders);
 
+    /// <summary>The <see cref="StageState.Source"/> of a stage or an image; null for a folder.</summary>
+    internal string? Source { get; init; }
+
     /// <summary>The cached summaries of earlier copies from the same files; null: the files are new.</summary>
     internal CopySummaryCache? Copies { get; init; }
 }

@@ -46,11 +46,21 @@ internal sealed class CopyStep(BuildSession session, Stage stage, BuildStages st
         var memory = request.Sources.All(s => ReferenceEquals(s.From, session.Context.View)) ? session.Context.Copies : null;
         var key = Key(request, session.FilesOf(state).Key!, mode ?? "", excluded);
         var (hash, count, hasArchive) = await Task.Run(() => memory?.Find(key, Read) ?? Read(), stop);
+        var source = !session.Request.IsForDeploy ? "" : from.Source ?? await Task.Run(() =>
+        {
+            // A numeric mode replaces that of the checkout, and downloaded files never had it.
+            var umask = mode is [>= '0' and <= '7', ..] || !request.Sources.Any(s => ReferenceEquals(s.From, from.View))
+                ? SourceDigest.UsualUmask
+                : SourceDigest.UmaskOf(from.View, session.Request.DockerfilePath);
+            CopySummary Compute() => new(SourceDigest.Compute(items.Value, umask, stop), count, hasArchive);
+            return (memory?.Find(FormattableString.Invariant($"{key} {umask}"), Compute) ?? Compute()).Hash;
+        }, stop);
         return new(
             state.Config,
             $"{string.Join(' ', ConfigChanges.ShellOf(state.Config))} #(nop) {step.Keyword} {(count == 1 ? "file" : "multi")}:{hash} in {destination} ")
         {
             Reads = hasArchive ? [hash, $"{owner}"] : [hash],
+            Sources = [source],
             IsIndependent = !hasArchive, // the image's directories decide where an archive's files go
             Make = () => Task.Run(
                 async () => count == 0

@@ -38,9 +38,18 @@ internal sealed class RunStep(BuildSession session, Stage stage, BuildStages sta
                 script?.Content ?? "", step.Flag("network") ?? "", step.Flag("security") ?? "", .. mountKeys,
                 .. state.IsForeign ? (string[])[$"on {state.Platform}"] : [],
             ],
+            Sources = session.Request.IsForDeploy
+                ? [.. await Task.Run(() => mounts.ConvertAll(m => SourceOf(m.Mount, m.Files, stop)), stop)]
+                : [],
             Make = () => ExecuteAsync(new(step, argv, script, host, visible, mounts), state, stop),
         };
     }
+
+    private string SourceOf(RunMount mount, BuildFiles? files, CancellationToken stop) => files?.Source
+        ?? (files?.View.Find(mount.Source) is { } mounted
+            ? SourceDigest.Compute(
+                CopySelection.Everything(mounted), SourceDigest.UmaskOf(files.View, session.Request.DockerfilePath), stop)
+            : "");
 
     /// <summary>The command, and the here-document that is the program itself, because it begins with <c>#!</c>.</summary>
     private static (ImmutableArray<string> Argv, HereDocument? Script) Command(Instruction step, ImageConfig config)

@@ -45,5 +45,5 @@ internal static class LogFiles
         return next;
     }
 
-    private static void Close(LogSegment part) => part.DisposeAsync().AsTask().GetAwaiter().GetResult();
+    internal static void Close(LogSegment part) => part.DisposeAsync().AsTask().GetAwaiter().GetResult();
 }

@@ -9,14 +9,15 @@ namespace Orchestrator.Worker.Containers.Logs;
 internal static class LogReader
 {
     /// <param name="path">The newest file of the log.</param>
+    /// <param name="watch">Needed only to follow the log.</param>
     /// <param name="ended">Completes when nothing more will be written; a follower then reads to the end and stops.</param>
     /// <param name="codec">The log's format; json-file's by default.</param>
     internal static async IAsyncEnumerable<LogRecord> ReadAsync(
-        string path, LogQuery query, LogWatch watch, Task ended, [EnumeratorCancellation] CancellationToken stop, LogCodec? codec = null)
+        string path, LogQuery query, LogWatch? watch, Task ended, [EnumeratorCancellation] CancellationToken stop, LogCodec? codec = null)
     {
         codec ??= LogCodec.Json;
         // Subscribe before the first read, so that no later change is missed.
-        using var changes = query.Follow ? watch.Subscribe(Path.GetDirectoryName(path)!) : null;
+        using var changes = query.Follow ? watch!.Subscribe(Path.GetDirectoryName(path)!) : null;
         var files = new Queue<LogSegment>(LogFiles.OpenAll(path));
         if (query.Tail is { } tail)
             SkipTo(files, tail, codec);

@@ -4,6 +4,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers.Forwarding;
+using Orchestrator.Worker.Containers.Logs.Archive;
 using Orchestrator.Worker.Containers.Plan;
 using Orchestrator.Worker.Network;
 
@@ -126,6 +127,8 @@ internal sealed class RunResources(
         await services.Images.ReleaseAsync(recorded.Id, CancellationToken.None);
         await volumes.ReleaseAsync(recorded.Container, recorded.State.RemoveVolumes || recorded.Container.HostConfig.AutoRemove);
         await forwarding.EndAsync(recorded.Id);
+        if (TaskLog.Create(recorded.Directory, recorded.Container, recorded.State) is { } log)
+            services.LogArchive?.Add(log, services.Time.GetUtcNow());
         recorded.Directory.Delete();
     }
 

@@ -29,6 +29,7 @@ internal sealed class ImageStorage(
     internal LayerLeaseStore Holders => field ??= new(Path.Combine(dataRoot, "layers", "holders.log"));
     internal ImageUse Use => LazyInitializer.EnsureInitialized(ref field, () => new(Blobs, time));
     internal SignedDigests Signed => field ??= new(Path.Combine(dataRoot, "content", "signed"));
+    internal DeployedImages Deployed => field ??= new(Path.Combine(dataRoot, "content", "deployed"));
     internal LayerShares Shares => field ??= new(Blobs, time);
     internal DateTimeOffset Now => time.GetUtcNow();
 

@@ -133,14 +133,14 @@ public sealed class StackDeployTests
     public async Task A_dry_run_asks_no_registry_for_an_image_that_the_deploy_would_build()
     {
         await using var engine = await FakeEngine.StartAsync();
-        engine.On("GET /networks", "[]").On("POST /orch/stacks/hello/preview", "{}")
+        engine.On("GET /networks", "[]").On("POST /orch/stacks/hello/preview", "{}").On("GET /services", "[]")
             .On("GET /images/hello_web:latest/json", """{"message":"No such image"}""", 404);
         var ran = await Run.OrchAsync(
             ["-H", "unix://" + engine.Socket, "stack", "deploy", "--dry-run", "-c", "-", "hello"], "/", "services: {web: {build: .}}");
         Assert.Equal((0, "A dry run builds nothing: a deploy may also change the image of web\n"), (ran.Code, ran.Error));
         Assert.Equal(
             ["GET /images/hello_web:latest/json", "POST /orch/stacks/hello/preview?unresolved=hello_web", "GET /networks"],
-            engine.Calls.Select(c => c.Call));
+            engine.Calls.Select(c => c.Call).Where(call => !call.StartsWith("GET /services", StringComparison.Ordinal)));
     }
 
     [Fact]

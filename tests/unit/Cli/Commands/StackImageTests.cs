@@ -95,6 +95,18 @@ public sealed class StackImageTests
     }
 
     [Fact]
+    public async Task A_deploy_sends_its_own_build_with_its_sources_although_another_build_has_taken_the_tag()
+    {
+        var own = $"sha256:{new string('b', 64)}";
+        await using var engine = (await StartAsync())
+            .On("POST /build", $$$"""{"aux":{"ID":"sha256:1","Digest":"{{{own}}}","Source":"s"}}""")
+            .On("GET /images/shop:1/json", BuiltHere).On($"GET /images/shop:1@{Digest}/json", BuiltHere);
+        Assert.Equal(0, (await DeployAsync(engine, "image: shop:1, pull_policy: build, build: 'https://git.example/shop.git'")).Code);
+        Assert.Contains($"\"Image\":\"shop:1@{own}\"", Sent(engine), StringComparison.Ordinal);
+        Assert.Contains($"\"orch.build\":\"s@{own}\"", Sent(engine), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_host_that_is_not_a_manager_refuses_before_the_build()
     {
         await using var engine = (await StartAsync()).On("GET /services", """{"message":"This node is not a swarm manager."}""", 503);

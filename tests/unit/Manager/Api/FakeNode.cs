@@ -36,7 +36,10 @@ internal sealed class FakeNode : ISwarmNode, ICluster, IManagers, ITaskLogs, IHo
 
     public ClusterState Current { get; set; } = ClusterState.Empty;
 
-    public RunningManager? Manager => IsManager ? new(new NodeId("self"), this, this) { Managers = this, Problems = Problems } : null;
+    public RunningManager? Manager =>
+        IsManager ? new(new NodeId("self"), this, this, Archive) { Managers = this, Problems = Problems } : null;
+
+    internal FakeArchivedLogs Archive { get; } = new();
 
     internal TimeProvider Time { get; init; } = TimeProvider.System;
 

@@ -65,7 +65,8 @@ public sealed class LogDriverTests : IDisposable
                     () => !File.Exists(LogPath + ".1") && !File.Exists(LogPath + ".2") && !File.Exists(LogPath + ".3"), "all of them are");
         }
 
-        Assert.Equal(4, Directory.GetFiles(directory).Length);
+        Assert.Equal(4, Directory.GetFiles(directory, Path.GetFileName(LogPath) + "*").Length);
+        Assert.True(Orchestrator.Runtime.Logs.LogRotation.HasDiscarded(LogPath));
         var read = (await RecordsAsync(format, new LogQuery())).Select(Number).ToList();
         Assert.Equal(999, read[^1]);
         Assert.InRange(read.Count, 50, 999);
@@ -152,7 +153,7 @@ public sealed class LogDriverTests : IDisposable
             Write(log, target, $"{i}\n");
         await FakeHost.UntilAsync(
             () => Directory.GetFiles(directory, "*.gz").Length >= 2
-                && Directory.GetFiles(directory).All(f => f == LogPath || f.EndsWith(".gz", StringComparison.Ordinal)),
+                && Directory.GetFiles(directory).All(f => f == LogPath || Path.GetExtension(f) is ".gz" or ".rotated"),
             "older files are compressed");
         await using var next = LogFiles.Next(LogPath, newest, out _);
         using var lines = new StreamReader(next!.Lines);

@@ -1,0 +1,21 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Manager.Orchestration;
+
+/// <summary>Counts a slot's failures. Tasks pass the count on, so it survives a new leader and a short history.</summary>
+internal static class FailureStreakPlan
+{
+    /// <summary>The failures before the slot's next task; null if the slot's last task of this template has not failed.</summary>
+    internal static FailureStreak? Plan(Slot slot, TaskSpec template)
+    {
+        if (slot.Tasks is not [.., var last] || !ReferenceEquals(last.Spec, template)
+            || !slot.Context.Has(ClusterCapabilities.FailureStreaks))
+            return null;
+        if (!TaskFaults.HasFailed(last, slot.Service.Spec))
+            return last.RunningSince is null ? last.EarlierFailures : null;
+        return last.Status.State == TaskState.Complete && ServiceProgress.IsPeriodic(slot.Service) ? null : FailureStreak.EndingWith(last);
+    }
+}

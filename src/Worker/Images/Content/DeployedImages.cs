@@ -1,0 +1,68 @@
+using Orchestrator.Shared.Model.Formats;
+
+namespace Orchestrator.Worker.Images.Content;
+
+/// <summary>The marks of one image in <see cref="DeployedImages"/>.</summary>
+/// <param name="IsUsed">A service has named the image.</param>
+/// <param name="BuiltTags">The canonical tags that deploys gave it when they built it on this host.</param>
+internal sealed record DeployMark(string ImageId, bool IsUsed, IReadOnlyList<string> BuiltTags);
+
+/// <summary>
+/// Marks the built and loaded images that are on this host for the cluster's services, and not for a person. Only those are removed when no
+/// history names them. A lost mark only keeps an image, so marks are not synced, and a mark that cannot be written is no error.
+/// </summary>
+internal sealed class DeployedImages(string folder)
+{
+    private const string Used = ".used", Built = ".built";
+
+    internal void MarkUsed(string imageId)
+    {
+        if (!File.Exists(PathOf(imageId, Used)))
+            Append(PathOf(imageId, Used), []);
+    }
+
+    internal void MarkBuilt(string imageId, IEnumerable<string> tags) =>
+        Append(PathOf(imageId, Built), tags.Except(BuiltTags(imageId), StringComparer.Ordinal));
+
+    internal List<DeployMark> List() =>
+    [
+        .. (Directory.Exists(folder) ? Directory.GetFiles(folder) : [])
+            .Select(file => Digests.Sha256 + Path.GetFileNameWithoutExtension(file))
+            .Distinct(StringComparer.Ordinal).Select(id => new DeployMark(id, File.Exists(PathOf(id, Used)), BuiltTags(id))),
+    ];
+
+    internal void Remove(string imageId)
+    {
+        File.Delete(PathOf(imageId, Used));
+        File.Delete(PathOf(imageId, Built));
+    }
+
+    internal void Clear() => List().ForEach(mark => Remove(mark.ImageId));
+
+    private string[] BuiltTags(string imageId)
+    {
+        try
+        {
+            return File.Exists(PathOf(imageId, Built)) ? File.ReadAllLines(PathOf(imageId, Built)) : [];
+        }
+        catch (FileNotFoundException)
+        {
+            return []; // the clean-up has removed the mark
+        }
+    }
+
+    private string PathOf(string imageId, string kind) => Path.Combine(folder, imageId[Digests.Sha256.Length..] + kind);
+
+    private void Append(string path, IEnumerable<string> lines)
+    {
+        try
+        {
+            Directory.CreateDirectory(folder);
+            File.AppendAllLines(path, lines);
+        }
+        catch (IOException)
+        {
+            // The disk is full or read-only. The use of the image must go on.
+        }
+    }
+}
