@@ -12,6 +12,7 @@ const pages = {
     stacks: '/stacks',
     stack: '/stacks/shop',
     versions: '/stacks/shop?show=versions',
+    stackLogs: '/stacks/shop?show=logs',
     services: '/services',
     service: '/services/shop_api',
     logs: '/services/shop_api?show=logs',
@@ -204,6 +205,14 @@ step('a stopped update names its task, and its rollback shows the difference wit
     const text = await page.getByRole('dialog').innerText();
     assert.match(text, /api:1\.1 → \S+api:1\.0-old[^]*DB_PASSWORD/);
     assert.doesNotMatch(text, /hunter/);
+}));
+
+step('the log of a stack has the lines of all its services, and says which are gone', () => show({}, {}, async (page) => {
+    await visit(page, pages.stackLogs);
+    for (const name of [/^api /, /^web /])
+        await page.locator('.lines .source').getByText(name).first().waitFor();
+    await page.getByLabel('Range').selectOption('Last 24 hours');
+    await page.getByText('Lines may be missing: <b>node-5</b> is down.').waitFor();
 }));
 
 step('a log is in the order of time, also in a range and in its download', () => show({}, {}, async (page) => {

@@ -308,6 +308,9 @@ function log(response, cluster, of, query) {
         head.writeUInt32BE(body.length, 4);
         response.write(Buffer.concat([head, body]));
     };
+    const notice = Buffer.from('lines may be missing: <b>node-5</b> is down\n');
+    if (query.get('notices') === '1' && query.has('since'))
+        response.write(Buffer.concat([Buffer.from([4, 0, 0, 0, 0, 0, 0, notice.length]), notice]));
     for (let i = 0; i < 40; i++)
         if (!(Date.parse(ago(i % 7 * 500)) < Date.parse(query.get('since')))) say(i % 7 * 500);
     if (query.get('follow') !== '1') {
