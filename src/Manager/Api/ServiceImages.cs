@@ -13,7 +13,10 @@ public static class ServiceImages
     public static IReadOnlyCollection<string> Collect(ClusterState state) =>
     [
         .. state.Services.Values.SelectMany(service => ImageNames.For(state, service))
-            .Union(state.StackHistories.Keys.SelectMany(stack => ImageNames.ForStack(state, stack)), StringComparer.Ordinal),
+            .Union(
+                state.StackHistories.Keys.Union(state.Deploys.Keys, StringComparer.Ordinal)
+                    .SelectMany(stack => ImageNames.ForStack(state, stack)),
+                StringComparer.Ordinal),
     ];
 
     /// <summary>The ids of the services whose logs the nodes keep.</summary>
