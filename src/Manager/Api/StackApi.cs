@@ -50,6 +50,7 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
             Networks = networks.GetValueOrDefault(name),
             Secrets = secrets.GetValueOrDefault(name),
             Configs = configs.GetValueOrDefault(name),
+            DeployState = state.Deploys.GetValueOrDefault(name)?.Status.State,
         })];
     }
 
@@ -130,7 +131,7 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
             Changes = dryRun.Outcome.Stack?.Changes ?? [],
             Warnings = [.. warnings, .. RouteWarnings.Find(dryRun.State, deploy.Spec.Services.Select(service => service.Name))],
             Before = Find(state, deploy.Name),
-            After = Find(dryRun.State, deploy.Name),
+            After = Find(dryRun.State, deploy.Name) is { } after ? after with { OnFailure = deploy.Spec.OnFailure } : null,
         });
     }
 

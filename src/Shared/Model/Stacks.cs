@@ -78,4 +78,7 @@ public sealed record StackSummary
     public int Networks { get; init; }
     public int Secrets { get; init; }
     public int Configs { get; init; }
+
+    /// <summary>The state of the stack's newest deploy; null if the cluster has recorded none.</summary>
+    public DeployState? DeployState { get; init; }
 }

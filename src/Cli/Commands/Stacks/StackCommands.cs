@@ -49,7 +49,8 @@ internal static class StackCommands
             var found = services.Count == 0 || call.TableScreen(call.Get(format)) is null
                 ? null
                 : await ProblemCommands.ReadAsync(call.Client, all: false, stop);
-            await call.WriteAsync(StackRow.Listing, StackRow.From(services, found?.Problems ?? []), call.Get(format));
+            var stacks = found is null ? [] : await call.Client.GetAsync<IReadOnlyList<StackSummary>>("/orch/stacks", stop);
+            await call.WriteAsync(StackRow.Listing, StackRow.From(services, found?.Problems ?? [], stacks), call.Get(format));
             return 0;
         });
     }

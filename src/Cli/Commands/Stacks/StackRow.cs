@@ -3,6 +3,7 @@ using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Commands.Top;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Cli.Commands.Stacks;
@@ -11,19 +12,28 @@ namespace Orchestrator.Cli.Commands.Stacks;
 /// <param name="Problems">Those that need a person, causes first.</param>
 internal sealed record StackRow(string Name, IReadOnlyList<Service> Services, IReadOnlyList<ClusterProblem> Problems)
 {
+    /// <summary>The state of the stack's newest deploy.</summary>
+    internal DeployState? Deploy { get; init; }
+
     private (string Word, Severity Severity) State =>
-        Problems.Any(p => p.Type != ProblemTypes.UpdateRolledBack && p.Type != ProblemTypes.AutoscalingBlocked) ? ("failing", Severity.Bad)
+        Problems.Any(p => !IsOfOldChange(p) && p.Type != ProblemTypes.AutoscalingBlocked) ? ("failing", Severity.Bad)
+        : Deploy is (DeployState.Preparing or DeployState.Migrating or DeployState.RollingBack) and var step
+            ? (DeployText.Word(step), Severity.Busy)
         : Services.Any(s => s.UpdateStatus is { IsInProgress: true }) ? ("updating", Severity.Busy)
         : Services.Any(s => ServiceRow.SeverityOf(s) is Severity.Busy or Severity.Bad) ? ("starting", Severity.Busy)
-        : Problems.Any(p => p.Type == ProblemTypes.UpdateRolledBack) ? ("rolled back", Severity.Busy)
+        : Problems.Any(IsOfOldChange) ? (Deploy == DeployState.Failed ? "deploy failed" : "rolled back", Severity.Busy)
         : Services.Any(s => s.ServiceStatus is { RunningTasks: > 0 }) ? ("running", Severity.Good)
         : Services.Any(s => s.ServiceStatus is { CompletedTasks: > 0 }) ? ("completed", Severity.Good)
         : ("stopped", Severity.Faint);
 
-    internal static IEnumerable<StackRow> From(IEnumerable<Service> services, IReadOnlyList<ClusterProblem> problems) =>
+    internal static IEnumerable<StackRow> From(
+        IEnumerable<Service> services, IReadOnlyList<ClusterProblem> problems, IReadOnlyList<StackSummary> stacks) =>
         services.GroupBy(s => s.Spec.Labels[StackSpec.NamespaceLabel], StringComparer.Ordinal)
             .OrderBy(stack => stack.Key, StringComparer.Ordinal)
-            .Select(stack => new StackRow(stack.Key, [.. stack], [.. problems.Where(problem => problem.Stack == stack.Key)]));
+            .Select(stack => new StackRow(stack.Key, [.. stack], [.. problems.Where(problem => problem.Stack == stack.Key)])
+            {
+                Deploy = stacks.FirstOrDefault(summary => summary.Name == stack.Key)?.DeployState,
+            });
 
     internal static Listing<StackRow> Listing { get; } = new(
         [new("Name", "NAME", s => s.Name), new("Services", "SERVICES", s => $"{s.Services.Count}")], ["Name", "Services"])
@@ -40,6 +50,10 @@ internal sealed record StackRow(string Name, IReadOnlyList<Service> Services, IR
             Optional = ["Ports"],
         },
     };
+
+    /// <summary>The change has failed, and the old version runs on.</summary>
+    private static bool IsOfOldChange(ClusterProblem problem) =>
+        problem.Type == ProblemTypes.UpdateRolledBack || problem.Type == ProblemTypes.DeployFailed;
 
     private string Problem() => Problems.Where(p => p.Type != ProblemTypes.UpdateRolledBack).ToList() switch
     {

@@ -30,13 +30,19 @@ internal static class MigrationSteps
             {
                 TemplateVersion = !AwaitsMigration(service) ? null : isRollback ? 0 : hasOtherTasks ? null : Migrations.VersionOf(old!),
             };
-            if (service.Migration is not null || Migrations.Includes(draft.State, service))
+            if (!Migrations.Includes(draft.State, service))
+            {
+                next = next with { Migration = null };
+            }
+            else if (isRollback || HasOnlyOtherSecrets(draft, before, old, service))
             {
                 if (isRollback && command is UpdateService or RestoreService)
                     RefuseReleasing(draft, before, old!);
-                next = isRollback ? Hold(Follow(draft, before, old, next), MigrationHold.Completed)
-                    : RunsAgain(old, service, hasOtherTasks, command) ? Follow(draft, before, old, next)
-                    : next;
+                next = Hold(WithNewRun(draft, before, old, next), MigrationHold.Completed);
+            }
+            else if (RunsAgain(old, service, hasOtherTasks, command))
+            {
+                next = WithNewRun(draft, before, old, next);
             }
 
             if (next != service)
@@ -57,18 +63,19 @@ internal static class MigrationSteps
         command is RestoreStack or RestoreService or UpdateService { Rollback: true } or Turn or RollBackService
             or AdvanceDeploy { Action: not DeployAction.Continue };
 
-    private static bool RunsAgain(Service? old, Service service, bool hasOtherTasks, Command command) =>
-        old is not null && (command is RunJob || (service.Spec.Mode.IsJob
-            ? old.JobStatus?.JobIteration != service.JobStatus?.JobIteration || HasOtherQueuedRun(old, service)
-            : hasOtherTasks));
+    private static bool RunsAgain(Service? old, Service service, bool hasOtherTasks, Command command) => old is not null
+        && (command is RunJob
+        || (service.Spec.Mode.IsJob ? old.JobStatus?.JobIteration != service.JobStatus?.JobIteration : hasOtherTasks));
 
-    private static bool HasOtherQueuedRun(Service old, Service service) =>
-        service.ScheduleStatus?.Queued is { } queued && queued.Number != old.ScheduleStatus?.Queued?.Number;
+    /// <summary>An update would repeat a completed service for a new version of a secret or config. A job knows that rule itself.</summary>
+    private static bool HasOnlyOtherSecrets(Draft draft, ClusterState before, Service? old, Service service) =>
+        old is { Spec.Mode.IsJob: false } && !SpecEquivalence.HasSameTasks(old.Spec, service.Spec)
+        && SpecEquivalence.HasSameWork(draft, old.Spec, service.Spec) && Migrations.HasCompleted(before, old);
 
     /// <summary>
-    /// The migration's last run ends being the present one. If that run had succeeded, it stays valid for older versions.
+    /// If the migration's last run had succeeded, that run stays valid for the versions that exist so far.
     /// </summary>
-    private static Service Follow(Draft draft, ClusterState before, Service? old, Service next) => next with
+    private static Service WithNewRun(Draft draft, ClusterState before, Service? old, Service next) => next with
     {
         Migration = new()
         {

@@ -189,7 +189,7 @@ internal static class ServiceSteps
             .FirstOrDefault(t => StateJson.Same(t, spec.TaskTemplate, StateJson.TaskSpec)) ?? spec.TaskTemplate;
         var isKept = ReferenceEquals(template, service.Spec.TaskTemplate)
             || (draft.Has(ClusterCapabilities.EquivalentSpecs) && SpecEquivalence.HasSameTasks(draft, service.Spec, spec))
-            || SpecEquivalence.HasSameWork(draft, service.Spec, spec);
+            || (spec.Mode.IsJob && SpecEquivalence.HasSameWork(draft, service.Spec, spec));
         if (draft.Has(ClusterCapabilities.EquivalentSpecs))
         {
             GiveTemplate(draft, service.Id, spec with { TaskTemplate = template });

@@ -35,7 +35,7 @@ internal static class SpecEquivalence
 
     /// <summary>A job's tasks differ at most in the versions of their secrets and configs. Such a change starts no run.</summary>
     internal static bool HasSameWork(Draft draft, ServiceSpec a, ServiceSpec b) =>
-        a.Mode.IsJob && draft.Has(ClusterCapabilities.JobControl) && HasSameTasks(draft, WithoutVersions(a), WithoutVersions(b));
+        draft.Has(ClusterCapabilities.JobControl) && HasSameTasks(draft, WithoutVersions(a), WithoutVersions(b));
 
     private static ServiceSpec WithoutVersions(ServiceSpec spec) => spec.TaskTemplate.ContainerSpec is not { } container ? spec : spec with
     {

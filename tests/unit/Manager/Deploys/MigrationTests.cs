@@ -159,6 +159,36 @@ public sealed class MigrationTests
         Assert.Equal(["migrate:1", "web:1", "migrate:2", "migrate:2", "web:2"], lab.Started);
     }
 
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public void A_changed_secret_alone_repeats_no_migration(string kind)
+    {
+        Deploy(WithSecret(1, App(kind, 1)));
+        Assert.Equal(DeployState.Done, Deploy(WithSecret(2, App(kind, 1))));
+        Assert.Equal(["migrate:1", "web:1", "web:1"], lab.Started);
+    }
+
+    [Fact]
+    public void A_cancelled_migration_fails_its_deploy_and_frees_the_stack()
+    {
+        Deploy(App("before-deploy", 1));
+        lab.Apply(lab.Request(new() { Services = App("before-deploy", 2, "work 500 0") }));
+        lab.Pass(3);
+        lab.Apply(new CancelRun(lab.Service("migrate").Id) { At = lab.Now, By = "bob" });
+        Assert.Equal(DeployState.Failed, lab.Finish());
+        Assert.Contains("cancelled by bob", lab.Status.Failure!.Message, StringComparison.Ordinal);
+        Assert.Equal(DeployState.Done, Deploy(App("before-deploy", 3)));
+    }
+
+    [Fact]
+    public void A_held_migration_that_gets_a_schedule_runs_by_it()
+    {
+        Deploy(Migration(1, Fails));
+        Deploy(Job("migrate", 2) with { Orch = new() { Schedule = new() { Cron = "* * * * *" } } });
+        lab.Pass(65);
+        Assert.Equal(["migrate:1", "migrate:2"], lab.Started);
+    }
+
     [Fact]
     public void A_job_that_needs_a_new_service_runs_after_the_migration_of_that_service()
     {
@@ -221,12 +251,15 @@ public sealed class MigrationTests
         return lab.Finish();
     }
 
-    private DeployState DeployWithSecret(byte version, string program) => Deploy(new StackSpec
+    private DeployState DeployWithSecret(byte version, string program) =>
+        Deploy(WithSecret(version, [Migration(version, program), Server("web", version)]));
+
+    private static StackSpec WithSecret(byte data, ServiceSpec[] services) => new()
     {
-        Secrets = [new() { Name = "app_key", Labels = Server("web", 1).Labels, Data = [version] }],
+        Secrets = [new() { Name = "app_key", Labels = Server("web", 1).Labels, Data = [data] }],
         Services =
         [
-            .. new[] { Migration(version, program), Server("web", version) }.Select(spec => spec with
+            .. services.Select(spec => spec with
             {
                 TaskTemplate = spec.TaskTemplate with
                 {
@@ -237,5 +270,5 @@ public sealed class MigrationTests
                 },
             }),
         ],
-    });
+    };
 }
