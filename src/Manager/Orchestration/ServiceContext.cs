@@ -80,9 +80,10 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
 
     /// <summary>
     /// A task that replaces an outdated one outside of the update gets that one's version. This holds while the update is paused, is
-    /// limited to its canary, or no new task serves: a restart must not spread a version that may not work.
+    /// limited to its canary, or no new task serves: a restart must not spread a version that may not work. A job or a migration never
+    /// repeats an old version.
     /// </summary>
-    private bool KeepsVersions => !service.Spec.Mode.IsJob && Has(ClusterCapabilities.ResumableUpdates)
+    private bool KeepsVersions => !service.Spec.Mode.IsJob && service.Migration is null && Has(ClusterCapabilities.ResumableUpdates)
         && (IsPaused || Canary is not null || (!IsRollingBack && !ServesNewestVersion));
 
     /// <summary>Tasks with a former target port may have the newest template, so then the counts by template do not tell.</summary>

@@ -26,7 +26,7 @@ internal sealed class StackRules
         foreach (var (_, old, task) in after.Tasks.ChangesSince(before.Tasks))
         {
             if (task is not null)
-                CheckTask(deploy!, old, task);
+                CheckTask(after, deploy!, old, task);
         }
 
         if (last is null || deploy is null)
@@ -43,7 +43,7 @@ internal sealed class StackRules
         }
     }
 
-    private void CheckTask(StoredDeploy deploy, ServiceTask? old, ServiceTask task)
+    private void CheckTask(ClusterState state, StoredDeploy deploy, ServiceTask? old, ServiceTask task)
     {
         var version = VersionOf(task.Spec);
         if (task.ServiceName != MigrationName)
@@ -61,6 +61,10 @@ internal sealed class StackRules
         Assert.False(
             old is { Status.State: TaskState.Running, IsLive: true } && task is { Status.State: TaskState.Running, IsLive: false }
                 && !interrupted.Contains(version),
-            $"migration {version} is stopped half-way in the state {deploy.Status.State}");
+            $"migration {version} is stopped half-way: {Describe(state, task)}");
     }
+
+    private static string Describe(ClusterState state, ServiceTask task) => $"{state.Services[task.ServiceId].UpdateStatus?.Message} "
+        + string.Join(
+            ", ", state.Tasks.OfService(task.ServiceId).Select(t => $"{VersionOf(t.Spec)} {t.Status.State}/{t.DesiredState} {t.NodeId}"));
 }

@@ -65,7 +65,7 @@ internal static class MigrationSteps
 
     private static bool RunsAgain(Service? old, Service service, bool hasOtherTasks, Command command) => old is not null
         && (command is RunJob
-        || (service.Spec.Mode.IsJob ? old.JobStatus?.JobIteration != service.JobStatus?.JobIteration : hasOtherTasks));
+            || (service.Spec.Mode.IsJob ? old.JobStatus?.JobIteration != service.JobStatus?.JobIteration : hasOtherTasks));
 
     /// <summary>An update would repeat a completed service for a new version of a secret or config. A job knows that rule itself.</summary>
     private static bool HasOnlyOtherSecrets(Draft draft, ClusterState before, Service? old, Service service) =>

@@ -33,7 +33,7 @@ internal static class SpecEquivalence
         : HasSameTasks(a, b) && (draft.Has(ClusterCapabilities.BoundedFailover)
             || VolumeMounts.FailoverSettings(a.TaskTemplate).ToHashSet().SetEquals(VolumeMounts.FailoverSettings(b.TaskTemplate)));
 
-    /// <summary>A job's tasks differ at most in the versions of their secrets and configs. Such a change starts no run.</summary>
+    /// <summary>The tasks differ at most in the versions of their secrets and configs. Such a change starts no run of a job.</summary>
     internal static bool HasSameWork(Draft draft, ServiceSpec a, ServiceSpec b) =>
         draft.Has(ClusterCapabilities.JobControl) && HasSameTasks(draft, WithoutVersions(a), WithoutVersions(b));
 
