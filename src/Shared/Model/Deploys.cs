@@ -70,7 +70,10 @@ public sealed record DeployedService(string Name, [property: JsonPropertyName("I
 /// <summary>The numbers of a service's serving tasks by their versions.</summary>
 /// <param name="Other">Tasks of an earlier deploy that had failed too.</param>
 /// <param name="HasNewSpec">The service has not been rolled back.</param>
-public sealed record RunningVersions(int New, int Previous, int Other, bool HasNewSpec);
+public sealed record RunningVersions(int New, int Previous, int Other, bool HasNewSpec)
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsJob { get; init; }
+}
 
 /// <param name="Message">A whole sentence that names the service.</param>
 public sealed record DeployFailure(string Message)

@@ -70,7 +70,7 @@ internal static class DeployOutcomePlan
         var parts = new[] { Part(running.New, newer), Part(running.Previous, older), Part(running.Other, "a version between them") };
         return string.Join(" and ", parts.OfType<string>()) is { Length: > 0 } text
             ? $"runs {text}{(running is { HasNewSpec: false, New: > 0 } ? ", and is being rolled back" : "")}"
-            : $"has no task that serves; its next one gets {(running.HasNewSpec ? newer : older)}";
+            : $"{(running.IsJob ? "is a job with" : "does not serve, and has")} {(running.HasNewSpec ? newer : older)}";
 
         static string? Part(int tasks, string version) =>
             tasks == 0 ? null : FormattableString.Invariant($"{version} ({tasks} task{(tasks == 1 ? "" : "s")})");

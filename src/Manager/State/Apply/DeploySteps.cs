@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
@@ -51,7 +52,7 @@ internal static class DeploySteps
             EarlyDeploySteps.Abandon(draft, last);
         if (RestoreSteps.Restore(draft, command) is not { } reply)
             return null;
-        var step = new DeployStep(DeployState.RollingBack, Merge(draft, last?.Changed ?? [], reply.Changes)) { StartedAt = draft.At };
+        var step = RollbackStep(draft, last?.Changed ?? [], reply.Changes);
         var deploy = Succeed(draft, last, command, [step]);
         draft.Put(StoredKinds.Deploys, deploy with
         {
@@ -191,7 +192,7 @@ internal static class DeploySteps
     {
         var update = new UpdateStatus { State = UpdateState.RollbackStarted, Message = "rolled back with its stack" };
         var changes = RestoreSteps.Restore(draft, new StackTarget(deploy.Name, deploy.Before, command.ServiceIds, update));
-        var step = new DeployStep(DeployState.RollingBack, Merge(draft, deploy.Changed, changes)) { StartedAt = draft.At };
+        var step = RollbackStep(draft, deploy.Changed, changes);
         return deploy with
         {
             Status = deploy.Status with
@@ -199,6 +200,13 @@ internal static class DeploySteps
                 State = step.State, AwaitsOperator = false, Steps = [.. deploy.Status.Steps.Take(command.Step + 1), step],
             },
         };
+    }
+
+    /// <summary>Services that have rolled themselves back are awaited too. Migrations are not, because they do not run.</summary>
+    private static DeployStep RollbackStep(Draft draft, IEnumerable<DeployedService> changed, IEnumerable<StackChange> restored)
+    {
+        var services = Merge(draft, changed, restored).FindAll(service => !Migrations.Includes(draft.State, draft.Services[service.Id]));
+        return new(DeployState.RollingBack, services) { StartedAt = draft.At };
     }
 
     private static StoredDeploy End(Draft draft, StoredDeploy deploy, DeployState state) =>

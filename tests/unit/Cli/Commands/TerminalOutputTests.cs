@@ -76,9 +76,12 @@ public sealed class TerminalOutputTests
         engine.On(
             "GET /orch/problems",
             $$"""{"Problems":[{"Code":"TaskOutOfMemory","Subject":"hello_web","Stack":"hello","Arguments":{"slot":"1"},"Message":"{{Error}}"}]}""");
+        engine.On("GET /orch/stacks", """[{"Name":"hello","DeployState":"migrating"}]""");
         var lines = (await engine.RunOnTerminalAsync(100, "stack", "ls")).Out.Split('\n');
         Assert.Matches("^hello +1 +1/1 +failing ", lines[1]);
         Assert.Equal("  └ hello_web.1: out of memory: killed at its memory limit", lines[2]);
+        engine.On("GET /orch/problems", "{}");
+        Assert.Matches("hello +1 +1/1 +migrating", (await engine.RunOnTerminalAsync(100, "stack", "ls")).Out);
     }
 
     [Theory]
