@@ -24,7 +24,8 @@ internal static class JobSlotPlan
         var former = slot.Former.Where(task => !MayFinish(context, task));
         var step = isUnwanted
             ? SlotDecision.Desire(TaskState.Remove, former.Concat(slot.Tasks.Where(t => context.IsBetweenRuns || !MayFinish(context, t))))
-            : (slot.Service.ScheduleStatus is null ? EndFormer(slot, former) : RunSlotPlan.Plan(slot, former)).OrElse(Correct, slot);
+            : (slot.Service.ScheduleStatus is null ? EndFormer(slot, former) : RunSlotPlan.Plan(slot, former))
+                .OrElse(RemoveRepeats, slot).OrElse(Correct, slot);
         if (step.Count > 0)
             return step;
 
@@ -33,7 +34,8 @@ internal static class JobSlotPlan
             .Min(task => Decision.Earlier(Later(context.LostAt(task)), IsObsolete(task) ? Later(StartsBy(task)) : null));
         return wakeAt is null ? SlotDecision.Nothing : new() { WakeAt = wakeAt };
 
-        bool IsObsolete(ServiceTask task) => isUnwanted || !JobTasks.IsOfPresentRun(slot.Service, task) || !context.HasNewestVersion(task);
+        bool IsObsolete(ServiceTask task) =>
+            isUnwanted || !JobTasks.IsOfPresentRun(slot.Service, task) || !context.HasNewestVersion(task) || slot.Completed is not null;
 
         DateTimeOffset? Later(DateTimeOffset? time) => time > context.Now ? time : null;
     }
@@ -47,6 +49,11 @@ internal static class JobSlotPlan
             ? removal
             : SlotDecision.Desire(TaskState.Shutdown, former);
     }
+
+    /// <summary>A task that has completed on a silent or drained node needs no replacement. Counts read a slot's newest task.</summary>
+    private static SlotDecision RemoveRepeats(Slot slot) => slot.Completed is not { } completed ? SlotDecision.Nothing
+        : SlotDecision.Desire(
+            TaskState.Remove, slot.Tasks.SkipWhile(task => task.Id != completed.Id).Skip(1).Where(task => !MayFinish(slot.Context, task)));
 
     /// <summary>A task that has to leave its node is left to <see cref="ReplacementPlan"/>, which also uses the present spec.</summary>
     private static SlotDecision Correct(Slot slot)

@@ -33,8 +33,13 @@ internal sealed class Slot
     /// <summary>More than one only while a new task starts beside the old one.</summary>
     internal ImmutableArray<ServiceTask> Live { get; }
 
+    /// <summary>The task that has done the slot's part of a job's run. It may have got a replacement before that was known.</summary>
+    internal ServiceTask? Completed => Service.Spec.Mode.IsJob
+        ? Tasks.LastOrDefault(static t => t is { Status.State: TaskState.Complete, DesiredState: < TaskState.Remove })
+        : null;
+
     /// <summary>The slot has a live task, or its work is over: its newest task ended and its policy wants no other.</summary>
-    internal bool IsFilled => !Live.IsEmpty
+    internal bool IsFilled => !Live.IsEmpty || Completed is not null
         || (Tasks is [.., { DesiredState: TaskState.Shutdown } newest] && !RestartRule.WantsAnother(newest, Tasks));
 
     /// <summary>

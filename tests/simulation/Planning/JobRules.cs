@@ -20,7 +20,7 @@ internal static class JobRules
             if (earlier is null)
                 CheckCreation(after, task);
             else if (Runs(earlier) && task is { IsLive: false, OccupiesNode: true })
-                Require(command is CancelRun || MustStop(after, task), "no change of a job stops a task that runs", task);
+                Require(command is CancelRun || MustStop(after, task), "no change of a job stops a task that runs", Describe(after, task));
         }
 
         foreach (var (id, old, job) in after.Services.ChangesSince(before.Services))
@@ -46,14 +46,16 @@ internal static class JobRules
     private static void CheckCreation(ClusterState state, ServiceTask task)
     {
         var job = state.Services[task.ServiceId];
-        Require(!state.Tasks.OfService(job.Id).Any(t => Runs(t) && t.JobIteration != task.JobIteration), "a run waits for the last", task);
+        Require(
+            !state.Tasks.OfService(job.Id).Any(t => Runs(t) && t.JobIteration != task.JobIteration),
+            "a run waits for the previous one", Describe(state, task));
         Require(
             !state.Tasks.InSlot(job.Id, SlotId.For(task)).Any(t => t.JobIteration == task.JobIteration && t.Id != task.Id
-                && t is { Status.State: TaskState.Complete, DesiredState: < TaskState.Remove } && task.Replaces is null),
-            "a slot completes once in a run", task);
+                && t is { Status.State: TaskState.Complete, DesiredState: < TaskState.Remove }),
+            "a slot completes once in a run", Describe(state, task));
         Require(
             job.ScheduleStatus?.Runs.Any(run => run.IsCancelled && run.JobIteration == task.JobIteration) != true,
-            "a cancelled run is not retried", task);
+            "a cancelled run is not retried", Describe(state, task));
     }
 
     /// <summary>The job is removed, its schedule's own limits have ended the run, or the task cannot stay on its node.</summary>
@@ -65,6 +67,10 @@ internal static class JobRules
             || node.Spec.Availability == NodeAvailability.Drain || node.Evicts(task)
             || !PlacementConstraint.AllHold(task.Spec.Placement, node)
             || state.Tasks.InSlot(job.Id, SlotId.For(task)).Any(t => t.Replaces?.TaskId == task.Id || task.Replaces?.TaskId == t.Id));
+
+    private static string Describe(ClusterState state, ServiceTask task) => $"{task.Name} at entry {state.Index}\n" + string.Concat(
+        state.Tasks.InSlot(task.ServiceId, SlotId.For(task)).Select(t => $"{t.Id} of run {t.JobIteration?.Index} on {t.NodeId}: "
+            + $"{t.Status.State}/{t.DesiredState} {t.Replaces?.TaskId}\n"));
 
     private static void Require(bool holds, string rule, object subject)
     {

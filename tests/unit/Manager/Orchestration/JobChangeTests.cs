@@ -70,6 +70,19 @@ public sealed class JobChangeTests
     }
 
     [Fact]
+    public void A_task_that_has_completed_just_before_its_drain_is_not_repeated()
+    {
+        var job = new JobScene(null) { Obeys = false };
+        var (task, node) = (job.Running[0], job.Scene.State.Nodes[job.Running[0].NodeId]);
+        var drained = node.Spec with { Availability = NodeAvailability.Drain };
+        job.Do(new UpdateNode(node.Id, node.Version.Index, drained) { At = job.Scene.Now });
+        job.Obeys = true;
+        job.Scene.Report(task, TaskState.Complete);
+        job.Settle();
+        Assert.Equal((task.Id, VerdictState.Running), (Assert.Single(job.Scene.Tasks).Id, job.Verdict.State));
+    }
+
+    [Fact]
     public void A_run_without_a_node_takes_the_corrected_spec()
     {
         var job = new JobScene(Hourly, spec => Constrained(spec, "node.id==typo"));
