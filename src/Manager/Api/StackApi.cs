@@ -200,7 +200,7 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
         var last = state.Deploys.GetValueOrDefault(deploy.Name);
         var isSettled = last is null ? deploy.Spec.OnFailure is null
             : (last.Status.HasSucceeded || last.Status.State == DeployState.Updating)
-                && DeploySteps.OnFailure(last, deploy) == last.OnFailure;
+                && DeployRequestSteps.OnFailure(last, deploy) == last.OnFailure;
         return isSettled && Preflight.Check(state, deploy) is null
             && CommandApplier.DryRun(state, deploy) is { Outcome: { Refusal: null, Stack: { } reply }, Changes.IsEmpty: true } applied
             && ReferenceEquals(applied.State.RegistryLogins, state.RegistryLogins)

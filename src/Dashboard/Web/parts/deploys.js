@@ -38,7 +38,7 @@ function item(deploy, stack) {
     const last = deploy.Steps.findLastIndex(step => step.StartedAt);
     return h('li', { key: deploy.ID },
         h('header',
-            h('h2', deploy.IsRollback ? 'Rollback' : 'Deploy', deploy.Version > 0 && ` to version ${deploy.Version}`), tag(stateOf(deploy)),
+            h('h2', deploy.Version > 0 && `Version ${deploy.Version}: `, deploy.IsRollback ? 'Rollback' : 'Deploy'), tag(stateOf(deploy)),
             h('span.soft', dotted(deploy.By && `by ${deploy.By}`, time(deploy.StartedAt)))),
         h('ol.steps', deploy.Steps.map((step, i) => h('li', { key: i, 'aria-current': i === last && !hasEnded(deploy) ? 'step' : null },
             h('b', capitalized(wordOf(step.State))), tag(progressOf(deploy, step, i - last)),

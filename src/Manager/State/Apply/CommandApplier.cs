@@ -199,9 +199,9 @@ internal static class CommandApplier
             case ApplyParts: PartSteps.RefuseIncomplete(draft); break; // Run has not found its parts
             case DiscardParts: PartSteps.Discard(draft); break;
             case AdvanceDeploy advance: DeploySteps.Advance(draft, advance); break;
-            case DeployStack deploy: return DeploySteps.Begin(draft, deploy);
+            case DeployStack deploy: return DeployRequestSteps.Begin(draft, deploy);
             case RemoveStack remove: return StackSteps.Remove(draft, remove);
-            case RestoreStack restore: return DeploySteps.BeginRollback(draft, restore);
+            case RestoreStack restore: return DeployRequestSteps.BeginRollback(draft, restore);
             case RestoreService restore: RestoreSteps.Restore(draft, restore); break;
             case ReplacePayload replace: return RetiredPayloadSteps.Replace(draft, replace);
             case Turn turn:

@@ -4,63 +4,15 @@ using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Apply;
 
 /// <summary>
-/// Begins a stack's deploy or rollback, and moves it from step to step. The entry that begins a step also stores the specs of that step,
+/// Moves a stack's deploy or rollback from step to step. The entry that begins a step also stores the specs of that step,
 /// so the deploy's state and the services never disagree.
 /// </summary>
 internal static class DeploySteps
 {
-    /// <summary>A dry run applies all steps at once, so previews and the checks of rights judge the deploy's whole effect.</summary>
-    internal static StackReply? Begin(Draft draft, DeployStack command)
-    {
-        if (command.IsDryRun || !draft.Has(ClusterCapabilities.Deploys))
-            return StackSteps.Deploy(draft, command);
-        var before = draft.Finish();
-        var last = before.Deploys.GetValueOrDefault(command.Name);
-        DeployLock.Refuse(draft, last, command);
-        if (draft.Refused is not null || PlanEarlySteps(draft, command, out var reply) is not { } steps)
-            return null;
-        var history = StackHistory.Read(before, command.Name);
-        var unproven = last is { Before.Count: > 0, Changed.Count: > 0 } && last.IsUnproven(before) ? last : null;
-        var deploy = Succeed(draft, last, command, [.. steps, new(DeployState.Updating, [])]) with
-        {
-            OnFailure = OnFailure(last, command), Monitor = command.Monitor, Pending = command with { Verdict = null, RequestId = null },
-            Before = unproven?.Before ?? (history.Revisions.Count == 0 ? [] : StackHistory.ReadItems(before, command.Name)),
-            Changed = unproven?.Changed ?? [], NewestVersion = history.NewestNumber,
-        };
-        var previous = unproven?.Status.PreviousVersion ?? history.NewestNumber;
-        deploy = deploy with { Status = deploy.Status with { PreviousVersion = previous > 0 ? previous : null } };
-
-        // Without a stored history, the services of the early steps would later count as the stack's first version.
-        if (steps.Count > 0)
-            draft.Put(StoredKinds.StackHistories, history);
-        draft.Put(StoredKinds.Deploys, BeginStep(draft, deploy, out var applied));
-        return (reply ?? applied) is { } changes ? changes with { DeployId = deploy.Status.Id } : null;
-    }
-
-    internal static StackReply? BeginRollback(Draft draft, RestoreStack command)
-    {
-        if (!draft.Has(ClusterCapabilities.Deploys))
-            return RestoreSteps.Restore(draft, command);
-        var last = draft.State.Deploys.GetValueOrDefault(command.Name);
-        DeployLock.RefuseRollback(draft, last);
-        if (last is { Pending: not null })
-            EarlyDeploySteps.Abandon(draft, last);
-        if (RestoreSteps.Restore(draft, command) is not { } reply)
-            return null;
-        var step = RollbackStep(draft, last?.Changed ?? [], reply.Changes);
-        var deploy = Succeed(draft, last, command, [step]);
-        draft.Put(StoredKinds.Deploys, deploy with
-        {
-            OnFailure = last?.OnFailure ?? default, Status = deploy.Status with { State = DeployState.RollingBack, IsRollback = true },
-        });
-        return reply with { DeployId = deploy.Status.Id };
-    }
-
     internal static void Advance(Draft draft, AdvanceDeploy command)
     {
         if (draft.State.Deploys.GetValueOrDefault(command.Name) is not { Status: var status } deploy
@@ -100,10 +52,6 @@ internal static class DeploySteps
         }
     }
 
-    /// <summary>Only a client that knows the setting removes it.</summary>
-    internal static DeployFailureAction OnFailure(StoredDeploy? last, DeployStack command) =>
-        command.Spec.OnFailure ?? (command.HoldsDependents ? null : last?.OnFailure) ?? DeployFailureAction.Pause;
-
     /// <summary>Adds the services that were created or updated, and drops the services that no longer exist.</summary>
     internal static List<DeployedService> Merge(Draft draft, IEnumerable<DeployedService> known, IEnumerable<StackChange> changes) =>
     [
@@ -113,50 +61,7 @@ internal static class DeploySteps
             .DistinctBy(service => service.Name, StringComparer.Ordinal).OrderBy(service => service.Name, StringComparer.Ordinal),
     ];
 
-    /// <summary>Tries the whole deploy on a copy of the state, so that a problem of any step refuses the request at once.</summary>
-    /// <param name="reply">The changes of all steps; null if no step comes before the update.</param>
-    /// <returns>Null if the deploy is refused.</returns>
-    private static List<DeployStep>? PlanEarlySteps(Draft draft, DeployStack command, out StackReply? reply)
-    {
-        reply = null;
-        if (!command.Spec.Services.Any(spec => spec.Orch is { } own
-            && (own.RunsBeforeDeploy || own.DependsOn.Any(need => need.Condition == DependencyCondition.Completed))))
-            return [];
-        var before = draft.Finish();
-        var copy = new Draft(before, draft.Version.Index, command);
-        var all = StackSteps.Deploy(copy, command);
-        RouteSteps.RefuseConflicts(copy, before, command);
-        foreach (var problem in copy.Problems)
-            draft.Refuse(copy.Refused!.Value, problem.Message, problem.Where, problem.Member);
-        if (copy.Refused is not null)
-            return null;
-        MigrationSteps.Record(copy, before, command);
-        var steps = new DeployOrder(before, copy.Finish(), command).EarlySteps();
-        reply = steps.Count > 0 ? all : null;
-        return steps;
-    }
-
-    /// <summary>A new deploy, which ends the last one if that has not ended.</summary>
-    private static StoredDeploy Succeed(Draft draft, StoredDeploy? last, Command command, List<DeployStep> steps)
-    {
-        var (name, noun) = command is RestoreStack restore ? (restore.Name, "rollback") : (((DeployStack)command).Name, "deploy");
-        if (last is { Status.HasEnded: false })
-        {
-            var failure = new DeployFailure($"a later {noun}{(command.By is { } by ? $" by {by}" : "")} has taken over");
-            last = End(draft, last.WithStep(last.Status.Step with { Failure = failure }), DeployState.Failed);
-        }
-
-        return new(name, new() { Id = draft.Version.Index, By = command.By, StartedAt = draft.At, Steps = steps })
-        {
-            RequestedAt = draft.At - ((command as DeployStack)?.Waited ?? TimeSpan.Zero),
-            Earlier = last is null ? [] : [Brief(last.Status), .. last.Earlier.Take(StoredDeploy.MaxEarlier - 1)],
-        };
-
-        static DeployStatus Brief(DeployStatus status) =>
-            status with { Steps = [.. status.Steps.Select(step => step.IsEarly ? step : step with { Services = [] })] };
-    }
-
-    private static StoredDeploy BeginStep(Draft draft, StoredDeploy deploy, out StackReply? reply)
+    internal static StoredDeploy BeginStep(Draft draft, StoredDeploy deploy, out StackReply? reply)
     {
         var index = deploy.Status.StepIndex + 1;
         var step = deploy.Status.Steps[index] with { StartedAt = draft.At };
@@ -203,12 +108,12 @@ internal static class DeploySteps
     }
 
     /// <summary>Services that have rolled themselves back are awaited too. Migrations are not, because they do not run.</summary>
-    private static DeployStep RollbackStep(Draft draft, IEnumerable<DeployedService> changed, IEnumerable<StackChange> restored)
+    internal static DeployStep RollbackStep(Draft draft, IEnumerable<DeployedService> changed, IEnumerable<StackChange> restored)
     {
         var services = Merge(draft, changed, restored).FindAll(service => !Migrations.Includes(draft.State, draft.Services[service.Id]));
         return new(DeployState.RollingBack, services) { StartedAt = draft.At };
     }
 
-    private static StoredDeploy End(Draft draft, StoredDeploy deploy, DeployState state) =>
+    internal static StoredDeploy End(Draft draft, StoredDeploy deploy, DeployState state) =>
         deploy with { Status = deploy.Status with { State = state, EndedAt = draft.At, AwaitsOperator = false } };
 }
