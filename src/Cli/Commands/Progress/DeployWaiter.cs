@@ -1,6 +1,5 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Cli.Commands.Progress;

@@ -1,4 +1,3 @@
-using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
