@@ -1,4 +1,3 @@
-using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Worker.Images.Content;
 

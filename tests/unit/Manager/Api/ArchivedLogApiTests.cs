@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Manager.Api;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Unit.Shared.Http;
 
 namespace Orchestrator.Tests.Unit.Manager.Api;

@@ -78,6 +78,6 @@ internal sealed class HostArchivedLogs(TaskLogArchive archive, Func<IReadOnlyLis
     {
         await foreach (var record in TaskLogMerge.ReadAsync(Current(log), new LogQuery(), stop))
             return record.Time;
-        return File.GetLastWriteTimeUtc(log.Path);
+        return new DateTimeOffset(File.GetLastWriteTimeUtc(log.Path));
     }
 }
