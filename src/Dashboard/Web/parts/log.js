@@ -153,7 +153,7 @@ class Log {
                 this.#choice.range === 'between' && [timeField('from', 'From'), timeField('to', 'To')],
                 h('button', { key: 'download', type: 'button', onclick: () => this.#download() }, 'Download')),
             h('p.note', { role: 'status' }, state),
-            h('ul.notices', { role: 'status' }, [...this.#notices].map(notice => h('li', { key: notice }, noticeText(notice)))),
+            h('div.notices', { role: 'status' }, [...this.#notices].map(notice => h('div', { key: notice }, noticeText(notice)))),
             h('div.lines', { tabindex: 0, role: 'log', 'aria-label': 'Log', 'aria-live': 'off', onscroll: this.#scrolled }, shown.map(row)),
             h('button.newest', { type: 'button', hidden: this.#isAtEnd, onclick: toEnd }, 'Newest lines ↓'));
         if (this.#isAtEnd)
