@@ -13,7 +13,7 @@ internal static class BusySlotPlan
     private const int Noise = 20;
 
     /// <summary>The slots whose task has a lasting request or over twice the CPU of the idlest task; null if there are none.</summary>
-    internal static IReadOnlyList<int>? Plan(AutoscaleContext context)
+    internal static List<int>? Plan(AutoscaleContext context)
     {
         var (state, loads) = (context.State, context.Loads);
         var tasks = state.Tasks.OfService(context.Service.Id).Where(task => task.IsServing).ToList();

@@ -42,16 +42,18 @@ internal static class ScheduleSteps
             return;
         var live = draft.Tasks.OfService(job.Id).Where(task => task.IsLive).ToList();
         var status = job.ScheduleStatus ?? (IsUnfinished(draft, job, live) ? Adopt(job) : new());
-        if (JobTasks.CountPrevious(draft.Tasks, job) > 0)
-        {
+        var hasPrevious = JobTasks.CountPrevious(draft.Tasks, job) > 0;
+        if (hasPrevious)
             live.RemoveAll(task => JobTasks.IsOfPresentRun(job, task));
-            draft.Record(job); // the run has no record, and the audit trail lists no tasks
-        }
-        else if ((status.Running ?? status.Queued) is { } run)
+        if (!hasPrevious && (status.Running ?? status.Queued) is { } run)
         {
             var reason = command.By is { Length: > 0 } by ? $"cancelled by {by}" : "cancelled on request";
             var cancelled = run with { State = RunState.Failed, IsCancelled = true, EndedAt = draft.At, Reason = reason };
             Store(draft, job, Replace(status, cancelled));
+        }
+        else if (live.Exists(task => !task.Status.State.IsTerminal()))
+        {
+            draft.Record(job); // the run has no record, and the audit trail lists no tasks
         }
         else
         {

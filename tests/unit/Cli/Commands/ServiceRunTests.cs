@@ -40,7 +40,8 @@ public sealed class ServiceRunTests
         await using var fake = await StartAsync("""{"Number":1,"State":"failed","IsCancelled":true}""");
         fake.On("POST /orch/services/s1/cancel", "", 204);
         Assert.Equal(new CliResult(0, "report\n", ""), await fake.RunAsync("service", "run", "--cancel", "report"));
-        Assert.Equal("POST /orch/services/s1/cancel", fake.Calls.Last().Call);
+        Assert.Equal(
+            "POST /orch/services/s1/cancel", Assert.Single(fake.Calls, c => c.Call.StartsWith("POST", StringComparison.Ordinal)).Call);
         Assert.Equal("cancelled\n", (await fake.RunAsync("service", "runs", "--format", "{{.State}}", "report")).Out);
     }
 
