@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Orchestration;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
@@ -28,7 +29,27 @@ internal static class DeployFailurePlan
                 return new($"{name}: its task was stopped before its end") { Service = name, TaskId = stopped.Id };
         }
 
-        return null;
+        // A service would wait for ever for a dependency that is down, and its deploy would hold the stack.
+        var waiting = services.Where(service => verdicts[service.Id].State == VerdictState.Progressing);
+        return AwaitedDependencies(state, waiting)
+            .FirstOrDefault(other => verdicts.GetValueOrDefault(other.Id)?.State == VerdictState.Failed)
+            is { } down ? Describe(state, down, verdicts[down.Id].Problem!, deploy.Status.Id) : null;
+    }
+
+    /// <summary>The services for which tasks or updates of these services wait, directly or through others.</summary>
+    internal static List<Service> AwaitedDependencies(ClusterState state, IEnumerable<Service> services)
+    {
+        var (found, open) = (new List<Service>(), new Stack<Service>(services));
+        while (open.TryPop(out var service))
+        {
+            foreach (var other in DependencyConditions.Awaited(state, service).Where(other => !found.Exists(known => known.Id == other.Id)))
+            {
+                found.Add(other);
+                open.Push(other);
+            }
+        }
+
+        return found;
     }
 
     /// <summary>A drain stops a task without a failure, and a migration with a single attempt gets no other task.</summary>

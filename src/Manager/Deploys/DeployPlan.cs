@@ -9,7 +9,7 @@ using Orchestrator.Shared.Model.Problems;
 namespace Orchestrator.Manager.Deploys;
 
 /// <summary>The leader's findings about the present step of a deploy.</summary>
-/// <param name="Verdicts">On the step's services that still exist.</param>
+/// <param name="Verdicts">On the step's services that still exist, and on the dependencies that they wait for.</param>
 /// <param name="Watched">The time for which this leader has seen the step.</param>
 internal sealed record StepFindings(ChangeScope Scope, IReadOnlyDictionary<ServiceId, ServiceVerdict> Verdicts, TimeSpan Watched);
 

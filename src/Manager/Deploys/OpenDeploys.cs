@@ -38,7 +38,8 @@ internal sealed class OpenDeploys(ProblemFinder finder, TimeProvider time, IdSou
             {
                 IsRollback = deploy.Status.Step.State == DeployState.RollingBack, Monitor = deploy.Monitor,
             };
-            var verdicts = finder.Judge(deploy.Status.Step.Services.Select(service => service.Id), scope);
+            var own = deploy.Status.Step.Services.Select(member => state.Services.GetValueOrDefault(member.Id)).OfType<Service>().ToList();
+            var verdicts = finder.Judge(own.Concat(DeployFailurePlan.AwaitedDependencies(state, own)).Select(s => s.Id).Distinct(), scope);
             if (DeployPlan.Plan(state, deploy, new(scope, verdicts, time.GetUtcNow() - step.Began), now, ids) is { } command)
                 commands.Add(command);
             step.DueAt = now + (deploy.Status is { HasEnded: false, AwaitsOperator: false } ? Interval : IdleInterval);

@@ -18,6 +18,11 @@ internal static class DependencyConditions
     internal static string? HoldsStart(ClusterState state, Service service, ulong version) =>
         Needs(state, service, version).Select(need => Reason(state, service, need)).FirstOrDefault(reason => reason is not null);
 
+    /// <summary>The dependencies whose conditions hold back the service's present version.</summary>
+    internal static IEnumerable<Service> Awaited(ClusterState state, Service service) =>
+        Needs(state, service, Migrations.VersionOf(service)).Where(need => Reason(state, service, need) is not null)
+            .Select(need => state.ServiceIndex.Named(need.Service)).OfType<Service>();
+
     /// <summary>The reasons of all dependencies, whichever version they hold back.</summary>
     internal static IEnumerable<string?> Reasons(ClusterState state, Service service) =>
         (service.Spec.Orch?.DependsOn ?? []).Select(need => Reason(state, service, need))

@@ -130,6 +130,6 @@ public enum MigrationHold
     /// <summary>The spec has had its run: a rollback has brought the spec back, or only its secrets have changed.</summary>
     [JsonStringEnumMemberName("completed")] Completed,
 
-    /// <summary>The migration has failed its deploy, and no earlier spec had succeeded. The next deploy runs it again.</summary>
+    /// <summary>The spec has failed its deploy. The next deploy runs it again.</summary>
     [JsonStringEnumMemberName("failed")] Failed,
 }

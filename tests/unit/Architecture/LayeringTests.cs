@@ -64,6 +64,8 @@ public sealed class LayeringTests
     [InlineData("Orchestrator.Manager.Volumes", "Orchestrator.Manager.State", "Orchestrator.Manager.Scheduling")]
     [InlineData("Orchestrator.Manager.Rebalancing", "Orchestrator.Manager.State", "Orchestrator.Manager.Scheduling",
         "Orchestrator.Manager.Orchestration")]
+    [InlineData("Orchestrator.Manager.Deploys", "Orchestrator.Manager.State", "Orchestrator.Manager.Orchestration",
+        "Orchestrator.Manager.Problems")]
     [InlineData("Orchestrator.Manager.WhatIf", "Orchestrator.Manager.State", "Orchestrator.Manager.Leadership",
         "Orchestrator.Manager.Orchestration")]
     [InlineData("Orchestrator.Manager.Encryption", "Orchestrator.Manager.State")]
@@ -149,6 +151,7 @@ public sealed class LayeringTests
     [InlineData("Allocation")]
     [InlineData("Scheduling")]
     [InlineData("Rebalancing")]
+    [InlineData("Deploys")]
     [InlineData("Volumes")]
     [InlineData("Csi")]
     [InlineData("Images")]

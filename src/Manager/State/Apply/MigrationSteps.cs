@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
@@ -36,9 +37,11 @@ internal static class MigrationSteps
             }
             else if (isRollback || HasOnlyOtherSecrets(draft, before, old, service))
             {
-                if (isRollback && command is UpdateService or RestoreService)
+                var isAlone = isRollback && command is UpdateService or RestoreService;
+                if (isAlone)
                     RefuseReleasing(draft, before, old!);
-                next = Hold(WithNewRun(draft, before, old, next), MigrationHold.Completed);
+                var hold = isAlone && WasUndone(before, old!, service.Spec) ? MigrationHold.Failed : MigrationHold.Completed;
+                next = Hold(WithNewRun(draft, before, old, next), hold);
             }
             else if (RunsAgain(old, service, hasOtherTasks, command))
             {
@@ -83,6 +86,14 @@ internal static class MigrationSteps
                 : old?.Migration?.SucceededUpTo ?? 0,
         },
     };
+
+    /// <summary>
+    /// After a failed deploy, the migration's previous spec is the one that has failed. That spec must not count as completed.
+    /// </summary>
+    private static bool WasUndone(ClusterState before, Service migration, ServiceSpec restored) =>
+        ServiceHistory.Read(before, migration).Revisions.Reverse()
+            .TakeWhile(revision => !SpecEquivalence.HasSameTasks(revision.Spec, restored))
+            .LastOrDefault()?.Stamp is { Cause: RevisionCause.Rollback, By: null };
 
     private static bool AwaitsMigration(Service service) =>
         service.Spec.Orch?.DependsOn.Any(need => need.Condition == DependencyCondition.Completed) == true;

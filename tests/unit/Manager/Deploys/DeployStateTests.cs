@@ -66,6 +66,22 @@ public sealed class DeployStateTests
     }
 
     [Fact]
+    public void A_deploy_that_waits_for_an_unchanged_service_that_is_down_fails_and_frees_the_stack()
+    {
+        var db = Server("db", 1) with
+        {
+            TaskTemplate = Server("db", 1).TaskTemplate with { Placement = new() { Constraints = ["node.labels.disk!=broken"] } },
+        };
+        Deploy(null, Server("web", 1, "serve", Needs("db")), db);
+        var node = lab.State.Nodes.Values.Single();
+        var labels = new Dictionary<string, string> { ["disk"] = "broken" };
+        lab.Apply(new UpdateNode(node.Id, node.Version.Index, node.Spec with { Labels = labels }) { At = lab.Now });
+        lab.Pass(60);
+        Assert.Equal(
+            (DeployState.Failed, "app_db"), (Deploy(null, Server("web", 2, "serve", Needs("db")), db), lab.Status.Failure!.Service));
+    }
+
+    [Fact]
     public void A_new_service_is_monitored_before_the_deploy_is_done()
     {
         Deploy(null, Server("web", 1));

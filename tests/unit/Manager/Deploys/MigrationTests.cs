@@ -92,6 +92,16 @@ public sealed class MigrationTests
     }
 
     [Fact]
+    public void A_rollback_of_the_job_to_its_failed_spec_does_not_let_the_next_deploy_skip_it()
+    {
+        Deploy(App("before-deploy", 1));
+        Deploy(App("before-deploy", 2, Fails));
+        var job = lab.Service("migrate");
+        Assert.Null(lab.Apply(new UpdateService(job.Id, job.Version.Index, job.Spec, Rollback: true) { At = lab.Now, By = "bob" }).Refusal);
+        Assert.Equal((DeployState.Failed, "1"), (Deploy(App("before-deploy", 2, Fails)), lab.Serving("web")));
+    }
+
+    [Fact]
     public void A_migration_that_has_never_succeeded_runs_with_every_deploy()
     {
         Deploy(App("before-deploy", 1, Fails));
