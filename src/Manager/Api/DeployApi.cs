@@ -37,7 +37,8 @@ internal sealed class DeployApi(ClusterAccess access)
                 || deployed.GetValueOrDefault(key)?.Service?.Spec is not { } spec)
                 return null;
             var old = previous.GetValueOrDefault(key)?.Service?.Spec;
-            var versions = new RunningVersions(0, 0, 0, SpecEquivalence.HasSameTasks(spec, service.Spec)) { IsJob = service.Spec.Mode.IsJob };
+            var hasNewSpec = SpecEquivalence.HasSameTasks(spec, service.Spec);
+            var versions = new RunningVersions(0, 0, 0, hasNewSpec) { IsJob = service.Spec.Mode.IsJob };
             foreach (var counts in state.Tasks.IndexFor(member.Id).Templates.Where(counts => counts.Tasks.Serving > 0))
             {
                 var (running, tasks) = (spec with { TaskTemplate = counts.Template }, counts.Tasks.Serving);

@@ -109,14 +109,14 @@ public sealed record TaskHandover
 }
 
 /// <summary>Failures in a row of one slot's tasks with the same template.</summary>
-/// <param name="Since">The time of the first failure.</param>
+/// <param name="Since">The time of the first failure, by the leader's clock.</param>
 public sealed record FailureStreak(int Count, DateTimeOffset Since)
 {
     /// <summary>The streak that ends with this failed task. A task that ran for a while begins a new streak.</summary>
     public static FailureStreak EndingWith(ServiceTask failed) =>
         failed.EarlierFailures is { } earlier && failed.Status.RanFor < Problems.SlotJudge.CrashLoopWindow
             ? earlier with { Count = earlier.Count + 1 }
-            : new(1, failed.Status.Timestamp);
+            : new(1, failed.UpdatedAt);
 }
 
 /// <summary>A node that the scheduler takes last for a task, because the slot's earlier tasks could not start there.</summary>
