@@ -86,7 +86,7 @@ public static partial class ProblemTypes
     });
 
     public static ProblemType DeployFailed { get; } = Add(new(
-        Warning, "the deploy of stack {name} has failed", "[rollback?it was rolled back][rollback!the old version runs on]: {error}")
+        Warning, "the deploy of stack {name} has failed", "[rollback?it was rolled back][rollback!the stack was not updated]: {error}")
     {
         Advice = "fix the cause, and deploy again", Remedies = "acknowledge", IsPast = true,
     });
