@@ -143,7 +143,7 @@ internal static class KeyPlan
         || !ReferenceEquals(before.FormerPorts, after.FormerPorts)
         || before.Spec.UpdateConfig != after.Spec.UpdateConfig || before.Spec.RollbackConfig != after.Spec.RollbackConfig
         || before.JobStatus?.JobIteration != after.JobStatus?.JobIteration || UpdatePhase(before) != UpdatePhase(after)
-        || RunPhase(before) != RunPhase(after) || before.Migration?.Hold != after.Migration?.Hold
+        || RunPhase(before) != RunPhase(after) || before.Migration != after.Migration
         || KeptAddresses.AreStable(before.Spec) != KeptAddresses.AreStable(after.Spec)
         || before.UpdatesPaused != after.UpdatesPaused || CanaryOptions.Effective(before.Spec) != CanaryOptions.Effective(after.Spec);
 

@@ -34,7 +34,7 @@ internal static class DependencyConditions
     /// </summary>
     internal static string? HoldsUpdate(ClusterState state, Service service)
     {
-        if (Migrations.Includes(state, service) && state.Tasks.OfService(service.Id)
+        if (service.Migration is not null && state.Tasks.OfService(service.Id)
             .Any(task => Migrations.MayBeRunning(task) && !ReferenceEquals(task.Spec, service.Spec.TaskTemplate)))
             return "waits for the end of its previous run";
         foreach (var need in Needs(state, service, Migrations.VersionOf(service)))
