@@ -180,7 +180,8 @@ internal sealed class PlanningRun
                     t => Assert.Equal(runs.Running?.JobIteration, t.JobIteration));
             }
 
-            if (service.Spec.Mode.Replicated is not null)
+            // A migration that was rolled back gets no task.
+            if (service is { Spec.Mode.Replicated: not null, Migration: null or { Hold: null } })
                 Assert.Equal((int)ReplicaCount.For(service), slots.Count);
         }
     }
