@@ -294,7 +294,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
             await work.TryAsync(operation, step, stop);
     }
 
-    /// <summary>Kills and removes the containers of one-off commands, and takes no more of them until the agent starts again.</summary>
+    /// <summary>Kills and removes the containers of one-off commands, and refuses new commands until the agent starts again.</summary>
     public Task EndOneOffsAsync(CancellationToken stop)
     {
         OneOffs?.Close();

@@ -18,7 +18,7 @@ public sealed record DeployStatus
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsRollback { get; init; }
 
     /// <summary>
-    /// An update waits for <c>service promote</c> or <c>service resume</c>. The deploy does not hold the stack meanwhile.
+    /// A service's update waits for <c>service promote</c> or <c>service resume</c>. Another deploy may take over during that wait.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool AwaitsOperator { get; init; }
 

@@ -11,7 +11,7 @@ public enum RelayFrameKind : byte
     Data = 1,
     Stderr = 2,
 
-    /// <summary>The sender has no more <see cref="Data"/>, and goes on reading.</summary>
+    /// <summary>A half-close: the sender has sent its last <see cref="Data"/> frame, and still reads.</summary>
     End = 3,
 
     /// <summary>The terminal's rows in the upper half of a number, and its columns in the lower half.</summary>

@@ -25,7 +25,7 @@ internal sealed record AutoscaleContext(ClusterState State, Service Service, Aut
 
     internal TimeSpan Cooldown => Config.Cooldown ?? AutoscaleConfig.DefaultCooldown;
 
-    /// <summary>A service that depends on this one, and that has a task or is about to get one; null if there is none.</summary>
+    /// <summary>A dependent service that has a task or is about to get a task; null if no dependent is active.</summary>
     internal Service? ActiveDependent => State.ServiceIndex.DependentsOf(Service.Spec.Name).FirstOrDefault(other =>
         other.AutoscaleStatus is { Replicas: > 0 } || State.Tasks.IndexFor(other.Id).Counts is { Live: > 0 } or { Running: > 0 });
 

@@ -12,7 +12,7 @@ internal static class BusySlotPlan
     /// <summary>The thousandths of a CPU by which idle tasks differ.</summary>
     private const int Noise = 20;
 
-    /// <summary>The slots whose task has a lasting request or over twice the CPU of the idlest task; null if there are none.</summary>
+    /// <summary>A slot is busy if its task serves a long request or uses over twice the idlest task's CPU. Null: no slot is busy.</summary>
     internal static List<int>? Plan(AutoscaleContext context)
     {
         var (state, loads) = (context.State, context.Loads);
