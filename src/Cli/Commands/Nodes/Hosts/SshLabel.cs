@@ -1,0 +1,19 @@
+using Orchestrator.Cli.Client;
+
+namespace Orchestrator.Cli.Commands.Nodes.Hosts;
+
+/// <summary>The node label that says how to log in to the node's host: <c>[USER@]HOST[:PORT]</c>.</summary>
+internal static class SshLabel
+{
+    internal const string Key = "orch.ssh";
+
+    /// <summary>
+    /// The value comes from the cluster, and ssh puts users and hosts into the shell commands of <c>ProxyCommand</c> and <c>Match exec</c>.
+    /// So neither may look like an option, or have a character that a shell interprets.
+    /// </summary>
+    internal static bool IsValid(string login) =>
+        login.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-' or '@' or ':' or '[' or ']')
+        && SshAddress.Parse(SshAddress.Scheme + login) is { Socket: null } address
+        && !address.Host.StartsWith('-')
+        && (address.User is null || (address.User[0] != '-' && address.User.AsSpan().IndexOfAny('[', ']') < 0));
+}
