@@ -11,6 +11,8 @@ umask 022
 cd "$(dirname "$0")"
 # shellcheck source=packaging/lifecycle.sh
 . ./lifecycle.sh
+# shellcheck source=packaging/dependencies.sh
+. ./dependencies.sh
 PATH=$PATH:/usr/sbin:/sbin
 prefix=${PREFIX:-/usr/local}
 program=$prefix/bin/orch
@@ -22,25 +24,6 @@ profiles=$prefix/share/orch
 completion=$prefix/share/bash-completion/completions/orch
 
 fail() { echo "install.sh: $*" >&2; exit 1; }
-
-# The program opens these libraries itself. Prints the missing ones: by file (1), or by the package for apt-get (2) or dnf (3).
-missing_libraries() { # COLUMN
-    known=$(ldconfig -p)
-    for row in libsqlite3.so.0:libsqlite3-0:sqlite-libs libssl.so.3:libssl3:openssl-libs libzstd.so.1:libzstd1:libzstd; do
-        case $known in *"${row%%:*} "*) ;; *) echo "$row" | cut -d: -f"$1" ;; esac
-    done
-}
-
-install_libraries() {
-    [ -n "$(missing_libraries 1)" ] || return 0
-    if command -v apt-get >/dev/null; then
-        apt-get update -qq >&2 || true # one broken source need not stop the installation
-        missing_libraries 2 | DEBIAN_FRONTEND=noninteractive xargs apt-get install -y --no-install-recommends >&2 || true
-    elif command -v dnf >/dev/null; then
-        missing_libraries 3 | xargs dnf install -y >&2 || true
-    fi
-    [ -z "$(missing_libraries 1)" ] || fail "install these libraries first: $(missing_libraries 1 | xargs)"
-}
 
 # Files are replaced by a rename, because the old program may be running. Both functions set $changed.
 changed=

@@ -127,7 +127,7 @@ make_tar() {
     [ -z "${ORCH_PACKAGE_FAST-}" ] || level=1
     install -D -m 755 "$binary" "$work/$name/orch"
     install -m 755 "$root/packaging/install.sh" "$work/$name/"
-    install -m 644 "$root"/packaging/{lifecycle.sh,*.service,daemon.json,firewall/*} "$root"/{LICENSE,NOTICE} "$work/$name/"
+    install -m 644 "$root"/packaging/{lifecycle.sh,dependencies.sh,*.service,daemon.json,firewall/*} "$root"/{LICENSE,NOTICE} "$work/$name/"
     copy_manual "$work/$name/doc"
     tar -C "$work" --owner=0 --group=0 --numeric-owner -I "gzip -$level" -cf "$out/$name.tar.gz" "$name"
     echo "$out/$name.tar.gz"

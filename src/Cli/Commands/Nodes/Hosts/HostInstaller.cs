@@ -1,35 +1,17 @@
-using System.Buffers.Binary;
 using System.Formats.Tar;
 using System.IO.Compression;
-using System.Security.Cryptography;
+using Orchestrator.Cli.Commands.Releases;
 
 namespace Orchestrator.Cli.Commands.Nodes.Hosts;
 
 /// <summary>Inspects a host, installs orch on it, and removes it, with the scripts that this program contains.</summary>
 internal static class HostInstaller
 {
-    /// <param name="path">The program to install; null: this one.</param>
-    internal static HostProgram Program(string? path)
-    {
-        var program = path ?? Environment.ProcessPath ?? throw new CommandException(
-            "the path of the running program is unknown: name an orch binary with --program");
-        if (path is null && File.Exists(Path.Combine(AppContext.BaseDirectory, "orch.dll")))
-            throw new CommandException(
-                "this build of orch needs .NET, which other hosts do not have: name a release binary with --program");
-        using var file = File.OpenRead(program);
-        var machine = MachineOf(file) ?? throw new CommandException($"{program} is not a Linux program for x86-64 or arm64");
-        file.Position = 0;
-        return new HostProgram(program, Convert.ToHexStringLower(SHA256.HashData(file)), machine);
-    }
-
-    /// <summary>Reads <c>e_machine</c> from the program's header, see elf(5).</summary>
-    private static string? MachineOf(Stream program)
-    {
-        Span<byte> header = stackalloc byte[20];
-        if (program.ReadAtLeast(header, header.Length, throwOnEndOfStream: false) < header.Length || !header.StartsWith("\u007fELF"u8))
-            return null;
-        return BinaryPrimitives.ReadUInt16LittleEndian(header[18..]) switch { 62 => "x86_64", 183 => "aarch64", _ => null };
-    }
+    private static readonly string[] Resources =
+    [
+        "install-upload.sh", "install.sh", "dependencies.sh", "lifecycle.sh", "wipe.sh",
+        "orch.service", "orch-containers.service", "daemon.json", "orch.ufw", "orch.xml",
+    ];
 
     internal static async Task<RemoteHostFacts> InspectAsync(SshHost host, CancellationToken stop)
     {
@@ -44,34 +26,56 @@ internal static class HostInstaller
         }
     }
 
-    internal static Task<string> InstallAsync(SshHost host, RemoteHostFacts facts, HostProgram program, CancellationToken stop) =>
-        host.RunAsync("the installation", Unpacking(facts, "install.sh --quiet"), input => PackAsync(input, program, stop), stop);
+    /// <summary>
+    /// Installs or upgrades orch, also after an interrupted attempt. The daemon then runs the file's program. Once the upload is complete,
+    /// the installation runs to its end even if the connection is lost.
+    /// </summary>
+    /// <returns>A sentence with the version that runs.</returns>
+    internal static async Task<string> InstallAsync(
+        SshHost host, RemoteHostFacts facts, ReleaseSource release, ReleaseFile file, CancellationToken stop)
+    {
+        // The file is opened here, because an error while the input is written would pass for a closed connection.
+        await using var content = File.OpenRead(await release.FetchAsync(file, stop));
+        var command = Unpacking(facts, $"install-upload.sh {UploadName(file.Format)} {file.Sha256} {file.ProgramDigest}");
+        var output = await host.RunAsync("the installation", command, to => PackAsync(to, content, file.Format, stop), stop);
+        return output.Trim().Split('\n')[^1]; // a login script may print lines of its own
+    }
 
     /// <summary>Removes orch and all its data from the host.</summary>
     internal static Task<string> PurgeAsync(SshHost host, RemoteHostFacts facts, CancellationToken stop) =>
-        host.RunAsync("the removal", Unpacking(facts, "wipe.sh"), input => PackAsync(input, program: null, stop), stop);
+        host.RunAsync("the removal", Unpacking(facts, "wipe.sh"), input => PackAsync(input, upload: null, format: null, stop), stop);
 
-    /// <summary>Writes the scripts and their files as a compressed archive.</summary>
-    internal static async Task PackAsync(Stream to, HostProgram? program, CancellationToken stop)
+    /// <summary>Writes the scripts and their files as a compressed archive, and then the package or program.</summary>
+    internal static async Task PackAsync(Stream to, Stream? upload, PackageFormat? format, CancellationToken stop)
     {
-        await using var packed = new GZipStream(to, CompressionLevel.Fastest, leaveOpen: true);
+        var level = format is null ? CompressionLevel.Fastest : CompressionLevel.NoCompression; // a package is compressed already
+        await using var packed = new GZipStream(to, level, leaveOpen: true);
         await using var archive = new TarWriter(packed);
-        foreach (var name in (string[])
-            ["install.sh", "lifecycle.sh", "wipe.sh", "orch.service", "orch-containers.service", "daemon.json", "orch.ufw", "orch.xml"])
+        foreach (var name in Resources)
         {
             await using var content = Open(name);
             await archive.WriteEntryAsync(new PaxTarEntry(TarEntryType.RegularFile, name) { DataStream = content }, stop);
         }
 
-        if (program is null)
-            return;
-        await using var binary = File.OpenRead(program.Path);
-        await archive.WriteEntryAsync(new PaxTarEntry(TarEntryType.RegularFile, "orch") { DataStream = binary }, stop);
+        if (upload is not null)
+            await archive.WriteEntryAsync(new PaxTarEntry(TarEntryType.RegularFile, UploadName(format)) { DataStream = upload }, stop);
     }
 
-    /// <summary>The command that unpacks the archive from its input, and runs one of its scripts as root.</summary>
+    private static string UploadName(PackageFormat? format) => format switch
+    {
+        PackageFormat.Deb => "orch.deb",
+        PackageFormat.Rpm => "orch.rpm",
+        PackageFormat.Tarball => "orch.tar.gz",
+        _ => "orch",
+    };
+
+    /// <summary>
+    /// The command that unpacks the archive from its input, and runs one of its scripts as root. The script has a session of its own, so
+    /// the end of the login sends it no signal. /tmp is often in memory, hence /var/tmp. -m ignores the laptop's clock.
+    /// </summary>
     private static string Unpacking(RemoteHostFacts facts, string script) =>
-        $"folder=$(mktemp -d) && trap 'rm -rf \"$folder\"' EXIT && tar -xzf - -C \"$folder\" && {facts.Sudo}sh \"$folder\"/{script}";
+        $"{facts.Sudo}setsid -w sh -c 'folder=$(mktemp -d /var/tmp/orch-upload.XXXXXX) && trap \"rm -rf $folder\" EXIT"
+            + $" && tar -xzmf - -C $folder && sh $folder/{script}'";
 
     private static async Task SendAsync(string resource, Stream to, CancellationToken stop)
     {

@@ -1,11 +1,8 @@
 using System.Globalization;
+using Orchestrator.Cli.Commands.Releases;
 using Orchestrator.Daemon.Diagnosis;
 
 namespace Orchestrator.Cli.Commands.Nodes.Hosts;
-
-/// <summary>The program that <c>orch node add</c> installs.</summary>
-/// <param name="Machine">Its CPU architecture, as uname(1) names it.</param>
-internal sealed record HostProgram(string Path, string Digest, string Machine);
 
 /// <summary>Decides whether a host can become a node, and whether orch has to be installed there.</summary>
 /// <param name="Problems">Error messages; empty if it can.</param>
@@ -13,16 +10,14 @@ internal sealed record HostPlan(IReadOnlyList<string> Problems, bool Installs)
 {
     private const long MinFreeBytes = 1L << 30;
 
-    internal static HostPlan Create(RemoteHostFacts host, HostProgram program)
+    internal static HostPlan Create(RemoteHostFacts host, PackagePlan package)
     {
         var problems = new List<string>();
         if (host.Root == "no")
             problems.Add(
                 "this user is not root, and sudo wants a password: log in as root, or allow this user sudo without a password (NOPASSWD)");
-        if (host.Machine != program.Machine && !host.Packaged)
-            problems.Add(
-                $"its CPU is {host.Machine}, but this orch is for {program.Machine}: "
-                    + $"install a package there first, or name a binary for {host.Machine} with --program");
+        if (package.Problem is not null && !host.Packaged)
+            problems.Add(package.Problem);
         if (KernelOf(host.Kernel) < HostFindings.OldestKernel)
             problems.Add($"its kernel {host.Kernel} is older than {HostFindings.OldestKernel}");
         if (!host.Systemd)
@@ -35,7 +30,7 @@ internal sealed record HostPlan(IReadOnlyList<string> Problems, bool Installs)
             problems.Add("orch is installed there, but its daemon is not running: run 'systemctl start orch' there");
         problems.AddRange(host.Busy.Select(port => $"another program uses port {port}, which nodes need"));
         // A package is the administrator's choice, and nodes of different releases work together.
-        return new HostPlan(problems, Installs: !host.Packaged && (host.Digest != program.Digest || !host.Active));
+        return new HostPlan(problems, Installs: !host.Packaged && !package.IsRunning);
     }
 
     /// <summary>Reads the numbers at the start of a release such as <c>6.1.0-37-amd64</c>.</summary>

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Releases;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
@@ -22,11 +23,11 @@ internal static class NodeAddCommand
         var manager = Flags.Switch("--manager", "Add the host as a manager");
         var labels = Flags.List("--label", "Add a node label (key=value)", "list");
         var advertise = Flags.Text("--advertise-addr", "Address at which other nodes reach the host (format: <ip|interface>[:port])");
-        var program = Flags.Text("--program", "orch binary to install (default: this program)", "file");
+        var source = new ReleaseFlags();
         var ssh = SshOptions();
         var name = Flags.One("[USER@]HOST[:PORT]");
         return new Command("add", "Install orch on another host through ssh, and add it to the swarm")
-            .WithAction(shell, [manager, labels, advertise, program, ssh, name], async (call, stop) =>
+            .WithAction(shell, [manager, labels, advertise, .. source.Options, ssh, name], async (call, stop) =>
         {
             var wanted = FlagValues.Pairs(new Dictionary<string, string>(StringComparer.Ordinal), call.Get(labels));
             var swarm = await call.Client.GetAsync<Swarm>("/swarm", stop); // refused unless this node is a manager
@@ -38,7 +39,8 @@ internal static class NodeAddCommand
                 RemoteAddrs = [.. (await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm.RemoteManagers.Select(m => m.Addr)],
             };
             using var host = new SshHost(call.Get(name), call.Get(ssh) ?? [], shell.PathOf("ssh"));
-            var facts = await PrepareAsync(shell, host, HostInstaller.Program(call.Get(program)), stop);
+            using var release = await source.OpenAsync(call, stop);
+            var facts = await PrepareAsync(shell, host, release, stop);
             var id = await JoinAsync(call, host, facts, request, stop);
             await NodeCommands.ChangeAsync(call, id, node => Completed(node.Spec, call.Get(manager), wanted), stop);
             await ReadyAsync(call, host, id, call.Get(manager), stop);
@@ -60,10 +62,11 @@ internal static class NodeAddCommand
     }
 
     /// <summary>Checks the host and installs orch there, unless it runs this program already.</summary>
-    private static async Task<RemoteHostFacts> PrepareAsync(Shell shell, SshHost host, HostProgram program, CancellationToken stop)
+    private static async Task<RemoteHostFacts> PrepareAsync(Shell shell, SshHost host, ReleaseSource release, CancellationToken stop)
     {
         var facts = await HostInstaller.InspectAsync(host, stop);
-        var plan = HostPlan.Create(facts, program);
+        var package = PackagePlan.Create(release.Files, facts);
+        var plan = HostPlan.Create(facts, package);
         if (plan.Problems.Count > 0)
             throw new CommandException(string.Join('\n', plan.Problems.Select(p => $"{host.Name}: {p}")));
         await PrintAsync(shell, $"{host.Name}: Linux {facts.Kernel}, {facts.Machine}, {facts.FreeBytes >> 30} GiB free");
@@ -73,7 +76,7 @@ internal static class NodeAddCommand
             return facts;
         }
         await PrintAsync(shell, $"{host.Name}: {(facts.Version is null ? "installing orch" : $"replacing orch {facts.Version}")}");
-        await PrintAsync(shell, $"{host.Name}: {(await HostInstaller.InstallAsync(host, facts, program, stop)).Trim()}");
+        await PrintAsync(shell, $"{host.Name}: {(await HostInstaller.InstallAsync(host, facts, release, package.File!, stop)).Trim()}");
         return facts;
     }
 

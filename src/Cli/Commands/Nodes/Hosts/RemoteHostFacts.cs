@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Orchestrator.Cli.Commands.Releases;
 
 namespace Orchestrator.Cli.Commands.Nodes.Hosts;
 
@@ -20,11 +21,23 @@ internal sealed record RemoteHostFacts
     /// <summary>The version of the installed orch; null if orch is not installed.</summary>
     internal string? Version { get; init; }
 
-    /// <summary>The SHA-256 of the installed program, in hexadecimal.</summary>
+    /// <summary>The SHA-256 of the program that the daemon runs, in hexadecimal.</summary>
     internal string? Digest { get; init; }
 
     /// <summary>It belongs to a Debian package or an RPM.</summary>
-    internal bool Packaged { get; init; }
+    internal bool Packaged => Package is not null;
+
+    /// <summary>The package that owns the installed program; null for a tarball, a bare program, or no installation.</summary>
+    internal PackageFormat? Package { get; init; }
+
+    /// <summary>The format that the host's package manager installs; null if the host has neither apt nor dnf.</summary>
+    internal PackageFormat? PackageManager { get; init; }
+
+    /// <summary>dpkg was interrupted while it installed orch.</summary>
+    internal bool IsUnfinished { get; init; }
+
+    /// <summary>The program's file was replaced after the daemon had started.</summary>
+    internal bool IsRestartPending { get; init; }
 
     /// <summary>Its daemon runs.</summary>
     internal bool Active { get; init; }
@@ -52,10 +65,16 @@ internal sealed record RemoteHostFacts
                 : throw new FormatException("the free space cannot be read"),
             Version = lines["version"].FirstOrDefault()?.Split(' ')[^1],
             Digest = lines["digest"].FirstOrDefault(),
-            Packaged = lines.Contains("package"),
+            Package = Format("package"),
+            PackageManager = Format("installer"),
+            IsUnfinished = lines.Contains("unfinished"),
+            IsRestartPending = lines.Contains("replaced"),
             Active = lines.Contains("active"),
             Busy = [.. lines["busy"]],
         };
+
+        PackageFormat? Format(string key) =>
+            lines[key].FirstOrDefault() switch { "deb" => PackageFormat.Deb, "rpm" => PackageFormat.Rpm, _ => null };
 
         string Needed(string key) => lines[key].FirstOrDefault() ?? throw new FormatException($"the host did not say its '{key}'");
     }

@@ -13,12 +13,25 @@ say free "$(df -Pk "$folder" | tail -n 1 | tr -s ' ' | cut -d ' ' -f 4)"
 if program=$(command -v orch); then
     say version "$("$program" --version)"
     program=$(readlink -f "$program")
-    if dpkg-query -S "$program" >/dev/null 2>&1 || rpm -qf "$program" >/dev/null 2>&1; then say package yes; fi
+    if dpkg-query -S "$program" >/dev/null 2>&1; then
+        say package deb
+        dpkg-query -s orch | grep -q '^Status: .* ok installed$' || say unfinished yes
+    elif rpm -qf "$program" >/dev/null 2>&1; then
+        say package rpm
+    fi
+fi
+# Either family can have the other's tools, so the package that owns the shell decides.
+if command -v apt-get >/dev/null && dpkg-query -S '*/bin/sh' >/dev/null 2>&1; then
+    say installer deb
+elif command -v dnf >/dev/null && rpm -q --whatprovides /bin/sh >/dev/null 2>&1; then
+    say installer rpm
 fi
 if systemctl is-active --quiet orch.service 2>/dev/null; then
     say active yes
     # The program that runs, which a failed upgrade may have left behind the installed one.
-    say digest "$($sudo sha256sum "/proc/$(systemctl show -P MainPID orch.service)/exe" 2>/dev/null | cut -c 1-64)"
+    running=/proc/$(systemctl show -P MainPID orch.service)/exe
+    say digest "$($sudo sha256sum "$running" 2>/dev/null | cut -c 1-64)"
+    case $($sudo readlink "$running") in *' (deleted)') say replaced yes ;; esac
 else
     # 2377 and 4789 in hexadecimal; 0A: a socket that listens
     if grep -qs ':0949 [0-9A-F:]* 0A ' /proc/net/tcp /proc/net/tcp6; then say busy 2377/tcp; fi

@@ -1,11 +1,12 @@
 using Orchestrator.Cli.Commands.Nodes.Hosts;
+using Orchestrator.Cli.Commands.Releases;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Nodes;
 
 public sealed class HostPlanTests
 {
-    private static readonly HostProgram Ours = new("/usr/bin/orch", "abc", "x86_64");
+    private static readonly ReleaseFile[] Ours = [new("orch", null, "x86_64", "abc", "abc")];
 
     [Fact]
     public void A_host_without_orch_gets_it() =>
@@ -15,14 +16,14 @@ public sealed class HostPlanTests
     [InlineData("digest=abc\nactive=yes", false)]
     [InlineData("digest=abc", true)]
     [InlineData("digest=other\nactive=yes", true)]
-    [InlineData("digest=other\nactive=yes\npackage=yes", false)]
+    [InlineData("digest=other\nactive=yes\npackage=deb", false)]
     public void Orch_is_installed_again_unless_the_same_program_runs_or_a_package_has_it(string found, bool installs) =>
         Assert.Equal((0, installs),
             Decide($"root=sudo\nkernel=5.14.0-4.el9\nmachine=x86_64\nsystemd=yes\nfree=9000000\nversion=orch version 0.5.0\n{found}\n"));
 
     [Theory]
-    [InlineData("active=yes\npackage=yes", 0)]
-    [InlineData("package=yes", 1)]
+    [InlineData("active=yes\npackage=deb", 0)]
+    [InlineData("package=deb", 1)]
     [InlineData("active=yes", 1)]
     public void A_host_with_another_cpu_can_join_if_it_runs_a_package(string found, int problems) =>
         Assert.Equal(problems, Decide($"root=yes\nkernel=6.1.0\nmachine=aarch64\nsystemd=yes\nfree=9000000\n{found}\n").Problems);
@@ -32,7 +33,7 @@ public sealed class HostPlanTests
     {
         var facts = RemoteHostFacts.Parse(
             "Welcome!\r\nroot=no\nkernel=5.10.0-8-arm64\nmachine=aarch64\nfree=512000\nbusy=2377/tcp\nbusy=4789/udp\n");
-        var problems = string.Join('\n', HostPlan.Create(facts, Ours).Problems);
+        var problems = string.Join('\n', HostPlan.Create(facts, PackagePlan.Create(Ours, facts)).Problems);
         foreach (var named in (string[])["not root", "aarch64", "5.10.0-8-arm64 is older than 5.14", "systemd", "500 MiB", "2377/tcp",
             "4789/udp"])
             Assert.Contains(named, problems, StringComparison.Ordinal);
@@ -61,7 +62,8 @@ public sealed class HostPlanTests
 
     private static (int Problems, bool Installs) Decide(string found)
     {
-        var plan = HostPlan.Create(RemoteHostFacts.Parse(found), Ours);
+        var facts = RemoteHostFacts.Parse(found);
+        var plan = HostPlan.Create(facts, PackagePlan.Create(Ours, facts));
         return (plan.Problems.Count, plan.Installs);
     }
 }
