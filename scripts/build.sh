@@ -4,6 +4,7 @@
 #   quick     code that is compiled while it runs: takes up to a minute
 #   portable  the same in one file with .NET's runtime, for hosts without .NET
 #   arm64     the release binary for arm64 hosts, built on x86-64
+#   client    the client alone, as machine code for this system
 
 # Settings of .NET for the compilers. They run too briefly to gain from profiling themselves, which costs a third of their time, and they
 # allocate so much that few large garbage collections on one thread are the cheapest.
@@ -41,13 +42,17 @@ build_orch() {
 publish() {
     command -v dotnet >/dev/null || { say "the .NET 10 SDK is needed to build orch: no 'dotnet' on PATH"; exit 1; }
     need_packages libsqlite3-0
-    local log="$root/build/$1.log" parts="$root/build/$1.parts" stamp out options=()
+    local log="$root/build/$1.log" parts="$root/build/$1.parts" project=Server stamp out options=()
     stamp=$(fingerprint)
     out="$root/build/$1-${stamp:0:16}"
     if [ "$1" = release ]; then
         need_packages gcc libc6-dev
         options=(-p:NativeDebugSymbols=false) # they would be made, linked and removed again
         say "building the release binary, which takes some minutes…"
+    elif [ "$1" = client ]; then
+        need_packages gcc libc6-dev
+        project=Client options=(-p:PublishAot=true -p:NativeDebugSymbols=false)
+        say "building the native client, which takes some minutes…"
     elif [ "$1" = portable ]; then
         say "building, which takes some minutes…"
         options=(-p:PublishAot=false -p:SelfContained=true -p:PublishSingleFile=true)
@@ -64,7 +69,7 @@ publish() {
     # The analyzers are left to ./test.
     options+=(-p:RunAnalyzers=false -p:EnforceCodeStyleInBuild=false)
     # Each kind has its own folder for the compiler's files, so that several can be built at the same time.
-    if ! compile publish "$root/src/Cli/Cli.csproj" -o "$out" -p:ArtifactsPath="$parts" "${options[@]}" >"$log" 2>&1 </dev/null; then
+    if ! compile publish "$root/src/$project/$project.csproj" -o "$out" -p:ArtifactsPath="$parts" "${options[@]}" >"$log" 2>&1 </dev/null; then
         cat "$log" >&2
         say "the build failed; its output is above and in $log"
         exit 1

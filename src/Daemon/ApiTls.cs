@@ -1,5 +1,4 @@
 using System.Net.Security;
-using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
@@ -14,7 +13,7 @@ using Orchestrator.Shared.Security;
 namespace Orchestrator.Daemon;
 
 /// <summary>
-/// The Engine API over TCP: TLS 1.3 only, for clients with a certificate from the operator's CA. A client with no certificate, or an
+/// The Engine API over TCP: TLS only, for clients with a certificate from the operator's CA. A client with no certificate, or an
 /// invalid one, still completes the handshake, because a TLS alert can't carry an error message. Every call of such a client gets an error
 /// that explains the problem.
 /// </summary>
@@ -112,7 +111,8 @@ internal sealed class ApiTls(ApiCertificates certificates, TimeProvider time, IL
         return new(
             new SslServerAuthenticationOptions
             {
-                EnabledSslProtocols = SslProtocols.Tls13,
+                EnabledSslProtocols = PortableTls.Protocols,
+                CipherSuitesPolicy = PortableTls.CipherSuites,
                 AllowTlsResume = false,
                 AllowRenegotiation = false,
                 ApplicationProtocols = [MutualTls.Http11],

@@ -17,6 +17,9 @@ public sealed partial class DockerIgnore
 
     public bool IsEmpty => rules.IsEmpty;
 
+    /// <summary>A pattern begins with <c>!</c>, so a file below an excluded directory may be included.</summary>
+    public bool HasExceptions => rules.Any(rule => !rule.Excludes);
+
     /// <param name="where">The name of the file or flag, for error messages.</param>
     /// <exception cref="ImageException">A pattern is invalid.</exception>
     public static DockerIgnore Parse(string text, string where = ".dockerignore")

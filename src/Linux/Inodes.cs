@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Linux;
 

@@ -16,10 +16,13 @@ internal sealed class ClientConfig(string folder)
     internal static ClientConfig Create(IReadOnlyDictionary<string, string> environment, string? flag = null) => new(
         !string.IsNullOrEmpty(flag) ? flag
         : environment.GetValueOrDefault("DOCKER_CONFIG") is { Length: > 0 } folder ? folder
-        : Path.Combine(environment.GetValueOrDefault("HOME") ?? "/", ".docker"))
+        : Path.Combine(HomeOf(environment), ".docker"))
     {
         Credentials = environment.GetValueOrDefault(Registries.RegistryLogins.Variable),
     };
+
+    internal static string HomeOf(IReadOnlyDictionary<string, string> environment) =>
+        environment.GetValueOrDefault(OperatingSystem.IsWindows() ? "USERPROFILE" : "HOME") ?? "/";
 
     /// <summary>The text of DOCKER_AUTH_CONFIG; null: it is not set.</summary>
     internal string? Credentials { get; init; }
@@ -60,7 +63,7 @@ internal sealed class ClientConfig(string folder)
     /// </summary>
     internal void Write(JsonObject config)
     {
-        Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        PrivateFiles.CreateDirectory(folder);
         // If the file is a symbolic link, keep the link and replace its target.
         var target = File.Exists(FilePath) && File.ResolveLinkTarget(FilePath, returnFinalTarget: true) is { } linked
             ? linked.FullName
@@ -70,6 +73,7 @@ internal sealed class ClientConfig(string folder)
             text, new JsonWriterOptions
             {
                 Indented = true, IndentCharacter = '\t', IndentSize = 1, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+                NewLine = "\n",
             }))
             config.WriteTo(json);
         AtomicFile.Replace(target, text.WrittenSpan, AtomicFile.OwnerOnly, $".{Environment.ProcessId}.new");

@@ -1,6 +1,5 @@
-using System.Globalization;
 using System.Net.Sockets;
-using Orchestrator.Linux;
+using Orchestrator.Cli.Local;
 
 namespace Orchestrator.Cli.Client;
 
@@ -23,6 +22,12 @@ internal static class DaemonAdvice
         {
             return $"Cannot connect to the orch daemon at {address.Url} (set by {address.ChosenBy}): {error.Message}. "
                 + $"Start a daemon on that host: orch daemon -H tcp://ADDRESS:{tcp.Port} --tlsverify …";
+        }
+
+        if (address is { IsForClientProgram: true, ChosenBy: "default" } && !File.Exists(address.Path))
+        {
+            return "No cluster is selected. Create one with \"orch setup root@HOST\", choose one with \"orch context use NAME\", "
+                + $"or set ORCH_HOST=ssh://USER@HOST or {EngineAddress.TokenVariable}";
         }
 
         var why = address.ChosenBy == "default"
@@ -48,10 +53,9 @@ internal static class DaemonAdvice
     /// <summary>The group's name, or its id if /etc/group lacks it. Null if the user may not even see the socket.</summary>
     private static string? GroupOf(string socket, string root)
     {
-        if (!File.Exists(socket)
-            || FileOps.Status(File.ResolveLinkTarget(socket, returnFinalTarget: true)?.FullName ?? socket) is not { } file)
+        if (LocalProgram.Ask("stat", ["-L", "-c", "%g", "--", socket])?.Trim() is not { } id)
             return null;
-        var (id, groups) = (file.Gid.ToString(CultureInfo.InvariantCulture), Path.Combine(root, "etc/group"));
+        var groups = Path.Combine(root, "etc/group");
         return (File.Exists(groups) ? File.ReadLines(groups) : []).Select(line => line.Split(':'))
             .FirstOrDefault(fields => fields.Length > 2 && fields[2] == id)?[0] ?? id;
     }

@@ -1,54 +1,22 @@
 using System.Net.Sockets;
-using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Cli.Client;
 
 /// <summary>A connection to a daemon, between two HTTP exchanges or before the first.</summary>
-internal sealed class DaemonConnection(Socket socket, Stream stream) : IDisposable
+internal abstract class DaemonConnection(Stream stream) : IDisposable
 {
-    internal Socket Socket => socket;
-
-    /// <summary>Disposing the stream closes the socket.</summary>
+    /// <summary>Disposing the stream closes the connection.</summary>
     internal Stream Stream => stream;
 
     /// <summary>Whether the daemon has closed the connection, or has sent data without a request.</summary>
-    internal bool HasEnded => socket.Poll(0, SelectMode.SelectRead);
-
-    /// <summary>Connects to a unix socket, which succeeds or fails at once.</summary>
-    /// <exception cref="SocketException">No daemon listens there.</exception>
-    internal static DaemonConnection Unix(string path)
-    {
-        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        try
-        {
-            socket.Connect(new UnixDomainSocketEndPoint(path));
-            return new DaemonConnection(socket, new NetworkStream(socket, ownsSocket: true));
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
+    internal abstract bool HasEnded { get; }
 
     /// <summary>Ends the input to the daemon and keeps reading its output.</summary>
     /// <exception cref="IOException">The daemon has ended the connection.</exception>
-    internal void CloseInput()
-    {
-        if (stream is HalfCloseTlsStream tls)
-            tls.EndWritesAsync().GetAwaiter().GetResult();
-        else
-            socket.Shutdown(SocketShutdown.Send);
-    }
+    internal abstract void CloseInput();
 
-    /// <summary>
-    /// Whether a failed read means the normal end of the daemon's output. If the daemon closes a unix socket before it has read all our
-    /// input, we first receive everything that it sent and then ECONNRESET (unix(7)). With TCP, output may be lost, so there it is an
-    /// error.
-    /// </summary>
-    internal bool IsEnd(IOException failure) =>
-        socket.AddressFamily == AddressFamily.Unix
-            && failure.InnerException is SocketException { SocketErrorCode: SocketError.ConnectionReset };
+    /// <summary>Whether a failed read means the normal end of the daemon's output.</summary>
+    internal virtual bool IsEnd(IOException failure) => false;
 
     /// <summary>Runs an exchange that blocks the caller's thread. If it fails or is cancelled, the connection is closed.</summary>
     /// <exception cref="IOException">The connection broke, or the response is not valid HTTP.</exception>
@@ -79,17 +47,7 @@ internal sealed class DaemonConnection(Socket socket, Stream stream) : IDisposab
         stop.UnsafeRegister(static c => ((DaemonConnection)c!).Abort(), this);
 
     /// <summary>Makes all reads and writes in progress fail.</summary>
-    internal void Abort()
-    {
-        try
-        {
-            socket.Shutdown(SocketShutdown.Both);
-        }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException)
-        {
-            // The connection is already closed.
-        }
-    }
+    internal abstract void Abort();
 
     public void Dispose() => stream.Dispose();
 }

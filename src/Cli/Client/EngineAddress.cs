@@ -27,6 +27,9 @@ internal sealed record EngineAddress(string Path, string ChosenBy)
     /// <summary>The other host, which ssh connects to; null for the other two.</summary>
     internal SshAddress? Ssh { get; init; }
 
+    /// <summary>This program has no daemon that the user could start.</summary>
+    internal bool IsForClientProgram { get; init; }
+
     internal static string[] HostVariables { get; } = ["ORCH_HOST", "DOCKER_HOST"];
 
     internal string Url =>

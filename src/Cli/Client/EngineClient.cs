@@ -272,7 +272,7 @@ internal sealed class EngineClient : IDisposable
         stop.ThrowIfCancellationRequested();
         return ssh is not null
             ? ssh.Dial()
-            : managers is [] ? DaemonConnection.Unix(Address.Path) : DialTlsAsync(stop).GetAwaiter().GetResult();
+            : managers is [] ? SocketConnection.Unix(Address.Path) : DialTlsAsync(stop).GetAwaiter().GetResult();
     }
 
     private static EngineTls[] CreateTls(EngineAddress address, TimeProvider time) =>

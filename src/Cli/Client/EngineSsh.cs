@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using System.Net.Sockets;
-using Orchestrator.Linux;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Client;
 
@@ -12,7 +11,7 @@ internal sealed class EngineSsh(SshAddress to, string program) : IDisposable
     private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(1);
 
     private readonly Lock guard = new();
-    private readonly List<Task> relays = [];
+    private readonly List<Task> exits = [];
 
     /// <exception cref="EngineUnreachableException">There is no ssh program.</exception>
     internal DaemonConnection Dial()
@@ -31,46 +30,85 @@ internal sealed class EngineSsh(SshAddress to, string program) : IDisposable
             throw new EngineUnreachableException($"cannot connect to {to.Url}: {program} cannot be started: {e.Message}", e);
         }
 
-        // A connection is a socket, whose ends can be closed singly and tested for their end.
-        var (ours, theirs) = SocketPair.Create();
+        var connection =
+            new Connection(ssh, new Pipes(ssh.StandardInput.BaseStream, ssh.StandardOutput.BaseStream), ssh.WaitForExitAsync());
         lock (guard)
         {
-            relays.RemoveAll(relay => relay.IsCompletedSuccessfully);
-            relays.Add(RelayAsync(ssh, new NetworkStream(theirs, ownsSocket: true)));
+            exits.RemoveAll(exit => exit.IsCompleted);
+            exits.Add(connection.Exit);
         }
 
-        return new DaemonConnection(ours, new NetworkStream(ours, ownsSocket: true));
+        return connection;
     }
 
     /// <summary>Waits briefly for the ssh programs, which end with their connections.</summary>
     public void Dispose()
     {
         lock (guard)
-            Task.WaitAll([.. relays], ExitTimeout);
+            Task.WaitAll([.. exits], ExitTimeout);
     }
 
-    private static async Task RelayAsync(Process ssh, NetworkStream connection)
+    private sealed class Connection(Process ssh, Pipes pipes, Task exit) : DaemonConnection(pipes)
     {
-        using (ssh)
-        await using (connection)
-        {
-            var input = CopyAsync(connection, ssh.StandardInput.BaseStream, ssh.StandardInput.Close);
-            await CopyAsync(ssh.StandardOutput.BaseStream, connection, () => connection.Socket.Shutdown(SocketShutdown.Send));
-            await input;
-            await ssh.WaitForExitAsync();
-        }
+        internal Task Exit => exit;
+
+        internal override bool HasEnded => exit.IsCompleted;
+
+        internal override void CloseInput() => pipes.CloseInput();
+
+        internal override void Abort() => ssh.Kill();
     }
 
-    private static async Task CopyAsync(Stream from, Stream to, Action end)
+    /// <summary>The input and the output of ssh as one stream.</summary>
+    private sealed class Pipes(Stream input, Stream output) : AsyncForwardStream
     {
-        try
+        public override bool CanRead => true;
+
+        public override bool CanWrite => true;
+
+        internal void CloseInput() => input.Dispose();
+
+        public override int Read(Span<byte> buffer) => output.Read(buffer);
+
+        public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+            output.ReadAsync(buffer, cancellationToken);
+
+        // On Windows, the stream of a child's input has a buffer.
+        public override void Write(ReadOnlySpan<byte> buffer)
         {
-            await from.CopyToAsync(to);
-            end();
+            input.Write(buffer);
+            input.Flush();
         }
-        catch (Exception e) when (e is IOException or SocketException or ObjectDisposedException)
+
+        public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
         {
-            // One side has closed its connection. The other side sees the end of its stream.
+            await input.WriteAsync(buffer, cancellationToken);
+            await input.FlushAsync(cancellationToken);
+        }
+
+        public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        protected override void Dispose(bool disposing)
+        {
+            if (disposing)
+            {
+                using (output)
+                    CloseQuietly();
+            }
+
+            base.Dispose(disposing);
+        }
+
+        private void CloseQuietly()
+        {
+            try
+            {
+                CloseInput();
+            }
+            catch (IOException)
+            {
+                // ssh has ended, and the write that it missed has already failed.
+            }
         }
     }
 }

@@ -11,7 +11,7 @@ using Orchestrator.Shared.Security;
 namespace Orchestrator.Cli.Client;
 
 /// <summary>
-/// Connects to a daemon over TCP with TLS 1.3. The client presents a certificate, and checks that the daemon's certificate is for the
+/// Connects to a daemon over TCP with TLS. The client presents a certificate, and checks that the daemon's certificate is for the
 /// address.
 /// </summary>
 internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
@@ -36,10 +36,10 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
             await socket.ConnectAsync(to.Host, to.Port, deadline.Token);
             TcpKeepAlive.ForClients.Apply(socket);
             if (to.IsPlain)
-                return new DaemonConnection(socket, new NetworkStream(socket, ownsSocket: true));
+                return new SocketConnection(socket, new NetworkStream(socket, ownsSocket: true));
             tls = new SslStream(new NetworkStream(socket, ownsSocket: true), leaveInnerStreamOpen: false);
             await tls.AuthenticateAsClientAsync(Options(ownCertificate), deadline.Token);
-            return new DaemonConnection(socket, new HalfCloseTlsStream(tls));
+            return new SocketConnection(socket, new HalfCloseTlsStream(tls));
         }
         catch (Exception failure)
         {
@@ -50,7 +50,7 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
                 throw new EngineUnreachableException(
                     $"the daemon at {url} did not answer within {ConnectTimeout.TotalSeconds:0} seconds", failure);
             if (failure is AuthenticationException or IOException)
-                throw new EngineUnreachableException($"no TLS 1.3 connection to {url}; is it a daemon started with --tlsverify? {(failure.InnerException ?? failure).Message}", failure);
+                throw new EngineUnreachableException($"no TLS connection to {url}; is it a daemon started with --tlsverify? {(failure.InnerException ?? failure).Message}", failure);
             throw;
         }
     }
@@ -85,7 +85,7 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
 
     private SslClientAuthenticationOptions Options(TlsCertificates? own) => new()
     {
-        EnabledSslProtocols = SslProtocols.Tls13,
+        EnabledSslProtocols = PortableTls.Protocols,
         AllowTlsResume = false,
         AllowRenegotiation = false,
         TargetHost = to.Host,

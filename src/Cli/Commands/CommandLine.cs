@@ -1,11 +1,13 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Runtime.InteropServices;
+using System.Text;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Client.Registries;
 using Orchestrator.Cli.Commands.Help;
+using Orchestrator.Cli.Local;
 using Orchestrator.Cli.Output;
-using Orchestrator.Lab;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Templates;
@@ -17,6 +19,13 @@ internal static class CommandLine
 {
     /// <summary>Docker's exit code for unknown flags and invalid values.</summary>
     internal const int BadFlag = 125;
+
+    internal static int PrintVersion(LocalTerminal terminal)
+    {
+        using var output = terminal.Open(LocalTerminal.Output);
+        output.Write(Encoding.UTF8.GetBytes($"orch version {Release.Version}\n"));
+        return 0;
+    }
 
     internal static async Task<int> RunAsync(string[] args, Shell shell, CancellationToken stop)
     {
@@ -38,9 +47,9 @@ internal static class CommandLine
         {
             return await FailAsync(shell, e.Message, e.ExitCode);
         }
-        catch (LabException e)
+        catch (Exception e) when (shell.HostCommands?.Translate(e) is { } failure)
         {
-            return await FailAsync(shell, e.Message, e.ExitCode);
+            return await FailAsync(shell, failure.Message, failure.ExitCode);
         }
         catch (EngineUnreachableException e)
         {

@@ -4,15 +4,12 @@ using Orchestrator.Cli.Commands.Alerts;
 using Orchestrator.Cli.Commands.Completions;
 using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Cli.Commands.Contexts;
-using Orchestrator.Cli.Commands.Daemons;
 using Orchestrator.Cli.Commands.Dashboards;
-using Orchestrator.Cli.Commands.Demo;
 using Orchestrator.Cli.Commands.Files;
 using Orchestrator.Cli.Commands.Forwarding;
 using Orchestrator.Cli.Commands.Help;
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Commands.Inspection;
-using Orchestrator.Cli.Commands.Lab;
 using Orchestrator.Cli.Commands.Logs;
 using Orchestrator.Cli.Commands.Manifests;
 using Orchestrator.Cli.Commands.Networks;
@@ -69,8 +66,8 @@ internal static class CommandTable
             root.Subcommands.Add(named);
             return root;
         }
-        foreach (var name in Names)
-            root.Subcommands.Add(Make(name, shell)!);
+        foreach (var command in Names.Select(name => Make(name, shell)).OfType<Command>())
+            root.Subcommands.Add(command);
         root.Subcommands.Add(CompletionCommand.Words(shell));
         return root;
     }
@@ -144,12 +141,9 @@ internal static class CommandTable
         "info" => SystemCommands.Info(shell),
         "events" => SystemCommands.Events(shell),
         "dashboard" => DashboardCommand.Create(shell),
-        "system" => TeardownCommand.Group(shell),
+        "system" => SystemCommands.Create(shell),
         "context" => ContextCommands.Create(shell),
-        "daemon" => DaemonCommand.Create(shell),
-        "runtime" => RuntimeCommand.Create(shell),
-        "demo" => DemoCommand.Create(shell),
-        "lab" => LabCommands.Create(shell),
+        "daemon" or "runtime" or "demo" or "lab" => shell.HostCommands?.Create(name, shell),
         "completion" => CompletionCommand.Create(shell),
         HelpCommand.Name => HelpCommand.Create(shell),
         CompletionCommand.Hidden => CompletionCommand.Words(shell),

@@ -1,14 +1,14 @@
 using System.Globalization;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Local;
 using Orchestrator.Cli.Output;
-using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands;
 
 /// <summary>The process context of one run of the command line: streams, environment, folder and clock. Tests supply their own.</summary>
-internal sealed class Shell
+internal sealed record Shell
 {
     private const int DefaultColumns = 80;
 
@@ -25,6 +25,17 @@ internal sealed class Shell
     internal required string Folder { get; init; }
     internal required TimeProvider Time { get; init; }
 
+    internal ILocalFiles Files { get; init; } = PortableFiles.Instance;
+
+    /// <summary>Used only for a stream that is a terminal.</summary>
+    internal LocalTerminal Terminal { get; init; } = new UnixTerminal();
+
+    /// <summary>Null in the client for laptops.</summary>
+    internal IHostCommands? HostCommands { get; init; }
+
+    /// <summary>This program has the daemon, so it can be installed on a server.</summary>
+    internal bool IsServerProgram => HostCommands is not null;
+
     internal bool IsTerminal { get; init; }
 
     /// <summary>Standard output is a terminal that understands control sequences, so lines can be redrawn.</summary>
@@ -35,14 +46,11 @@ internal sealed class Shell
     /// <summary>Like <see cref="Redraws"/>, for standard error.</summary>
     internal bool ErrorRedraws => ErrorIsTerminal && Environment.GetValueOrDefault("TERM") is not "dumb";
 
-    /// <summary>The width of the terminal at a file descriptor; 0 if it reports none.</summary>
-    internal Func<int, int> ReadColumns { get; init; } = _ => 0;
-
     /// <summary>The terminal of standard output, at its present width; null for a pipe or a file.</summary>
-    internal Screen? Screen => IsTerminal ? Measure(1) : null;
+    internal Screen? Screen => IsTerminal ? Measure(LocalTerminal.Output) : null;
 
     /// <summary>The same for standard error.</summary>
-    internal Screen? ErrorScreen => ErrorIsTerminal ? Measure(2) : null;
+    internal Screen? ErrorScreen => ErrorIsTerminal ? Measure(LocalTerminal.Error) : null;
 
     /// <summary>Standard input is a terminal, so keys can be read as they are pressed.</summary>
     internal bool InputIsTerminal { get; init; }
@@ -50,46 +58,58 @@ internal sealed class Shell
     /// <summary>While this is set, the command handles SIGINT and SIGTERM itself, and they do not cancel it.</summary>
     internal bool KeepsSignals { get; set; }
 
-    internal string Home => Environment.GetValueOrDefault("HOME") ?? "/";
+    internal string Home => ClientConfig.HomeOf(Environment);
 
     /// <summary>The escaping of the values that a template prints. Null outside of a terminal: a script needs them as they are.</summary>
     internal Func<string, string>? TemplateEscape => IsTerminal ? ControlCharacters.EscapeKeepingLines : null;
 
     internal EngineClient Connect(EngineFlags flags)
     {
-        var address = EngineAddress.Find(flags, Environment);
+        var address = EngineAddress.Find(flags, Environment) with { IsForClientProgram = !IsServerProgram };
         return new(address, Time, address.Ssh is null ? "" : PathOf("ssh")) { Trace = flags.Debug ? Error.WriteLine : null };
     }
 
     /// <summary>The path of a program in PATH; its name if it is not there.</summary>
-    internal string PathOf(string name) => ChildEnvironment.FindProgram(name, Environment.GetValueOrDefault("PATH") ?? "") ?? name;
+    internal string PathOf(string name) => FindProgram(name) ?? name;
 
-    internal static Shell FromProcess() => new()
+    /// <summary>Null if the program is not in PATH.</summary>
+    internal string? FindProgram(string name) => ChildEnvironment.FindProgram(name, Environment.GetValueOrDefault("PATH") ?? "");
+
+    /// <summary>Lines end with LF on every system, so that a script reads the same output everywhere.</summary>
+    internal static Shell FromProcess(LocalTerminal terminal, ILocalFiles files, IHostCommands? hostCommands = null)
     {
-        Out = new(new StreamWriter(new StandardStream(1), new System.Text.UTF8Encoding(false), 4096) { AutoFlush = false }),
-        Error = new(new StreamWriter(new StandardStream(2), new System.Text.UTF8Encoding(false), 1024) { AutoFlush = true }),
-        OpenInput = () => new StandardStream(0),
-        RawOut = new StandardStream(1),
-        RawError = new StandardStream(2),
-        Environment = EnvironmentOfProcess(),
-        Folder = Directory.GetCurrentDirectory(),
-        Time = TimeProvider.System,
-        IsTerminal = ConsoleMode.IsTerminal(1),
-        ErrorIsTerminal = ConsoleMode.IsTerminal(2),
-        ReadColumns = descriptor => ConsoleMode.Size(descriptor)?.Columns ?? 0,
-        InputIsTerminal = ConsoleMode.IsTerminal(0),
-    };
+        var (output, error) = (terminal.Open(LocalTerminal.Output), terminal.Open(LocalTerminal.Error));
+        return new()
+        {
+            Out = new(new StreamWriter(output, new System.Text.UTF8Encoding(false), 4096) { NewLine = "\n" }),
+            Error = new(new StreamWriter(error, new System.Text.UTF8Encoding(false), 1024) { NewLine = "\n", AutoFlush = true }),
+            OpenInput = () => terminal.Open(LocalTerminal.Input),
+            RawOut = output,
+            RawError = error,
+            Environment = EnvironmentOfProcess(),
+            Folder = Directory.GetCurrentDirectory(),
+            Time = TimeProvider.System,
+            Files = files,
+            Terminal = terminal,
+            HostCommands = hostCommands,
+            IsTerminal = terminal.IsTerminal(LocalTerminal.Output),
+            ErrorIsTerminal = terminal.IsTerminal(LocalTerminal.Error),
+            InputIsTerminal = terminal.IsTerminal(LocalTerminal.Input),
+        };
+    }
 
     /// <summary>An empty NO_COLOR counts as not set (no-color.org).</summary>
     private Screen Measure(int descriptor) => new(
-        ReadColumns(descriptor) is > 0 and var columns ? columns
+        Terminal.Measure(descriptor) is { Columns: > 0 } size ? size.Columns
         : int.TryParse(Environment.GetValueOrDefault("COLUMNS"), CultureInfo.InvariantCulture, out var stated) && stated > 0 ? stated
         : DefaultColumns,
         Environment.GetValueOrDefault("TERM") is not "dumb" && string.IsNullOrEmpty(Environment.GetValueOrDefault("NO_COLOR")));
 
     private static Dictionary<string, string> EnvironmentOfProcess()
     {
-        var variables = new Dictionary<string, string>(StringComparer.Ordinal);
+        // Windows spells PATH as Path.
+        var names = OperatingSystem.IsWindows() ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
+        var variables = new Dictionary<string, string>(names);
         foreach (System.Collections.DictionaryEntry variable in System.Environment.GetEnvironmentVariables())
             variables[(string)variable.Key] = (string?)variable.Value ?? "";
         return variables;

@@ -29,6 +29,8 @@ internal sealed class TerminalWriter(TextWriter target) : TextWriter
 
     public override void Write(string? value) => target.Write(Escape(value));
 
+    public override void WriteLine() => target.WriteLine();
+
     public override void WriteLine(string? value) => target.WriteLine(Escape(value));
 
     public override Task WriteAsync(string? value) => target.WriteAsync(Escape(value));

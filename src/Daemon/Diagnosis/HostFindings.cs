@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Globalization;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Daemon.Diagnosis;
 
@@ -28,14 +29,11 @@ public static class HostFindings
     private const int SysResource = 24;
     private const long LowDiskSpace = 1L << 30;
 
-    /// <summary>The kernel of RHEL 9 and its rebuilds.</summary>
-    public static Version OldestKernel { get; } = new(5, 14);
-
     public static ImmutableArray<Finding> From(HostProbe host) =>
     [
         Privilege(host),
-        host.Kernel < OldestKernel
-            ? new(FindingLevel.Missing, "kernel", $"{host.Kernel} is older than {OldestKernel}", $"use a kernel of {OldestKernel} or newer")
+        HostPlatform.OldestKernel is var oldest && host.Kernel < oldest
+            ? new(FindingLevel.Missing, "kernel", $"{host.Kernel} is older than {oldest}", $"use a kernel of {oldest} or newer")
             : new(FindingLevel.Good, "kernel", $"{host.Kernel}"),
         .. host.Trials.Where(trial => trial.Key != Trial.Cgroups).Select(trial => Result(host, trial.Key, trial.Value)),
         .. Cgroups(host),

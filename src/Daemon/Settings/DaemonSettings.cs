@@ -30,7 +30,7 @@ public static class DaemonSettings
         },
         new("--group", "group", SettingKind.Text, "Group for the unix socket (default: docker, or orch if there is no such group)",
             (o, v) => o with { Group = v[0] }),
-        new("--tlsverify", "tlsverify", SettingKind.Switch, "Use TLS 1.3 and verify the certificates of clients (required for TCP)",
+        new("--tlsverify", "tlsverify", SettingKind.Switch, "Use TLS and verify the certificates of clients (required for TCP)",
             (o, v) => o with { TlsVerify = IsOn(v) }),
         new(TlsFiles.AuthorityFlag, "tlscacert", SettingKind.Text, "Trust certs signed only by this CA",
             (o, v) => o with { TlsAuthority = v[0] })

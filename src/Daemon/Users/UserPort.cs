@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Authentication;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Orchestrator.Daemon.Identity;
@@ -107,7 +106,8 @@ internal sealed class UserPort(ManagerHost manager, NodeIdentity own, SwarmParts
     /// <summary>TLS proves that the client has the key of its certificate. Each call then looks that certificate up in the state.</summary>
     private SslServerAuthenticationOptions Handshake() => new()
     {
-        EnabledSslProtocols = SslProtocols.Tls13,
+        EnabledSslProtocols = PortableTls.Protocols,
+        CipherSuitesPolicy = PortableTls.CipherSuites,
         AllowTlsResume = false,
         AllowRenegotiation = false,
         ApplicationProtocols = [MutualTls.Http11],

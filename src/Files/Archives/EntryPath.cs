@@ -23,6 +23,10 @@ public static class EntryPath
         return string.Join('/', parts.Where(p => p != "."));
     }
 
+    /// <summary>Replaces the first component of a clean path; a null <paramref name="top"/> keeps it.</summary>
+    public static string Rename(string clean, string? top) => top is null || clean.Length == 0 ? clean
+        : clean.IndexOf('/', StringComparison.Ordinal) is >= 0 and var slash ? top + clean[slash..] : top;
+
     public static (string Parent, string Leaf) Split(string clean)
     {
         var slash = clean.LastIndexOf('/');

@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Text;
-using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Files.Archives;
 

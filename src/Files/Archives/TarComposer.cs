@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Orchestrator.Linux;
 using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Files.Archives;

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
-using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Files.Archives;
 

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
-using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Files.Archives;
 

@@ -30,8 +30,7 @@ public static class AtomicFile
             File.Delete(next); // a leftover would keep its own permissions
         try
         {
-            using (var file = new FileStream(
-                next, new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, BufferSize = 0, UnixCreateMode = mode }))
+            using (var file = PrivateFiles.Create(next, FileMode.Create, mode))
             {
                 file.Write(content);
                 file.Flush(toDisk);

@@ -21,10 +21,11 @@ public static class ChildEnvironment
     public static Dictionary<string, string> CreateWithProxies() => Create(Proxies);
 
     /// <summary>Null if the program is not installed. Relative folders do not count: a child may work in a folder of a user's.</summary>
-    /// <param name="path">The folders, separated by colons; null: this process's <c>PATH</c>.</param>
+    /// <param name="path">The folders, as in <c>PATH</c>; null: this process's <c>PATH</c>.</param>
     public static string? FindProgram(string name, string? path = null) =>
-        (path ?? Environment.GetEnvironmentVariable("PATH") ?? SearchPath.Default).Split(':')
-            .Where(folder => folder.StartsWith('/')).Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists);
+        (path ?? Environment.GetEnvironmentVariable("PATH") ?? SearchPath.Default).Split(Path.PathSeparator)
+            .Where(Path.IsPathFullyQualified)
+            .Select(folder => Path.Combine(folder, OperatingSystem.IsWindows() ? name + ".exe" : name)).FirstOrDefault(File.Exists);
 
     private static bool Matches(string name, string allowed) => allowed.EndsWith('_')
         ? name.StartsWith(allowed, StringComparison.Ordinal)

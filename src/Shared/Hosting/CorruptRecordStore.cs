@@ -19,7 +19,7 @@ public sealed class CorruptRecordStore(string directory, ILogger log)
     {
         try
         {
-            Directory.CreateDirectory(directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            PrivateFiles.CreateDirectory(directory);
             var destination = UnusedPath(Path.Combine(directory, Path.GetFileName(Path.TrimEndingDirectorySeparator(path))));
             if (Directory.Exists(path))
                 Directory.Move(path, destination);

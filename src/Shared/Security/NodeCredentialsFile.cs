@@ -38,7 +38,7 @@ public sealed class NodeCredentialsFile(string folder)
 
     public void Write(NodeCredentials credentials)
     {
-        Directory.CreateDirectory(Folder, OwnerOnly | UnixFileMode.UserExecute);
+        PrivateFiles.CreateDirectory(Folder);
 
         // First write every root that the old or the new certificate needs: between the two renames the old certificate is still here.
         var former = File.Exists(RootsPath) ? File.ReadAllText(RootsPath) : "";

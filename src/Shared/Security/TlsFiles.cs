@@ -97,7 +97,7 @@ public sealed record TlsFiles(string Authority, string Certificate, string Key)
             return null; // already reported
         try
         {
-            return X509Certificate2.CreateFromPem(certificate.ExportCertificatePem(), key);
+            return PortableTls.MakeUsable(X509Certificate2.CreateFromPem(certificate.ExportCertificatePem(), key));
         }
         catch (Exception other) when (other is CryptographicException or ArgumentException)
         {

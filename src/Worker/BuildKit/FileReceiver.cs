@@ -5,6 +5,7 @@ using Google.Protobuf;
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Streams;
 using Orchestrator.Worker.BuildKit.Messages;
 using Orchestrator.Worker.Images.Unpack;
 

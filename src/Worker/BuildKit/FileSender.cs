@@ -4,6 +4,8 @@ using System.Threading.Channels;
 using Google.Protobuf;
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Archives;
+using Orchestrator.Shared.Streams;
 using Orchestrator.Worker.BuildKit.Messages;
 using Orchestrator.Worker.Images.Unpack;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Google.Protobuf;
-using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Archives;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Streams;

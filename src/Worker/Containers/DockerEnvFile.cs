@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Orchestrator.Files;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
+using Orchestrator.Runtime.Archives;
 
 namespace Orchestrator.Worker.Containers;
 

@@ -21,7 +21,7 @@ public sealed class BudgetTests
     [Fact]
     public async Task The_binarys_types_are_within_their_budget()
     {
-        var parts = Path.GetFullPath("../../release.parts/obj/Cli", OrchBinary.Path);
+        var parts = Path.GetFullPath("../../release.parts/obj/Server", OrchBinary.Path);
         Assert.SkipUnless(Directory.Exists(parts), "ORCH_BINARY names a program without the compiler's object file");
         var file = Assert.Single(Directory.GetFiles(parts, "orch.o", SearchOption.AllDirectories));
 

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text;
-using Orchestrator.Cli.Commands.Lab;
+using Orchestrator.Server.Lab;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 

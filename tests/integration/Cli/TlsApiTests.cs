@@ -157,8 +157,9 @@ public sealed class TlsApiTests(ITestOutputHelper output) : IAsyncLifetime
         Print("docker without TLS", plain);
         Assert.Contains("Error response from daemon: this port accepts only TLS", plain.Error, StringComparison.Ordinal);
         var old = await Shell.RunAsync(
-            "curl", ["-sS", "--tls-max", "1.2", "--cacert", $"{bare}/ca.pem", $"https://{host.Address}:2376/_ping"]);
-        Print("curl with TLS 1.2", old);
+            "curl", ["-sS", "--tls-max", "1.2", "--ciphers", "ECDHE-ECDSA-AES128-SHA256", "--cacert",
+                $"{bare}/ca.pem", $"https://{host.Address}:2376/_ping"]);
+        Print("curl with TLS 1.2 and a CBC cipher", old);
         Assert.NotEqual(0, old.ExitCode);
 
         // None of them has started anything, and a call that would take the connection over is refused alike.

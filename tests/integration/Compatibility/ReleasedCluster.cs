@@ -1,5 +1,5 @@
-using Orchestrator.Cli.Commands.Lab;
 using Orchestrator.Linux;
+using Orchestrator.Server.Lab;
 
 namespace Orchestrator.Tests.Integration.Compatibility;
 

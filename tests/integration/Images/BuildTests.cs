@@ -1,6 +1,6 @@
 using Orchestrator.Files.Archives;
-using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Streams;
 using Orchestrator.Worker.Build;
 using Orchestrator.Worker.Images;
 

@@ -1,5 +1,5 @@
-using Orchestrator.Cli.Commands.Lab;
 using Orchestrator.Lab;
+using Orchestrator.Server.Lab;
 
 namespace Orchestrator.Tests.Integration.Lab;
 

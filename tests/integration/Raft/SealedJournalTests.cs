@@ -37,10 +37,8 @@ public sealed class SealedJournalTests : IDisposable
     public async Task The_keys_are_their_owners_alone_and_a_mode_that_lets_others_read_is_refused()
     {
         await WriteTwoAsync();
-#pragma warning disable CA1416 // orch runs on Linux only
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Keys));
         File.SetUnixFileMode(Keys, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.OtherRead);
-#pragma warning restore CA1416
         Assert.Contains("run chmod 600", await RefusalAsync(), StringComparison.Ordinal);
     }
 

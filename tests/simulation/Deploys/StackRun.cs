@@ -124,7 +124,7 @@ internal sealed class StackRun
         var program = FormattableString.Invariant($"work {1 + random.Below(12)} {(culprit == "migrate" ? 1 : 0)}");
         var job = kind == 0 ? Migration(version, program, Needs("db")) : Job("migrate", version, program, Needs("db"));
         ServiceDependency[] needs = kind == 0 ? [] : [Needs("migrate", DependencyCondition.Completed)];
-        var servers = Servers.Select(name => Server(name, version, name == culprit ? "crash" : "serve", needs) with
+        var servers = Servers.Select(name => WebServer(name, version, name == culprit ? "crash" : "serve", needs) with
         {
             Mode = Replicas(),
             UpdateConfig = new()
@@ -138,7 +138,7 @@ internal sealed class StackRun
             OnFailure = onFailure,
             Services =
             [
-                .. servers, kind == 2 ? job with { Mode = new() { Replicated = new() { Replicas = 1 } } } : job, Server("db", 0),
+                .. servers, kind == 2 ? job with { Mode = new() { Replicated = new() { Replicas = 1 } } } : job, WebServer("db", 0),
                 Job("nightly", version) with { Orch = new() { Schedule = new() { Cron = "* * * * *" } } },
             ],
         });

@@ -58,7 +58,7 @@ internal sealed class StackLab : TimeProvider
 
     internal static string VersionOf(TaskSpec template) => template.ContainerSpec!.Image!.Split(':')[1];
 
-    internal static ServiceSpec Server(string name, int version, string program = "serve", params ServiceDependency[] needs) => new()
+    internal static ServiceSpec WebServer(string name, int version, string program = "serve", params ServiceDependency[] needs) => new()
     {
         Name = $"{Stack}_{name}",
         Labels = new Dictionary<string, string> { [StackSpec.NamespaceLabel] = Stack },
@@ -74,7 +74,7 @@ internal sealed class StackLab : TimeProvider
     /// <summary>A job that is tried again without a limit.</summary>
     internal static ServiceSpec Job(string name, int version, string program = "work 3 0", params ServiceDependency[] needs)
     {
-        var spec = Server(name, version, program, needs);
+        var spec = WebServer(name, version, program, needs);
         return spec with
         {
             Mode = new() { ReplicatedJob = new() },

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
-using Orchestrator.Cli.Commands.Lab;
 using Orchestrator.Lab;
+using Orchestrator.Server.Lab;
 
 namespace Orchestrator.Tests.Support;
 
@@ -17,7 +17,7 @@ internal sealed class LabCluster : IAsyncDisposable
     private static int s_labs;
 
     private readonly LabPaths paths;
-    private readonly Orchestrator.Cli.Commands.Shell shell = Orchestrator.Cli.Commands.Shell.FromProcess();
+    private readonly Orchestrator.Cli.Commands.Shell shell = Orchestrator.Server.HostCommands.CreateShell();
 
     private LabCluster(LabPaths paths) => this.paths = paths;
 

@@ -1,4 +1,6 @@
 using System.Reflection;
+using System.Runtime.Versioning;
+using System.Xml.Linq;
 
 namespace Orchestrator.Tests.Unit.Architecture;
 
@@ -6,11 +8,11 @@ namespace Orchestrator.Tests.Unit.Architecture;
 public sealed class DependencyTests
 {
     [Theory]
-    [InlineData("Orchestrator.Linux")]
+    [InlineData("Orchestrator.Linux", "Orchestrator.Shared")]
     [InlineData("Orchestrator.Shared")]
-    [InlineData("Orchestrator.Runtime", "Orchestrator.Linux", "Orchestrator.Shared")]
+    [InlineData("Orchestrator.Runtime", "Orchestrator.Files", "Orchestrator.Linux", "Orchestrator.Shared")]
     [InlineData("Orchestrator.Shim", "Orchestrator.Linux", "Orchestrator.Runtime", "Orchestrator.Shared")]
-    [InlineData("Orchestrator.Files", "Orchestrator.Linux", "Orchestrator.Runtime", "Orchestrator.Shared")]
+    [InlineData("Orchestrator.Files", "Orchestrator.Shared")]
     [InlineData("Orchestrator.Lab", "Orchestrator.Linux", "Orchestrator.Runtime", "Orchestrator.Shared")]
     [InlineData("Orchestrator.Proxy", "Orchestrator.Linux", "Orchestrator.Shared")]
     [InlineData("Orchestrator.Dashboard", "Orchestrator.Shared")]
@@ -18,7 +20,8 @@ public sealed class DependencyTests
     [InlineData("Orchestrator.Manager", "Orchestrator.Shared")]
     [InlineData("Orchestrator.Daemon", "Orchestrator.Linux", "Orchestrator.Manager", "Orchestrator.Proxy", "Orchestrator.Runtime",
         "Orchestrator.Shared", "Orchestrator.Worker")]
-    [InlineData("orch", "Orchestrator.Daemon", "Orchestrator.Dashboard", "Orchestrator.Files", "Orchestrator.Lab", "Orchestrator.Linux",
+    [InlineData("Orchestrator.Cli", "Orchestrator.Dashboard", "Orchestrator.Files", "Orchestrator.Shared")]
+    [InlineData("orch", "Orchestrator.Cli", "Orchestrator.Daemon", "Orchestrator.Files", "Orchestrator.Lab", "Orchestrator.Linux",
         "Orchestrator.Proxy", "Orchestrator.Runtime", "Orchestrator.Shared", "Orchestrator.Shim")]
     [InlineData("orch-journal", "Orchestrator.Manager", "Orchestrator.Shared")]
     public void A_project_depends_only_on(string project, params string[] known)
@@ -26,6 +29,24 @@ public sealed class DependencyTests
         var references = Assembly.Load(project).GetReferencedAssemblies().Select(r => r.Name!).Where(IsOurs);
         Assert.Empty(references.Except(known));
     }
+
+    /// <summary>Without the attribute, the platform analyzer checks a project for every system.</summary>
+    [Theory]
+    [InlineData("Orchestrator.Cli", null)]
+    [InlineData("Orchestrator.Dashboard", null)]
+    [InlineData("Orchestrator.Files", null)]
+    [InlineData("Orchestrator.Shared", null)]
+    [InlineData("Orchestrator.Linux", "linux")]
+    [InlineData("Orchestrator.Runtime", "linux")]
+    [InlineData("Orchestrator.Daemon", "linux")]
+    public void Only_the_projects_of_hosts_are_bound_to_Linux(string project, string? platform) =>
+        Assert.Equal(platform, Assembly.Load(project).GetCustomAttribute<SupportedOSPlatformAttribute>()?.PlatformName);
+
+    [Fact]
+    public void The_client_program_references_only_the_commands() => Assert.Equal(
+        ["../Cli/Cli.csproj"],
+        XDocument.Load(Checkout.At("src/Client/Client.csproj")).Descendants("ProjectReference")
+            .Select(r => (string?)r.Attribute("Include")));
 
     private static bool IsOurs(string assembly) =>
         assembly.StartsWith("Orchestrator.", StringComparison.Ordinal) || assembly is "orch" or "orch-journal";

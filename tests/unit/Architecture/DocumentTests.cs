@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Orchestrator.Cli.Commands;
+using Orchestrator.Server;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Tests.Unit.Compatibility;
 using Orchestrator.Tests.Unit.Manual;
@@ -107,7 +108,7 @@ public sealed partial class DocumentTests
             words = words[1..]; // a flag of the script ./orch
         if (words is ["proxy"] or ["proxy", "--dir", _])
             return null; // Program runs it without the command line
-        var root = CommandTable.Root(words, Shell.FromProcess());
+        var root = CommandTable.Root(words, HostCommands.CreateShell());
         try
         {
             var guarded = ArgumentNormalizer.Normalize(root, words);

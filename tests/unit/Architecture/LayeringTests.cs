@@ -16,10 +16,11 @@ public sealed class LayeringTests
     private static readonly ImmutableArray<Mention> Files = CompiledReferences.Load("Orchestrator.Files");
     private static readonly ImmutableArray<Mention> Dashboard = CompiledReferences.Load("Orchestrator.Dashboard");
     private static readonly ImmutableArray<Mention> Proxy = CompiledReferences.Load("Orchestrator.Proxy");
-    private static readonly ImmutableArray<Mention> Client = CompiledReferences.Load("orch");
+    private static readonly ImmutableArray<Mention> Cli = CompiledReferences.Load("Orchestrator.Cli");
+    private static readonly ImmutableArray<Mention> Server = CompiledReferences.Load("orch");
 
     private static IEnumerable<Mention> BesideLinux =>
-        [.. Manager, .. Worker, .. Shared, .. Runtime, .. Shim, .. Daemon, .. Lab, .. Files, .. Dashboard, .. Proxy, .. Client];
+        [.. Manager, .. Worker, .. Shared, .. Runtime, .. Shim, .. Daemon, .. Lab, .. Files, .. Dashboard, .. Proxy, .. Cli, .. Server];
 
     [Theory]
     [InlineData("Orchestrator.Worker.Shim")]
@@ -120,7 +121,7 @@ public sealed class LayeringTests
     }
 
     [Fact]
-    public void The_client_starts_daemon_and_shim_by_their_entries()
+    public void The_server_program_starts_daemon_and_shim_by_their_entries()
     {
         string[] entries =
         [
@@ -128,7 +129,7 @@ public sealed class LayeringTests
             "Orchestrator.Daemon.Settings", "Orchestrator.Daemon.Offline", "Orchestrator.Daemon.Diagnosis",
             "Orchestrator.Daemon.Roots.InstanceRoots", "Orchestrator.Shim.ShimHost", "Orchestrator.Shim.RuntimeHost",
         ];
-        Assert.Empty(Client
+        Assert.Empty(Server
             .Where(m => (m.RefersTo("Orchestrator.Daemon") || m.RefersTo("Orchestrator.Shim"))
                 && !entries.Any(entry => m.To.Split("::")[0] == entry || m.RefersTo(entry)))
             .Select(m => $"{m.From} -> {m.To}").Distinct());

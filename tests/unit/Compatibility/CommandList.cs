@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Commands;
+using Orchestrator.Server;
 using Orchestrator.Shim.Oci;
 
 namespace Orchestrator.Tests.Unit.Compatibility;
@@ -29,7 +30,7 @@ internal static class CommandList
         .. RuntimeVerb.All.SelectMany(verb => verb.Flags.SelectMany(flag => Lines($"{RuntimePath} {verb.Name}", flag))),
     ];
 
-    private static IEnumerable<(string Path, Command Command)> All() => Walk("orch", CommandTable.Root([], Shell.FromProcess()));
+    private static IEnumerable<(string Path, Command Command)> All() => Walk("orch", CommandTable.Root([], HostCommands.CreateShell()));
 
     private static IEnumerable<(string Path, Command Command)> Walk(string path, Command command) =>
         command.Subcommands.SelectMany(child => Walk($"{path} {child.Name}", child)).Append((path, command));

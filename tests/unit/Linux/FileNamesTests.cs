@@ -1,5 +1,5 @@
 using System.Text;
-using Orchestrator.Linux;
+using Orchestrator.Shared.Streams;
 using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Linux;

@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Tests.Unit.Linux;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Cli.Commands;
 using Orchestrator.Cli.Commands.Help;
+using Orchestrator.Server;
 using Orchestrator.Shim.Oci;
 
 namespace Orchestrator.Tests.Unit.Manual;
@@ -13,7 +14,7 @@ internal static class CommandPages
     /// <summary>The texts by their paths below <c>docs/reference</c>.</summary>
     internal static Dictionary<string, string> Build()
     {
-        var root = CommandTable.Root([], Shell.FromProcess());
+        var root = CommandTable.Root([], HostCommands.CreateShell());
         var pages = Visible(root).Where(command => FullForm(root, command) is null).ToDictionary(
             command => $"commands/{command.Name}.md",
             command => Markdown.Title($"{Program} {command.Name}") + Describe(command, $"{Program} {command.Name}")

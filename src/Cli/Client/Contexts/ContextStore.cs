@@ -16,7 +16,6 @@ internal sealed class ContextStore(string folder)
 {
     internal const string Endpoint = "docker";
 
-    private const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     private string Meta => Path.Combine(folder, "contexts", "meta");
 
@@ -57,11 +56,10 @@ internal sealed class ContextStore(string folder)
             Directory.Delete(directory, recursive: true);
         if (files.Count == 0)
             return;
-        Directory.CreateDirectory(directory, Owner | UnixFileMode.UserExecute);
+        PrivateFiles.CreateDirectory(directory);
         foreach (var (file, content) in files)
         {
-            using var written = new FileStream(Path.Combine(directory, file),
-                new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, UnixCreateMode = Owner });
+            using var written = PrivateFiles.Create(Path.Combine(directory, file), FileMode.Create);
             written.Write(content);
         }
     }

@@ -79,7 +79,7 @@ internal sealed record ContainerAttachment
         Invocation call, UpgradedConnection connection, string id, CancellationToken stop, bool redraws = false)
     {
         await using var window = Tty && call.Shell.IsTerminal
-            ? new WindowSize(call.Client, $"/containers/{EngineClient.Name(id)}/resize", redraws)
+            ? new WindowSize(call, $"/containers/{EngineClient.Name(id)}/resize", redraws)
             : null;
         return await new StdioSession(call.Shell, connection, Tty ? Keys : null) { Tty = Tty, HasInput = Streams.Stdin }.RunAsync(stop);
     }

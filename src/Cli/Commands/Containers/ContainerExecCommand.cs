@@ -43,7 +43,7 @@ internal static class ContainerExecCommand
                 DetachKeys = call.Get(keys),
                 Env = FlagValues.Variables(
                     [], [.. EnvFileFlag.Read(call, call.Get(envFile)), .. call.Get(env) ?? []], call.Shell.Environment),
-                ConsoleSize = call.Get(tty) && call.Shell.IsTerminal ? WindowSize.Now : [],
+                ConsoleSize = call.Get(tty) && call.Shell.IsTerminal ? WindowSize.Measure(call.Shell) : [],
             };
             var id = await CreateAsync(call, call.Get(name), request, stop);
             var start = new ExecStartRequest { Detach = call.Get(detach), Tty = request.Tty, ConsoleSize = request.ConsoleSize };
@@ -97,7 +97,7 @@ internal static class ContainerExecCommand
         Invocation call, string id, ExecCreateRequest request, ExecStartRequest start, DetachKeys keys, CancellationToken stop)
     {
         await using var connection = await call.Client.HijackAsync($"/exec/{id}/start", ExecJson.Serialize(start), stop);
-        await using var window = request.Tty && call.Shell.IsTerminal ? new WindowSize(call.Client, $"/exec/{id}/resize") : null;
+        await using var window = request.Tty && call.Shell.IsTerminal ? new WindowSize(call, $"/exec/{id}/resize") : null;
         return await new StdioSession(call.Shell, connection, request.Tty ? keys : null)
         {
             Tty = request.Tty,

@@ -4,6 +4,7 @@ using System.IO.Compression;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Orchestrator.Cli.Client.Contexts;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Cli.Commands.Contexts;
@@ -70,12 +71,7 @@ internal static class ContextTransfer
     }
 
     /// <summary>Creates the file for an archive, which may contain a private key.</summary>
-    internal static FileStream CreatePrivate(string path) => new(
-        path,
-        new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-        });
+    internal static FileStream CreatePrivate(string path) => PrivateFiles.Create(path, FileMode.CreateNew);
 
     /// <param name="files">Each with its path in the archive.</param>
     internal static byte[] Write(EngineContext context, IEnumerable<(string Path, byte[] Content)> files)

@@ -115,7 +115,8 @@ internal static class DashboardCommand
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=orch dashboard", key, HashAlgorithmName.SHA256);
-        return SslStreamCertificateContext.Create(request.CreateSelfSigned(now.AddDays(-1), now.AddYears(10)), null, offline: true);
+        var certificate = PortableTls.MakeUsable(request.CreateSelfSigned(now.AddDays(-1), now.AddYears(10)));
+        return SslStreamCertificateContext.Create(certificate, null, offline: true);
     }
 
     /// <exception cref="CommandException">Names every flag that is wrong.</exception>

@@ -50,10 +50,10 @@ internal static class CopyCommand
         });
     }
 
-    /// <summary>Splits <c>CONTAINER:PATH</c>. A text that begins with <c>/</c> or <c>.</c> is a path on the host.</summary>
+    /// <summary>Splits <c>CONTAINER:PATH</c>. An absolute path, or a text that begins with <c>.</c>, is a path on the host.</summary>
     internal static (string? Container, string Path) Parse(string text)
     {
-        if (text == "-" || text.StartsWith('/') || text.StartsWith('.'))
+        if (text == "-" || text.StartsWith('/') || text.StartsWith('.') || Path.IsPathFullyQualified(text))
             return (null, text);
         var colon = text.IndexOf(':', StringComparison.Ordinal);
         return colon <= 0 ? (null, text) : (text[..colon], text[(colon + 1)..]);

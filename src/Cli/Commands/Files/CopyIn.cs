@@ -1,5 +1,5 @@
 using System.Net.Http.Headers;
-using Orchestrator.Linux;
+using Orchestrator.Cli.Local;
 
 namespace Orchestrator.Cli.Commands.Files;
 
@@ -27,20 +27,21 @@ internal static class CopyIn
             return input.Count;
         }
 
+        source = CopyPlan.WithSlashes(source);
         var path = Path.GetFullPath(source, call.Shell.Folder);
-        var top = CopyPlan.Split(source is "." or ".." ? path : source).Name;
+        var top = CopyPlan.Split(source is "." or ".." ? CopyPlan.WithSlashes(path) : source).Name;
         if (options.Follows || CopyPlan.EndsAsDirectory(source))
             path = Path.Exists(path) && File.ResolveLinkTarget(path, returnFinalTarget: true) is { } final ? final.FullName : path;
-        if (FileOps.Status(path) is not { } status)
+        if (call.Shell.Files.Find(path) is not { } status)
             throw new CommandException($"lstat {path}: no such file or directory");
-        var isDirectory = status.Kind == FileKind.Directory;
+        var isDirectory = status.Kind == LocalFileKind.Directory;
         if (CopyPlan.EndsAsDirectory(source) && !isDirectory)
             throw new CommandException($"{source} is not a directory");
         var plan = CopyPlan.Create(new CopyEnd(source, true, isDirectory), end);
         // "dir/." and "." mean the content of a directory without the directory itself.
         var contentOnly = isDirectory && (source == "." || source.EndsWith("/.", StringComparison.Ordinal));
-        var content = new TarContent(
-            options.Progress, path, plan.TopName ?? (contentOnly ? "." : top.Length > 0 && top != ".." ? top : Path.GetFileName(path)));
+        var name = plan.TopName ?? (contentOnly ? "." : top.Length > 0 && top != ".." ? top : Path.GetFileName(path));
+        var content = new TarContent(call.Shell.Files, options.Progress, path, name);
         await PutAsync(call, container, plan.Directory, options.KeepsOwners, content, stop);
         return content.Written;
     }

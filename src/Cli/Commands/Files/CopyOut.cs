@@ -1,6 +1,5 @@
-using Orchestrator.Files;
+using Orchestrator.Cli.Local;
 using Orchestrator.Files.Archives;
-using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Files;
@@ -37,34 +36,29 @@ internal static class CopyOut
             new CopyEnd(source, true, ContainerPath.IsDirectory(stat)), new CopyEnd(to, Path.Exists(to), Directory.Exists(to)));
         if (stat.Name is "." or "/" && plan.TopName is { } folder)
             plan = new CopyPlan(Directory.CreateDirectory(Path.Combine(plan.Directory, folder)).FullName, null);
-        return await Task.Run(() => Unpack(body, options.Progress, plan, rebased, stop), stop);
+        await using var counted = new CountingStream(body, options.Progress);
+        await Task.Run(() => Unpack(call.Shell.Files, counted, plan with { TopName = plan.TopName ?? rebased }, stop), stop);
+        return counted.Count;
     }
 
-    /// <summary>Unpacks an archive for the present user, and returns its length in bytes.</summary>
-    internal static long Unpack(Stream body, IProgress<long>? progress, CopyPlan plan, string? rebased, CancellationToken stop)
+    /// <summary>Unpacks an archive for the present user.</summary>
+    internal static void Unpack(ILocalFiles files, Stream archive, CopyPlan plan, CancellationToken stop)
     {
-        using var root = FileOps.OpenDirectory(plan.Directory);
-        using var counted = new CountingStream(body, progress);
-        using var buffered = new BufferedStream(counted, 64 * 1024);
-        using var reader = new ArchiveReader(
-            new RootedPaths(root), "", new ExtractOptions { KeepKinds = true, OwnerIsCaller = true, TopName = plan.TopName ?? rebased });
         try
         {
-            reader.Read(new TarScanner(buffered), stop);
+            files.Unpack(new TarScanner(new BufferedStream(archive, 64 * 1024)), plan.Directory, plan.TopName, stop);
         }
         catch (Exception e) when (e is ImageException or InvalidContainerException)
         {
             throw new CommandException(e.Message);
         }
-
-        return counted.Count;
     }
 
     /// <summary>Makes a path absolute, but keeps the slash at its end, which means a directory.</summary>
     internal static string Local(Invocation call, string path)
     {
-        var full = Path.GetFullPath(path, call.Shell.Folder);
-        return CopyPlan.EndsAsDirectory(path) && !full.EndsWith('/') ? full + "/" : full;
+        var full = CopyPlan.WithSlashes(Path.GetFullPath(path, call.Shell.Folder));
+        return CopyPlan.EndsAsDirectory(CopyPlan.WithSlashes(path)) && !full.EndsWith('/') ? full + "/" : full;
     }
 
     private static void CheckParent(string path, string written)

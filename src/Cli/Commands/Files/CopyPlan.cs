@@ -23,6 +23,9 @@ internal sealed record CopyPlan(string Directory, string? TopName)
         return new(folder, name);
     }
 
+    /// <summary>A path of the client's machine in the form that the rules here read. Windows accepts it too.</summary>
+    internal static string WithSlashes(string local) => local.Replace(Path.DirectorySeparatorChar, '/');
+
     internal static bool EndsAsDirectory(string path) => path.EndsWith('/') || path.EndsWith("/.", StringComparison.Ordinal) || path == ".";
 
     /// <summary>Splits a path into its last name and the folder before it.</summary>
@@ -30,6 +33,6 @@ internal sealed record CopyPlan(string Directory, string? TopName)
     {
         var bare = path.EndsWith("/.", StringComparison.Ordinal) ? path[..^2] : path.TrimEnd('/');
         var slash = bare.LastIndexOf('/');
-        return (slash < 0 ? "." : slash == 0 ? "/" : bare[..slash], bare[(slash + 1)..]);
+        return (slash < 0 ? "." : slash == 0 || bare[..slash] is [_, ':'] ? bare[..(slash + 1)] : bare[..slash], bare[(slash + 1)..]);
     }
 }

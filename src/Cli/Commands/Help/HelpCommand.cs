@@ -32,6 +32,8 @@ internal static class HelpCommand
     /// <param name="command">The command that has no subcommand <paramref name="word"/>.</param>
     internal static CommandException Unknown(string path, Command command, string word)
     {
+        if (HostCommandNames.Refusal($"{path} {word}") is { } refusal)
+            return new(refusal);
         if (CommandTable.IsRoot(command) && UnsupportedCommands.Reason(word) is { } reason)
             return new($"orch has no command '{word}': {reason}");
         var known = command.Subcommands.Where(c => !c.Hidden).ToList();

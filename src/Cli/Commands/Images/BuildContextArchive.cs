@@ -2,7 +2,6 @@ using System.IO.Compression;
 using System.Net;
 using System.Net.Http.Headers;
 using Orchestrator.Files.Archives;
-using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
 
@@ -17,18 +16,18 @@ internal sealed class BuildContextArchive : HttpContent
     private readonly byte[] extras;
     private readonly IReadOnlyList<ContextFolder> others;
 
-    /// <param name="dockerfile">Its path within the folder. It is sent even if it is ignored, because the daemon needs it.</param>
     /// <param name="more">What is sent in front of the archive; null: nothing.</param>
     /// <param name="others">The folders that <paramref name="more"/> names.</param>
-    /// <param name="outside">The Dockerfile's path on this host, if it is outside the folder.</param>
-    internal BuildContextArchive(string folder, string dockerfile, BuildExtras? more, IEnumerable<string> others, string? outside)
+    internal BuildContextArchive(ContextFolder files, BuildExtras? more, IReadOnlyList<ContextFolder> others)
     {
-        if (!Directory.Exists(folder))
-            throw new CommandException($"unable to prepare context: there is no folder {folder}");
-        if (more?.Dockerfile is null && !File.Exists(Path.Combine(folder, dockerfile)))
-            throw new CommandException($"unable to prepare context: there is no {Path.Combine(folder, dockerfile)}");
-        this.others = [.. others.Select(other => new ContextFolder(other))];
-        files = new(folder, dockerfile, outside);
+        if (more?.Dockerfile is null && !files.Has(files.Dockerfile))
+        {
+            var path = Path.GetFullPath(files.Dockerfile, files.Top);
+            throw new CommandException(
+                $"unable to prepare context: there is no {path}{(File.Exists(path) ? ": its name has other upper and lower case" : "")}");
+        }
+
+        (this.files, this.others) = (files, others);
         extras = more is null ? [] : ModelJson.Write(more);
         Headers.ContentType = new MediaTypeHeaderValue("application/x-tar");
         if (extras.Length > 0)
@@ -75,11 +74,6 @@ internal sealed class BuildContextArchive : HttpContent
         buffered.Flush();
     }
 
-    private static void Write(TarComposer tar, ContextFolder files, string prefix, CancellationToken stop) => files.Walk(
-        (path, name, status) =>
-        {
-            using var content = status.Kind == FileKind.Regular ? FileOps.OpenForReading(path) : null;
-            tar.Write(HostEntries.Describe(path, prefix + name, status)! with { Size = content?.Length ?? 0 }, content);
-        },
-        stop);
+    private static void Write(TarComposer tar, ContextFolder folder, string prefix, CancellationToken stop) =>
+        folder.Walk(file => file.WriteTo(tar, folder.Files, prefix), stop);
 }

@@ -1,5 +1,5 @@
 using Orchestrator.Cli.Compose;
-using Orchestrator.Linux;
+using Orchestrator.Cli.Local;
 
 namespace Orchestrator.Cli.Commands.Images;
 
@@ -29,7 +29,7 @@ internal sealed class BuildInputs
             return "an SSH agent works only if the daemon is on this host: give the build a key as a secret";
         if (socket.Length == 0)
             return "no SSH agent runs here (SSH_AUTH_SOCK is not set)";
-        if (FileOps.Status(socket) is not { Kind: FileKind.Socket })
+        if (call.Shell.Files.Find(socket) is not { Kind: LocalFileKind.Socket })
             return $"{socket} is not the socket of an SSH agent; add a key to an agent with ssh-add";
         Agents[name] = socket;
         return null;

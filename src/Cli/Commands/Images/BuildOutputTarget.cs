@@ -66,7 +66,7 @@ internal sealed record BuildOutputTarget(string Type, string? Destination)
             var folder = Directory.CreateDirectory(Path.GetFullPath(Destination!, call.Shell.Folder)).FullName;
             using var response = await OpenAsync();
             await using var archive = await response.Content.ReadAsStreamAsync(stop);
-            await Task.Run(() => CopyOut.Unpack(archive, null, new(folder, null), null, stop), stop);
+            await Task.Run(() => CopyOut.Unpack(call.Shell.Files, archive, new(folder, null), stop), stop);
         }
         finally
         {

@@ -51,7 +51,10 @@ internal sealed record BuildSource
         var extras = text is null && secrets.Count == 0 && folders.Count == 0
             ? null
             : new BuildExtras { Dockerfile = text, Secrets = secrets, Folders = [.. folders.Keys] };
-        var body = new BuildContextArchive(context, name, extras, folders.Values, outside) { Compresses = compresses };
+        if (!Directory.Exists(context))
+            throw new CommandException($"unable to prepare context: there is no folder {context}");
+        var others = folders.Values.Select(other => new ContextFolder(call.Shell, other));
+        var body = new BuildContextArchive(new(call.Shell, context, name, outside), extras, [.. others]) { Compresses = compresses };
         return source with { Dockerfile = name, Body = body, Fingerprint = body.Fingerprint(call.Now, stop) };
     }
 
@@ -63,7 +66,7 @@ internal sealed record BuildSource
         if (given == "-")
             return ("Dockerfile", ReadDockerfile(call.Shell.OpenInput(), "stdin"), null);
         var path = Path.GetFullPath(given, context);
-        var name = Path.GetRelativePath(context, path);
+        var name = Path.GetRelativePath(context, path).Replace(Path.DirectorySeparatorChar, '/');
         if (!name.StartsWith("../", StringComparison.Ordinal) && !Path.IsPathRooted(name))
             return (name, null, null);
         return File.Exists(path)

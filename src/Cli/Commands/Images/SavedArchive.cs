@@ -1,5 +1,5 @@
 using Orchestrator.Cli.Commands.Files;
-using Orchestrator.Linux;
+using Orchestrator.Cli.Local;
 
 namespace Orchestrator.Cli.Commands.Images;
 
@@ -26,7 +26,7 @@ internal static class SavedArchive
         }
 
         // Devices, pipes and links are written to directly. A regular file gets its name when it is complete.
-        if (FileOps.Status(path) is { Kind: not FileKind.Regular })
+        if (call.Shell.Files.Find(path) is { Kind: not LocalFileKind.Regular })
         {
             await using var there = new FileStream(path, FileMode.Create, FileAccess.Write);
             await archive.CopyToAsync(there, stop);

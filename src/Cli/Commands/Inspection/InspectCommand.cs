@@ -177,6 +177,7 @@ internal static class InspectCommand
             stream, new JsonWriterOptions
             {
                 Indented = indented, IndentSize = indented ? 4 : 0, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+                NewLine = "\n",
             }))
         {
             writer.WriteStartArray();

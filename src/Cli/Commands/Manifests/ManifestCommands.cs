@@ -197,6 +197,7 @@ internal static class ManifestCommands
             text, new JsonWriterOptions
             {
                 Indented = true, IndentCharacter = '\t', IndentSize = 1, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+                NewLine = "\n",
             }))
             json?.WriteTo(writer);
         await shell.Out.WriteLineAsync(Encoding.UTF8.GetString(text.ToArray()));

@@ -64,7 +64,7 @@ internal static class PluginCommands
             var path = Path.GetFullPath(call.Get(folder), call.Shell.Folder);
             if (!File.Exists(Path.Combine(path, "config.json")) || !Directory.Exists(Path.Combine(path, "rootfs")))
                 throw new CommandException($"{path} is no plugin: it needs a file config.json and a folder rootfs");
-            using var content = new TarContent(null, path, ".")
+            using var content = new TarContent(call.Shell.Files, null, path, ".")
             {
                 Headers = { ContentType = new MediaTypeHeaderValue("application/x-tar") },
             };

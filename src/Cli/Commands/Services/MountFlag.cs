@@ -1,4 +1,5 @@
 using Orchestrator.Cli.Compose.Values;
+using Orchestrator.Cli.Local;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 
@@ -28,7 +29,10 @@ internal static class MountFlag
         fields.Check();
         return mount.Type switch
         {
-            "bind" => mount with { Source = Path.GetFullPath(Path.Combine(folder, mount.Source!)), TmpfsOptions = null },
+            "bind" => mount with
+            {
+                Source = ServerPaths.Resolve(mount.Source!, path => Path.GetFullPath(Path.Combine(folder, path))), TmpfsOptions = null,
+            },
             "tmpfs" => mount with { BindOptions = null },
             _ => mount,
         };

@@ -42,7 +42,7 @@ internal sealed class OneOffCommand
         var request = new OneOffRequest
         {
             Command = call.Get(words), Entrypoint = call.Get(entrypoint), Tty = call.Get(tty), OpenStdin = call.Get(interactive),
-            ConsoleSize = call.Get(tty) && call.Shell.IsTerminal ? WindowSize.Now : [],
+            ConsoleSize = call.Get(tty) && call.Shell.IsTerminal ? WindowSize.Measure(call.Shell) : [],
         };
         if (request.OpenStdin)
             ContainerAttachment.CheckTerminal(call.Shell, request.Tty);
@@ -65,10 +65,10 @@ internal sealed class OneOffCommand
     /// <summary>Returns the node's last frame; null if the connection broke.</summary>
     private static async Task<RelayFrame?> AttachAsync(Shell shell, OneOffRequest request, RelayChannel node, CancellationToken stop)
     {
-        using var raw = request is { Tty: true, OpenStdin: true } ? new RawTerminal() : null;
+        using var raw = request is { Tty: true, OpenStdin: true } ? new RawTerminal(shell) : null;
         await using var signals = new SignalProxy(shell, signal => node.SendAsync(RelayFrameKind.Signal, signal), endsOnHangup: true);
         await using var window = request.Tty && shell.IsTerminal
-            ? new WindowSize((rows, columns, _) => node.SendAsync(RelayFrameKind.Resize, (rows << 16) | columns))
+            ? new WindowSize(shell, (rows, columns, _) => node.SendAsync(RelayFrameKind.Resize, (rows << 16) | columns))
             : null;
 
         // A pending read of standard input cannot be cancelled, so only a failure of this task is awaited.

@@ -1,6 +1,4 @@
-using System.ComponentModel;
-using System.Diagnostics;
-using Orchestrator.Shared.Hosting;
+using Orchestrator.Cli.Local;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Rules;
@@ -17,7 +15,7 @@ internal static class StackCommit
     /// <exception cref="CommandException">The variable holds no hash.</exception>
     internal static async Task<GitCommit?> FindAsync(Invocation call, string folder, CancellationToken stop)
     {
-        if ((FromVariable(call.Shell) ?? await FromCheckoutAsync(call.Shell, folder, stop)) is not { } commit)
+        if ((FromVariable(call.Shell) ?? FromCheckout(call.Shell, folder)) is not { } commit)
             return null;
         var daemon = await call.Client.GetAsync<VersionReply>("/version", stop);
         return Version.TryParse(daemon.Version, out var release) && release >= ClusterCapabilities.GitCommits.Release ? commit : null;
@@ -38,28 +36,10 @@ internal static class StackCommit
         var other => throw new CommandException($"{GitCommit.Variable} is '{other}': expected {GitCommit.Syntax}"),
     };
 
-    private static async Task<GitCommit?> FromCheckoutAsync(Shell shell, string folder, CancellationToken stop)
+    private static GitCommit? FromCheckout(Shell shell, string folder)
     {
-        if (ChildEnvironment.FindProgram("git", shell.Environment.GetValueOrDefault("PATH") ?? "") is not { } git)
-            return null;
-
         // A new file counts as a change whatever the user's settings are, because a build copies the file.
         string[] arguments = ["--no-optional-locks", "status", "--porcelain=v2", "--branch", "--untracked-files=normal"];
-        try
-        {
-            using var process = Process.Start(new ProcessStartInfo(git, arguments)
-            {
-                WorkingDirectory = folder, RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false,
-            })!;
-            var errors = process.StandardError.ReadToEndAsync(stop);
-            var status = await process.StandardOutput.ReadToEndAsync(stop);
-            await errors;
-            await process.WaitForExitAsync(stop);
-            return process.ExitCode == 0 ? Parse(status) : null;
-        }
-        catch (Win32Exception)
-        {
-            return null; // a git that cannot be started is like a missing git
-        }
+        return shell.FindProgram("git") is { } git && LocalProgram.Ask(git, arguments, folder) is { } status ? Parse(status) : null;
     }
 }

@@ -4,8 +4,8 @@ using System.Net;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Commands.Systems;
+using Orchestrator.Cli.Local;
 using Orchestrator.Cli.Output;
-using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -35,7 +35,7 @@ internal static class BackupCommands
             var path = call.Get(file) is var name and not Standard ? SavedArchive.PathOf(call, name!) : null;
             if (path is null && call.Shell.IsTerminal)
                 throw new CommandException("a backup is not text: redirect the output, or name a file");
-            var replaces = path is not null && FileOps.Status(path) is { Kind: FileKind.Regular, Size: > 0 };
+            var replaces = path is not null && call.Shell.Files.Find(path) is { Kind: LocalFileKind.Regular, Size: > 0 };
             if (replaces && call.Shell is { InputIsTerminal: true, IsTerminal: true } && !IsBackup(path!)
                 && !await Confirmation.AskAsync(call, $"{path} exists and is not a backup. Replace it?", stop))
                 return 1;
@@ -46,7 +46,7 @@ internal static class BackupCommands
             if (path is null)
                 await call.Shell.RawOut.WriteAsync(backup, stop);
             else
-                Save(path, backup);
+                Save(call.Shell.Files, path, backup);
             // From cron, any output would become a mail.
             if (path is not null && call.Shell.ErrorIsTerminal)
                 await call.WarnAsync([$"{(replaces ? "Replaced" : "Wrote")} the backup {path} ({Humanized.Size(backup.Length)})."]);
@@ -115,18 +115,18 @@ internal static class BackupCommands
         return head[..file.ReadAtLeast(head, head.Length, throwOnEndOfStream: false)].SequenceEqual(mark);
     }
 
-    private static void Save(string path, byte[] backup)
+    private static void Save(ILocalFiles files, string path, byte[] backup)
     {
-        if (FileOps.Status(path) is { Kind: FileKind.Symlink })
+        if (files.Find(path) is { Kind: LocalFileKind.Symlink })
             path = File.ResolveLinkTarget(path, returnFinalTarget: true)!.FullName;
-        if (FileOps.Status(path) is { Kind: not FileKind.Regular })
+        if (files.Find(path) is { Kind: not LocalFileKind.Regular })
         {
             File.WriteAllBytes(path, backup); // a device or a pipe
             return;
         }
 
         AtomicFile.Replace(path, backup, AtomicFile.OwnerOnly, $".{Environment.ProcessId}.new");
-        FileOps.SyncDirectory(Path.GetDirectoryName(path)!);
+        files.SyncDirectory(Path.GetDirectoryName(path)!);
     }
 
     private static async Task<byte[]> ReadAsync(Invocation call, string path, CancellationToken stop)

@@ -12,10 +12,11 @@ internal static class SwarmCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
         "swarm", "Manage Swarm",
-        Init(shell), JoinCommand.Create(shell), JoinTokenCommand.Create(shell), UnlockCommands.Unlock(shell), UnlockCommands.Key(shell),
-        SwarmUpdateCommand.Create(shell), Import.ImportCommand.Create(shell), Import.ImportHelperCommand.Create(shell),
-        CaCommand.Create(shell), BackupCommands.Backup(shell), BackupCommands.Restore(shell), JournalCommands.Create(shell), Inspect(shell),
-        Leave(shell));
+        [
+            Init(shell), JoinCommand.Create(shell), JoinTokenCommand.Create(shell), UnlockCommands.Unlock(shell), UnlockCommands.Key(shell),
+            SwarmUpdateCommand.Create(shell), CaCommand.Create(shell), BackupCommands.Backup(shell), BackupCommands.Restore(shell),
+            Inspect(shell), Leave(shell), .. HostCommandNames.CreateGroup("swarm", shell),
+        ]);
 
     private static Command Init(Shell shell)
     {

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Security;
@@ -114,7 +115,7 @@ internal static partial class CertificatesCommand
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using var certificate = issue(key);
-        Directory.CreateDirectory(folder, OwnerOnly | UnixFileMode.UserExecute);
+        PrivateFiles.CreateDirectory(folder);
         Write(Path.Combine(folder, "ca.pem"), authority.CertificatePem + "\n", OwnerOnly);
         Write(Path.Combine(folder, "cert.pem"), certificate.ExportCertificatePem() + "\n", OwnerOnly);
         Write(Path.Combine(folder, "key.pem"), key.ExportPkcs8PrivateKeyPem() + "\n", OwnerOnly);
@@ -122,8 +123,7 @@ internal static partial class CertificatesCommand
 
     private static void Write(string path, string text, UnixFileMode mode)
     {
-        using var file = new StreamWriter(
-            path, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = mode });
+        using var file = new StreamWriter(PrivateFiles.Create(path, FileMode.CreateNew, mode));
         file.Write(text);
     }
 

@@ -19,6 +19,15 @@ internal static class SystemCommands
     /// <summary>The Engine API that this client speaks.</summary>
     private const string ApiVersion = "1.50";
 
+    /// <summary>As Go names it.</summary>
+    private static string ClientOs => OperatingSystem.IsWindows() ? "windows" : OperatingSystem.IsMacOS() ? "darwin" : HostPlatform.Os;
+
+    internal static Command Create(Shell shell) => Flags.Group("system", "Manage orch",
+    [
+        DiskUsage.Create(shell), SystemPrune.Create(shell), Info(shell), Events(shell), CertificatesCommand.Create(shell),
+        ManualCommand.Create(shell), DialCommand.Create(shell), .. HostCommandNames.CreateGroup("system", shell),
+    ]);
+
     internal static Command Version(Shell shell)
     {
         var format = Flags.Text("--format", Flags.FormatWords, "string", "-f");
@@ -51,7 +60,7 @@ internal static class SystemCommands
             Client: orch
              Version:           {Release.Version}
              API version:       {ApiVersion}
-             OS/Arch:           linux/{HostPlatform.Architecture}
+             OS/Arch:           {ClientOs}/{HostPlatform.Architecture}
 
             """;
         if (server is not { } s)
@@ -77,7 +86,7 @@ internal static class SystemCommands
             writer.WriteStartObject("Client");
             writer.WriteString("Version", Release.Version);
             writer.WriteString("ApiVersion", ApiVersion);
-            writer.WriteString("Os", "linux");
+            writer.WriteString("Os", ClientOs);
             writer.WriteString("Arch", HostPlatform.Architecture);
             writer.WriteEndObject();
             writer.WritePropertyName("Server");

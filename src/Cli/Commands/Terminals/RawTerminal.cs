@@ -1,19 +1,9 @@
-using Orchestrator.Linux;
-
 namespace Orchestrator.Cli.Commands.Terminals;
 
 /// <summary>Makes our terminal deliver each key as it is pressed, until this is disposed.</summary>
-internal sealed class RawTerminal : IDisposable
+internal sealed class RawTerminal(Shell shell) : IDisposable
 {
-    private const int Input = 0;
-    private readonly byte[] before = ConsoleMode.EnterRaw(Input);
-    private bool restored;
+    private Action? restore = shell.Terminal.EnterRaw();
 
-    public void Dispose()
-    {
-        if (restored)
-            return;
-        restored = true;
-        ConsoleMode.Restore(Input, before);
-    }
+    public void Dispose() => Interlocked.Exchange(ref restore, null)?.Invoke();
 }

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Threading.Channels;
 using Orchestrator.Cli.Client;
-using Orchestrator.Linux;
 
 namespace Orchestrator.Cli.Commands.Terminals;
 
@@ -11,8 +10,19 @@ namespace Orchestrator.Cli.Commands.Terminals;
 /// </summary>
 internal sealed class SignalProxy : IAsyncDisposable
 {
-    // signal(7): HUP INT QUIT USR1 USR2 TERM CONT
-    private static readonly int[] Forwarded = [1, 2, 3, 10, 12, 15, 18];
+    private const int Hangup = 1, Interrupt = 2, Terminate = 15;
+
+    /// <summary>
+    /// Each signal's number in the container, and its value here. Windows has only the first four, and macOS has other numbers for SIGUSR1,
+    /// SIGUSR2 and SIGCONT.
+    /// </summary>
+    private static readonly (int Linux, PosixSignal Here)[] Forwarded =
+    [
+        (Hangup, PosixSignal.SIGHUP), (Interrupt, PosixSignal.SIGINT), (3, PosixSignal.SIGQUIT), (Terminate, PosixSignal.SIGTERM),
+        .. OperatingSystem.IsWindows() ? []
+            : OperatingSystem.IsMacOS() ? [(10, (PosixSignal)30), (12, (PosixSignal)31), (18, PosixSignal.SIGCONT)]
+            : ((int, PosixSignal)[])[(10, (PosixSignal)10), (12, (PosixSignal)12), (18, PosixSignal.SIGCONT)],
+    ];
 
     /// <summary>This many SIGINTs and SIGTERMs end this process: the user does not want to wait any more.</summary>
     private const int ForceExitSignalCount = 3;
@@ -34,12 +44,12 @@ internal sealed class SignalProxy : IAsyncDisposable
     {
         this.shell = shell;
         shell.KeepsSignals = true;
-        foreach (var signal in endsOnHangup ? Forwarded[1..] : Forwarded)
+        foreach (var (signal, here) in endsOnHangup ? Forwarded[1..] : Forwarded)
         {
-            registrations.Add(PosixSignalRegistration.Create((PosixSignal)signal, context =>
+            registrations.Add(PosixSignalRegistration.Create(here, context =>
             {
                 context.Cancel = true;
-                if (signal is 2 or 15 && Interlocked.Increment(ref terminationSignals) == ForceExitSignalCount)
+                if (signal is Interrupt or Terminate && Interlocked.Increment(ref terminationSignals) == ForceExitSignalCount)
                     ForceExit();
                 signals.Writer.TryWrite(signal);
             }));
@@ -61,7 +71,7 @@ internal sealed class SignalProxy : IAsyncDisposable
     private void ForceExit()
     {
         shell.Error.WriteLine($"\ngot {ForceExitSignalCount} SIGTERM/SIGINTs, forcefully exiting");
-        CurrentProcess.Exit(1);
+        Environment.Exit(1);
     }
 
     private async Task SendAsync(Func<int, Task> send)

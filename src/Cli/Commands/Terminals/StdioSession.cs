@@ -27,7 +27,7 @@ internal sealed class StdioSession(Shell shell, UpgradedConnection connection, D
             return false;
         }
 
-        using var raw = Tty && shell.InputIsTerminal ? new RawTerminal() : null;
+        using var raw = Tty && shell.InputIsTerminal ? new RawTerminal(shell) : null;
         using var over = new CancellationTokenSource();
         var output = CopyOutputAsync(stop);
         var input = CopyInputAsync(over.Token);

@@ -1,7 +1,6 @@
 using System.Globalization;
-using System.Runtime.InteropServices;
 using Orchestrator.Cli.Client;
-using Orchestrator.Linux;
+using Orchestrator.Cli.Local;
 using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Cli.Commands.Terminals;
@@ -9,8 +8,8 @@ namespace Orchestrator.Cli.Commands.Terminals;
 /// <summary>Keeps the size of a program's terminal equal to ours.</summary>
 internal sealed class WindowSize : IAsyncDisposable
 {
-    private const int Output = 1;
-    private readonly PosixSignalRegistration registration;
+    private readonly Shell shell;
+    private readonly IDisposable registration;
     private readonly Wakeup changed = new();
     private readonly CancellationTokenSource over = new();
     private readonly Task following;
@@ -18,20 +17,22 @@ internal sealed class WindowSize : IAsyncDisposable
     /// <param name="path">The resize route of the container or exec.</param>
     /// <param name="redraws">Send a different size first: a program that is already running redraws its screen only when the size
     /// changes.</param>
-    internal WindowSize(EngineClient client, string path, bool redraws = false)
-        : this((rows, columns, stop) => ResizeAsync(client, path, rows, columns, stop), redraws)
+    internal WindowSize(Invocation call, string path, bool redraws = false)
+        : this(call.Shell, (rows, columns, stop) => ResizeAsync(call.Client, path, rows, columns, stop), redraws)
     {
     }
 
     /// <param name="resize">Takes rows and columns.</param>
-    internal WindowSize(Func<int, int, CancellationToken, Task> resize, bool redraws = false)
+    internal WindowSize(Shell shell, Func<int, int, CancellationToken, Task> resize, bool redraws = false)
     {
-        registration = PosixSignalRegistration.Create(PosixSignal.SIGWINCH, _ => changed.Set());
+        this.shell = shell;
+        registration = shell.Terminal.WatchSize(() => changed.Set());
         following = FollowAsync(resize, redraws ? 1 : 0);
     }
 
     /// <summary>Rows and columns of our terminal; empty when we have none.</summary>
-    internal static IReadOnlyList<int> Now => ConsoleMode.Size(Output) is var (rows, columns) ? [rows, columns] : [];
+    internal static IReadOnlyList<int> Measure(Shell shell) =>
+        shell.Terminal.Measure(LocalTerminal.Output) is var (rows, columns) ? [rows, columns] : [];
 
     public async ValueTask DisposeAsync()
     {
@@ -54,7 +55,7 @@ internal sealed class WindowSize : IAsyncDisposable
         {
             for (; ; await changed.WaitAsync(stop))
             {
-                if (Now is not [var rows, var columns])
+                if (Measure(shell) is not [var rows, var columns])
                     continue;
                 try
                 {

@@ -1,8 +1,7 @@
 using System.Collections.Frozen;
-using System.Runtime.InteropServices;
 using System.Threading.Channels;
 using Orchestrator.Cli.Client;
-using Orchestrator.Linux;
+using Orchestrator.Cli.Local;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Top;
@@ -13,8 +12,6 @@ namespace Orchestrator.Cli.Commands.Top;
 /// </summary>
 internal sealed class TopLoop(Invocation call, ClusterWatch watch, ClusterSnapshot first)
 {
-    private const int Output = 1;
-
     /// <summary>Ages are shown in seconds, so the screen is drawn this often without a change too.</summary>
     private static readonly TimeSpan RedrawInterval = TimeSpan.FromSeconds(1);
 
@@ -39,7 +36,7 @@ internal sealed class TopLoop(Invocation call, ClusterWatch watch, ClusterSnapsh
     {
         using var leaving = CancellationTokenSource.CreateLinkedTokenSource(stop);
         await using var screen = new TopScreen(call.Shell);
-        using var resized = PosixSignalRegistration.Create(PosixSignal.SIGWINCH, _ => inbox.Writer.TryWrite(new TopMessage.Resized()));
+        using var resized = call.Shell.Terminal.WatchSize(() => inbox.Writer.TryWrite(new TopMessage.Resized()));
         // A pending read of our stdin cannot be cancelled. It ends with this process.
         _ = ReadKeysAsync(leaving.Token);
         var following = Task.WhenAll(FollowAsync(leaving.Token), MeasureAsync(leaving.Token));
@@ -61,7 +58,8 @@ internal sealed class TopLoop(Invocation call, ClusterWatch watch, ClusterSnapsh
         var afresh = true;
         while (!model.View.IsOver)
         {
-            var (rows, columns) = ConsoleMode.Size(Output) is { Rows: > 0, Columns: > 0 } size ? size : (24, 80);
+            var (rows, columns) =
+                call.Shell.Terminal.Measure(LocalTerminal.Output) is { Rows: > 0, Columns: > 0 } size ? size : new(24, 80);
             var (lines, shown) = TopScreenPlan.Draw(model, rows, columns, call.Now);
             await screen.ShowAsync(lines, afresh);
             afresh = false;

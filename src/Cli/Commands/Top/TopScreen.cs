@@ -9,13 +9,13 @@ namespace Orchestrator.Cli.Commands.Top;
 internal sealed class TopScreen : IAsyncDisposable
 {
     private readonly Shell shell;
-    private readonly RawTerminal keys = new();
+    private readonly RawTerminal keys;
     private readonly bool hasColours;
     private ImmutableArray<string> drawn = [];
 
     internal TopScreen(Shell shell)
     {
-        this.shell = shell;
+        (this.shell, keys) = (shell, new(shell));
         hasColours = shell.Screen is { HasColours: true };
         // xterm: the alternate screen, no cursor, no wrapping of long lines.
         shell.Out.Raw.Write("\e[?1049h\e[?25l\e[?7l\e[2J");

@@ -24,8 +24,8 @@ internal sealed record StackFolder(string Path, string Shown)
     internal (string Path, string Shown) File(string path) => (FullPath(path, Path),
         System.IO.Path.Combine(Shown, path.StartsWith("./", StringComparison.Ordinal) ? path[2..] : path));
 
-    /// <summary>Makes paths absolute, except those that begin with <c>~</c>: they do not depend on the folder.</summary>
-    internal RelativePaths Paths => new(path => path is ['~', ..] ? path : File(path).Path);
+    /// <summary>Makes paths absolute, except those that begin with <c>~</c> or <c>/</c>: they do not depend on the folder.</summary>
+    internal RelativePaths Paths => new(path => path is ['~' or '/', ..] ? path : File(path).Path);
 
     /// <summary>The folder of a file, whose path may be relative to this folder.</summary>
     internal StackFolder ForFile(string file) =>

@@ -39,7 +39,7 @@ internal sealed record ParserContext(ComposeInputs Inputs, Func<string, string?>
         var full = path == "~" ? Inputs.Home
             : path.StartsWith("~/", StringComparison.Ordinal) ? Path.Combine(Inputs.Home, path[2..])
             : Path.Combine(Inputs.Folder, path);
-        var clean = StackFolder.FullPath(full, "/");
-        return clean.Length > 1 ? clean.TrimEnd('/') : clean;
+        var clean = StackFolder.FullPath(full, Path.GetFullPath(Inputs.Folder));
+        return Path.TrimEndingDirectorySeparator(clean);
     }
 }

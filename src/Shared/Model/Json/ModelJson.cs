@@ -51,6 +51,7 @@ public static class ModelJson
             AllowTrailingCommas = false,
             Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
             WriteIndented = indented,
+            NewLine = "\n",
             IndentSize = 4,
             Converters = { new UtcTimeConverter() },
         };

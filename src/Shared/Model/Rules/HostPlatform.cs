@@ -11,6 +11,9 @@ public static class HostPlatform
         [(System.Runtime.InteropServices.Architecture.X64, "amd64", "x86_64"),
             (System.Runtime.InteropServices.Architecture.Arm64, "arm64", "aarch64")];
 
+    /// <summary>The oldest kernel that a host may have: that of RHEL 9 and its rebuilds.</summary>
+    public static Version OldestKernel => new(5, 14);
+
     /// <summary>As images and Go name it.</summary>
     public static string Architecture { get; } = Own.Image;
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Streams;
 using Orchestrator.Worker.Images.Unpack;
 
 namespace Orchestrator.Worker.Build.Steps;

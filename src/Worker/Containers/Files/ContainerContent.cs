@@ -3,6 +3,7 @@ using Microsoft.Win32.SafeHandles;
 using Orchestrator.Files;
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Archives;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Containers.Plan;
@@ -48,8 +49,8 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
                    let status = FileOps.Status(opened, name)
                    where status is not null // else it has just been removed
                    select status.Value.Kind == FileKind.Symlink
-                       ? Link(paths, $"{folder}/{name}", PathStat.From(name, status.Value, ""))
-                       : PathStat.From(name, status.Value, ""),
+                       ? Link(paths, $"{folder}/{name}", PathStats.From(name, status.Value, ""))
+                       : PathStats.From(name, status.Value, ""),
             ];
         }, stop);
 
@@ -221,7 +222,7 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
         var target = status.Kind == FileKind.Symlink ? "/" + paths.Resolve(asked, FinalSymlink.Followed) : "";
         // As Go's filepath.Base: "/dir/." is ".", the content of dir, while "/dir" and "/dir/" are dir itself.
         var name = asked.TrimEnd('/') is { Length: > 0 } bare ? bare[(bare.LastIndexOf('/') + 1)..] : "/";
-        return (PathStat.From(name, status, target), resolved);
+        return (PathStats.From(name, status, target), resolved);
     }
 
     private async Task<(ContainerDirectory Directory, ImmutableArray<string> Layers, IReadOnlySet<string> MountPointPaths)> LayersAsync(

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Microsoft.Win32.SafeHandles;
-using Orchestrator.Files;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Archives;
 using Orchestrator.Runtime.Spec;
 
 namespace Orchestrator.Worker.Containers.Files;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Orchestrator.Files;
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Archives;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Images.Unpack;
 

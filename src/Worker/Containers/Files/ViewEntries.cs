@@ -1,5 +1,6 @@
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Archives;
 using Orchestrator.Worker.Images.Unpack;
 
 namespace Orchestrator.Worker.Containers.Files;

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Archives;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Worker.Images.Unpack;
 

@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Streams;
 using Orchestrator.Worker.Images.Archives;
 using Orchestrator.Worker.Images.Content;
 

@@ -1,5 +1,6 @@
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Archives;
 
 namespace Orchestrator.Worker.Images.Unpack;
 

@@ -1,6 +1,7 @@
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Archives;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Streams;
 using Orchestrator.Worker.Images.Content;

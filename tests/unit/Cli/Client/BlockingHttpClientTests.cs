@@ -30,7 +30,7 @@ public sealed class BlockingHttpClientTests : IDisposable
             Respond(connection, "a");
             Respond(connection, "b");
         });
-        using var wire = new BlockingHttpClient(_ => DaemonConnection.Unix(path));
+        using var wire = new BlockingHttpClient(_ => SocketConnection.Unix(path));
         Assert.Equal("a", await Ask(wire));
         Assert.Equal("b", await Ask(wire));
         await server;
@@ -52,7 +52,7 @@ public sealed class BlockingHttpClientTests : IDisposable
             using var second = listener.Accept();
             Respond(second, "b");
         });
-        using var wire = new BlockingHttpClient(_ => DaemonConnection.Unix(path));
+        using var wire = new BlockingHttpClient(_ => SocketConnection.Unix(path));
         Assert.Equal("a", await Ask(wire));
         await closed.Task;
         Assert.Equal("b", await Ask(wire));
@@ -71,7 +71,7 @@ public sealed class BlockingHttpClientTests : IDisposable
             asked.SetResult();
             Assert.Equal(0, connection.Receive(new byte[4096])); // the client went away
         });
-        using var wire = new BlockingHttpClient(_ => DaemonConnection.Unix(path));
+        using var wire = new BlockingHttpClient(_ => SocketConnection.Unix(path));
         var call = OnThread(() => wire.Send(HttpMethod.Get, "/wait", null, stop.Token));
         await asked.Task;
         await stop.CancelAsync();

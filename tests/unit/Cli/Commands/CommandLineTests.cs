@@ -243,7 +243,7 @@ public sealed class CommandLineTests
     public void The_version_is_the_assemblys() => Assert.Equal(
         Release.Version,
         System.Reflection.CustomAttributeExtensions.GetCustomAttribute<System.Reflection.AssemblyInformationalVersionAttribute>(
-            typeof(Orchestrator.Cli.Program).Assembly)?.InformationalVersion);
+            typeof(Orchestrator.Server.Program).Assembly)?.InformationalVersion);
 
     [Fact]
     public async Task Every_command_can_print_its_usage()

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Cli.Commands;
+using Orchestrator.Server;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 
@@ -145,7 +146,8 @@ internal static class Run
             Time = time,
             IsTerminal = columns is not null,
             ErrorIsTerminal = columns is not null,
-            ReadColumns = _ => columns ?? 0,
+            Terminal = new FakeTerminal(columns ?? 0),
+            HostCommands = new HostCommands(),
         };
         // It makes blocking calls on its process's main thread: here it gets a thread too, so that the pool's are left to the server.
         var stop = TestContext.Current.CancellationToken;

@@ -19,7 +19,7 @@ public sealed class MigrationTests
     [Fact]
     public void A_first_deploy_starts_the_database_then_the_migration_and_then_the_rest()
     {
-        Assert.Equal(DeployState.Done, Deploy(Server("web", 1), Migration(1, "work 3 0", Needs("db")), Server("db", 1)));
+        Assert.Equal(DeployState.Done, Deploy(WebServer("web", 1), Migration(1, "work 3 0", Needs("db")), WebServer("db", 1)));
         Assert.Equal(["db:1", "migrate:1", "web:1"], lab.Started);
         Assert.Equal([DeployState.Preparing, DeployState.Migrating, DeployState.Updating], lab.Status.Steps.Select(step => step.State));
         var version = Assert.Single(lab.State.StackHistories[Stack].Revisions);
@@ -29,17 +29,17 @@ public sealed class MigrationTests
     [Fact]
     public void A_database_that_serves_changes_only_after_the_migration()
     {
-        Deploy(Migration(1, "work 3 0", Needs("db")), Server("db", 1));
-        Deploy(Migration(2, "work 3 0", Needs("db")), Server("db", 2));
+        Deploy(Migration(1, "work 3 0", Needs("db")), WebServer("db", 1));
+        Deploy(Migration(2, "work 3 0", Needs("db")), WebServer("db", 2));
         Assert.Equal(["db:1", "migrate:1", "migrate:2", "db:2"], lab.Started);
     }
 
     [Fact]
     public void A_deploy_repairs_a_database_that_is_down_before_its_migration()
     {
-        Assert.Equal(DeployState.Failed, Deploy(Migration(1, "work 3 0", Needs("db")), Server("db", 1, "crash")));
+        Assert.Equal(DeployState.Failed, Deploy(Migration(1, "work 3 0", Needs("db")), WebServer("db", 1, "crash")));
         Assert.Equal((DeployState.Preparing, "app_db"), (lab.Status.Step.State, lab.Status.Failure!.Service));
-        Assert.Equal(DeployState.Done, Deploy(Migration(1, "work 3 0", Needs("db")), Server("db", 2)));
+        Assert.Equal(DeployState.Done, Deploy(Migration(1, "work 3 0", Needs("db")), WebServer("db", 2)));
         Assert.Equal(["db:2", "migrate:1"], lab.Started[^2..]);
     }
 
@@ -73,7 +73,8 @@ public sealed class MigrationTests
         Assert.Null(lab.Update("web", spec => spec with { Mode = new() { Replicated = new() { Replicas = 2 } } }).Refusal);
         lab.Pass(5);
         Assert.Equal("1 1", lab.Serving("web"));
-        Assert.Contains("held by the deploy by alice", lab.Update("web", _ => Server("web", 2)).Refusal!.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "held by the deploy by alice", lab.Update("web", _ => WebServer("web", 2)).Refusal!.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -204,8 +205,9 @@ public sealed class MigrationTests
     {
         ServiceSpec[] Chain(int version) =>
         [
-            Server("front", version, "serve", Needs("seed", DependencyCondition.Completed)), Job("seed", version, "work 1 0", Needs("api")),
-            Server("api", version, "serve", AfterMigration), Job("migrate", version),
+            WebServer("front", version, "serve", Needs("seed", DependencyCondition.Completed)),
+            Job("seed", version, "work 1 0", Needs("api")),
+            WebServer("api", version, "serve", AfterMigration), Job("migrate", version),
         ];
         Deploy(Chain(1));
         lab.Started.Clear();
@@ -216,7 +218,7 @@ public sealed class MigrationTests
     [Fact]
     public void A_migration_whose_node_is_drained_fails_its_deploy()
     {
-        lab.Apply(lab.Request(new() { Services = [Migration(1, "work 60 0"), Server("web", 1)] }));
+        lab.Apply(lab.Request(new() { Services = [Migration(1, "work 60 0"), WebServer("web", 1)] }));
         lab.Pass(3);
         var node = lab.State.Nodes.Values.Single();
         lab.Apply(new UpdateNode(node.Id, node.Version.Index, node.Spec with { Availability = NodeAvailability.Drain }) { At = lab.Now });
@@ -226,7 +228,7 @@ public sealed class MigrationTests
     [Fact]
     public void A_problem_of_a_later_step_refuses_the_deploy_before_its_migration()
     {
-        var refusal = lab.Apply(lab.Request(new() { Services = [Migration(1), Server("web", 1, "serve", Needs("nothing"))] })).Refusal;
+        var refusal = lab.Apply(lab.Request(new() { Services = [Migration(1), WebServer("web", 1, "serve", Needs("nothing"))] })).Refusal;
         Assert.Equal("service app_web depends on app_nothing, which does not exist", Assert.Single(refusal!.Problems).Message);
         Assert.Equal((0, 0), (lab.State.Services.Count, lab.State.Deploys.Count));
     }
@@ -234,8 +236,8 @@ public sealed class MigrationTests
     [Fact]
     public void A_name_that_is_taken_during_the_migration_fails_the_deploy_with_the_reason()
     {
-        lab.Apply(lab.Request(new() { Services = [Migration(1), Server("web", 1)] }));
-        lab.Apply(new CreateService(new("other"), Server("web", 7) with { Labels = new Dictionary<string, string>() }) { At = lab.Now });
+        lab.Apply(lab.Request(new() { Services = [Migration(1), WebServer("web", 1)] }));
+        lab.Apply(new CreateService(new("other"), WebServer("web", 7) with { Labels = new Dictionary<string, string>() }) { At = lab.Now });
         Assert.Equal(DeployState.Failed, lab.Finish());
         Assert.Contains("service app_web exists and is not part of stack app", lab.Status.Failure!.Message, StringComparison.Ordinal);
     }
@@ -246,9 +248,9 @@ public sealed class MigrationTests
         var nightly = Job("nightly", version) with { Orch = new() { Schedule = new() { Cron = "0 3 * * *" } } };
         return kind switch
         {
-            "before-deploy" => [Migration(version, program), Server("web", version), nightly],
-            "awaited job" => [job, Server("web", version, "serve", AfterMigration), nightly],
-            _ => [job with { Mode = new() { Replicated = new() { Replicas = 1 } } }, Server("web", version, "serve", AfterMigration),
+            "before-deploy" => [Migration(version, program), WebServer("web", version), nightly],
+            "awaited job" => [job, WebServer("web", version, "serve", AfterMigration), nightly],
+            _ => [job with { Mode = new() { Replicated = new() { Replicas = 1 } } }, WebServer("web", version, "serve", AfterMigration),
                 nightly],
         };
     }
@@ -262,11 +264,11 @@ public sealed class MigrationTests
     }
 
     private DeployState DeployWithSecret(byte version, string program) =>
-        Deploy(WithSecret(version, [Migration(version, program), Server("web", version)]));
+        Deploy(WithSecret(version, [Migration(version, program), WebServer("web", version)]));
 
     private static StackSpec WithSecret(byte data, ServiceSpec[] services) => new()
     {
-        Secrets = [new() { Name = "app_key", Labels = Server("web", 1).Labels, Data = [data] }],
+        Secrets = [new() { Name = "app_key", Labels = WebServer("web", 1).Labels, Data = [data] }],
         Services =
         [
             .. services.Select(spec => spec with

@@ -1,4 +1,5 @@
 using Orchestrator.Linux;
+using Orchestrator.Shared.Streams;
 using Orchestrator.Worker.Containers;
 
 namespace Orchestrator.Tests.Unit.Worker.Containers;

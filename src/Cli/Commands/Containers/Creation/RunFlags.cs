@@ -63,7 +63,7 @@ internal sealed class RunFlags
                 Type = call.Get(logDriver) ?? "",
                 Config = FlagValues.Pairs(new Dictionary<string, string>(), call.Get(logOpt)),
             },
-            ConsoleSize = Tty(call) && call.Shell.IsTerminal ? WindowSize.Now : [],
+            ConsoleSize = Tty(call) && call.Shell.IsTerminal ? WindowSize.Measure(call.Shell) : [],
         };
         var body = new ContainerCreateRequest
         {

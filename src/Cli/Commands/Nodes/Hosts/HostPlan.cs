@@ -1,6 +1,6 @@
 using System.Globalization;
 using Orchestrator.Cli.Commands.Releases;
-using Orchestrator.Daemon.Diagnosis;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Nodes.Hosts;
 
@@ -18,8 +18,8 @@ internal sealed record HostPlan(IReadOnlyList<string> Problems, bool Installs)
                 "this user is not root, and sudo wants a password: log in as root, or allow this user sudo without a password (NOPASSWD)");
         if (package.Problem is not null && !host.Packaged)
             problems.Add(package.Problem);
-        if (KernelOf(host.Kernel) < HostFindings.OldestKernel)
-            problems.Add($"its kernel {host.Kernel} is older than {HostFindings.OldestKernel}");
+        if (KernelOf(host.Kernel) < HostPlatform.OldestKernel)
+            problems.Add($"its kernel {host.Kernel} is older than {HostPlatform.OldestKernel}");
         if (!host.Systemd)
             problems.Add("systemd does not run it: install and start orch there yourself, then use 'orch swarm join'");
         if (host.FreeBytes < MinFreeBytes)

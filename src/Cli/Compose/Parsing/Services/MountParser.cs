@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Compose.Values;
+using Orchestrator.Cli.Local;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Formats;
@@ -54,7 +55,7 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
             return Fail(node.At, $"{subject}: '{target}' is not an absolute path of the container");
         var isPath = source is ['.' or '/' or '~', ..];
         var mount = isPath
-            ? new Mount { Type = "bind", Source = context.Absolute(source), Target = target }
+            ? new Mount { Type = "bind", Source = ServerPaths.Resolve(source, context.Absolute), Target = target }
             : new Mount { Type = "volume", Source = source, Target = target };
         foreach (var option in parts.Length == 3 ? parts[2].Split(',') : [])
         {
@@ -121,7 +122,7 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
             ("tmpfs", null) => mount with { TmpfsOptions = tmpfs },
             ("tmpfs", _) => Fail(map.At, $"{subject}: a tmpfs has no 'source'"),
             (_, null) => Fail(map.At, $"{subject} needs a 'source', a path of the host"),
-            _ => mount with { Source = context.Absolute(source), BindOptions = bind },
+            _ => mount with { Source = ServerPaths.Resolve(source, context.Absolute), BindOptions = bind },
         };
     }
 

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.IO.Hashing;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Worker.Volumes.Replication.Format;
 

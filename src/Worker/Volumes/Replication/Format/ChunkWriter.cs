@@ -4,6 +4,7 @@ using System.IO.Hashing;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Worker.Volumes.Replication.Format;
 

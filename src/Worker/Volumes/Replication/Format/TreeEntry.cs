@@ -1,4 +1,5 @@
 using Orchestrator.Linux;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Worker.Volumes.Replication.Format;
 

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Worker.Volumes.Replication.Reading;
 

@@ -1,12 +1,13 @@
 using System.CommandLine;
 using Orchestrator.Cli.Commands;
 using Orchestrator.Cli.Commands.Help;
+using Orchestrator.Server;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Help;
 
 public sealed class HelpTests
 {
-    private static readonly List<(string Path, Command Command)> All = [.. Walk("orch", CommandTable.Root([], Shell.FromProcess()))];
+    private static readonly List<(string Path, Command Command)> All = [.. Walk("orch", CommandTable.Root([], HostCommands.CreateShell()))];
 
     [Theory]
     [InlineData("")]
@@ -30,7 +31,7 @@ public sealed class HelpTests
     public void Every_example_is_a_valid_command_line() => Assert.All(All.SelectMany(c => HelpExamples.For(c.Path)), example =>
     {
         var words = example.Line.Split(' ')[1..];
-        var root = CommandTable.Root(words, Shell.FromProcess());
+        var root = CommandTable.Root(words, HostCommands.CreateShell());
         var normal = ArgumentNormalizer.Normalize(root, words);
         Assert.Null(normal.Unknown);
         Assert.Empty(root.Parse(normal.Tokens).Errors);

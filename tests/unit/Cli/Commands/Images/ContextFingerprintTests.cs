@@ -1,5 +1,7 @@
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Time.Testing;
+using Orchestrator.Cli.Commands.Images;
+using Orchestrator.Server;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Images;
 
@@ -46,10 +48,33 @@ public sealed partial class ContextFingerprintTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Files_that_could_change_without_a_trace_and_few_files_have_no_mark()
+    public void A_mark_from_the_files_status_is_given_only_when_no_file_could_change_without_a_trace()
     {
-        Assert.Equal(["/build"], (await BuildAsync(TimeProvider.System)).Select(c => c.Path));
-        Assert.DoesNotContain("contextmark", engine.Calls[^1].Call, StringComparison.Ordinal);
+        var (context, stop) = (new ContextFolder(HostCommands.CreateShell(), folder), TestContext.Current.CancellationToken);
+        Assert.Null(ContextFingerprint.Compute(context, TimeProvider.System.GetUtcNow(), stop).Hash);
+        var first = ContextFingerprint.Compute(context, CreateLaterClock().GetUtcNow(), stop).Hash;
+        Assert.NotNull(first);
+        File.SetLastWriteTimeUtc(Path.Combine(folder, "7"), DateTime.UnixEpoch);
+        Assert.NotEqual(first, ContextFingerprint.Compute(context, CreateLaterClock().GetUtcNow(), stop).Hash);
+    }
+
+    [Fact]
+    public async Task The_portable_mark_changes_with_the_content_of_a_file_whose_size_and_time_stay()
+    {
+        var marks = new List<string>();
+        foreach (var content in (string[])["a", "b"])
+        {
+            File.WriteAllText(Path.Combine(folder, "7"), content);
+            File.SetLastWriteTimeUtc(Path.Combine(folder, "7"), DateTime.UnixEpoch);
+            marks.Add(await MarkAsync());
+        }
+
+        Assert.Distinct(marks);
+    }
+
+    [Fact]
+    public async Task Few_files_have_no_mark()
+    {
         for (var i = 0; i < 200; i++)
             File.Delete(Path.Combine(folder, $"{i}"));
         Assert.Equal(["/build"], (await BuildAsync(CreateLaterClock())).Select(c => c.Path));

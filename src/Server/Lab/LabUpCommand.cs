@@ -1,0 +1,168 @@
+using System.CommandLine;
+using Orchestrator.Cli.Commands;
+using Orchestrator.Lab;
+using Orchestrator.Server.Demo;
+
+namespace Orchestrator.Server.Lab;
+
+/// <summary><c>orch lab up</c> and <c>orch lab down</c>.</summary>
+internal static class LabUpCommand
+{
+    internal static Command Up(Shell shell)
+    {
+        var flags = new LabFlags();
+        var hosts = new Argument<int>("HOSTS") { Description = "Number of hosts" };
+        var managers =
+            Flags.Integer("--managers", "Number of hosts that are managers (default 3, or 1 if there are fewer than three hosts)");
+        var subnet = Flags.Text(
+            "--subnet", $"Subnet of the hosts (default {LabUpPlan.DefaultSubnet}); labs are isolated, so several can use the same", "CIDR");
+        var load = Flags.List("--load",
+            "Load this image into every host, from an archive or by name from this machine's daemon; may be repeated", "FILE|IMAGE");
+        var bare = Flags.Switch("--bare", "Do not load the image busybox:latest, which is made from this machine's busybox");
+        var noJoin = Flags.Switch("--apart", "Do not join the hosts to a cluster: run 'swarm init' and 'swarm join' yourself");
+        var noFirewall = Flags.Switch("--no-firewall", "Give the hosts no firewall; by default it trusts only the lab's network");
+        var arguments = Flags.List(
+            "--daemon-arg", "Additional argument for every host's daemon, as in --daemon-arg=--debug; may be repeated", "ARG");
+        var providers = Flags.Integer("--providers", "Number of routed segments, over which the hosts are spread in turn (default 1)");
+        var nat = Flags.List("--nat", "Put this host behind NAT that only lets it call out; may be repeated", "HOST");
+        var publicNat = Flags.List(
+            "--public-nat", "Give this host a public address that is on none of its links, as clouds do; may be repeated", "HOST");
+        var mtu = Flags.List("--mtu", "MTU of a host's link (default 1500); may be repeated", "HOST=BYTES");
+        var pathMtu =
+            Flags.List("--path-mtu", "Drop a host's larger packets beyond its link, without notice; may be repeated", "HOST=BYTES");
+        var ipv6 = Flags.Text("--ipv6", "Give the hosts IPv6 beside IPv4 (dual) or instead of it (only)", "dual|only");
+        return new Command("up", "Start hosts on this machine and join them to one cluster").WithAction(
+            shell,
+            flags.With(hosts, managers, subnet, load, bare, noJoin, noFirewall, arguments, providers, nat, publicNat, mtu, pathMtu, ipv6),
+            async (call, stop) =>
+        {
+            var paths = flags.Paths(call);
+            if (call.Get(noJoin) && call.Has(managers))
+                throw new CommandException("--managers cannot be used with --apart: hosts outside a cluster have no roles");
+            var plan = LabUpPlan.Make(paths, new(call.Get(hosts))
+            {
+                Managers = call.Get(managers), Subnet = call.Get(subnet), DaemonArguments = call.Get(arguments) ?? [],
+                Firewall = !call.Get(noFirewall),
+                Topology = new()
+                {
+                    Providers = call.Get(providers) ?? 1, Nat = call.Get(nat) ?? [], PublicNat = call.Get(publicNat) ?? [],
+                    Mtu = call.Get(mtu) ?? [], PathMtu = call.Get(pathMtu) ?? [], Ipv6 = call.Get(ipv6),
+                },
+            }, LabFile.Boot());
+            using var file = await LabFile.OpenAsync(paths, shell.Time, stop);
+            if (file.Current is { } have)
+            {
+                throw new CommandException(have.Complete
+                    ? $"lab '{paths.Name}' is already running with {have.Hosts.Length} hosts: list them with 'orch lab ls', or remove them with 'orch lab down'"
+                    : $"lab '{paths.Name}' is incomplete: remove it first with 'orch lab down --name {paths.Name}'");
+            }
+
+            var controller = new LabController(file, paths, shell);
+            try
+            {
+                file.Write(plan);
+                await BringUpAsync(
+                    call, file, controller, paths,
+                    new UpOptions(call.Get(load) ?? [], Busybox: !call.Get(bare), Cluster: !call.Get(noJoin)), stop);
+            }
+            catch (Exception failed)
+            {
+                await PrintAsync(
+                    shell, failed is OperationCanceledException ? "\nInterrupted: removing the lab" : "Failed: removing the lab");
+                var left = await controller.TakeDownAsync(CancellationToken.None);
+                foreach (var what in left)
+                    await shell.Error.WriteLineAsync($"could not be removed: {what}");
+                throw;
+            }
+
+            await PrintAsync(shell, Next(paths));
+            return 0;
+        });
+    }
+
+    internal static Command Down(Shell shell)
+    {
+        var flags = new LabFlags();
+        return new Command("down", "Remove a lab: processes, namespaces, networks, cgroups and files")
+            .WithAction(shell, flags.With(), async (call, stop) =>
+        {
+            var paths = flags.Paths(call);
+            var groups = new LabCgroups(paths.Cgroup, shell.Time);
+            if (!Directory.Exists(paths.Folder) && !groups.Exist)
+            {
+                await shell.Out.WriteLineAsync($"There is no lab '{paths.Name}'.");
+                return 0;
+            }
+
+            using var file = await LabFile.OpenEvenIfCorruptAsync(paths, shell.Time, stop);
+            var left = await new LabController(file, paths, shell).TakeDownAsync(stop);
+            foreach (var what in left)
+                await shell.Error.WriteLineAsync($"could not be removed: {what}");
+            if (left.Count > 0)
+                return 1;
+            await shell.Out.WriteLineAsync($"Removed lab '{paths.Name}'.");
+            return 0;
+        });
+    }
+
+    private static async Task BringUpAsync(
+        Invocation call, LabFile file, LabController controller, LabPaths paths, UpOptions options, CancellationToken stop)
+    {
+        var shell = call.Shell;
+        var state = file.Current!;
+        var subnets = string.Join(", ", LabTopologyPlan.Ports(state).SelectMany(p => p.Addresses).Select(own => own.Network).Distinct());
+        await PrintAsync(shell, $"Starting lab '{paths.Name}': {state.Hosts.Length} {(state.Hosts.Length == 1 ? "host" : "hosts")} on {subnets}, in {paths.Folder}");
+        await controller.EnsureSwitchAsync(stop);
+        await AllAsync(state.Hosts.Select(async host =>
+        {
+            await controller.PowerOnAsync(host.Name, stop);
+            await PrintAsync(shell, $"{host.Name} is up: {host.Address}");
+        }));
+        var names = state.Hosts.Select(h => h.Name).ToList();
+        var images = new LabImages(paths, shell);
+        if (options.Busybox && File.Exists("/bin/busybox"))
+        {
+            var archive = await BaseImage.ArchiveAsync(stop);
+            await images.LoadAsync(names, _ => Task.FromResult<Stream>(new MemoryStream(archive, writable: false)), stop);
+        }
+
+        foreach (var image in options.Load)
+        {
+            var (source, scope) = await LabImages.FindAsync(image, shell, call.Client, stop);
+            using (scope)
+                await images.LoadAsync(names, source, stop);
+        }
+
+        if (options.Cluster)
+            await new LabClusterJoiner(paths, file.Current!, shell).FormAsync(stop);
+        file.Change(s => s with { Complete = true });
+    }
+
+    /// <summary>Waits for all tasks even if one fails, so that none of them creates something while the lab is being removed.</summary>
+    private static async Task AllAsync(IEnumerable<Task> tasks) => await Task.WhenAll(tasks.ToList());
+
+    private static async Task PrintAsync(Shell shell, string text)
+    {
+        await shell.Out.WriteLineAsync(text);
+        await shell.Out.FlushAsync(CancellationToken.None);
+    }
+
+    private static string Next(LabPaths paths)
+    {
+        var flags = (paths.Name == LabPaths.DefaultName ? "" : $" --name {paths.Name}")
+            + (paths.Root == LabPaths.DefaultRoot ? "" : $" --root {paths.Root}");
+        return $"""
+
+            Ready.
+
+              orch lab exec{flags} host1 -- orch node ls
+              eval "$(orch lab env{flags} host1)"            connects orch and docker to host1
+              orch lab cut{flags} host1                      disconnects it;   orch lab heal{flags} reconnects it
+              orch lab stop{flags} host1                     powers it off;    orch lab start{flags} host1 powers it on
+
+            Remove it with: orch lab down{flags}
+            """;
+    }
+
+    private sealed record UpOptions(IReadOnlyList<string> Load, bool Busybox, bool Cluster);
+}
