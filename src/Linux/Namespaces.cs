@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
@@ -84,6 +85,15 @@ public static partial class Namespaces
             return null;
         var fields = line.Split(' ', 6);
         return fields.Length < 6 ? null : fields[4].Replace("\\040", " ", StringComparison.Ordinal);
+    }
+
+    /// <summary>The number that identifies the network namespace of a socket during this boot (SO_NETNS_COOKIE).</summary>
+    public static ulong ReadCookie(Socket socket)
+    {
+        const int SocketLevel = 1, NetnsCookie = 71;
+        Span<byte> cookie = stackalloc byte[sizeof(ulong)];
+        socket.GetRawSocketOption(SocketLevel, NetnsCookie, cookie);
+        return BitConverter.ToUInt64(cookie);
     }
 
     [LibraryImport("libc", SetLastError = true)]

@@ -10,6 +10,7 @@ namespace Orchestrator.Linux;
 public static unsafe partial class PidFd
 {
     private const nint PidFdOpenNumber = 434;
+    private const nint PidFdGetFdNumber = 438;
     private const nuint GetInfo = 0xc040ff0b; // _IOWR(0xff, 11, 64 bytes)
     private const ulong InfoExit = 8;
     private const short PollIn = 1;
@@ -25,6 +26,16 @@ public static unsafe partial class PidFd
             return new SafeFileHandle(fd, ownsHandle: true);
         // EINVAL: the pid is a thread's, or that of a process whose first thread has ended.
         return Marshal.GetLastPInvokeError() is Errno.ESRCH or Errno.EINVAL ? null : throw LinuxException.Last($"pidfd_open {pid}");
+    }
+
+    /// <summary>Duplicates a descriptor of another process, with close-on-exec. Null: the process has closed it.</summary>
+    public static SafeFileHandle? CopyDescriptor(SafeFileHandle pidFd, int descriptor)
+    {
+        var fd = syscall(PidFdGetFdNumber, pidFd.DangerousGetHandle(), descriptor, 0, 0);
+        GC.KeepAlive(pidFd);
+        if (fd >= 0)
+            return new SafeFileHandle(fd, ownsHandle: true);
+        return Marshal.GetLastPInvokeError() == Errno.EBADF ? null : throw LinuxException.Last($"pidfd_getfd {descriptor}");
     }
 
     /// <summary>Whether the process has ended, even if its parent has not collected it yet.</summary>

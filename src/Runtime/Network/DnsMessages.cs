@@ -7,6 +7,9 @@ namespace Orchestrator.Runtime.Network;
 public static class DnsOperations
 {
     public const string ServiceName = "names";
+
+    /// <summary>Its files are the resolvers' UDP sockets from before the shim's upgrade.</summary>
+    public const string Inherit = "inherit";
 }
 
 /// <summary>A request to the shim to run a DNS resolver for a container.</summary>

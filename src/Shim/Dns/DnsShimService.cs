@@ -22,6 +22,7 @@ internal sealed class DnsShimService : IShimService, IAsyncDisposable
     private readonly AsyncLock changeLock = new();
     private readonly ContainerSockets containers = new();
     private readonly Dictionary<string, SandboxResolver> resolvers = new(StringComparer.Ordinal);
+    private readonly InheritedSockets inherited = new();
     private readonly HostSockets host;
     private readonly DnsForwarder forwarder;
     private readonly TimeProvider time;
@@ -73,8 +74,23 @@ internal sealed class DnsShimService : IShimService, IAsyncDisposable
         }
     }
 
+    public async Task HandleAsync(string operation, ShimMessage request, Func<ShimMessage, ValueTask> reply, CancellationToken stop)
+    {
+        if (operation != DnsOperations.Inherit)
+        {
+            request.Close();
+            await HandleAsync(operation, request.Payload, payload => reply(new ShimMessage(payload)), stop);
+            return;
+        }
+
+        using var heldLock = await changeLock.AcquireAsync(CancellationToken.None);
+        foreach (var file in request.Files)
+            inherited.Add(file);
+    }
+
     public async ValueTask DisposeAsync()
     {
+        inherited.Clear();
         foreach (var id in resolvers.Keys.ToList())
             await ForgetAsync(id);
         containers.Dispose();
@@ -114,22 +130,26 @@ internal sealed class DnsShimService : IShimService, IAsyncDisposable
                 log.ResolverStopped(listen.SandboxId, error.Message);
             }
         }
+
+        inherited.Clear();
     }
 
     /// <summary>
     /// Binds both sockets to one port in the calling thread's network namespace. If another process has taken the port, uses another
     /// one and redirects queries to it.
     /// </summary>
-    private static ResolverSockets Bind(DnsListen listen)
+    private ResolverSockets Bind(DnsListen listen)
     {
         var port = listen.Port;
         for (var attempt = 1; ; attempt++)
         {
-            var datagrams = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
             var streams = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            var kept = inherited.Take(streams, port);
+            var datagrams = kept ?? new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
             try
             {
-                datagrams.Bind(new IPEndPoint(DnsRules.Address, port));
+                if (kept is null)
+                    datagrams.Bind(new IPEndPoint(DnsRules.Address, port));
                 streams.Bind(new IPEndPoint(DnsRules.Address, port));
                 streams.Listen();
                 if (port != listen.Port)

@@ -16,6 +16,9 @@ internal static partial class ShimClientLog
     [LoggerMessage(8, LogLevel.Warning, "Could not upgrade the shim (process {Pid}); it keeps running its old build: {Reason}")]
     public static partial void NotUpgraded(this ILogger log, int pid, string reason);
 
+    [LoggerMessage(29, LogLevel.Warning, "The containers' look-ups of names may fail while the shim is upgraded: {Reason}")]
+    public static partial void ResolversNotKept(this ILogger log, string reason);
+
     [LoggerMessage(9, LogLevel.Warning, "Lost the shim during the operation '{Operation}'; repeating it with the next shim")]
     public static partial void ShimLost(this ILogger log, string operation);
 

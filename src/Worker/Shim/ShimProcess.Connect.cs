@@ -93,6 +93,16 @@ internal sealed partial class ShimProcess
     {
         log.Upgrading(shim.Pid);
         using var process = PidFd.Find(shim.Pid);
+        using var resolvers = new BorrowedResolverSockets();
+        try
+        {
+            if (process is not null)
+                resolvers.Borrow(process, shim.Pid);
+        }
+        catch (Exception denied) when (denied is IOException or UnauthorizedAccessException)
+        {
+            log.ResolversNotKept(denied.Message);
+        }
         try
         {
             var program = new ShimProgram(command.Arguments, Environment(ready: null));
@@ -109,7 +119,21 @@ internal sealed partial class ShimProcess
             // Expected: the connections end with the old program.
         }
         await WaitUntilReachableAsync(() => process is not null && !PidFd.HasEnded(process), stop);
+        await HandOverAsync(resolvers, stop);
         return null;
+    }
+
+    private async Task HandOverAsync(BorrowedResolverSockets resolvers, CancellationToken stop)
+    {
+        try
+        {
+            await using var shim = await ShimConnection.ConnectAsync(ShimPaths.SocketPath(command.ExecRoot), stop);
+            await resolvers.HandOverAsync(shim, stop);
+        }
+        catch (ShimException failed)
+        {
+            log.ResolversNotKept(failed.Message);
+        }
     }
 
     /// <summary>

@@ -1,7 +1,12 @@
+using System.Net.Sockets;
+using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Wire;
+using Orchestrator.Shim.Dns;
 using Orchestrator.Tests.Integration.Hosts;
 using Orchestrator.Tests.Integration.Runtime;
+using Orchestrator.Worker.Api;
 using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Tests.Integration.Recovery;
@@ -41,6 +46,30 @@ public sealed class ShimUpgradeTests
         // Still the parent of what it starts and of what it started.
         var next = await world.RunAsync(HostWorld.Script("exit 6"));
         Assert.Equal(6, (await world.EndAsync(next)).ExitCode);
+    }
+
+    [Fact]
+    public async Task A_query_that_arrives_during_an_upgrade_gets_its_response_afterwards()
+    {
+        await using var world = await HostWorld.StartAsync();
+        var host = world.Host;
+        var networks = new HostNetworkList(host.Networks, host.Containers, world.DataRoot, host.Unreadable, TimeProvider.System)
+        {
+            Events = host.Events,
+        };
+        await networks.CreateAsync(new() { Name = "shop" }, HostWorld.Soon);
+        var id = await world.RunAsync(HostWorld.Script("exec sleep 1000", new() { NetworkMode = "shop" }));
+        var pid = world.Containers.Inspect(id).State.Pid;
+        using var sockets = new ContainerSockets();
+        using var client = await sockets.CreateAsync($"/proc/{pid}/ns/net", AddressFamily.InterNetwork, SocketType.Dgram);
+        await client.ConnectAsync(DnsRules.Address, 53, HostWorld.Soon);
+        byte[] query = [7, 7, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 12, .. Encoding.ASCII.GetBytes(id[..12]), 0, 0, 1, 0, 1];
+
+        await UpgradeAsync(world, meanwhile: () => client.Send(query));
+
+        var response = new byte[512];
+        await client.ReceiveAsync(response, HostWorld.Soon);
+        Assert.Equal((7, 1), (response[0], response[7])); // the query's id, and one record
     }
 
     [Fact]
@@ -86,7 +115,7 @@ public sealed class ShimUpgradeTests
     }
 
     /// <summary>A daemon of another build finds the shim, and then the world's daemon comes back.</summary>
-    private static async Task UpgradeAsync(HostWorld world)
+    private static async Task UpgradeAsync(HostWorld world, Action? meanwhile = null)
     {
         await world.StopDaemonAsync();
         var command = new ShimCommand
@@ -96,6 +125,7 @@ public sealed class ShimUpgradeTests
         };
         await using (var other = new ShimProcess(command, NullLogger.Instance))
             await other.EnsureAsync(HostWorld.Soon);
+        meanwhile?.Invoke();
         await world.StartDaemonAsync();
     }
 

@@ -32,8 +32,7 @@ internal static class Checker
 
     private static bool IsUnexplained(History history, Request request) =>
         request.Failure is not null && !HasWaitedForStore(history, request) && !history.StepsDuring(request.Period).Any(step =>
-            step.Impact == Impact.Fault || (step.Impact == Impact.Reboot && (step.Host == request.Host || !request.IsForSite))
-            || (step.Impact == Impact.Upgrade && request.IsUnresolved));
+            step.Impact == Impact.Fault || (step.Impact == Impact.Reboot && (step.Host == request.Host || !request.IsForSite)));
 
     /// <summary>The pause between two runs of the store depends on the machine's load, so its length is left to benchmarks.</summary>
     private static bool HasWaitedForStore(History history, Request request) =>

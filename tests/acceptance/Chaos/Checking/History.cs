@@ -42,9 +42,6 @@ internal enum Impact
     /// <summary>No request fails, and no write is lost.</summary>
     None,
 
-    /// <summary>As <see cref="None"/>, but look-ups of names fail while the shim is replaced (docs/upgrade.md).</summary>
-    Upgrade,
-
     /// <summary>No write is lost, and the replicated site serves at the other hosts.</summary>
     Reboot,
 
@@ -88,9 +85,6 @@ internal sealed record Request(int Id, RequestKind Kind, string Host, Period Per
 {
     internal string? Response { get; init; }
     internal string? Failure { get; init; }
-
-    /// <summary>The task could not look up the name of its peer.</summary>
-    internal bool IsUnresolved { get; init; }
 
     internal bool IsForSite => Kind is RequestKind.Page or RequestKind.Peer;
 

@@ -53,11 +53,7 @@ internal sealed class ShopClients : IAsyncDisposable
             response = await network.SendAsync(message);
             Assert.True(response.Length > 0, "the response ends after its headers");
         });
-        requests.Enqueue(new(id, kind, host, new(began, Period.Now))
-        {
-            Response = response, Failure = failure?.Message,
-            IsUnresolved = failure is HttpRequestException { StatusCode: System.Net.HttpStatusCode.FailedDependency },
-        });
+        requests.Enqueue(new(id, kind, host, new(began, Period.Now)) { Response = response, Failure = failure?.Message });
     }
 
     /// <summary>Requests that have begun come to their end.</summary>
