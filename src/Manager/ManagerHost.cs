@@ -135,9 +135,8 @@ public sealed class ManagerHost : IAsyncDisposable
         leaderLoops = new(
             raft,
             [
-                ("control plane", control.RunAsync), ("dispatcher", dispatcher.RunAsync),
-                ("autoscaling", autoscale.RunAsync), ("canaries", canaries.RunAsync),
-                ("deploys", new DeployLoop(For<DeployLoop>(), Finder, ids).RunAsync),
+                ("control plane", control.RunAsync), ("dispatcher", dispatcher.RunAsync), ("autoscaling", autoscale.RunAsync),
+                ("canaries", canaries.RunAsync), ("deploys", new DeployLoop(For<DeployLoop>(), Finder, ids).RunAsync),
                 ("cluster volumes", stop => clusterVolumes?.RunAsync(stop) ?? IdleAsync(stop)),
                 ("copies of images", stop => images?.RunAsync(stop) ?? IdleAsync(stop)),
                 ("parts of commands", stop => cluster.DiscardAbandonedPartsAsync(options.Time, stop)),
@@ -145,6 +144,7 @@ public sealed class ManagerHost : IAsyncDisposable
                 ("encryption between nodes", new WireGuardLoop(For<WireGuardLoop>()).RunAsync),
                 ("rebalancing", new RebalanceLoop(For<RebalanceLoop>(), ids).RunAsync),
                 ("roles", new RoleLoop(new(cluster, options.Time, log), managers).RunAsync),
+                ("abandoned upgrades", new AbandonedUpgradeLoop(For<AbandonedUpgradeLoop>()).RunAsync),
                 ("certificates of routes", new CertificateLoop(For<CertificateLoop>(), new(), dispatcher.ConfirmProxiesAsync).RunAsync),
                 ("rotation of the CA", new RotationLoop(For<RotationLoop>(), options.Random).RunAsync),
             ],

@@ -26,6 +26,9 @@ internal sealed record SshAddress(string Url, string Host, int? Port, string? Us
     /// <summary>The prefix of the remote client's command if the user must become root first: <c>sudo -n </c>.</summary>
     internal string Sudo { get; init; } = "";
 
+    /// <summary>The remote client does not print its errors: the caller expects the daemon to be away at times.</summary>
+    internal bool IsQuiet { get; init; }
+
     /// <summary>The arguments of ssh before the command.</summary>
     internal IReadOnlyList<string> Login =>
     [
@@ -45,7 +48,8 @@ internal sealed record SshAddress(string Url, string Host, int? Port, string? Us
         get
         {
             var host = Socket is null ? "" : $" -H '{("unix://" + Socket).Replace("'", "'\\''", StringComparison.Ordinal)}'";
-            return [.. Login, $"if command -v orch >/dev/null 2>&1; then exec {Sudo}orch{host} system dial-stdio; else exec {Sudo}docker{host} system dial-stdio; fi"];
+            var quiet = IsQuiet ? " 2>/dev/null" : "";
+            return [.. Login, $"if command -v orch >/dev/null 2>&1; then exec {Sudo}orch{host} system dial-stdio; else exec {Sudo}docker{host} system dial-stdio; fi{quiet}"];
         }
     }
 }

@@ -8,7 +8,6 @@ namespace Orchestrator.Tests.Acceptance.Upgrade;
 /// <summary>The last release sets up the chaos test's shop on three managers and the worker host4. That test's checker judges.</summary>
 public sealed class UpgradeTests
 {
-    private static readonly Operation Upgrade = new("upgrade", Impact.Upgrade, UpgradeAsync);
     private static readonly Operation Move = Operations.Named("move");
 
     /// <summary>
@@ -18,9 +17,11 @@ public sealed class UpgradeTests
     [Fact]
     public async Task The_last_release_is_upgraded_node_by_node_under_requests_and_loses_no_write()
     {
+        using var work = new ScratchFolder();
         using var folder = new ShopFolder();
         await using var lab = await LabCluster.PlanAsync();
         await lab.Control(ReleasedBinary.Path, "up").RunAsync("4 --managers 3");
+        var command = await lab.PrepareUpgradeAsync(work);
         var cluster = new ShopCluster(lab, ReleasedBinary.Path, disks: null);
         await cluster.Orch.RunAsync("node update --availability pause host4"); // the store begins on a manager
         await using var run = await ShopRun.StartAsync(cluster, folder, copies: 3);
@@ -28,36 +29,39 @@ public sealed class UpgradeTests
         await run.StepAsync(Operations.Named("backup"), "primary");
 
         // Under an old leader: from old to new, then from new to old.
-        await run.StepAsync(Upgrade, "host4");
+        await run.StepAsync(Upgrade(command, "host4", "host4"), "host4");
         await run.StepAsync(Move, "host4");
 
         // Under a new leader: from new to old, then from old to new.
-        await run.StepAsync(Upgrade, "host1");
-        await run.StepAsync(Upgrade, "host2");
+        await run.StepAsync(Upgrade(command, "host1 host2", "host1", "host2"), "host1");
         while ((await lab.RolesAsync()).Leader == "host3")
             await run.StepAsync(Operations.Named("restart-daemon"), "host3");
         await run.StepAsync(Move, "host3");
         await run.StepAsync(Operations.Named("deploy-web"), "primary");
 
         // The primary comes last. The repository and the replicas that the old release has begun stay in use.
-        await run.StepAsync(Upgrade, "host3");
+        await run.StepAsync(Upgrade(command, "--all", "host3"), "host3");
         await run.StepAsync(Operations.Named("backup"), "primary");
         await run.StepAsync(Operations.Named("lose-host"), "primary");
         await run.FinishAsync();
     }
 
-    private static async Task UpgradeAsync(ShopRun run, string host)
-    {
-        var runs = run.Folder.ReadStoreRuns().Count();
-        Assert.NotEqual(Release.Version, await ReadVersionAsync());
+    /// <param name="hosts">The hosts that the command has to upgrade.</param>
+    private static Operation Upgrade(CommandRunner command, string arguments, params string[] hosts) =>
+        new("upgrade", Impact.None, async (run, _) =>
+        {
+            var runs = run.Folder.ReadStoreRuns().Count();
 
-        run.Cluster.Binaries[host] = OrchBinary.Path;
-        await run.Cluster.RestartDaemonAsync(host);
-        await run.Recovery.WaitForTakeoverAsync(host);
+            var text = await command.RunAsync(arguments);
 
-        Assert.Equal(Release.Version, await ReadVersionAsync());
-        Assert.True(runs == run.Folder.ReadStoreRuns().Count(), "the upgrade has replaced the store's container");
+            ShopRun.Log(text);
+            Assert.Equal(hosts, run.Cluster.Hosts.Where(host => text.Contains($"{host}: is back", StringComparison.Ordinal)));
+            foreach (var host in hosts)
+            {
+                run.Cluster.Binaries[host] = OrchBinary.Path;
+                Assert.Equal(Release.Version, await run.Cluster.On(host).RunAsync("version --format {{.Server.Version}}"));
+            }
 
-        Task<string> ReadVersionAsync() => run.Cluster.On(host).RunAsync("version --format {{.Server.Version}}");
-    }
+            Assert.True(runs == run.Folder.ReadStoreRuns().Count(), "the upgrade has replaced the store's container");
+        });
 }

@@ -126,6 +126,7 @@ public sealed partial class LimitTableTests
         ["TemplateParser.MaxLevels"],
         ["RenderBudget.MaxSteps", "RenderBudget.MaxCharacters"],
         ["Printf.MaxWidth"],
+        ["NodeRestart.Timeout"],
     ];
 
     [Fact]

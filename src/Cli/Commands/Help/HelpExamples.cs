@@ -67,6 +67,7 @@ internal static class HelpExamples
         new("orch node ls", "the nodes and their states"),
         new("orch node add root@192.0.2.4", "install orch over SSH, and join"),
         new("orch node add --manager root@192.0.2.5", "the same for a manager"),
+        new("orch node upgrade --all --release ./release", "upgrade all nodes, one at a time"),
         new("orch node update --availability drain host2", "move its tasks away"),
         new("orch node update --label-add disk=ssd host2", "label it for constraints"),
     ];

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Inspection;
 using Orchestrator.Cli.Commands.Nodes.Hosts;
+using Orchestrator.Cli.Commands.Nodes.Upgrade;
 using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Cli.Commands.Volumes;
@@ -16,7 +17,7 @@ internal static class NodeCommands
 {
     internal static Command Create(Shell shell) => Flags.Group(
         "node", "Manage Swarm nodes", List(shell), InspectCommand.For(shell, "node", "nodes"), Tasks(shell), NodeAddCommand.Create(shell),
-        Update(shell), Remove(shell),
+        Update(shell), NodeUpgradeCommand.Create(shell), Remove(shell),
         ChangeRole(shell, "promote", NodeRole.Manager), ChangeRole(shell, "demote", NodeRole.Worker));
 
     private static Listing<Node> Listing(string self) => new(

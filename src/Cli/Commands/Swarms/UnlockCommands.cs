@@ -59,7 +59,7 @@ internal static class UnlockCommands
             : throw new CommandException("no unlock key is set");
 
     /// <summary>Reads the key from standard input. On a terminal, asks for the key and does not show it.</summary>
-    private static async Task<string> ReadAsync(Invocation call, CancellationToken stop)
+    internal static async Task<string> ReadAsync(Invocation call, CancellationToken stop)
     {
         if (call.Shell.InputIsTerminal)
         {

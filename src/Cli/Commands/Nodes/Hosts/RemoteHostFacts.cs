@@ -36,6 +36,9 @@ internal sealed record RemoteHostFacts
     /// <summary>dpkg was interrupted while it installed orch.</summary>
     internal bool IsUnfinished { get; init; }
 
+    /// <summary>An installation of orch is running, perhaps for a connection that has been lost.</summary>
+    internal bool IsInstalling { get; init; }
+
     /// <summary>The program's file was replaced after the daemon had started.</summary>
     internal bool IsRestartPending { get; init; }
 
@@ -68,6 +71,7 @@ internal sealed record RemoteHostFacts
             Package = Format("package"),
             PackageManager = Format("installer"),
             IsUnfinished = lines.Contains("unfinished"),
+            IsInstalling = lines.Contains("installing"),
             IsRestartPending = lines.Contains("replaced"),
             Active = lines.Contains("active"),
             Busy = [.. lines["busy"]],

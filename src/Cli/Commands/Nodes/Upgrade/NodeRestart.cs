@@ -1,0 +1,162 @@
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Nodes.Hosts;
+using Orchestrator.Cli.Commands.Releases;
+using Orchestrator.Cli.Output;
+
+namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
+
+/// <summary>Installs the release on one node, unlocks its manager, and waits until the node is back.</summary>
+/// <param name="unlockKey">Empty without autolock.</param>
+internal sealed class NodeRestart(Invocation call, ClusterConnections cluster, UpgradeStep step, string unlockKey)
+{
+    internal static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
+
+    /// <summary>Covers the first heartbeats, which renew leases and report conditions, and a crash just after the start.</summary>
+    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+
+    private readonly NodeConnection node = cluster[step.Target.Node.Id];
+    private readonly TimeProvider time = call.Shell.Time;
+    private long lastResponse = call.Shell.Time.GetTimestamp();
+    private long installEnded;
+    private string? installFailure;
+    private bool isInstalled;
+
+    /// <summary>The longest time between two responses of the daemon, which is at least the time for which it was away.</summary>
+    internal TimeSpan MaxSilence { get; private set; }
+
+    /// <summary>Polls ever less often while the daemon is away, because each attempt is a login.</summary>
+    private TimeSpan NextDelay => PollInterval * Math.Min(1 + (time.GetElapsedTime(lastResponse).TotalSeconds / 2), 20);
+
+    /// <exception cref="CommandException">The node has not been upgraded, or is not back. The message says what to do.</exception>
+    internal async Task RunAsync(ReleaseSource release, CancellationToken stop)
+    {
+        var before = await NodeObservation.ReadAsync(cluster, step.Target.Node.Id, stop);
+        lastResponse = time.GetTimestamp();
+        await InstallAsync(release, stop);
+        installEnded = time.GetTimestamp();
+        for (var backSince = installEnded; ; await Task.Delay(NextDelay, time, stop))
+        {
+            if (await FindMissingAsync(before, release, stop) is not { } missing)
+            {
+                if (time.GetElapsedTime(backSince) >= SettleTime)
+                    break;
+            }
+            else
+            {
+                backSince = time.GetElapsedTime(installEnded) < Timeout ? time.GetTimestamp() : throw NotBack(missing);
+            }
+        }
+
+        if (installFailure is not null)
+            await call.WarnAsync([$"WARNING: {installFailure}. The node runs the release all the same."]);
+    }
+
+    /// <summary>Watches the daemon meanwhile: apt goes on long after the restart, and the unlock must not wait for apt.</summary>
+    private async Task InstallAsync(ReleaseSource release, CancellationToken stop)
+    {
+        using var cancel = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        Task installation = HostInstaller.InstallAsync(node.Host, node.Facts, release, step.File, cancel.Token);
+        try
+        {
+            while (!installation.IsCompleted)
+            {
+                if (await ProbeAsync(stop) is { } silent && time.GetElapsedTime(lastResponse) > Timeout)
+                    throw NotBack(silent);
+                await Task.WhenAny(installation, Task.Delay(NextDelay, time, stop));
+            }
+        }
+        catch
+        {
+            await cancel.CancelAsync();
+            await installation.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+
+        try
+        {
+            await installation;
+        }
+        catch (CommandException failed)
+        {
+            // An installation outlives its connection, so only the host can say how it has ended.
+            installFailure = failed.Message;
+        }
+    }
+
+    /// <summary>Unlocks the manager if it is locked. Returns why the daemon cannot be used; null if it can.</summary>
+    private async Task<string?> ProbeAsync(CancellationToken stop)
+    {
+        try
+        {
+            await node.ReadStateAsync(stop);
+            if (node.IsLocked)
+                await node.UnlockAsync(unlockKey, stop);
+        }
+        catch (EngineUnreachableException)
+        {
+            return "its daemon does not respond";
+        }
+        catch (EngineException refused)
+        {
+            return refused.Message;
+        }
+
+        var silence = time.GetElapsedTime(lastResponse);
+        (lastResponse, MaxSilence) = (time.GetTimestamp(), silence > MaxSilence ? silence : MaxSilence);
+        return null;
+    }
+
+    private async Task<string?> FindMissingAsync(NodeObservation before, ReleaseSource release, CancellationToken stop)
+    {
+        if ((await ProbeAsync(stop) ?? await CheckProgramAsync(release, stop)) is { } missing)
+            return missing;
+        try
+        {
+            var now = await NodeObservation.ReadAsync(cluster, step.Target.Node.Id, stop);
+            return NodeReturnPlan.FindMissing(before, now, node.Facts.Version);
+        }
+        catch (Exception away) when (ClusterConnections.IsUnavailable(away))
+        {
+            return away.Message;
+        }
+        finally
+        {
+            lastResponse = time.GetTimestamp(); // the calls above are no silence
+        }
+    }
+
+    private async Task<string?> CheckProgramAsync(ReleaseSource release, CancellationToken stop)
+    {
+        if (isInstalled)
+            return null;
+        try
+        {
+            await node.InspectAsync(stop);
+        }
+        catch (CommandException unreachable)
+        {
+            return unreachable.Message;
+        }
+
+        lastResponse = time.GetTimestamp();
+        if (node.Facts.IsInstalling)
+            return "the installation has not ended";
+        isInstalled = PackagePlan.Create(release.Files, node.Facts).IsRunning;
+        if (isInstalled)
+            return null;
+        if (installFailure is null || !node.Facts.Active)
+            return "its daemon does not run the new program";
+
+        // The script takes the host's lock only after it has verified the upload.
+        return time.GetElapsedTime(installEnded) < SettleTime ? "the installation has failed" : throw new CommandException(
+            $"{installFailure}\n{step.Target.Name} is not upgraded, and the upgrade stops here. Remove the cause, and repeat the command.");
+    }
+
+    private CommandException NotBack(string missing) => new(
+        (installFailure is null ? "" : installFailure + "\n")
+        + $"{step.Target.Name} is not back after {Humanized.Span(Timeout)}: {missing}\n"
+        + $"The upgrade stops here. On {node.Host.Name}, 'journalctl -u orch' says why. While its daemon is away, the cluster treats the "
+        + "node as lost. When 'orch node ls' shows it as ready, repeat the command.");
+}

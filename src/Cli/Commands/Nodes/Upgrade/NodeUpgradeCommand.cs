@@ -1,0 +1,133 @@
+using System.CommandLine;
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Nodes.Hosts;
+using Orchestrator.Cli.Commands.Releases;
+using Orchestrator.Cli.Commands.Systems;
+using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
+
+/// <summary><c>orch node upgrade</c>: checks all nodes, prints the plan, and upgrades one node at a time. Repeated, it continues.</summary>
+internal sealed class NodeUpgradeCommand
+{
+    private readonly Option<bool> all = Flags.Switch("--all", "Upgrade all nodes of the swarm", "-a");
+    private readonly Option<bool> yes = Flags.Switch("--yes", "Do not ask for confirmation", "-y");
+    private readonly Option<bool> dryRun = Flags.Switch("--dry-run", "Check the nodes and print the plan, but change nothing");
+    private readonly Option<string[]> logins = Flags.List(
+        "--ssh", $"Login of a node, if neither its label {SshLabel.Key} nor its address leads to it", "node=[user@]host[:port]");
+
+    private readonly Option<string[]> sshOptions = NodeAddCommand.SshOptions();
+    private readonly ReleaseFlags source = new();
+    private readonly Argument<string[]> names = new("NODE") { Arity = ArgumentArity.ZeroOrMore };
+
+    internal static Command Create(Shell shell)
+    {
+        var own = new NodeUpgradeCommand();
+        return new Command("upgrade", "Upgrade orch on nodes through ssh, one at a time").WithAction(
+            shell, [own.all, own.yes, own.dryRun, own.logins, own.sshOptions, .. own.source.Options, own.names], own.RunAsync);
+    }
+
+    private async Task<int> RunAsync(Invocation call, CancellationToken stop)
+    {
+        if (call.Get(all) == (call.Get(names) is { Length: > 0 }))
+            throw new CommandException("name the nodes to upgrade, or give --all, but not both");
+        using var release = await source.OpenAsync(call, stop);
+        var own = (await call.Client.GetAsync<InfoReply>("/info", stop)).Swarm;
+        using var cluster = new ClusterConnections(call, own, call.Get(sshOptions) ?? []);
+        var abandoned = UpgradeLabels.FindLease((await cluster.OpenAsync(unlocks: !call.Get(dryRun), stop)).Spec);
+        if (abandoned is not null)
+        {
+            var duration = Humanized.Span(UpgradeLease.Duration);
+            await PrintAsync(call, $"Another upgrade has not ended. Waiting {duration} to see whether it still runs.");
+            abandoned = await UpgradeLease.AwaitEndAsync(cluster, abandoned, call.Shell.Time, stop);
+        }
+
+        var state = await cluster.CallAsync(UpgradeState.ReadAsync, stop);
+        var chosen = await SurveyAsync(call, cluster, state.Nodes, stop);
+        var plan = UpgradePlan.Create(state, chosen, release.Files, release.Version);
+        if (plan.Problems.Count > 0)
+            throw new CommandException($"{JoinLines(plan.Problems)}\nNo node was upgraded.");
+        foreach (var file in plan.Steps.Select(step => step.File).Distinct())
+            await release.FetchAsync(file, stop);
+
+        var title = release.Version is null ? "the program" : $"orch {release.Version}";
+        await PrintAsync(call, $"Upgrade to {title} from {release.Origin}:");
+        await call.Shell.Out.WriteAsync("\n" + UpgradePlanText.Render(plan, state, release.Version, call.Shell.Screen));
+        var hasWork = plan.Steps.Count > 0 || chosen.Exists(target => target.IsLocked);
+        if (call.Get(dryRun))
+            return 0;
+        if (hasWork && !await ConfirmAsync(call, stop))
+            return 1;
+        if (hasWork || abandoned is not null)
+            await new RollingUpgrade(call, cluster, release, new(cluster, abandoned, call.Shell.Time)).RunAsync(plan, stop);
+        await PrintAsync(call, $"{Humanized.Count(chosen.Count, "node runs", "nodes run")} {title}.");
+        return 0;
+    }
+
+    private async Task<bool> ConfirmAsync(Invocation call, CancellationToken stop)
+    {
+        await call.Shell.Out.WriteLineAsync();
+        return call.Get(yes) || (call.Shell.InputIsTerminal
+            ? await Confirmation.AskAsync(call, "Continue?", stop)
+            : throw new CommandException("there is no terminal to ask on: add --yes to carry out this plan"));
+    }
+
+    /// <summary>Logs in to one node after the other, because ssh may have questions.</summary>
+    private async Task<List<SurveyedNode>> SurveyAsync(
+        Invocation call, ClusterConnections cluster, IReadOnlyList<Node> nodes, CancellationToken stop)
+    {
+        var problems = new List<string>();
+        var chosen = call.Get(all) ? nodes : [.. call.Get(names).Select(name => Find(nodes, name, problems)).OfType<Node>().Distinct()];
+        var given = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var pair in call.Get(logins) ?? [])
+        {
+            if (pair.Split('=', 2) is not [var name, var login] || SshAddress.Parse(SshAddress.Scheme + login) is not { Socket: null })
+                problems.Add($"invalid value '{pair}' for --ssh: write NODE=[USER@]HOST[:PORT]");
+            else if (Find(nodes, name, problems) is { } node)
+                given[node.Id.Value] = login;
+        }
+
+        if (problems.Count > 0)
+            throw new CommandException(JoinLines(problems));
+        var surveyed = new List<SurveyedNode>();
+        foreach (var node in chosen.OrderBy(SurveyedNode.NameOf, StringComparer.Ordinal))
+        {
+            var target = new LoginTarget(node.Id.Value, node.Status.Addr)
+            {
+                Label = node.Spec.Labels.GetValueOrDefault(SshLabel.Key), Given = given.GetValueOrDefault(node.Id.Value),
+            };
+            try
+            {
+                var connection = await cluster.ConnectAsync(target, node.ManagerStatus is not null, stop);
+                surveyed.Add(new(node, connection.Facts) { Login = connection.Login, IsLocked = connection.IsLocked });
+            }
+            catch (CommandException failed)
+            {
+                var label = target.Label is null || SshLabel.IsValid(target.Label) ? "" : $"its label {SshLabel.Key} is no login; ";
+                surveyed.Add(new(node, Facts: null) { Failure = label + failed.Message });
+            }
+        }
+
+        return surveyed;
+    }
+
+    /// <summary>Finds a node as the API does: by its id, by its name, or by the beginning of its id.</summary>
+    private static Node? Find(IReadOnlyList<Node> nodes, string name, List<string> problems)
+    {
+        var found = nodes.Where(node => node.Id.Value == name || node.Spec.Name == name || node.Description?.Hostname == name).ToList();
+        if (found.Count == 0 && name.Length > 0)
+            found = [.. nodes.Where(node => node.Id.Value.StartsWith(name, StringComparison.Ordinal))];
+        if (found is [var one])
+            return one;
+        problems.Add(found.Count == 0 ? $"node {name} not found" : $"node {name} is ambiguous ({found.Count} matches found): use its id");
+        return null;
+    }
+
+    private static string JoinLines(IEnumerable<string> lines) => string.Join('\n', lines.Select(line => ControlCharacters.Escape(line)));
+
+    private static Task PrintAsync(Invocation call, string line) => NodeAddCommand.PrintAsync(call.Shell, line);
+}

@@ -1,0 +1,66 @@
+using System.Globalization;
+using System.Net;
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Nodes.Hosts;
+
+namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
+
+/// <summary>A way to log in to a node's host.</summary>
+/// <param name="Name"><c>[USER@]HOST[:PORT]</c></param>
+/// <param name="Jump">The host through which ssh connects, in the same form; null: ssh connects directly.</param>
+internal sealed record SshLogin(string Name, string? Jump = null)
+{
+    /// <summary>The daemon's socket; null: the default.</summary>
+    internal string? Socket { get; init; }
+
+    public override string ToString() => Jump is null ? Name : $"{Name} via {Jump}";
+}
+
+/// <summary>The facts from which the logins of a node follow.</summary>
+/// <param name="Address">The IP address of the node in its cluster.</param>
+internal sealed record LoginTarget(string NodeId, string? Address)
+{
+    /// <summary>The value of the label <see cref="SshLabel.Key"/>.</summary>
+    internal string? Label { get; init; }
+
+    /// <summary>The login that the user has given with <c>--ssh</c>.</summary>
+    internal string? Given { get; init; }
+}
+
+/// <summary>Lists the logins to try for a node.</summary>
+/// <param name="Context">The client's own address, if that is one of ssh.</param>
+/// <param name="ContextNode">The id of the node at the client's own address.</param>
+internal sealed record SshLoginPlan(SshAddress? Context, string ContextNode)
+{
+    /// <summary>The ranges that a laptop usually has no route to: RFC 1918, 6598 and 4193.</summary>
+    private static readonly string[] PrivateRanges = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7"];
+
+    /// <summary>A label or an address that could be anything but a login is left out, because both come from the cluster.</summary>
+    internal IReadOnlyList<SshLogin> For(LoginTarget node)
+    {
+        if (node.Given is not null)
+            return [new(node.Given)];
+        var own = Context is null ? null : Format(Context.User, Context.Host, Context.Port);
+        if (own is not null && node.NodeId == ContextNode)
+            return [new(own) { Socket = Context!.Socket }];
+        var label = node.Label is not null && SshLabel.IsValid(node.Label) ? SshAddress.Parse(SshAddress.Scheme + node.Label) : null;
+        List<SshLogin> logins = [];
+        if (label is not null)
+            logins.Add(new(node.Label!, IPAddress.TryParse(label.Host, out var labelled) && IsPrivate(labelled) ? own : null));
+        if (IPAddress.TryParse(node.Address, out var address))
+        {
+            // The context's port may be that of all hosts, or one that a router forwards to the default port of one host.
+            var (user, jump) = (label?.User ?? Context?.User, IsPrivate(address) ? own : null);
+            logins.Add(new(Format(user, address.ToString(), Context?.Port), jump));
+            logins.Add(new(Format(user, address.ToString(), port: null), jump));
+        }
+
+        return [.. logins.Distinct()];
+    }
+
+    private static bool IsPrivate(IPAddress address) => PrivateRanges.Any(range => IPNetwork.Parse(range).Contains(address));
+
+    private static string Format(string? user, string host, int? port) =>
+        (user is null ? "" : Uri.EscapeDataString(user) + "@") + (host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host)
+        + (port is { } number ? string.Create(CultureInfo.InvariantCulture, $":{number}") : "");
+}

@@ -1,0 +1,131 @@
+using System.Collections.Immutable;
+using Orchestrator.Cli.Commands.Releases;
+using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
+
+/// <summary>The installation of a file on a node, with the restart of its daemon.</summary>
+/// <param name="LeasedVolumes">The volumes whose tasks are frozen if the restart outlasts <see cref="UpgradePlan.MinLease"/>.</param>
+internal sealed record UpgradeStep(SurveyedNode Target, ReleaseFile File, IReadOnlyList<string> LeasedVolumes);
+
+/// <summary>Decides whether nodes can be upgraded, and in which order.</summary>
+/// <param name="Problems">All reasons against the upgrade; empty if it can begin.</param>
+/// <param name="Current">The nodes that run the release already.</param>
+internal sealed record UpgradePlan(IReadOnlyList<string> Problems, IReadOnlyList<UpgradeStep> Steps, IReadOnlyList<SurveyedNode> Current)
+{
+    /// <summary>A primary asks for a new lease when its present one has this much left.</summary>
+    internal static readonly TimeSpan MinLease = TimeSpan.FromSeconds(9);
+
+    /// <summary>For the file, the program beside the running one, and the converted journal.</summary>
+    private const long MinFreeBytes = 512L << 20;
+
+    /// <param name="version">The version of the release; null if it is not known.</param>
+    internal static UpgradePlan Create(
+        UpgradeState cluster, IReadOnlyList<SurveyedNode> chosen, ImmutableArray<ReleaseFile> files, string? version)
+    {
+        var (problems, steps, current) = (new List<string>(), new List<UpgradeStep>(), new List<SurveyedNode>());
+        foreach (var target in chosen)
+        {
+            var package = target.Facts is null ? null : PackagePlan.Create(files, target.Facts);
+
+            // Without a login only the version can be compared, and not the build.
+            var isCurrent = package?.IsRunning ?? target.Node.Description?.Engine.EngineVersion == (version ?? "unknown");
+            var reasons = CheckNode(target).Concat(isCurrent ? [] : CheckHost(target, package, version));
+            problems.AddRange(reasons.Select(reason => $"{target.Name}: {reason}"));
+            if (isCurrent)
+                current.Add(target);
+            else if (package?.File is { } file)
+                steps.Add(new(target, file, ListLeasedVolumes(cluster, target.Node)));
+        }
+
+        if (current.Count < chosen.Count)
+            problems.AddRange(ListChanges(cluster).Select(change => $"{change}: wait for its end"));
+        if (steps.Exists(step => step.Target.Node.ManagerStatus is not null) && CheckQuorum(cluster, chosen) is { } quorum)
+            problems.Add(quorum);
+
+        // Nodes of different releases work together in any order. A worker that does not come back costs the least, and no manager can go
+        // back once the last one is upgraded. The leader comes last, so that the leadership changes only once.
+        var ordered = steps.OrderBy(step => step.Target.Node.ManagerStatus switch { null => 0, { Leader: false } => 1, _ => 2 })
+            .ThenBy(step => step.LeasedVolumes.Count).ThenBy(step => step.Target.Name, StringComparer.Ordinal);
+        return new(problems, [.. ordered], current);
+    }
+
+    /// <summary>Whether the managers keep their majority while one of them restarts, if all others are reachable.</summary>
+    internal static bool KeepsQuorum(UpgradeState cluster) => cluster.Managers.Count > 2;
+
+    private static IEnumerable<string> CheckNode(SurveyedNode target)
+    {
+        if (target.Facts is { IsInstalling: true })
+            yield return "an installation of orch is still running there: wait for its end";
+        if (target.IsLocked)
+            yield break; // the upgrade unlocks it first
+        if (target.Node.Status is { State: not NodeState.Ready } or { ShutdownAt: not null })
+            yield return "it is not ready: bring it back or remove it, or name only the other nodes";
+        else if (target.Node.ManagerStatus is { Reachability: not Reachability.Reachable })
+            yield return "its manager is not reachable: bring it back or demote it";
+    }
+
+    private static IEnumerable<string> CheckHost(SurveyedNode target, PackagePlan? package, string? version)
+    {
+        if (target.Facts is not { } host)
+        {
+            yield return $"no login leads to it ({target.Failure}): give one with --ssh {ShellQuoting.Quote(target.Name)}=USER@HOST";
+            yield break;
+        }
+
+        if (package?.Problem is { } problem)
+            yield return problem;
+        if (!host.Active)
+            yield return "its daemon does not run as systemd's orch.service: replace the program and restart the daemon yourself";
+        if (host.FreeBytes < MinFreeBytes)
+            yield return $"only {Humanized.BinarySize(host.FreeBytes)} are free, and {Humanized.BinarySize(MinFreeBytes)} are needed";
+        if (Version.TryParse(version, out var next) && ClusterCapability.GetRelease(target.Node) is var running && running > next)
+            yield return $"it runs orch {running}, and cannot go back to {next}";
+    }
+
+    /// <summary>A restart would interrupt these, and the long heartbeat period would hide a failure from them.</summary>
+    private static IEnumerable<string> ListChanges(UpgradeState cluster)
+    {
+        foreach (var stack in cluster.Stacks)
+        {
+            if (stack.DeployState is not (null or DeployState.Done or DeployState.Failed or DeployState.RolledBack))
+                yield return $"a deploy of the stack {stack.Name} is under way";
+        }
+
+        foreach (var service in cluster.Services.Where(service => service.UpdateStatus is { IsInProgress: true }))
+            yield return $"an update of the service {service.Spec.Name} is under way";
+        foreach (var volume in cluster.Volumes.Where(volume => volume is not { Move: null, Reset: null, Restore: null }))
+            yield return $"a {(volume.Move is null ? "restore or promotion" : "move")} of the volume {volume.Name} is under way";
+    }
+
+    /// <summary>With one or two managers every restart interrupts the quorum. The plan says so, and all of them must be there.</summary>
+    private static string? CheckQuorum(UpgradeState cluster, IReadOnlyList<SurveyedNode> chosen)
+    {
+        var managers = cluster.Managers;
+        var away = managers.Where(manager => manager.ManagerStatus!.Reachability != Reachability.Reachable
+            && !chosen.Any(target => target.IsLocked && target.Node.Id == manager.Id)).Select(SurveyedNode.NameOf).ToList();
+        return away.Count == 0 || managers.Count - away.Count - 1 > managers.Count / 2
+            ? null
+            : $"the managers would lose their majority while one restarts: bring back, unlock or demote {string.Join(", ", away)}";
+    }
+
+    /// <summary>
+    /// Before planned stops, a primary loses its lease while its own daemon is away, or while both the leader and a standby are.
+    /// </summary>
+    private static List<string> ListLeasedVolumes(UpgradeState cluster, Node node)
+    {
+        var plannedStops = ClusterCapabilities.PlannedStops;
+        if (plannedStops.IsAvailable(cluster.Nodes) && plannedStops.IsSupportedBy(node))
+            return [];
+        var endsQuorum = node.ManagerStatus is not null && !KeepsQuorum(cluster);
+        return
+        [
+            .. cluster.Volumes.Where(volume => volume is { Standbys.Count: > 0, Users.Count: > 0 }
+                && (volume.Primary == node.Id || (endsQuorum && volume.Standbys.Contains(node.Id))))
+                .Select(volume => volume.Name).Order(StringComparer.Ordinal),
+        ];
+    }
+}
