@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154
 # Boots, uses and removes guests. Sourced by scripts/prove-hosts, which sets $work (the guests' files) and $lan (their network namespace).
-# A guest's name is its Debian release N, its host name is debianN and its address 10.213.0.N. The namespace has the guests' bridge, with the
-# address 10.213.0.1, and no link to anything else.
+# A guest's name is its Debian release N, its host name is debianN and its address 10.213.0.N. Guest 14 is a second Debian 13. The namespace
+# has the guests' bridge, with the address 10.213.0.1, and no link to anything else.
 #
 #   guests_start N…     boots the guests that do not run, and waits until systemd has started everything
 #   on N COMMAND…       runs a command as root in a guest, without input; on_with_input passes the standard input on
@@ -57,10 +57,11 @@ guest_create() {
     local folder=$work/$1 saved
     saved=$({ declare -f guest_power_on; qemu-system-x86_64 --version; echo "${processor[@]}" "${ORCH_KERNEL_OPTIONS-}"; } | digest)
     saved=$(image_folder "$1")/booted-$saved
+    [ "$1" != 14 ] || [ -e "$saved.disk" ] || { say "guest 14 is a copy of guest 13: start that guest once before"; return 1; }
     mkdir "$folder"
     mkfifo "$folder"/{jobs,monitor}.{in,out}
     ip -n "$lan" tuntap add "debian$1" mode tap
-    ip -n "$lan" link set "debian$1" master lan up
+    [ "$1" = 14 ] || ip -n "$lan" link set "debian$1" master lan up
     {
         flock 9
         [ -e "$saved.disk" ] || guest_save_first_boot "$1" "$saved" 9>&-
@@ -68,6 +69,19 @@ guest_create() {
     qemu-img create -q -f qcow2 -F qcow2 -b "$saved.disk" "$folder/disk"
     guest_power_on "$1" -incoming "exec:cat '$saved.memory'"
     ORCH_COMMAND_SECONDS=120 on "$1" busybox hwclock --hctosys --utc
+    [ "$1" != 14 ] || { guest_rename_copy && ip -n "$lan" link set debian14 master lan up; }
+}
+
+guest_rename_copy() {
+    # shellcheck disable=SC2016
+    on 14 sh -ec 'sed -i "s/debian13/debian14/; s|0\.13/|0.14/|" /etc/hostname /etc/hosts /etc/systemd/network/50-wired.network
+        hostname debian14
+        rm /etc/ssh/ssh_host_ed25519_key*
+        ssh-keygen -A >/dev/null
+        link=$(basename /sys/class/net/en*)
+        ip link set "$link" address 52:54:00:00:00:14
+        ip -4 address flush dev "$link"
+        systemctl restart systemd-networkd'
 }
 
 guest_save_first_boot() { # N PATH
@@ -93,7 +107,7 @@ guests_start() {
     lan_create
     for guest in "$@"; do
         [ ! -d "$work/$guest" ] || guest_runs "$guest" || { say "debian$guest is off: remove the guests first, with 'down'"; return 1; }
-        guest_runs "$guest" || { image_build "$guest"; guest_create "$guest"; } &
+        guest_runs "$guest" || { image_build "${guest/14/13}"; guest_create "$guest"; } &
         starting+=($!)
     done
     for pid in "${starting[@]}"; do wait "$pid"; done

@@ -5,7 +5,7 @@
 #   image_build RELEASE
 
 image_folder() {
-    echo "$cache/debian$1-$({ declare -f image_install image_configure image_kernel; cat "$root"/tests/hosts/files/*; } | digest)"
+    echo "$cache/debian${1/14/13}-$({ declare -f image_install image_configure image_kernel; cat "$root"/tests/hosts/files/*; } | digest)"
 }
 
 digest() { sha256sum | cut -c1-12; }

@@ -36,15 +36,17 @@ ufw_reload() { on "$1" ufw reload; }
 ufw_close() { on "$1" ufw delete allow "$2"; }
 ufw_open() { on "$1" ufw allow "$2"; }
 
-# Debian's unit asks firewalld for its state once. In an emulator, that call to D-Bus may time out before firewalld has loaded its rules.
 firewalld_setup() {
+    on "$1" firewall-offline-cmd "${cluster_ports[@]/#/--add-port=}" && on "$1" firewall-offline-cmd --add-protocol=esp && firewalld_start "$1"
+}
+
+# Debian's unit asks firewalld for its state once. In an emulator, that call to D-Bus may time out before firewalld has loaded its rules.
+firewalld_start() {
     on "$1" sh -ec 'ufw disable
-        firewall-offline-cmd "$@"
-        firewall-offline-cmd --add-protocol=esp
         mkdir /etc/systemd/system/firewalld.service.d
         printf "[Service]\nExecStartPost=\nExecStartPost=sh -c \"until firewall-cmd --state; do sleep 5; done\"\n" \
             >/etc/systemd/system/firewalld.service.d/slow.conf
-        systemctl enable --now firewalld' setup "${cluster_ports[@]/#/--add-port=}"
+        systemctl enable --now firewalld'
 }
 firewalld_reload() { on "$1" firewall-cmd --reload; }
 firewalld_close() { on "$1" firewall-cmd --remove-port="$2"; }

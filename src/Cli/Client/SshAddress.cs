@@ -15,8 +15,11 @@ internal sealed record SshAddress(string Url, string Host, int? Port, string? Us
             || url.Query.Length + url.Fragment.Length > 0)
             return null;
         var path = Uri.UnescapeDataString(url.AbsolutePath).TrimEnd('/');
+        // Uri writes the host in lower case, and the aliases in ssh's configuration are case-sensitive.
+        var written = text.IndexOf(url.Host, Math.Max(text.IndexOf('@') + 1, text.IndexOf(':')), StringComparison.OrdinalIgnoreCase);
+        var host = written < 0 ? url.Host : text.Substring(written, url.Host.Length);
         return new SshAddress(
-            text, url.Host.Trim('[', ']'), url.Port > 0 ? url.Port : null,
+            text, host.Trim('[', ']'), url.Port > 0 ? url.Port : null,
             url.UserInfo.Length > 0 ? Uri.UnescapeDataString(url.UserInfo) : null, path.Length > 0 ? path : null);
     }
 

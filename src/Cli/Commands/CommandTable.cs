@@ -21,6 +21,7 @@ using Orchestrator.Cli.Commands.Problems;
 using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Cli.Commands.Services;
+using Orchestrator.Cli.Commands.Setup;
 using Orchestrator.Cli.Commands.Stacks;
 using Orchestrator.Cli.Commands.Swarms;
 using Orchestrator.Cli.Commands.Systems;
@@ -39,7 +40,7 @@ internal static class CommandTable
     internal static IReadOnlyList<string> Names { get; } =
     [
         "stack", "service", "node", "swarm", "problems", "alert", "container", "image", "network", "secret", "config", "volume", "route",
-        "rebalance", "what-if", "forward",
+        "rebalance", "what-if", "forward", "setup",
         "user", "plugin", "cp", "diff", "export",
         "commit", "ps", "logs", "inspect", "run", "create", "exec", "attach", "start", "restart", "rename", "port", "stop", "kill", "wait",
         "rm", "pause", "unpause", "update", "top", "stats", "images", "build", "builder", "load", "import", "save", "tag", "rmi",
@@ -142,6 +143,7 @@ internal static class CommandTable
         "events" => SystemCommands.Events(shell),
         "dashboard" => DashboardCommand.Create(shell),
         "system" => SystemCommands.Create(shell),
+        "setup" => SetupCommand.Create(shell),
         "context" => ContextCommands.Create(shell),
         "daemon" or "runtime" or "demo" or "lab" => shell.HostCommands?.Create(name, shell),
         "completion" => CompletionCommand.Create(shell),

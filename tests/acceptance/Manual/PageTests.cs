@@ -24,21 +24,23 @@ public sealed partial class PageTests
     }
 
     [Fact]
-    public async Task The_tutorial_leads_from_three_empty_servers_to_a_site_that_is_backed_up_and_monitored()
+    public async Task The_tutorial_leads_from_an_empty_server_to_a_site_that_is_backed_up_and_monitored()
     {
         using var work = new ScratchFolder();
         await using var lab = await LabCluster.UpAsync(3, "--subnet", ReaderLab.Subnet, "--apart", "--no-firewall");
         var reader = new ReaderLab(lab, work);
         await reader.PrepareAsync("postgres:17", "python:3.13-slim");
 
-        var printed = await reader.FollowAsync("docs/tutorial.md");
+        var printed = await reader.FollowAsync("docs/tutorial.md", await reader.MakeReleaseAsync());
 
+        Assert.Matches("(?ms)^It works.$.*^The servers share a private network.$", printed);
         // Each visit is counted, through the move and the restore. The third is that of report.sh.
         Assert.Equal(
             ["Hello 1", "Welcome 2", "Welcome 4", "Welcome 5"], Visit().Matches(printed).Select(visit => visit.Result("${word} ${count}")));
         var workstation = reader.Workstation;
         foreach (var host in lab.Hosts)
             await workstation.EventuallyAsync($"curl -fsS --connect-to ::{host}: https://shop.example/", "^Welcome");
+        await workstation.ShowsAsync("orch setup root@node1.shop.example root@node3.shop.example", "^Nothing to change");
         await workstation.RefusedAsync("curl -sS --max-time 2 node1.shop.example:2377", "timed out|Timeout");
         foreach (var (folder, password, host) in new[] { ("backups", "backup", "db_data"), ("swarm-backups", "swarm", "@swarm") })
         {

@@ -5,9 +5,9 @@ namespace Orchestrator.Tests.Acceptance.Manual;
 /// /etc, /usr and /var. The switch is the workstation, and also Debian's mirror, the storage and the monitoring service.
 /// </summary>
 /// <remarks>
-/// Unlike a reader's: <c>./orch</c> and <c>scripts/package</c> compile nothing, and <c>./test</c> does nothing. The lab starts the daemons,
-/// and not systemd. The hosts already have images of the pages' names. Let's Encrypt is Pebble: the word <c>letsencrypt</c> is the only
-/// text of a command that is replaced.
+/// Unlike a reader's: <c>./orch</c> compiles nothing, and <c>./test</c> does nothing. The lab starts the daemons, and
+/// <c>systemctl</c> is a stand-in. The hosts already have images of the pages' names. Let's Encrypt is Pebble: the word <c>letsencrypt</c>
+/// is the only text of a command that is replaced.
 /// </remarks>
 internal sealed class ReaderLab(LabCluster lab, ScratchFolder work)
 {
@@ -32,13 +32,24 @@ internal sealed class ReaderLab(LabCluster lab, ScratchFolder work)
             await Login("host1").RunAsync($"{Scripts}/make-image {image}");
             (await lab.LabAsync("load", "--from", "host1", image)).Succeeded();
         }
-        await authority.StartAsync("DNS:acme.example,DNS:monitor.example", "203.0.113.12");
+        await authority.StartAsync("DNS:acme.example,DNS:monitor.example", "203.0.113.11");
         foreach (var host in lab.Hosts.Append("switch"))
         {
             await Login(host).RunAsync($"{Scripts}/make-server {work.Path} {host}");
             await Login(host).RunAsync($"sh -c 'cat {authority.ServerCertificate} {authority.Root} >>/etc/ssl/certs/ca-certificates.crt'");
         }
         await Workstation.SpawnAsync($"python3 {Scripts}/monitor.py {work.Path}");
+    }
+
+    /// <summary>Makes a release with the Debian package, and returns the variable that names it.</summary>
+    internal async Task<string> MakeReleaseAsync()
+    {
+        await CommandRunner.Machine.WithInput($"""
+            mkdir {work.At("release")} && cd {work.At("release")}
+            mv "$(ORCH_PACKAGE_FAST=1 ORCH_PACKAGE_FORMATS=deb '{Checkout.At("scripts/package")}' '{OrchBinary.Path}')" .
+            sha256sum *.deb >SHA256SUMS
+            """).RunAsync("bash -e");
+        return $"ORCH_RELEASE={work.At("release")}";
     }
 
     /// <summary>Runs a page's commands on the workstation, and returns what they print.</summary>
@@ -57,16 +68,10 @@ internal sealed class ReaderLab(LabCluster lab, ScratchFolder work)
     private Task<string> MakeFilesAsync() => CommandRunner.Machine.WithInput($$"""
         cd {{work.Path}}
         chmod 755 .
-        mkdir -p clone/{scripts,build/packages} mirror/partial
+        mkdir -p clone mirror/partial
         ln -s '{{Path.GetDirectoryName(OrchBinary.Path)}}' program
-        ln -s ../../program clone/build/release
         ln -s ../program/orch clone/orch
         ln -s /bin/true clone/test
-        install /dev/stdin clone/scripts/package <<'END'
-        #!/bin/sh
-        export ORCH_PACKAGE_FAST=1 ORCH_PACKAGE_FORMATS=deb
-        mv "$('{{Checkout.At("scripts/package")}}' '{{OrchBinary.Path}}')" build/packages
-        END
         ssh-keygen -q -t ed25519 -N '' -f id_ed25519
         cd mirror
         apt-get install -qqy --download-only --no-install-recommends -o "Dir::Cache::archives=$PWD" -o Debug::NoLocking=1 \

@@ -82,7 +82,7 @@ internal static partial class ContextEditCommands
             throw new CommandException($"context \"{name}\" already exists");
     }
 
-    private static void CheckName(string name)
+    internal static void CheckName(string name)
     {
         if (name == SelectedContext.Default)
             throw new CommandException("\"default\" is a reserved context name");

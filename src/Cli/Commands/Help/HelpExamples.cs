@@ -11,6 +11,7 @@ internal static class HelpExamples
     {
         ["orch"] =>
         [
+            new("orch setup root@192.0.2.1", "make a server a cluster, through ssh"),
             new("orch swarm init", "make this host a cluster of one node"),
             new("orch stack deploy -c stack.yml shop", "run the services of a Compose file"),
             new("orch top", "see what runs and what fails"),
@@ -74,6 +75,9 @@ internal static class HelpExamples
 
     private static HelpExample[] Others =>
     [
+        new("orch setup root@192.0.2.1", "make a cluster of one server, or add it"),
+        new("orch setup --dry-run root@web1 root@web2 root@web3", "show the plan for three"),
+        new("orch setup --name staging admin@192.0.2.9", "make a separate cluster"),
         new("orch run --rm -it busybox sh", "a shell in a new container"),
         new("orch run -d --name web -p 8080:80 nginx", "in the background, on port 8080"),
         new("orch exec -it shop_db sh", "a shell in a service's only task"),

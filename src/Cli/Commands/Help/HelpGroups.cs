@@ -57,7 +57,7 @@ internal static class HelpGroups
             ("Try it", "demo lab"),
             ("Applications", "stack service route volume secret config network"),
             ("See what happens", "problems top dashboard alert logs exec forward events inspect"),
-            ("The cluster", "swarm node user registry rebalance what-if"),
+            ("The cluster", "setup swarm node user registry rebalance what-if"),
             ("Setup", "daemon system info version context completion help"),
             ($"Containers {OnThisHost}",
                 "container run ps start stop restart rm create attach cp stats port kill wait pause unpause rename update diff export "

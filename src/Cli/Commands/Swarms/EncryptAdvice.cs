@@ -11,13 +11,6 @@ internal static class EncryptAdvice
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>With the range of carrier-grade NAT, which VPNs such as Tailscale use.</summary>
-    private static readonly IPNetwork[] PrivateRanges =
-    [
-        .. "10.0.0.0/8 100.64.0.0/10 127.0.0.0/8 169.254.0.0/16 172.16.0.0/12 192.168.0.0/16 ::1/128 fc00::/7 fe80::/10".Split(' ')
-            .Select(range => IPNetwork.Parse(range)),
-    ];
-
     /// <param name="dataPath">The value of <c>--data-path-addr</c>, which the tunnels use. An interface counts as private.</param>
     internal static async Task WriteAsync(Invocation call, string? dataPath, CancellationToken stop)
     {
@@ -42,7 +35,7 @@ internal static class EncryptAdvice
         }
     }
 
-    private static bool IsPublic(IPAddress? address) => address is not null && !PrivateRanges.Any(range => range.Contains(address));
+    private static bool IsPublic(IPAddress? address) => address is not null && !AddressScope.IsPrivate(address);
 
     private static IPAddress? AddressIn(string text) => AddressText.TryRead(text, out var address) ? address
         : AddressText.TryReadEndPoint(text, out var endpoint) ? endpoint.Address : null;

@@ -33,7 +33,7 @@ internal sealed class ProxyFlags
 
     internal IEnumerable<Option> All => [.. ForAcme, .. ForProxy];
 
-    private IEnumerable<Option> ForAcme => [directory, email, roots, hook];
+    internal IEnumerable<Option> ForAcme => [directory, email, roots, hook];
 
     private IEnumerable<Option> ForProxy => [httpPort, httpsPort, nodeLabel, trusted, protocolFrom, traefik];
 

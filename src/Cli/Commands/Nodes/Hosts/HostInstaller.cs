@@ -15,7 +15,7 @@ internal static class HostInstaller
 
     internal static async Task<RemoteHostFacts> InspectAsync(SshHost host, CancellationToken stop)
     {
-        var text = await host.RunAsync("looking at the host", "sh -s", input => SendAsync("look.sh", input, stop), stop);
+        var text = await host.RunScriptAsync("looking at the host", HostScripts.Read("look.sh"), stop);
         try
         {
             return RemoteHostFacts.Parse(text);
@@ -53,7 +53,7 @@ internal static class HostInstaller
         await using var archive = new TarWriter(packed);
         foreach (var name in Resources)
         {
-            await using var content = Open(name);
+            await using var content = HostScripts.Open(name);
             await archive.WriteEntryAsync(new PaxTarEntry(TarEntryType.RegularFile, name) { DataStream = content }, stop);
         }
 
@@ -76,13 +76,4 @@ internal static class HostInstaller
     private static string Unpacking(RemoteHostFacts facts, string script) =>
         $"{facts.Sudo}setsid -w sh -c 'folder=$(mktemp -d /var/tmp/orch-upload.XXXXXX) && trap \"rm -rf $folder\" EXIT"
             + $" && tar -xzmf - -C $folder && sh $folder/{script}'";
-
-    private static async Task SendAsync(string resource, Stream to, CancellationToken stop)
-    {
-        await using var content = Open(resource);
-        await content.CopyToAsync(to, stop);
-    }
-
-    private static Stream Open(string name) => typeof(HostInstaller).Assembly.GetManifestResourceStream($"hosts/{name}")
-        ?? throw new InvalidOperationException($"this build of orch does not contain {name}");
 }

@@ -26,11 +26,13 @@ internal sealed record HostPlan(IReadOnlyList<string> Problems, bool Installs)
             problems.Add(
                 string.Create(CultureInfo.InvariantCulture,
                     $"only {host.FreeBytes >> 20} MiB are free in /var/lib, and {MinFreeBytes >> 20} are needed"));
-        if (host.Packaged && !host.Active)
+        // An interrupted installation leaves its package unfinished, or without a running daemon.
+        var resumes = package.File is { Format: not null } file && (host.IsUnfinished || (!host.Active && file.Version == host.Version));
+        if (host.Packaged && !host.Active && !resumes)
             problems.Add("orch is installed there, but its daemon is not running: run 'systemctl start orch' there");
         problems.AddRange(host.Busy.Select(port => $"another program uses port {port}, which nodes need"));
         // A package is the administrator's choice, and nodes of different releases work together.
-        return new HostPlan(problems, Installs: !host.Packaged && !package.IsRunning);
+        return new HostPlan(problems, Installs: (!host.Packaged || resumes) && !package.IsRunning);
     }
 
     /// <summary>Reads the numbers at the start of a release such as <c>6.1.0-37-amd64</c>.</summary>

@@ -33,11 +33,11 @@ internal static class NodeWipe
 
     private static async Task LeaveAsync(Invocation call, SshHost host, RemoteHostFacts facts, bool force, CancellationToken stop)
     {
-        using var there = NodeAddCommand.Engine(call, host, facts);
+        using var there = NodeJoin.Connect(call.Shell, host, facts);
         var state = (await there.GetAsync<InfoReply>("/info", stop)).Swarm;
         if (state.LocalNodeState == LocalNodeState.Inactive)
             return;
-        if (!await NodeAddCommand.IsMemberAsync(call.Client, state.NodeId, stop))
+        if (!await NodeJoin.IsMemberAsync(call.Client, state.NodeId, stop))
             throw new CommandException(
                 $"{host.Name} is a node of another swarm, so nothing was removed: run 'orch swarm leave' there first");
         await NodeCommands.ChangeAsync(

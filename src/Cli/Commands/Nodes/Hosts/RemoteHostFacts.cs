@@ -51,12 +51,14 @@ internal sealed record RemoteHostFacts
     /// <summary>The prefix of a command that needs root.</summary>
     internal string Sudo => Root == "sudo" ? "sudo -n " : "";
 
+    /// <summary>Reads the lines <c>KEY=VALUE</c> of a script's output. A login script may print lines of its own.</summary>
+    internal static ILookup<string, string> ReadLines(string text) => text.Split('\n').Select(l => l.TrimEnd('\r').Split('=', 2))
+        .Where(l => l.Length == 2).ToLookup(l => l[0], l => l[1], StringComparer.Ordinal);
+
     /// <exception cref="FormatException">The text is not the output of the script.</exception>
     internal static RemoteHostFacts Parse(string text)
     {
-        // A login script may print lines of its own.
-        var lines = text.Split('\n').Select(l => l.TrimEnd('\r').Split('=', 2)).Where(l => l.Length == 2)
-            .ToLookup(l => l[0], l => l[1], StringComparer.Ordinal);
+        var lines = ReadLines(text);
         return new RemoteHostFacts
         {
             Root = Needed("root"),

@@ -7,6 +7,13 @@ internal static class SshLabel
 {
     internal const string Key = "orch.ssh";
 
+    /// <summary>The label's value for an address <c>ssh://…</c>; null if the label cannot hold that login.</summary>
+    internal static string? For(string? url) => url?[SshAddress.Scheme.Length..] is { } login && IsValid(login) ? login : null;
+
+    /// <summary>Labels that have only this one, or none without a login.</summary>
+    internal static Dictionary<string, string> With(string? login) =>
+        login is null ? new(StringComparer.Ordinal) : new(StringComparer.Ordinal) { [Key] = login };
+
     /// <summary>
     /// The value comes from the cluster, and ssh puts users and hosts into the shell commands of <c>ProxyCommand</c> and <c>Match exec</c>.
     /// So neither may look like an option, or have a character that a shell interprets.

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Run by "orch node add" and "orch node rm --wipe" on the other host. Changes nothing.
+# Run on another host by the commands that install, upgrade and remove orch there. Changes nothing.
 # Prints one KEY=VALUE a line, which RemoteHostFacts reads.
 say() { printf '%s=%s\n' "$1" "$2"; }
 sudo=

@@ -32,9 +32,6 @@ internal sealed record LoginTarget(string NodeId, string? Address)
 /// <param name="ContextNode">The id of the node at the client's own address.</param>
 internal sealed record SshLoginPlan(SshAddress? Context, string ContextNode)
 {
-    /// <summary>The ranges that a laptop usually has no route to: RFC 1918, 6598 and 4193.</summary>
-    private static readonly string[] PrivateRanges = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7"];
-
     /// <summary>A label or an address that could be anything but a login is left out, because both come from the cluster.</summary>
     internal IReadOnlyList<SshLogin> For(LoginTarget node)
     {
@@ -58,7 +55,8 @@ internal sealed record SshLoginPlan(SshAddress? Context, string ContextNode)
         return [.. logins.Distinct()];
     }
 
-    private static bool IsPrivate(IPAddress address) => PrivateRanges.Any(range => IPNetwork.Parse(range).Contains(address));
+    /// <summary>A laptop usually has no route to such an address.</summary>
+    private static bool IsPrivate(IPAddress address) => AddressScope.IsPrivate(address) && !IPAddress.IsLoopback(address);
 
     private static string Format(string? user, string host, int? port) =>
         (user is null ? "" : Uri.EscapeDataString(user) + "@") + (host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host)

@@ -51,9 +51,9 @@ public sealed class HostPlanTests
             Role = NodeRole.Manager, Labels = new Dictionary<string, string>(StringComparer.Ordinal) { ["disk"] = "fast", ["row"] = "1" },
         };
         Assert.Null(
-            NodeAddCommand.Completed(spec, manager: true, new Dictionary<string, string>(StringComparer.Ordinal) { ["disk"] = "fast" }));
-        Assert.Null(NodeAddCommand.Completed(spec, manager: false, new Dictionary<string, string>(StringComparer.Ordinal)));
-        var changed = NodeAddCommand.Completed(spec with { Role = NodeRole.Worker }, manager: true,
+            NodeJoin.Completed(spec, manager: true, new Dictionary<string, string>(StringComparer.Ordinal) { ["disk"] = "fast" }));
+        Assert.Null(NodeJoin.Completed(spec, manager: false, new Dictionary<string, string>(StringComparer.Ordinal)));
+        var changed = NodeJoin.Completed(spec with { Role = NodeRole.Worker }, manager: true,
             new Dictionary<string, string>(StringComparer.Ordinal) { ["disk"] = "slow" })!;
         Assert.Equal(NodeRole.Manager, changed.Role);
         Assert.Equal("disk=slow row=1",

@@ -1,0 +1,78 @@
+using Orchestrator.Cli.Commands.Setup.Firewalls;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Cli.Commands.Setup;
+
+/// <summary>Finds the faults of a server that concern the cluster. The messages follow the server's name.</summary>
+internal static class ServerChecks
+{
+    /// <summary>Schedules and the expiry of certificates and tokens depend on the clocks.</summary>
+    private static readonly TimeSpan MaxClockDifference = TimeSpan.FromMinutes(2);
+
+    internal static IEnumerable<string> Problems(Server server, SetupState state, ClusterPorts ports, IReadOnlyList<FirewallPlan> firewalls)
+    {
+        var earlier = state.Servers.TakeWhile(other => other != server).ToList();
+        if (earlier.Find(other => other.Facts.IsSameMachine(server.Facts)) is { } same)
+        {
+            yield return $"it is the same machine as {same.Name}: name each server once";
+            yield break;
+        }
+
+        // Without root, the daemon cannot say whether the server is a node.
+        if (!server.IsNew || server.Host.Root == "no")
+            yield break;
+        if (server is { Facts.HasMembership: true, Host.Active: false })
+        {
+            yield return "it is a node of a cluster, but its daemon is not running: run 'systemctl start orch' there";
+            yield break;
+        }
+
+        var hostname = server.Facts.Hostname;
+        var rename = "give it a name of its own with 'hostnamectl set-hostname NAME'";
+        if (earlier.Find(other => other.IsNew && IsSameName(other.Facts.Hostname, hostname)) is { } namesake)
+            yield return $"{namesake.Name} has the host name {hostname} too: {rename}";
+        if (state.Nodes.FirstOrDefault(node => IsSameName(node.Description?.Hostname, hostname)) is { } node)
+        {
+            yield return node.Status.State == NodeState.Ready
+                ? $"the node {node.Id.Value} has the host name {hostname} too: {rename}"
+                : $"the node {node.Id.Value}, which is not ready, has the host name {hostname} too. If this server replaces that node, "
+                    + $"run 'orch node {(node.Spec.Role == NodeRole.Manager ? $"demote {node.Id.Value}' and 'orch node " : "")}"
+                    + $"rm {node.Id.Value}' first";
+        }
+
+        if (server.Facts.IsInDockerSwarm)
+            yield return "it is a node of Docker's Swarm: move that Swarm with 'orch swarm import', or run 'docker swarm leave' there";
+        if (state.First is { } first && (server.ClockOffset - first.ClockOffset).Duration() is var gap && gap > MaxClockDifference)
+        {
+            yield return $"its clock differs from that of {first.Name} by {(long)gap.TotalMinutes} minutes: "
+                + "set both, as with 'timedatectl set-ntp true'";
+        }
+
+        foreach (var port in server.Facts.UdpPorts.Where(port => port == ports.Tunnels.Port || port == ports.Tunnels.LastPort))
+        {
+            if (!server.Host.Busy.Contains($"{port}/udp"))
+                yield return $"another program uses port {port}/udp, which the cluster's tunnels need";
+        }
+
+        foreach (var firewall in firewalls.Where(firewall => firewall.Denied.Any(IsBetweenNodes)))
+            yield return $"a rule in {firewall.Firewall} denies {FirewallRule.Describe(firewall.Denied.Where(IsBetweenNodes))}: remove it";
+    }
+
+    internal static IEnumerable<string> Warnings(Server server, ClusterPorts ports, IReadOnlyList<FirewallPlan> firewalls)
+    {
+        foreach (var firewall in firewalls)
+        {
+            var denied = firewall.Denied.Where(rule => !server.IsNew || !IsBetweenNodes(rule)).ToList();
+            if (denied.Count > 0)
+                yield return $"a rule in {firewall.Firewall} denies {FirewallRule.Describe(denied)}, and stays in force";
+        }
+
+        foreach (var rule in ports.Routes.Where(rule => server.IsNew && server.Facts.TcpPorts.Contains(rule.Port)))
+            yield return $"another program uses port {rule.Traffic}, so this server serves no routes there until you stop that program";
+    }
+
+    /// <summary>The cluster works without ESP, as long as no network is encrypted.</summary>
+    private static bool IsBetweenNodes(FirewallRule rule) => rule is { Source: not null, Port: > 0 };
+
+    private static bool IsSameName(string? one, string other) => string.Equals(one, other, StringComparison.OrdinalIgnoreCase);
+}
