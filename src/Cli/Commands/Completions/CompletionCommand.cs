@@ -15,8 +15,9 @@ internal static class CompletionCommand
     internal static Command Create(Shell shell)
     {
         var name = Flags.One("SHELL");
-        name.AcceptOnlyFromAmong("bash", "zsh", "fish");
-        return new Command("completion", "Print the completion script for bash, zsh or fish").WithAction(shell, [name], async (call, _) =>
+        name.AcceptOnlyFromAmong("bash", "zsh", "fish", "powershell");
+        return new Command("completion", "Print the completion script for bash, zsh, fish or powershell")
+            .WithAction(shell, [name], async (call, _) =>
         {
             await shell.Out.WriteAsync(Script(call.Get(name)));
             return 0;

@@ -50,6 +50,7 @@ public sealed class CompletionTests
     [InlineData("bash", "complete -F _orch orch")]
     [InlineData("zsh", "#compdef orch")]
     [InlineData("fish", "complete -c orch")]
+    [InlineData("powershell", "Register-ArgumentCompleter -Native -CommandName orch")]
     public async Task Every_shell_has_its_script(string shell, string expected)
     {
         await using var engine = await FakeEngine.StartAsync();
