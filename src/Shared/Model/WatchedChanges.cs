@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Shared.Model;
@@ -5,7 +6,7 @@ namespace Orchestrator.Shared.Model;
 /// <summary>
 /// One line of <c>GET /orch/watch</c>: the objects that are new or changed since the line before it, and the ids of those that are gone.
 /// </summary>
-public sealed record WatchedChanges
+public sealed record WatchedChanges : IWritesEmpty
 {
     /// <summary>The log index of the state that the client knows after this line.</summary>
     public ulong Index { get; init; }
@@ -18,4 +19,7 @@ public sealed record WatchedChanges
 
     /// <summary>Ids of objects that were removed, or that the client's filters no longer match.</summary>
     public IReadOnlyList<string> Gone { get; init => field = value ?? []; } = [];
+
+    /// <summary>An empty list of problems says that all have ended.</summary>
+    bool IWritesEmpty.WritesEmpty(object collection) => ReferenceEquals(collection, Problems);
 }

@@ -44,7 +44,7 @@ public sealed record ManagerPeer
 /// A session's message to a node: its tasks, and the cluster's data that it needs. <see cref="Complete"/> says whether this replaces or
 /// changes what the agent has.
 /// </summary>
-public sealed record Assignments
+public sealed record Assignments : IWritesEmpty
 {
     /// <summary>Identifies the session in heartbeats and reports.</summary>
     public required string SessionId { get; init; }
@@ -114,6 +114,9 @@ public sealed record Assignments
     public IReadOnlyList<BackendChanges> BackendChanges { get; init => field = value ?? []; } = [];
     /// <summary>Removed nodes whose certificates may still be valid, and that were not sent in this session before.</summary>
     public IReadOnlyList<NodeId> RemovedNodes { get; init => field = value ?? []; } = [];
+
+    /// <summary>An empty list of networks or volumes means none, and an absent one means no change.</summary>
+    bool IWritesEmpty.WritesEmpty(object collection) => ReferenceEquals(collection, Networks) || ReferenceEquals(collection, Volumes);
 }
 
 /// <summary>A task as its node needs it: the stored task and its service's labels.</summary>
@@ -224,7 +227,7 @@ public sealed record NamedEndpoint
 }
 
 /// <summary>A node's periodic message to the dispatcher, which keeps its session alive and reports changes of the node.</summary>
-public sealed record HeartbeatRequest
+public sealed record HeartbeatRequest : IWritesEmpty
 {
     public required NodeId NodeId { get; init; }
     public required string SessionId { get; init; }
@@ -241,6 +244,9 @@ public sealed record HeartbeatRequest
 
     /// <summary>Null unless the node takes part in a planned stop. Releases before 0.12.0 do not read it.</summary>
     public PlannedStop? Stop { get; init; }
+
+    /// <summary>An empty list of conditions says that all were cleared.</summary>
+    bool IWritesEmpty.WritesEmpty(object collection) => true;
 }
 
 /// <summary>The dispatcher's reply to a node's heartbeat, which schedules the next one.</summary>

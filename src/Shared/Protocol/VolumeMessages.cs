@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Shared.Protocol;
@@ -23,7 +24,7 @@ public sealed record VolumeAssignment
 }
 
 /// <summary>A node's report on a volume. The leader ignores what the node's role in the record's present epoch does not cover.</summary>
-public sealed record VolumeReport
+public sealed record VolumeReport : IWritesEmpty
 {
     public required string Name { get; init; }
 
@@ -46,4 +47,7 @@ public sealed record VolumeReport
     /// it, and those that are missing here are deleted. Null: it has not got that far.
     /// </summary>
     public IReadOnlyList<FormerCopy>? FormerCopies { get; init; }
+
+    /// <summary>An empty list of former copies says that all were deleted.</summary>
+    bool IWritesEmpty.WritesEmpty(object collection) => true;
 }

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Json;
 namespace Orchestrator.Shared.Model.Engine;
 
 /// <summary>A container's configuration that is independent of its host: part of <c>POST /containers/create</c> and of inspect.</summary>
-public record ContainerConfig
+public record ContainerConfig : IWritesEmpty
 {
     public string? Hostname { get; init; }
     public string? Domainname { get; init; }
@@ -36,6 +36,9 @@ public record ContainerConfig
 
     private static readonly IReadOnlyDictionary<string, EmptyObject> NoKeys =
         System.Collections.Frozen.FrozenDictionary<string, EmptyObject>.Empty;
+
+    /// <summary>An empty entrypoint or command means none, and an absent one means the image's.</summary>
+    bool IWritesEmpty.WritesEmpty(object collection) => ReferenceEquals(collection, Entrypoint) || ReferenceEquals(collection, Cmd);
 }
 
 /// <summary>The API's <c>{}</c>, the value of each key where a set is written as an object.</summary>

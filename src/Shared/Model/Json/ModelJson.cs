@@ -87,10 +87,11 @@ public static class ModelJson
         foreach (var property in type.Properties)
         {
             if (property.PropertyType != typeof(string) && typeof(IEnumerable).IsAssignableFrom(property.PropertyType)
-                && !property.IsRequired && property.AssociatedParameter is null or { IsMemberInitializer: true } && property.Get is { } get)
+                && !property.IsRequired && property.AssociatedParameter is null or { IsMemberInitializer: true }
+                && property.Get is not null)
             {
                 property.ShouldSerialize = (owner, value) =>
-                    value is IEnumerable items && (!IsEmpty(items) || IsNullMeaningful(owner, get));
+                    value is IEnumerable items && (!IsEmpty(items) || (owner is IWritesEmpty writer && writer.WritesEmpty(value)));
             }
         }
     }
@@ -103,22 +104,6 @@ public static class ModelJson
         using var disposable = enumerator as IDisposable;
         return !enumerator.MoveNext();
     }
-
-    /// <summary>
-    /// An empty entrypoint or command means "none", which is not the same as absent. Nor is an empty list of networks or volumes in the
-    /// message to a node.
-    /// </summary>
-    private static bool IsNullMeaningful(object owner, Func<object, object?> get) => owner switch
-    {
-        WatchedChanges changes when ReferenceEquals(get(changes), changes.Problems) => true, // no problems: all have ended
-        Protocol.HeartbeatRequest => true, // no conditions: all were cleared
-        Protocol.VolumeReport => true, // no former copies: all were deleted
-        ContainerConfig config =>
-            get(owner) is { } value && (ReferenceEquals(value, config.Entrypoint) || ReferenceEquals(value, config.Cmd)),
-        Protocol.Assignments assignments =>
-            get(owner) is { } value && (ReferenceEquals(value, assignments.Networks) || ReferenceEquals(value, assignments.Volumes)),
-        _ => false,
-    };
 }
 
 /// <summary>The types of commands that people wait for at a prompt: exec, wait, and every error.</summary>

@@ -4,18 +4,12 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Orchestrator.Shared.Model.Json;
 
-/// <summary>
-/// Reads null as the type's default, and also an empty string for an enum. Go clients and hand-written ones send these for a value that is
-/// not set.
-/// </summary>
+/// <summary>Reads null as the type's default. Go clients and hand-written ones send it for a value that is not set.</summary>
 /// <param name="plain">Reads and writes everything else.</param>
 internal sealed class NullAsDefaultConverter<T>(JsonConverter<T> plain) : JsonConverter<T> where T : struct
 {
     public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        reader.TokenType == JsonTokenType.Null
-            || (typeof(T).IsEnum && reader.TokenType == JsonTokenType.String && reader.ValueTextEquals(""))
-            ? default
-            : plain.Read(ref reader, typeToConvert, options);
+        reader.TokenType == JsonTokenType.Null ? default : plain.Read(ref reader, typeToConvert, options);
 
     public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) => plain.Write(writer, value, options);
 }
