@@ -29,7 +29,7 @@ internal static class CommandBench
             List<double> orch = [], docker = [];
             for (var round = 0; round <= rounds; round++)
             {
-                orch.Add(await ExecBench.TimeAsync(() => RunClientAsync(OrchBinary.Path, ours.Socket, command)));
+                orch.Add(await ExecBench.TimeAsync(() => RunClientAsync(OrchBinary.Client, ours.Socket, command)));
                 docker.Add(await ExecBench.TimeAsync(() => RunClientAsync("docker", theirs.Socket, command)));
             }
 

@@ -21,7 +21,7 @@ public sealed partial class DashboardTests : IAsyncLifetime
     private async Task EnterAsync(params string[] flags)
     {
         command = Process.Start(
-            new ProcessStartInfo(OrchBinary.Path, ["-H", $"unix://{host.Socket}", "dashboard", .. flags])
+            new ProcessStartInfo(OrchBinary.Client, ["-H", $"unix://{host.Socket}", "dashboard", .. flags])
             {
                 RedirectStandardOutput = true, UseShellExecute = false, RedirectStandardInput = true,
             })!;

@@ -63,7 +63,7 @@ public sealed class LinkTests : IAsyncLifetime
             ["PATH"] = $"{folder}:{Environment.GetEnvironmentVariable("PATH")}", ["DOCKER_HOST"] = "", ["ORCH_HOST"] = "",
         };
         Task<ShellResult> Through(params string[] words) =>
-            Shell.RunAsync(OrchBinary.Path, ["-H", $"ssh://box{host.Socket}", .. words], "typed\n", environment);
+            Shell.RunAsync(OrchBinary.Client, ["-H", $"ssh://box{host.Socket}", .. words], "typed\n", environment);
 
         Assert.Contains("busybox", (await Through("images")).Succeeded().Output, StringComparison.Ordinal);
         Assert.Equal("typed\n", (await Through("run", "--rm", "-i", "busybox", "cat")).Succeeded().Output);

@@ -38,7 +38,7 @@ public sealed class QuotingTests
     [Fact]
     public async Task Completion_in_bash_inserts_a_name_as_one_word()
     {
-        var script = (await Shell.RunAsync(OrchBinary.Path, ["completion", "bash"])).Succeeded().Output;
+        var script = (await Shell.RunAsync(OrchBinary.Client, ["completion", "bash"])).Succeeded().Output;
         const string complete = """
             names() { printf 'db;echo more\t\n--force\tA flag\n'; }
             COMP_WORDS=(names network rm ''); COMP_CWORD=3; _orch; printf '%s\n' "${COMPREPLY[@]}"

@@ -29,7 +29,7 @@ public sealed class OneOffTests
         (await manager.OrchAsync("stack", "env", "set", "shop", "GREETING=hello")).Succeeded();
         (await manager.OrchAsync("stack", "deploy", "--detach=false", "--resolve-image=never", "-c", stack, "shop")).Succeeded();
         Task<ShellResult> RunAsync(string script) =>
-            manager.InsideAsync(["env", $"ORCH_TOKEN={token}", $"ORCH={OrchBinary.Path}", $"DIR={manager.Root}", "sh", "-c", script]);
+            manager.InsideAsync(["env", $"ORCH_TOKEN={token}", $"ORCH={OrchBinary.Client}", $"DIR={manager.Root}", "sh", "-c", script]);
 
         var ran = await RunAsync("""
             echo input | $ORCH service run -i shop_my.api -- \

@@ -28,7 +28,7 @@ public sealed class UserTests
         (await admin.OrchAsync("service", "create", "-d", "--name", "bank", "--stop-signal", "KILL", "busybox", "sleep", "600"))
             .Succeeded();
         Task<ShellResult> OrchAsync(string token, params string[] words) =>
-            world[1].InsideAsync(["env", $"ORCH_TOKEN={token}", OrchBinary.Path, .. words]);
+            world[1].InsideAsync(["env", $"ORCH_TOKEN={token}", OrchBinary.Client, .. words]);
         Task<ShellResult> DockerAsync(params string[] words) =>
             world[1].InsideAsync(["env", "-u", "DOCKER_HOST", "docker", "--config", Path.Combine(admin.Root, "docker"), .. words]);
 

@@ -72,7 +72,8 @@ internal sealed class LabCluster : IAsyncDisposable
     /// <summary>Runs the command line against a host's daemon, from the machine.</summary>
     internal Task<ShellResult> OrchAsync(string host, params string[] arguments) =>
         Shell.RunAsync(
-            OrchBinary.Path, arguments, environment: new Dictionary<string, string>(Plain) { ["ORCH_HOST"] = $"unix://{Socket(host)}" });
+            OrchBinary.Choose(arguments), arguments,
+            environment: new Dictionary<string, string>(Plain) { ["ORCH_HOST"] = $"unix://{Socket(host)}" });
 
     /// <summary>
     /// Runs a program in a host; <c>orch</c> and <c>busybox</c> are on its path. The host <c>switch</c> is outside of the cluster.

@@ -1,3 +1,5 @@
+using Orchestrator.Cli.Commands;
+
 namespace Orchestrator.Tests.Support;
 
 /// <summary>
@@ -8,4 +10,11 @@ internal static class OrchBinary
 {
     internal static string Path { get; } = Environment.GetEnvironmentVariable("ORCH_BINARY") ?? System.IO.Path.Combine(
         AppContext.BaseDirectory, "orch");
+
+    /// <summary>The client for laptops that <c>./test client</c> names in <c>ORCH_CLIENT</c>; otherwise the same program.</summary>
+    internal static string Client { get; } = Environment.GetEnvironmentVariable("ORCH_CLIENT") ?? Path;
+
+    /// <summary>The client, unless the command needs a Linux host.</summary>
+    internal static string Choose(string[] arguments) =>
+        HostCommandNames.All.Any(name => $"{string.Join(' ', arguments)} ".StartsWith(name + " ", StringComparison.Ordinal)) ? Path : Client;
 }

@@ -140,22 +140,22 @@ internal sealed class OrchHost : IAsyncDisposable
 
     /// <summary>Runs the orch command line against this host.</summary>
     internal Task<ShellResult> OrchAsync(params string[] arguments) =>
-        Shell.RunAsync(OrchBinary.Path, arguments,
+        Shell.RunAsync(OrchBinary.Choose(arguments), arguments,
             environment: new Dictionary<string, string> { ["ORCH_HOST"] = $"unix://{Socket}", ["NO_COLOR"] = "1" });
 
     /// <summary>The orch command line against this host, for a shell.</summary>
-    internal string CommandLine => $"NO_COLOR=1 {OrchBinary.Path} -H unix://{Socket}";
+    internal string CommandLine => $"NO_COLOR=1 {OrchBinary.Client} -H unix://{Socket}";
 
     /// <summary>The command prefix of the stock client or of ours against this host.</summary>
     internal string[] Client(string name) =>
-        name == "docker" ? ["docker", "-H", $"unix://{Socket}"] : [OrchBinary.Path, "-H", $"unix://{Socket}"];
+        name == "docker" ? ["docker", "-H", $"unix://{Socket}"] : [OrchBinary.Client, "-H", $"unix://{Socket}"];
 
     /// <summary>Runs the stock client or ours with something on its stdin.</summary>
     internal Task<ShellResult> ClientAsync(string name, string? input, params string[] arguments) =>
         Shell.RunAsync(Client(name)[0], [.. Client(name)[1..], .. arguments], input);
 
     /// <summary>Runs orch where the host's links, rules and mounts are.</summary>
-    internal Task<ShellResult> OrchInsideAsync(params string[] arguments) => InsideAsync([OrchBinary.Path, .. arguments]);
+    internal Task<ShellResult> OrchInsideAsync(params string[] arguments) => InsideAsync([OrchBinary.Choose(arguments), .. arguments]);
 
     /// <summary>Runs the stock docker client against this host.</summary>
     internal Task<ShellResult> DockerAsync(params string[] arguments) => Shell.RunAsync("docker", ["-H", $"unix://{Socket}", .. arguments]);
