@@ -59,6 +59,7 @@ install_directory() { # DIRECTORY
 }
 
 install_file() {
+    [ "$(sha256 "$file")" = "$checksum" ] || fail "the uploaded file is damaged, so nothing is installed: run the command again"
     case $file in
     *.deb) install_deb ;;
     *.rpm) install_rpm ;;
@@ -75,8 +76,8 @@ case $file in
 *.deb | *.rpm) program=/usr/bin/orch ;;
 *) program=/usr/local/bin/orch ;;
 esac
-[ "$(sha256 "$file")" = "$checksum" ] || fail "the uploaded file is damaged, so nothing is installed: run the command again"
 
+# A client that has lost its connection sees by this lock that the installation goes on, so nothing slow comes before it.
 exec 9>/run/orch-install.lock
 if flock -n 9; then
     install_file

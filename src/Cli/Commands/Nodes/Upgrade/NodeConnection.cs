@@ -12,9 +12,6 @@ internal sealed class NodeConnection : IDisposable
     /// <summary>A manager without a leader gives up after 3 s. The rest is for a new login.</summary>
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(40);
 
-    /// <summary>Without these, ssh would wait for hours on a connection whose packets are lost.</summary>
-    private static readonly string[] KeepAlive = ["ServerAliveInterval=5", "ServerAliveCountMax=6"];
-
     private readonly TimeProvider time;
 
     private NodeConnection(SshLogin login, SshHost host, RemoteHostFacts facts, Shell shell)
@@ -42,7 +39,7 @@ internal sealed class NodeConnection : IDisposable
         Shell shell, SshLogin login, IReadOnlyList<string> options, string nodeId, CancellationToken stop)
     {
         string[] jump = login.Jump is null ? [] : [$"ProxyJump={login.Jump}"];
-        var host = new SshHost(login.Name, [.. options, .. jump, .. KeepAlive], shell.PathOf("ssh"));
+        var host = new SshHost(login.Name, [.. options, .. jump], shell.PathOf("ssh"));
         NodeConnection? connection = null;
         try
         {

@@ -41,16 +41,13 @@ internal sealed class NodeRestart(Invocation call, ClusterConnections cluster, U
             if (await FindMissingAsync(before, release, stop) is not { } missing)
             {
                 if (time.GetElapsedTime(backSince) >= SettleTime)
-                    break;
+                    return;
             }
             else
             {
                 backSince = time.GetElapsedTime(installEnded) < Timeout ? time.GetTimestamp() : throw NotBack(missing);
             }
         }
-
-        if (installFailure is not null)
-            await call.WarnAsync([$"WARNING: {installFailure}. The node runs the release all the same."]);
     }
 
     /// <summary>Watches the daemon meanwhile: apt goes on long after the restart, and the unlock must not wait for apt.</summary>
@@ -149,7 +146,7 @@ internal sealed class NodeRestart(Invocation call, ClusterConnections cluster, U
         if (installFailure is null || !node.Facts.Active)
             return "its daemon does not run the new program";
 
-        // The script takes the host's lock only after it has verified the upload.
+        // The host may still be unpacking the end of the upload, and takes its lock only then.
         return time.GetElapsedTime(installEnded) < SettleTime ? "the installation has failed" : throw new CommandException(
             $"{installFailure}\n{step.Target.Name} is not upgraded, and the upgrade stops here. Remove the cause, and repeat the command.");
     }

@@ -1,5 +1,4 @@
 using Orchestrator.Cli.Output;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 
