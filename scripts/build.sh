@@ -2,7 +2,7 @@
 # Sourced by scripts that have set $root and say(). build_orch KIND builds build/KIND/orch if the sources have changed since the last build:
 #   release   machine code, for hosts: takes some minutes
 #   quick     code that is compiled while it runs: takes up to a minute
-#   portable  the same in one file with .NET's runtime, for hosts without .NET
+#   portable  the same in one file with .NET's runtime, for hosts without .NET; portable_arm64 for arm64 hosts, built on x86-64
 #   arm64     the release binary for arm64 hosts, built on x86-64
 #   client    the client alone, as machine code for this system
 
@@ -39,41 +39,71 @@ build_orch() {
     ) 9>"$root/build/$1.lock"
 }
 
-publish() {
+# Prints the kind that is the servers' program for a CPU.
+server_kind() { # amd64|arm64 PORTABLE
+    case $1,$(uname -m),${2:+portable} in
+    amd64,x86_64, | arm64,aarch64,) echo release ;;
+    amd64,x86_64,* | arm64,aarch64,*) echo portable ;;
+    arm64,x86_64,*) echo "${2:+portable_}arm64" ;;
+    *) say "the servers' program for $1 has to be built on x86-64"; return 1 ;;
+    esac
+}
+
+# Installs the linker for a native program, and sets $options.
+prepare_native() { # linux-x64|linux-arm64|host
+    options=(-p:PublishAot=true -p:NativeDebugSymbols=false) # the symbols would be made, linked and removed again
+    case $1,$(uname -m) in
+    host,* | linux-x64,x86_64 | linux-arm64,aarch64) need_packages gcc libc6-dev ;;
+    linux-arm64,x86_64)
+        need_packages gcc-aarch64-linux-gnu libc6-dev-arm64-cross
+        options+=(-p:CppCompilerAndLinker=aarch64-linux-gnu-gcc -p:ObjCopyName=aarch64-linux-gnu-objcopy)
+        ;;
+    *) say "a native program for $1 has to be built on x86-64"; exit 1 ;;
+    esac
+}
+
+# Each name has its own folder for the compiler's files, so that several can be built at the same time.
+build_project() { # NAME publish|pack PROJECT DIRECTORY OPTION…
+    local log=$root/build/$1.log
     command -v dotnet >/dev/null || { say "the .NET 10 SDK is needed to build orch: no 'dotnet' on PATH"; exit 1; }
+    compile "$2" "$root/src/$3/$3.csproj" -o "$4" -p:ArtifactsPath="$root/build/$1.parts" "${@:5}" >"$log" 2>&1 </dev/null && return
+    cat "$log" >&2
+    say "the build failed; its output is above and in $log"
+    exit 1
+}
+
+publish() {
     need_packages libsqlite3-0
-    local log="$root/build/$1.log" parts="$root/build/$1.parts" project=Server stamp out options=()
+    local project=Server stamp out options=()
     stamp=$(fingerprint)
     out="$root/build/$1-${stamp:0:16}"
-    if [ "$1" = release ]; then
-        need_packages gcc libc6-dev
-        options=(-p:NativeDebugSymbols=false) # they would be made, linked and removed again
+    case $1 in
+    release)
+        prepare_native host
         say "building the release binary, which takes some minutes…"
-    elif [ "$1" = client ]; then
-        need_packages gcc libc6-dev
-        project=Client options=(-p:PublishAot=true -p:NativeDebugSymbols=false)
+        ;;
+    client)
+        project=Client
+        prepare_native host
         say "building the native client, which takes some minutes…"
-    elif [ "$1" = portable ]; then
-        say "building, which takes some minutes…"
-        options=(-p:PublishAot=false -p:SelfContained=true -p:PublishSingleFile=true)
-    elif [ "$1" = arm64 ]; then
-        need_packages gcc-aarch64-linux-gnu libc6-dev-arm64-cross
-        options=(-r linux-arm64 -p:NativeDebugSymbols=false
-            -p:CppCompilerAndLinker=aarch64-linux-gnu-gcc -p:ObjCopyName=aarch64-linux-gnu-objcopy)
+        ;;
+    arm64)
+        prepare_native linux-arm64
+        options+=(-r linux-arm64)
         say "building the release binary for arm64, which takes some minutes…"
-    else
-        say "building, which takes up to a minute (scripts/release builds the faster binary for hosts)…"
+        ;;
+    portable*)
+        options=(-p:Portable=true)
+        [ "$1" = portable ] || options+=(-r linux-arm64)
+        say "building, which takes some minutes…"
+        ;;
+    *)
         options=(-p:PublishAot=false --self-contained false)
-    fi
+        say "building, which takes up to a minute (scripts/release builds the faster binary for hosts)…"
+        ;;
+    esac
     rm -rf "$out"
-    # The analyzers are left to ./test.
-    options+=(-p:RunAnalyzers=false -p:EnforceCodeStyleInBuild=false)
-    # Each kind has its own folder for the compiler's files, so that several can be built at the same time.
-    if ! compile publish "$root/src/$project/$project.csproj" -o "$out" -p:ArtifactsPath="$parts" "${options[@]}" >"$log" 2>&1 </dev/null; then
-        cat "$log" >&2
-        say "the build failed; its output is above and in $log"
-        exit 1
-    fi
+    build_project "$1" publish $project "$out" "${options[@]}"
     printf '%s\n' "$stamp" >"$out/stamp"
     [ -L "$root/build/$1" ] || rm -rf "${root:?}/build/$1"
     ln -sfn "$(basename "$out")" "$root/build/$1.link"

@@ -13,7 +13,6 @@ build_journal() {
     mkdir -p "$root/build"
     rm -rf "$made.new"
     if ! compile publish "$root/src/Journal/Journal.csproj" -o "$made.new" -p:ArtifactsPath="$made.parts" \
-        -p:RunAnalyzers=false -p:EnforceCodeStyleInBuild=false \
         -p:SelfContained=true -p:PublishSingleFile=true >"$log" 2>&1 </dev/null; then
         cat "$log" >&2
         say "the build of orch-journal failed; its output is above and in $log"

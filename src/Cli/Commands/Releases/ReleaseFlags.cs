@@ -33,7 +33,7 @@ internal sealed class ReleaseFlags
         if (string.IsNullOrEmpty(location))
             location = AppContext.GetData(OwnReleaseSetting) as string;
         if (string.IsNullOrEmpty(location))
-            return OpenRunningProgram();
+            return OpenRunningProgram(shell);
         if (!location.Contains("://", StringComparison.Ordinal))
             return await ReleaseSource.OpenDirectoryAsync(Path.GetFullPath(location, shell.Folder), stop);
         if (!Uri.TryCreate(location, UriKind.Absolute, out var url) || url.Scheme is not ("https" or "http" or "file")
@@ -47,11 +47,17 @@ internal sealed class ReleaseFlags
         return await ReleaseSource.OpenUrlAsync(url, shell, stop);
     }
 
-    private static ReleaseSource OpenRunningProgram()
+    /// <summary>A development build is a directory of files, and needs .NET.</summary>
+    private static ReleaseSource OpenRunningProgram(Shell shell)
     {
-        if (Environment.ProcessPath is { } path && !File.Exists(Path.Combine(AppContext.BaseDirectory, "orch.dll")))
+        if (shell.IsServerProgram && Environment.ProcessPath is { } path
+            && !File.Exists(Path.Combine(AppContext.BaseDirectory, "orch.dll")))
             return ReleaseSource.OpenProgram(path, Release.Version);
-        throw new CommandException(
-            "this build of orch needs .NET, which other hosts do not have: name a release with --release, or a binary with --program");
+        throw new CommandException($"""
+            this build of orch cannot run a server, and knows no release: name a directory or URL with --release or {Variable}.
+            Without a release, build the servers' program in a clone of orch (for arm64 servers: -r linux-arm64):
+              dotnet publish src/Server -r linux-x64 -p:Portable=true -o build/server
+            and add: --program build/server/orch
+            """);
     }
 }
