@@ -15,6 +15,7 @@ internal static class Program
     {
         if (args is ["--version" or "-v"])
             return CommandLine.PrintVersion(new LinuxTerminal());
+        PortableBundle.LoadBeforeUpgrade(args);
         if (args is ["shim", .. var shim])
             return ShimHost.RunAsync(shim, Release.Version).GetAwaiter().GetResult();
         if (args is ["proxy", .. var proxy])
