@@ -34,7 +34,11 @@ install_program() {
     # It is tried there, because this directory may be mounted with noexec.
     if ! "$program.new" --version >/dev/null; then
         rm "$program.new"
-        fail "this build of orch does not run here: it is for another CPU architecture, or needs a newer C library"
+        fail "this build of orch does not run here: it is for another CPU architecture, or needs .NET or a newer C library"
+    fi
+    if ! "$program.new" daemon --help 2>&1 | grep -q -e --data-root; then
+        rm "$program.new"
+        fail "this program has no daemon: a server needs the servers' program, not the client"
     fi
     mv "$program.new" "$program"
     changed=yes

@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # Sourced by scripts/package, which sets the variables. Each make_FORMAT writes one package into $out and prints its path.
+# scripts/dist uses fill and glibc_version.
 
 # The checkout's layout is kept, so that the pages' links and the examples' relative paths work.
 copy_manual() { # DIRECTORY

@@ -6,7 +6,7 @@ released_commit=26e2295aa580d9d06034d85cb9efa8a67e6bcc24 # 0.11.0
 prepare() { # SUITE…
     local packages=(libsqlite3-0 zstd xz-utils bzip2 lzip ncompress)
     [[ $* != *unit* ]] || packages+=(binutils-{x86-64,aarch64}-linux-gnu)
-    [[ $* != *integration* ]] || packages+=(postgresql-15 skopeo umoci docker-registry dbus-daemon)
+    [[ $* != *integration* ]] || packages+=(postgresql-15 skopeo umoci docker-registry dbus-daemon rpm)
     if [[ $* =~ integration|acceptance ]]; then
         [ "$(id -u)" = 0 ] || abort "these tests create namespaces, mounts and links: run them as root"
         packages+=(busybox-static curl e2fsprogs iproute2 iptables jq nftables openssl procps restic wireguard-go)

@@ -15,7 +15,7 @@ host_create() {
     mkdir "$work"/{changes,overlay,host}
     mount -t overlay overlay -o "lowerdir=/,upperdir=$work/changes,workdir=$work/overlay" "$host"
     mount -t proc proc "$host/proc"
-    for directory in dev run tmp srv var/lib/apt/lists var/cache/apt; do mount -t tmpfs tmpfs "$host/$directory"; done
+    for directory in dev run tmp srv var/tmp var/lib/apt/lists var/cache/apt; do mount -t tmpfs tmpfs "$host/$directory"; done
     cp -a /dev/{null,urandom} "$host/dev/"
     ln -s /proc/self/fd "$host/dev/fd"
     mkdir -p "$host"/{run/systemd/system,var/cache/apt/archives/partial}
@@ -24,6 +24,7 @@ host_create() {
     # The host has no orch and no Docker, installs documents, starts services, and does not spend time on the index of manual pages.
     rm -rf "$host"/{etc/orch,var/lib/orch,var/cache/orch-build,usr/local/bin/orch,etc/systemd/system/orch.service,root/.gitconfig} \
         "$host"/{etc/dpkg/dpkg.cfg.d/*,usr/sbin/policy-rc.d,var/lib/man-db/auto-update,var/lib/dpkg/info/orch.{prerm,postrm}}
+    rm -f "$host"/etc/apt/{sources.list,sources.list.d/*} # nor does it wait for mirrors
     sed -i '/^\(docker\|orch\):/d' "$host"/etc/{group,gshadow}
     [ ! -e /usr/bin/orch ] || on dpkg --purge --force-all orch >/dev/null
     repository_create
