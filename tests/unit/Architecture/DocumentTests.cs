@@ -150,7 +150,8 @@ public sealed partial class DocumentTests
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex PageMention();
 
-    [GeneratedRegex(@"\bsrc/[A-Z][\w./-]*", RegexOptions.CultureInvariant)]
+    /// <summary>A user who builds a program has to name its project.</summary>
+    [GeneratedRegex(@"(?<!dotnet publish )\bsrc/[A-Z][\w./-]*", RegexOptions.CultureInvariant)]
     private static partial Regex SourcePath();
 
     /// <summary>Three numbers that are not part of an address, or two after a word that announces a version.</summary>

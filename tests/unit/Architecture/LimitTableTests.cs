@@ -127,6 +127,7 @@ public sealed partial class LimitTableTests
         ["RenderBudget.MaxSteps", "RenderBudget.MaxCharacters"],
         ["Printf.MaxWidth"],
         ["NodeRestart.Timeout"],
+        ["ReleaseSite.IdleTimeout"],
     ];
 
     [Fact]
