@@ -34,7 +34,7 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
         try
         {
             await socket.ConnectAsync(to.Host, to.Port, deadline.Token);
-            TcpKeepAlive.ForClients.Apply(socket);
+            KeepAlive(socket);
             if (to.IsPlain)
                 return new SocketConnection(socket, new NetworkStream(socket, ownsSocket: true));
             tls = new SslStream(new NetworkStream(socket, ownsSocket: true), leaveInnerStreamOpen: false);
@@ -79,6 +79,18 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
             : $"its certificate is for {string.Join(", ", names)}, not for {host}: connect to one of these names, or issue a certificate for {host}";
     }
 
+    private static void KeepAlive(Socket socket)
+    {
+        try
+        {
+            TcpKeepAlive.ForClients.Apply(socket);
+        }
+        catch (SocketException e) when (e.SocketErrorCode == SocketError.ProtocolOption)
+        {
+            // Windows Server 2016 and Wine have no options for the times, so the system's times apply.
+        }
+    }
+
     private static List<string> Names(X509Certificate2 certificate) =>
         [.. certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
             .SelectMany(e => e.EnumerateDnsNames().Concat(e.EnumerateIPAddresses().Select(a => a.ToString())))];
@@ -86,7 +98,7 @@ internal sealed class EngineTls(EngineTcp to, string url, TimeProvider time)
     private SslClientAuthenticationOptions Options(TlsCertificates? own) => new()
     {
         EnabledSslProtocols = PortableTls.Protocols,
-        AllowTlsResume = false,
+        AllowTlsResume = OperatingSystem.IsWindows(), // Wine cannot switch it off, and the daemon resumes no session
         AllowRenegotiation = false,
         TargetHost = to.Host,
         ApplicationProtocols = [MutualTls.Http11],
