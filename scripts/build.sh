@@ -4,7 +4,7 @@
 #   quick     code that is compiled while it runs: takes up to a minute
 #   portable  the same in one file with .NET's runtime, for hosts without .NET; portable_arm64 for arm64 hosts, built on x86-64
 #   arm64     the release binary for arm64 hosts, built on x86-64
-#   client    the client alone, as machine code for this system
+#   client    the client alone, as machine code for this system; portable_client as one file with .NET's runtime
 
 # Settings of .NET for the compilers. They run too briefly to gain from profiling themselves, which costs a third of their time, and they
 # allocate so much that few large garbage collections on one thread are the cheapest.
@@ -63,7 +63,7 @@ prepare_native() { # linux-x64|linux-arm64|host
 }
 
 # Each name has its own folder for the compiler's files, so that several can be built at the same time.
-build_project() { # NAME publish|pack PROJECT DIRECTORY OPTION…
+write_program() { # NAME publish|pack PROJECT DIRECTORY OPTION…
     local log=$root/build/$1.log
     command -v dotnet >/dev/null || { say "the .NET 10 SDK is needed to build orch: no 'dotnet' on PATH"; exit 1; }
     compile "$2" "$root/src/$3/$3.csproj" -o "$4" -p:ArtifactsPath="$root/build/$1.parts" "${@:5}" >"$log" 2>&1 </dev/null && return
@@ -92,6 +92,10 @@ publish() {
         options+=(-r linux-arm64)
         say "building the release binary for arm64, which takes some minutes…"
         ;;
+    portable_client)
+        project=Client
+        say "building the portable client, which takes some minutes…"
+        ;;
     portable*)
         options=(-p:Portable=true)
         [ "$1" = portable ] || options+=(-r linux-arm64)
@@ -103,7 +107,7 @@ publish() {
         ;;
     esac
     rm -rf "$out"
-    build_project "$1" publish $project "$out" "${options[@]}"
+    write_program "$1" publish $project "$out" "${options[@]}"
     printf '%s\n' "$stamp" >"$out/stamp"
     [ -L "$root/build/$1" ] || rm -rf "${root:?}/build/$1"
     ln -sfn "$(basename "$out")" "$root/build/$1.link"

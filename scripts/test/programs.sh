@@ -68,6 +68,19 @@ use_release_binary() {
     export ORCH_BINARY
 }
 
+# use_client KIND builds that client of scripts/build.sh for the tests, unless ORCH_CLIENT names one.
+use_client() {
+    if [ -z "${ORCH_CLIENT-}" ]; then
+        begin_step client
+        (build_orch "$1") || abort "the client was not built"
+        ORCH_CLIENT=$root/build/$1/orch
+        end_step client ready
+    fi
+    [ -x "$ORCH_CLIENT" ] || abort "ORCH_CLIENT: $ORCH_CLIENT is not a program"
+    ORCH_CLIENT=$(realpath "$ORCH_CLIENT")
+    export ORCH_CLIENT
+}
+
 # That version's own ./orch builds it, once and without the native compile.
 use_released_version() {
     [ -z "${ORCH_RELEASED_BINARY-}" ] || return 0

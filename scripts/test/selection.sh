@@ -69,6 +69,12 @@ release_classes() {
     done
 }
 
+# The classes whose commands use the client's files, terminal, signals, ssh, TLS or web server.
+client_classes() {
+    printf 'Orchestrator.Tests.Integration.%sTests\n' Cli.{Dashboard,Foreground,Link,StandardStream,Terminal,Top} Cluster.{OneOff,User} \
+        Hosts.{BuildEncoding,BuildFlag} Volumes.File
+}
+
 # results_of XML prints "Pass METHOD", "Fail METHOD" or "Skip METHOD" for each test.
 results_of() {
     sed 's/<test /\n&/g' "$1" | sed -nE 's/^<test [^>]* result="([A-Za-z]*)".* type="([^"]*)" method="([^"]*)".*/\1 \2.\3/p'

@@ -17,6 +17,14 @@ public sealed class BudgetTests
     [Fact]
     public void The_binarys_bytes_are_within_their_budget() => Budget.Named("binary-bytes").Check(new FileInfo(OrchBinary.Path).Length);
 
+    [Fact]
+    public void The_native_clients_bytes_are_within_their_budget()
+    {
+        var client = Path.GetFullPath("../../client/orch", OrchBinary.Path);
+        Assert.SkipUnless(File.Exists(client), "the native client is built by .ci/run");
+        Budget.Named("client-bytes").Check(new FileInfo(client).Length);
+    }
+
     /// <summary>The binary has no symbols. The object file from which it was linked has one for the method table of each type.</summary>
     [Fact]
     public async Task The_binarys_types_are_within_their_budget()
