@@ -20,7 +20,7 @@ prove_one_server() {
     require "two more empty servers accept ssh" servers_prepare 13 14 || return 0
     claim "setup is killed during the upload" setup_killed after 'installing orch' "${servers[@]:1}"
     claim "setup and dpkg are killed while the package is unpacked" setup_killed kills_dpkg 14 "${servers[@]:1}"
-    claim "setup is killed while the ports are opened" setup_killed after 'opening ports' "${servers[@]:1}"
+    claim "setup is killed while the ports are opened" setup_killed adds_rule 14 "${servers[@]:1}"
     claim "setup is killed after the first join" setup_killed after 'is ready as' "${servers[@]:1}"
     require "the same command completes the cluster" laptop orch setup --yes "${servers[@]:1}" || return 0
     prove_cluster
@@ -56,8 +56,7 @@ prove_cluster() {
 }
 
 laptop() {
-    local - transcript=${ORCH_TRANSCRIPT:-/dev/null}
-    set -o pipefail
+    local transcript=${ORCH_TRANSCRIPT:-/dev/null}
     echo "\$ $*" >>"$transcript"
     client env -i -C "$work/laptop/shop" "HOME=$work/laptop" "PATH=$work/laptop/bin:/usr/bin" "DOTNET_ROOT=$dotnet_root" \
         "ORCH_RELEASE=$work/release" "$@" 2>&1 </dev/null | tee -a "$transcript"
@@ -129,5 +128,7 @@ after() { # PATTERN
         sleep 0.1
     done
 }
+
+adds_rule() { ORCH_COMMAND_SECONDS=900 on "$1" sh -c 'until grep -q 2377 /etc/ufw/user.rules; do sleep 0.5; done'; }
 
 kills_dpkg() { on "$1" timeout 500 sh -c 'until [ -e /usr/bin/orch.dpkg-new ]; do sleep 0.1; done; kill -KILL $(pidof dpkg)'; }

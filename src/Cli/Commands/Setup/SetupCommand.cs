@@ -27,7 +27,7 @@ internal static class SetupCommand
             throw Refuse(problems);
         var target = await TryAsync(() => ClusterTarget.FindAsync(call, call.Get(flags.Name), logins, stop), problems)
             ?? throw Refuse(problems);
-        var state = await ReadStateAsync(target, logins, request, stop);
+        var state = await ReadStateAsync(call.Shell.Time, target, logins, request, stop);
         problems.AddRange(state.Servers.Select(server => CheckMembership(server, state, target)).OfType<string>());
         using var release = state.Servers.Any(SetupPlan.NeedsRelease)
             ? await TryAsync(() => flags.Release.OpenAsync(call, stop), problems)
@@ -57,12 +57,12 @@ internal static class SetupCommand
     }
 
     private static async Task<SetupState> ReadStateAsync(
-        ClusterTarget target, ServerLogins logins, SetupRequest request, CancellationToken stop)
+        TimeProvider time, ClusterTarget target, ServerLogins logins, SetupRequest request, CancellationToken stop)
     {
         if (target.Client is not { } manager)
             return await ServerProbes.IdentifyAsync(new(logins.Servers, null, []), logins, stop);
-        var swarm = await manager.GetAsync<Swarm>("/swarm", stop);
-        var nodes = await manager.GetAsync<IReadOnlyList<Node>>("/nodes", stop);
+        var swarm = await NodeJoin.WithLeaderAsync(time, () => manager.GetAsync<Swarm>("/swarm", stop), stop);
+        var nodes = await NodeJoin.WithLeaderAsync(time, () => manager.GetAsync<IReadOnlyList<Node>>("/nodes", stop), stop);
         if (logins.Servers.Any(server => server.IsNew) || (request.Encrypt == true && swarm.Spec.WireGuard is not { Enabled: true }))
             await logins.AddNodesAsync(manager, nodes, stop);
         return await ServerProbes.IdentifyAsync(new(logins.Servers, swarm, nodes), logins, stop);

@@ -1,6 +1,5 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Contexts;
-using Orchestrator.Cli.Commands.Nodes;
 using Orchestrator.Cli.Commands.Nodes.Hosts;
 using Orchestrator.Cli.Commands.Releases;
 using Orchestrator.Cli.Commands.Setup.Firewalls;
@@ -101,7 +100,7 @@ internal sealed class SetupSteps(Invocation call, SetupPlan plan, ServerLogins l
                 ? (await cluster.Client.GetAsync<InfoReply>("/info", stop)).Swarm.NodeId
                 : await NodeJoin.JoinAsync(cluster, logins.ClientOf(server), joining, stop));
             if (changes.Login is { } login)
-                await NodeCommands.ChangeAsync(cluster, id, node => NodeJoin.Completed(node.Spec, false, SshLabel.With(login)), stop);
+                await NodeJoin.CompleteAsync(cluster, id, manager: false, SshLabel.With(login), stop);
             var ready = await NodeJoin.WaitUntilReadyAsync(cluster, server.Name, id, stop);
             if (server.IsNew)
                 await PrintAsync(server.Name, ready);
@@ -111,7 +110,7 @@ internal sealed class SetupSteps(Invocation call, SetupPlan plan, ServerLogins l
         foreach (var worker in plan.Promoted)
         {
             var (name, id) = (plan.State.NameOf(worker), worker.Id.Value);
-            await NodeCommands.ChangeAsync(cluster, id, node => node.Spec with { Role = NodeRole.Manager }, stop);
+            await NodeJoin.CompleteAsync(cluster, id, manager: true, SshLabel.With(login: null), stop);
             await PrintAsync(name, await NodeJoin.WaitUntilReadyAsync(cluster, name, id, stop));
         }
 

@@ -31,7 +31,7 @@ internal static class NodeAddCommand
             var facts = await PrepareAsync(shell, host, release, stop);
             using var there = NodeJoin.Connect(shell, host, facts);
             var id = await NodeJoin.JoinAsync(call, there, new(host.Name, call.Get(manager), call.Get(advertise)), stop);
-            await NodeCommands.ChangeAsync(call, id, node => NodeJoin.Completed(node.Spec, call.Get(manager), wanted), stop);
+            await NodeJoin.CompleteAsync(call, id, call.Get(manager), wanted, stop);
             await PrintAsync(shell, $"{host.Name}: {await NodeJoin.WaitUntilReadyAsync(call, host.Name, id, stop)}");
             return 0;
         });

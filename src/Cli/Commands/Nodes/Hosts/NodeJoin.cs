@@ -21,6 +21,27 @@ internal static class NodeJoin
     internal static EngineClient Connect(Shell shell, SshHost host, RemoteHostFacts facts) =>
         new(new EngineAddress("", host.Name) { Ssh = host.Address with { Sudo = facts.Sudo } }, shell.Time, shell.PathOf("ssh"));
 
+    /// <summary>Repeats a request to a manager while the cluster has no leader: a change of the managers can cause an election.</summary>
+    internal static async Task<T> WithLeaderAsync<T>(TimeProvider time, Func<Task<T>> request, CancellationToken stop)
+    {
+        for (var began = time.GetTimestamp(); ; await Task.Delay(PollInterval, time, stop))
+        {
+            try
+            {
+                return await request();
+            }
+            catch (EngineException busy) when (busy.Status == 503 && time.GetElapsedTime(began) < Timeout)
+            {
+                // Ask again.
+            }
+        }
+    }
+
+    /// <summary>Gives the node the labels, and promotes it if <paramref name="manager"/> is set.</summary>
+    internal static Task CompleteAsync(
+        Invocation call, string id, bool manager, IReadOnlyDictionary<string, string> labels, CancellationToken stop) => WithLeaderAsync(
+        call.Shell.Time, () => NodeCommands.ChangeAsync(call, id, node => Completed(node.Spec, manager, labels), stop), stop);
+
     internal static string DescribeInstall(RemoteHostFacts facts) =>
         facts.Version is null ? "installing orch" : $"replacing orch {facts.Version}";
 
@@ -29,7 +50,7 @@ internal static class NodeJoin
     /// <param name="there">The client of the host's daemon.</param>
     internal static async Task<string> JoinAsync(Invocation call, EngineClient there, JoiningHost host, CancellationToken stop)
     {
-        var tokens = (await call.Client.GetAsync<Swarm>("/swarm", stop)).JoinTokens;
+        var tokens = (await WithLeaderAsync(call.Shell.Time, () => call.Client.GetAsync<Swarm>("/swarm", stop), stop)).JoinTokens;
         var request = new SwarmJoinRequest
         {
             ListenAddr = ListenAddress,
@@ -40,7 +61,7 @@ internal static class NodeJoin
         var state = await ReadStateAsync();
         if (state.LocalNodeState != LocalNodeState.Inactive)
         {
-            if (!await IsMemberAsync(call.Client, state.NodeId, stop))
+            if (!await IsMemberAsync(call, state.NodeId, stop))
                 throw new CommandException($"{host.Name} is a node of another swarm: run 'orch swarm leave' there first");
             await NodeAddCommand.PrintAsync(call.Shell, $"{host.Name}: is already node {state.NodeId}");
             return state.NodeId;
@@ -53,7 +74,7 @@ internal static class NodeJoin
         catch (EngineException refused)
         {
             // A daemon finishes the join of an interrupted command, and goes on with a slow join after it has reported a timeout.
-            if (!await IsMemberAsync(call.Client, (await ReadStateAsync()).NodeId, stop))
+            if (!await IsMemberAsync(call, (await ReadStateAsync()).NodeId, stop))
                 throw new CommandException($"{host.Name} cannot join: {CommandLine.Message(refused)}");
         }
 
@@ -64,9 +85,9 @@ internal static class NodeJoin
         async Task<SwarmInfo> ReadStateAsync() => (await there.GetAsync<InfoReply>("/info", stop)).Swarm;
     }
 
-    internal static async Task<bool> IsMemberAsync(EngineClient client, string node, CancellationToken stop)
+    internal static async Task<bool> IsMemberAsync(Invocation call, string node, CancellationToken stop)
     {
-        var nodes = await client.GetAsync<IReadOnlyList<Node>>("/nodes", stop);
+        var nodes = await WithLeaderAsync(call.Shell.Time, () => call.Client.GetAsync<IReadOnlyList<Node>>("/nodes", stop), stop);
         return nodes.Any(n => n.Id.Value == node);
     }
 
@@ -89,7 +110,7 @@ internal static class NodeJoin
         var began = call.Shell.Time.GetTimestamp();
         while (true)
         {
-            var node = await call.Client.GetAsync<Node>($"/nodes/{id}", stop);
+            var node = await WithLeaderAsync(call.Shell.Time, () => call.Client.GetAsync<Node>($"/nodes/{id}", stop), stop);
             if (node.Status.State == NodeState.Ready
                 && (node.Spec.Role == NodeRole.Worker || node.ManagerStatus is { Reachability: Reachability.Reachable }))
                 return $"is ready as {(node.ManagerStatus is null ? "worker" : "manager")} {node.Description?.Hostname} ({id})";

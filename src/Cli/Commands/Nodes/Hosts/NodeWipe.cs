@@ -37,7 +37,7 @@ internal static class NodeWipe
         var state = (await there.GetAsync<InfoReply>("/info", stop)).Swarm;
         if (state.LocalNodeState == LocalNodeState.Inactive)
             return;
-        if (!await NodeJoin.IsMemberAsync(call.Client, state.NodeId, stop))
+        if (!await NodeJoin.IsMemberAsync(call, state.NodeId, stop))
             throw new CommandException(
                 $"{host.Name} is a node of another swarm, so nothing was removed: run 'orch swarm leave' there first");
         await NodeCommands.ChangeAsync(
