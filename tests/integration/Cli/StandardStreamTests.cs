@@ -1,5 +1,3 @@
-using Orchestrator.Tests.Support;
-
 namespace Orchestrator.Tests.Integration.Cli;
 
 /// <summary>The client among other programs, which share its files and pipes.</summary>

@@ -44,14 +44,14 @@ internal sealed class ReleaseSource : IDisposable
 
     internal static async Task<ReleaseSource> OpenUrlAsync(Uri url, Shell shell, CancellationToken stop)
     {
-        var site = new ReleaseSite(url, shell);
+        var opened = new ReleaseSite(url, shell);
         try
         {
-            return await OpenAsync(site.Url, site.DownloadAsync, site, stop);
+            return await OpenAsync(opened.Url, opened.DownloadAsync, opened, stop);
         }
         catch
         {
-            site.Dispose();
+            opened.Dispose();
             throw;
         }
     }

@@ -53,7 +53,7 @@ internal sealed class SshHost : IDisposable
 
     /// <summary>The temporary directory, unless its path is too long, or has a character that ssh interprets in an option.</summary>
     internal static string ChooseSocketParent(string temporary) =>
-        Encoding.UTF8.GetByteCount(temporary) <= MaxTempPathBytes && temporary.AsSpan().IndexOfAny(" %$\"'\\") < 0 ? temporary : "/tmp";
+        Encoding.UTF8.GetByteCount(temporary) <= MaxTempPathBytes && !temporary.Any(" %$\"'\\".Contains) ? temporary : "/tmp";
 
     /// <summary>The name or address to which ssh connects, after its configuration has replaced an alias.</summary>
     internal async Task<string> ReadHostNameAsync(CancellationToken stop)

@@ -1,6 +1,5 @@
 using Orchestrator.Cli.Commands.Nodes.Upgrade;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Nodes.Upgrade;
 
