@@ -8,6 +8,8 @@ internal sealed record IndexedFile(string Name)
 {
     internal bool IsSymlink { get; init; }
 
+    internal bool IsSubmodule { get; init; }
+
     /// <summary>Null if the file system's modes count.</summary>
     internal bool? IsExecutable { get; init; }
 
@@ -36,7 +38,17 @@ internal sealed partial class GitIndex
             git, ["config", "--get-regexp", @"^core\.(filemode|symlinks|ignorecase|autocrlf|eol)$"], folder) ?? "";
         // A checkout's settings could name a program for fsmonitor.
         var listing = LocalProgram.Ask(git, ["-c", "core.fsmonitor=false", "ls-files", "--stage", "--eol", "-z"], folder);
-        return listing is null ? Empty : Parse(listing, settings, isWindows: OperatingSystem.IsWindows());
+        if (listing is null)
+            return Empty;
+        var index = Parse(listing, settings, isWindows: OperatingSystem.IsWindows());
+        var submodules = index.files.Values.Where(file => file.IsSubmodule).Select(file => file.Name).ToList();
+        foreach (var name in submodules.Where(name => Path.Exists(Path.Combine(folder, name, ".git"))))
+        {
+            foreach (var file in Read(git, Path.Combine(folder, name)).files.Values)
+                index.files[$"{name}/{file.Name}"] = file with { Name = $"{name}/{file.Name}" };
+        }
+
+        return index;
     }
 
     /// <param name="listing">The output of <c>git ls-files --stage --eol -z</c>.</param>
@@ -55,6 +67,7 @@ internal sealed partial class GitIndex
             found[name] = new(name)
             {
                 IsSymlink = mode == "120000" && Is("symlinks") == false,
+                IsSubmodule = mode == "160000" && name != "./", // "./" is the folder itself, before its checkout
                 IsExecutable = mode.StartsWith("100", StringComparison.Ordinal) && Is("filemode") == false ? mode == "100755" : null,
                 HasConvertedLineEnds = writesCrlf && entry.Groups["index"].Value == "lf" && entry.Groups["tree"].Value is "crlf" or "mixed"
                     && attribute != "-text" && !attribute.EndsWith("eol=crlf", StringComparison.Ordinal)
@@ -86,10 +99,22 @@ internal sealed partial class GitIndex
             if (File.Exists(git))
                 return true; // a submodule or a linked worktree, whose settings are elsewhere
             if (File.Exists(Path.Combine(git, "config")))
-                return OperatingSystem.IsWindows() || Limitation().IsMatch(File.ReadAllText(Path.Combine(git, "config")));
+                return OperatingSystem.IsWindows() || HasLimitation(Path.Combine(git, "config"));
         }
 
         return false;
+    }
+
+    private static bool HasLimitation(string settings)
+    {
+        try
+        {
+            return Limitation().IsMatch(File.ReadAllText(settings));
+        }
+        catch (UnauthorizedAccessException)
+        {
+            return false; // another user's checkout, which git would refuse too
+        }
     }
 
     [GeneratedRegex(@"(?:filemode|symlinks) *= *false|(?:ignorecase|autocrlf) *= *true|eol *= *crlf", RegexOptions.IgnoreCase)]

@@ -37,7 +37,7 @@ public sealed class CheckoutContextTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("-c core.autocrlf=true", "grep -q '\r' start")]
+    [InlineData("-c core.autocrlf=true", "grep -qP '\\r' start")]
     [InlineData("-c core.symlinks=false", "test ! -L logo")]
     [InlineData("", "git config core.filemode false && chmod -x start")]
     [InlineData("", "git config core.filemode false && find . -type f -exec chmod 777 {} +")]
@@ -63,9 +63,21 @@ public sealed class CheckoutContextTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_files_of_a_submodule_are_sent_as_on_Linux_too()
+    {
+        Script("""
+            git init -q -b main outer && cd outer && git config core.autocrlf true && echo 'FROM scratch' >Dockerfile
+            git clone -q -c core.autocrlf=true ../linux inner && git submodule -q add ../linux inner && grep -qP '\r' inner/app/start
+            """);
+        File.WriteAllText(Path.Combine(root, "outer/.dockerignore"), "**/.git\n");
+        Assert.Contains("inner/app/start Regular 755 #!/bin/sh\necho up\n", await SendAsync("outer"));
+    }
+
+    [Fact]
     public void Text_files_have_CRLF_on_Windows_also_without_autocrlf()
     {
-        const string listing = "100644 0123 0\ti/lf    w/crlf  attr/text=auto             \ta b\0100644 0123 0\ti/lf    w/crlf  attr/ \tc\0";
+        const string listing =
+            "100644 0123 0\ti/lf    w/crlf  attr/text=auto             \ta b\0100644 0123 0\ti/lf    w/crlf  attr/ \tc\0";
         var index = GitIndex.Parse(listing, "core.autocrlf true\ncore.autocrlf false\n", isWindows: true);
         Assert.Equal((true, false), (index.Find("a b")?.HasConvertedLineEnds, index.Find("c")?.HasConvertedLineEnds));
     }
