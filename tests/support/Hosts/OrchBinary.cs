@@ -16,5 +16,7 @@ internal static class OrchBinary
 
     /// <summary>The client, unless the command needs a Linux host.</summary>
     internal static string Choose(string[] arguments) =>
-        HostCommandNames.All.Any(name => $"{string.Join(' ', arguments)} ".StartsWith(name + " ", StringComparison.Ordinal)) ? Path : Client;
+        HostCommandNames.All.Any(name => $"{string.Join(' ', arguments)} ".StartsWith(name + " ", StringComparison.Ordinal))
+            ? Path
+            : Client;
 }

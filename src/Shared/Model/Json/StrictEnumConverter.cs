@@ -22,7 +22,9 @@ public sealed class StrictEnumConverter<[DynamicallyAccessedMembers(DynamicallyA
         names.Write(writer, Unsafe.BitCast<T, int>(value));
 }
 
-/// <summary>The names of an enumeration in JSON. A member without <see cref="JsonStringEnumMemberNameAttribute"/> is read in any case.</summary>
+/// <summary>
+/// The names of an enumeration in JSON. A member without <see cref="JsonStringEnumMemberNameAttribute"/> is read in any case.
+/// </summary>
 internal sealed class EnumNames
 {
     private readonly Member[] members;

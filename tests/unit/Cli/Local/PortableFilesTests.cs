@@ -23,7 +23,8 @@ public sealed class PortableFilesTests : IDisposable
         var tree = MakeTree();
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         socket.Bind(new UnixDomainSocketEndPoint($"{tree}/socket"));
-        string[] paths = [.. Native.ListNames(tree).Select(name => $"{tree}/{name}"), $"{tree}/missing", $"{tree}/run.sh/below", "/dev/null"];
+        string[] paths =
+            [.. Native.ListNames(tree).Select(name => $"{tree}/{name}"), $"{tree}/missing", $"{tree}/run.sh/below", "/dev/null"];
         Assert.Equal(paths.Select(path => Native.Find(path)?.Kind), paths.Select(path => Portable.Find(path)?.Kind));
         Assert.Equal(Native.ListNames(tree).Order(StringComparer.Ordinal), Portable.ListNames(tree).Order(StringComparer.Ordinal));
     }
@@ -68,7 +69,8 @@ public sealed class PortableFilesTests : IDisposable
         System.IO.File.WriteAllText($"{root}/secret", "secret");
         var inside = Directory.CreateDirectory($"{root}/in").FullName;
         Portable.Unpack(Archive(Link("name", $"{root}/secret"), File("name")), inside, null, Stop);
-        Assert.Equal(("secret", LocalFileKind.Regular), (System.IO.File.ReadAllText($"{root}/secret"), Portable.Find($"{inside}/name")?.Kind));
+        Assert.Equal(
+            ("secret", LocalFileKind.Regular), (System.IO.File.ReadAllText($"{root}/secret"), Portable.Find($"{inside}/name")?.Kind));
     }
 
     [Fact]

@@ -21,5 +21,6 @@ public sealed class XtermKeysTests
     [InlineData('@', ConsoleKey.Q, Control | Alt, "@")]
     [InlineData('\0', ConsoleKey.VolumeUp, None, "")]
     public void A_key_of_the_Windows_console_sends_what_it_sends_in_xterm(char text, ConsoleKey key, ConsoleModifiers with, string sent) =>
-        Assert.Equal(sent, XtermKeys.Encode(new(text, key, with.HasFlag(ConsoleModifiers.Shift), with.HasFlag(Alt), with.HasFlag(Control))));
+        Assert.Equal(
+            sent, XtermKeys.Encode(new(text, key, with.HasFlag(ConsoleModifiers.Shift), with.HasFlag(Alt), with.HasFlag(Control))));
 }

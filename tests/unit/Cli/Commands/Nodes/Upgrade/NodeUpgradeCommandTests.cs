@@ -40,7 +40,7 @@ public sealed class NodeUpgradeCommandTests
     [Theory]
     [InlineData("--yes", "name the nodes to upgrade, or give --all, but not both\n")]
     [InlineData("--all host1", "name the nodes to upgrade, or give --all, but not both\n")]
-    [InlineData("host9 id- --ssh host1", "node host9 not found\nnode id- is ambiguous (2 matches found): use its id\n"
+    [InlineData("elsewhere id- --ssh host1", "node elsewhere not found\nnode id- is ambiguous (2 matches found): use its id\n"
         + "invalid value 'host1' for --ssh: write NODE=[USER@]HOST[:PORT]\n")]
     [InlineData("host2 --yes --ssh host2=admin@10.0.0.1", "host2: no login leads to it (admin@10.0.0.1: that host is another node "
         + "(id-host1)): give one with --ssh host2=USER@HOST\nNo node was upgraded.\n")]
