@@ -48,7 +48,7 @@ internal static class UpgradePlanText
         foreach (var step in plan.Steps.Where(step => step.LeasedVolumes.Count > 0))
         {
             yield return $"If the daemon of {step.Target.Name} is away for more than {Humanized.Span(UpgradePlan.MinLease)}, the tasks of "
-                + $"{string.Join(", ", step.LeasedVolumes)} are frozen until it is back. A restart usually takes 1 to 2 s.";
+                + $"{string.Join(", ", step.LeasedVolumes)} are frozen until it is back. A restart usually takes 2 to 3 s.";
         }
 
         if (plan.Steps.Any(step => step.Target.Node.ManagerStatus is not null))
