@@ -17,7 +17,7 @@ internal sealed class InheritedSockets
         file.SetHandleAsInvalid();
     }
 
-    /// <summary>Removes and returns the socket with this port in the network namespace of another socket; null if there is none.</summary>
+    /// <summary>Removes and returns the socket that has the port in the neighbour's network namespace; null if no socket has.</summary>
     internal Socket? Take(Socket neighbour, int port)
     {
         var found = sockets.Find(socket => ((IPEndPoint)socket.LocalEndPoint!).Port == port

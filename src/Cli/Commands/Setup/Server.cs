@@ -6,7 +6,7 @@ using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Setup;
 
-/// <summary>The result of a server's attempt to find out who has an address.</summary>
+/// <summary>The identity of the host that a server has found at an address.</summary>
 /// <param name="Source">The server's own address on the way there.</param>
 internal sealed record AddressProbe(IPAddress Target, IPAddress Source, string? HostKey, string? Mac)
 {

@@ -50,7 +50,7 @@ internal sealed class NodeRestart(Invocation call, ClusterConnections cluster, U
         }
     }
 
-    /// <summary>Watches the daemon meanwhile: apt goes on long after the restart, and the unlock must not wait for apt.</summary>
+    /// <summary>Polls the daemon during the installation: apt runs long after the restart, and the unlock must not wait.</summary>
     private async Task InstallAsync(ReleaseSource release, CancellationToken stop)
     {
         using var cancel = CancellationTokenSource.CreateLinkedTokenSource(stop);

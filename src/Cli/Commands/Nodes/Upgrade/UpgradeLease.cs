@@ -10,7 +10,7 @@ namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
 /// The right to restart daemons, which one upgrade of a cluster has at a time, and with it the longer heartbeat period
 /// (<see cref="UpgradeLabels"/>). No clocks are compared: a lease has ended when an observer has seen no renewal for its duration.
 /// </summary>
-/// <param name="abandoned">The lease of an interrupted upgrade, which this one takes over; null: there is none.</param>
+/// <param name="abandoned">An interrupted upgrade's lease, which this upgrade takes over; null if no lease was left.</param>
 internal sealed class UpgradeLease(ClusterConnections cluster, string? abandoned, TimeProvider time)
 {
     internal static readonly TimeSpan Duration = TimeSpan.FromSeconds(30);
