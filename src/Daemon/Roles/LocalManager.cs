@@ -23,6 +23,8 @@ namespace Orchestrator.Daemon.Roles;
 internal sealed class LocalManager(
     SwarmParts parts, IdentityHolder identity, ManagerLinks managers, NodeLinks nodes, Func<CancellationToken, Task> renew)
 {
+    private static readonly TimeSpan ReadyTimeout = TimeSpan.FromSeconds(10);
+
     private readonly ILogger log = parts.Log;
     private volatile ManagerHost? host;
     private volatile RunningManager? running;
@@ -144,13 +146,11 @@ internal sealed class LocalManager(
         await former.DisposeAsync();
     }
 
-    /// <summary>
-    /// Waits up to two seconds for the agent's first session, so that a client that looks right after init sees the node as ready.
-    /// </summary>
+    /// <summary>Waits for the agent's first session, so that a client that looks right after init sees the node as ready.</summary>
     internal async Task WaitForNodeReadyAsync(CancellationToken stop)
     {
         var cluster = host!.Cluster;
-        using var deadline = new Deadline(TimeSpan.FromSeconds(2), parts.Time, stop);
+        using var deadline = new Deadline(ReadyTimeout, parts.Time, stop);
         try
         {
             var changes = cluster.WatchAsync(deadline.Token);
@@ -167,8 +167,10 @@ internal sealed class LocalManager(
             // The cluster exists all the same, and "node ls" shows the node's state.
         }
 
+        // Until the node has registered with a new address, the leader names the former one to joining nodes.
         bool IsReady(ClusterState state) =>
-            state.Nodes.TryGetValue(identity.Current.NodeId, out var node) && node.Status.State == NodeState.Ready;
+            state.Nodes.TryGetValue(identity.Current.NodeId, out var node) && node.Status.State == NodeState.Ready
+            && node.ClusterAddr == identity.Current.ClusterAddr && node.ManagerStatus?.Addr == node.ClusterAddr;
     }
 
     private ManagerOptions Options(byte[]? unlockKey)
