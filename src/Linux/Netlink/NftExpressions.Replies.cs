@@ -22,6 +22,14 @@ public readonly partial struct NftExpressions
         Compare(Equal, [Tcp]);
     }
 
+    /// <summary>For IPv4.</summary>
+    public void DscpIs(byte value)
+    {
+        Payload(NetworkHeader, 1, 1, Register);
+        Bitwise([0xfc]);
+        Compare(Equal, [(byte)(value << 2)]);
+    }
+
     public void ConnectionMarkIs(uint mark)
     {
         Conntrack(ConnectionMark);

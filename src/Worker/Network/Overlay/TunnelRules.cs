@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Linux.Netlink;
+using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Network.Overlay;
@@ -13,7 +14,8 @@ namespace Orchestrator.Worker.Network.Overlay;
 /// routed      clears the mark of a request once it is routed: other programs' rules give marks their own meanings
 /// unmark      clears the mark of a response, by which the tunnel's own packet would be routed
 /// postrouting rewrites the source to this host where responses could not come back through it: for this host itself, its containers, and
-///             a client on the backend's host
+///             a client on the backend's host. A connection of another host's proxy gets the address of the task's gateway, as one of this
+///             host's proxy has: applications trust their proxy by a private address
 /// </code>
 /// </summary>
 internal static class TunnelRules
@@ -72,7 +74,7 @@ internal static class TunnelRules
         });
     }
 
-    /// <summary>Changes rules that differ only in their peers. A new peer adds one rule; a lost one has one chain written again.</summary>
+    /// <summary>Changes rules that differ only in their peers. A new peer adds its rules; a lost one has one chain written again.</summary>
     internal static NetlinkBatch ChangePeers(LinkNames names, TunnelGuard before, TunnelGuard guard)
     {
         var batch = new NftBatch(Table(names));
@@ -153,6 +155,15 @@ internal static class TunnelRules
                 rule.SourceIn(new IPNetwork(address, 32));
                 rule.NextHopIs(peer);
                 rule.RewriteSourceTo(local);
+            });
+
+            // A client of a published port keeps its own address, so it gains nothing by the DSCP.
+            batch.AddRule("postrouting", rule =>
+            {
+                rule.SourceIn(new IPNetwork(peer, 32));
+                rule.DscpIs(RoutePorts.ProxyDscp);
+                rule.InputName(NftExpressions.Equal, mesh);
+                rule.Masquerade();
             });
         }
     }
