@@ -25,6 +25,10 @@ public sealed record TcpKeepAlive(int Idle, int Interval, int ProbeCount)
     /// </summary>
     public bool AlsoWhileSending { get; init; }
 
+    /// <summary>Undoes <see cref="AlsoWhileSending"/>, which also ends a connection whose peer keeps its window closed.</summary>
+    public static void ClearUserTimeout(Socket socket) =>
+        socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, UserTimeout, BitConverter.GetBytes(0));
+
     /// <summary>Makes the kernel end the connection when the other end has been silent for that long.</summary>
     public void Apply(Socket socket)
     {

@@ -24,7 +24,7 @@ public sealed class ProxyChangeSet
     public ProxyChangeSet Add(ProxyChanges changes)
     {
         (IsComplete, Config) = (IsComplete || changes.Complete, changes.Config ?? Config);
-        Edit(routes, changes.Routes, entry => entry.ServiceId, entry => entry.Routes.Count + entry.Withheld.Count == 0);
+        Edit(routes, changes.Routes, entry => entry.ServiceId, entry => entry.IsRemoval());
         Edit(backends, changes.Backends, entry => entry.ServiceId, entry => entry.Backends.Count == 0);
         Edit(certificates, changes.Certificates, entry => entry.Host, entry => entry.Chain is null);
         Edit(challenges, changes.Challenges, entry => entry.Token, entry => entry.KeyAuthorization is null);

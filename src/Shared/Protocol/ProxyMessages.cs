@@ -38,11 +38,26 @@ public sealed record ServiceRoutes
     /// </summary>
     public IReadOnlyList<HttpRoute> Withheld { get; init => field = value ?? []; } = [];
 
+    /// <summary>
+    /// Routes that a proxy of release 0.11.0 must not serve, and ignores here. <see cref="Withheld"/> has their claims too, so that such a
+    /// proxy fails closed. A later proxy ignores those entries.
+    /// </summary>
+    public IReadOnlyList<HttpRoute> Extended { get; init => field = value ?? []; } = [];
+
+    /// <summary>The requests of all routes get 503 and a page.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsInMaintenance { get; init; }
+
+    /// <summary>Routes ask the service to authenticate their requests, so the entry counts even without routes.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool Authenticates { get; init; }
+
     /// <summary>The node reports the service's requests, for autoscaling.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool CountsRequests { get; init; }
 
     /// <summary>A request that finds no backend starts the service, and waits for that.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool ScalesToZero { get; init; }
+
+    /// <summary>Whether the entry removes its service from the table.</summary>
+    public bool IsRemoval() => Routes.Count + Withheld.Count + Extended.Count == 0 && !Authenticates;
 }
 
 /// <summary>The serving tasks of one routed service.</summary>
@@ -67,7 +82,7 @@ public sealed record RouteBackend
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsCanary { get; init; }
 }
 
-/// <summary>The certificate that a proxy presents for a route's host name, which may be a wildcard.</summary>
+/// <summary>A proxy's certificate for a route's host name, which may be a wildcard; for <c>*</c>, its default.</summary>
 public sealed record HostCertificate
 {
     public required string Host { get; init; }

@@ -31,6 +31,12 @@ public sealed record RoutePorts
     /// <summary>A route names no port, so the task has to report the ports that its program opens.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool HasUnnamed { get; init; }
 
+    /// <summary>
+    /// The TCP segment that opens a proxy's connection has this DSCP, from the pool for local use (RFC 2474, section 6). The task's host
+    /// gives such a connection from another node the source address that its own proxy has.
+    /// </summary>
+    public const byte ProxyDscp = 0b100011;
+
     /// <summary>Null if all of the routes redirect.</summary>
     public static RoutePorts? From(IEnumerable<HttpRoute> routes) =>
         routes.Where(route => route.Redirect is null).Select(route => route.Port).Distinct().ToList() is { Count: > 0 } ports

@@ -134,6 +134,16 @@ public static partial class ProblemTypes
     public static ProblemType RouteWithheld { get; } =
         Route("it is not served, because a label that may protect it is not understood", "", "file");
 
+    public static ProblemType RouteWithoutAuthService { get; } = Route(
+        "it is not served, because its forward authentication names {service}, which is not exactly one service",
+        "deploy that service, or give the route its full name", "file");
+
+    public static ProblemType RouteInMaintenance { get; } = Add(new(
+        Notice, "route {name}{path} is in maintenance", "its requests get 503 until the maintenance of stack {owner} is switched off")
+    {
+        Command = "orch stack maintenance off {owner}", Remedies = "route", Aspect = "",
+    });
+
     public static ProblemType RouteUnreachable { get; } = Route("{error}", "", "file");
 
     public static ProblemType RoutePortUnknown { get; } = Route(
@@ -185,7 +195,7 @@ public static partial class ProblemTypes
         new(severity, summary, "{error}")
         {
             Advice = "[secret?it comes from a secret, so the cluster does not renew it]"
-                + "[acme?the name must lead to this cluster, and the certificate authority must reach it on port 80]",
+                + "[acme?the name must lead to this cluster, and the certificate authority must reach it on port 80, unless the route has challenge: dns]",
             Command = "orch route ls", Remedies = "[secret?certificate] route", Aspect = "",
         },
         code);

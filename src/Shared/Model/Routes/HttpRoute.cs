@@ -16,6 +16,9 @@ public sealed record HttpRoute
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public PathMatch Match { get; init; }
 
+    /// <summary>A request has to meet all. Of the routes with one path, those with conditions are tried first, in their order.</summary>
+    public IReadOnlyList<RouteCondition> Conditions { get; init => field = value ?? []; } = [];
+
     /// <summary>The tasks' port; null: the one that the program opens.</summary>
     public int? Port { get; init; }
 
@@ -53,6 +56,35 @@ public sealed record HttpRoute
 
     /// <summary>The name of the cookie that keeps a client on one task; null: no sticky sessions.</summary>
     public string? StickyCookie { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public ChallengeChoice Challenge { get; init; }
+
+    /// <summary>The time that a request may pass without a byte in either direction; zero: no limit; null: the proxy's default.</summary>
+    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan? Timeout { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool Compress { get; init; }
+
+    /// <summary>The task gets the path as the client has sent it, and not its normal form.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RawPath { get; init; }
+
+    /// <summary>They change the path one after the other, after <see cref="StripPrefixes"/>.</summary>
+    public IReadOnlyList<RewriteRule> Rewrites { get; init => field = value ?? []; } = [];
+
+    /// <summary>The first that matches the request's URL redirects it. Other requests are forwarded.</summary>
+    public IReadOnlyList<RewriteRule> RedirectRules { get; init => field = value ?? []; } = [];
+
+    public ForwardAuthConfig? ForwardAuth { get; init; }
+
+    public CorsConfig? Cors { get; init; }
+
+    /// <summary>
+    /// Whether a proxy of release 0.11.0, which ignores the later options, would admit other clients or reach other paths.
+    /// </summary>
+    public bool NeedsExtendedProxy() => ForwardAuth is not null || Conditions.Count + Rewrites.Count + RedirectRules.Count > 0;
+
+    /// <summary>Whether the route has an option that release 0.11.0 lacks.</summary>
+    public bool HasExtendedOptions() =>
+        NeedsExtendedProxy() || Compress || RawPath || Timeout is not null || Cors is not null || Challenge != ChallengeChoice.Auto;
 
     private static readonly IReadOnlyDictionary<string, string> NoHeaders = FrozenDictionary<string, string>.Empty;
 }

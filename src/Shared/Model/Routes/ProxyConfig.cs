@@ -3,9 +3,13 @@ using System.Text.Json.Serialization;
 namespace Orchestrator.Shared.Model.Routes;
 
 /// <summary>The cluster's settings for its proxies.</summary>
+/// <remarks>Clients of release 0.11.0 leave the later settings out, so in an update a null keeps each of them.</remarks>
 public sealed record ProxyConfig
 {
     public const int DefaultHttpPort = 80, DefaultHttpsPort = 443;
+
+    /// <summary>The <see cref="DefaultCertificate"/> that each proxy makes itself.</summary>
+    public const string SelfSigned = "self-signed";
 
     /// <summary>Null: 80.</summary>
     public int? HttpPort { get; init; }
@@ -25,11 +29,34 @@ public sealed record ProxyConfig
     /// <summary>Traefik's labels of services become routes.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool TraefikLabels { get; init; }
 
+    /// <summary>Null in a cluster that has read Traefik's labels since release 0.11.0, and has not been given any option.</summary>
+    public TraefikConfig? Traefik { get; init; }
+
+    /// <summary>
+    /// For handshakes without a known name: the name of a secret with a PEM chain and its key, or <see cref="SelfSigned"/>. An empty text
+    /// removes the setting.
+    /// </summary>
+    public string? DefaultCertificate { get; init; }
+
+    /// <summary>Each proxy appends its requests to a file.</summary>
+    public bool? AccessLog { get; init; }
+
+    /// <summary>The secret of the default certificate; null if there is none.</summary>
+    public string? FindCertificateSecret() => DefaultCertificate is null or "" or SelfSigned ? null : DefaultCertificate;
+
     /// <summary>The ports in force: HTTP, then HTTPS.</summary>
     public int[] ListPorts() => [HttpPort ?? DefaultHttpPort, HttpsPort ?? DefaultHttpsPort];
 }
 
+/// <summary>The parts of Traefik's own configuration that concern its labels.</summary>
+public sealed record TraefikConfig
+{
+    /// <summary>By their paths in Traefik's files, as in <c>entryPoints.web.address</c>. Commas join the items of a list.</summary>
+    public IReadOnlyDictionary<string, string> Options { get; init => field = value ?? Empty.Map; } = Empty.Map;
+}
+
 /// <summary>The certificate authority that the operator has named for public host names.</summary>
+/// <remarks>In an update, a null keeps each of the settings after <see cref="DnsHook"/>, and an empty text removes it.</remarks>
 public sealed record AcmeConfig
 {
     /// <summary>The URL of the authority's directory (RFC 8555, section 7.1.1).</summary>
@@ -40,6 +67,18 @@ public sealed record AcmeConfig
     /// <summary>PEM roots for the directory's own HTTPS certificate; null: the host's.</summary>
     public string? TrustedRoots { get; init; }
 
-    /// <summary>The name of a program in the managers' folder of hooks that sets DNS-01 records; null: no wildcard certificates.</summary>
+    /// <summary>The name of a program in the managers' folder of hooks that sets DNS-01 records.</summary>
     public string? DnsHook { get; init; }
+
+    /// <summary>The name of one of lexicon's providers, which sets DNS-01 records in place of a hook.</summary>
+    public string? DnsProvider { get; init; }
+
+    /// <summary>The name of the secret with the provider's login, as lines <c>NAME=VALUE</c>.</summary>
+    public string? DnsEnv { get; init; }
+
+    /// <summary>The key identifier of an external account binding (RFC 8555, section 7.3.4).</summary>
+    public string? EabKeyId { get; init; }
+
+    /// <summary>The name of the secret with the binding's MAC key, in base64url.</summary>
+    public string? EabKey { get; init; }
 }

@@ -9,6 +9,6 @@ public static class ProxySubjects
     /// <summary>It runs, and cannot serve a part of its table.</summary>
     public const string Routes = "routes";
 
-    /// <summary>It runs the program of an earlier daemon.</summary>
+    /// <summary>It runs the program of an earlier daemon, or a library that has been replaced.</summary>
     public const string Upgrade = "upgrade";
 }

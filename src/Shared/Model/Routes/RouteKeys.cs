@@ -7,12 +7,13 @@ using Key = Orchestrator.Shared.Model.Settings.SettingKey<Orchestrator.Shared.Mo
 namespace Orchestrator.Shared.Model.Routes;
 
 /// <summary>The keys of an item of <c>x-orch.routes</c>. <see cref="RouteValidation"/> checks the values.</summary>
-public static class RouteKeys
+public static partial class RouteKeys
 {
     internal const string DefaultStickyCookie = "orch_task";
 
     // Elsewhere an unset variable leaves its key out. Here that would open the route to everybody.
     private const string IfOpen = "give it a value, or remove it to serve all clients";
+    private const string IfUnconditional = "give it a value, or remove it to take all requests";
 
     private static readonly SettingSyntax<string?> Text = SettingSyntax.Text();
 
@@ -36,6 +37,7 @@ public static class RouteKeys
             "only this path and those below it"),
         Key.Create("match", Choice("segments", "prefix", "exact"), r => (int)r.Match, (r, v) => r with { Match = (PathMatch)(v ?? 0) },
             "the comparison of paths; `segments` by default"),
+        .. ConditionKeys(),
         Key.Create("port", SettingSyntax.Count(1), r => r.Port, (r, v) => r with { Port = v },
             "the port of the tasks; by default the one that the program opens"),
         Key.Create("protocol", Choice("http", "h2c", "https"), r => (int)r.Protocol,
@@ -74,6 +76,7 @@ public static class RouteKeys
             r => r.StickyCookie == DefaultStickyCookie ? "true" : r.StickyCookie,
             (r, v) => r with { StickyCookie = bool.TryParse(v, out var isOn) ? (isOn ? DefaultStickyCookie : null) : v },
             "`true`, or the name of the cookie that keeps a client on one task") with { Property = nameof(HttpRoute.StickyCookie) },
+        .. MiddlewareKeys(),
     ]);
 
     private static SettingSyntax<int?> Choice(params string[] words) => SettingSyntax.Choice(StringComparison.OrdinalIgnoreCase, words);

@@ -162,6 +162,41 @@ public static partial class ClusterCapabilities
         StoredProperties = ["BusySlots"],
     });
 
+    /// <summary>Any node may run a proxy, and an older one would ignore these options.</summary>
+    public static ClusterCapability ExtendedRoutes { get; } = Add(new(
+        "a route with forward_auth, rewrite, redirect_regex, methods, match_headers, cors, compress, timeout, raw_path or challenge",
+        Release12, AllNodes)
+    {
+        IsUsedBy = spec => RouteLabels.Effective(spec, null).Routes.Any(route => route.HasExtendedOptions()),
+        StoredProperties =
+        [
+            "Routes[].Conditions", "Routes[].Challenge", "Routes[].Timeout", "Routes[].Compress", "Routes[].RawPath", "Routes[].Rewrites",
+            "Routes[].RedirectRules", "Routes[].ForwardAuth", "Routes[].Cors",
+        ],
+    });
+
+    /// <summary>The managers read more of Traefik's labels, with the options of Traefik's own configuration.</summary>
+    public static ClusterCapability TraefikOptions { get; } = Add(new("an option of Traefik", Release12, Managers)
+    {
+        StoredProperties = ["Proxy.Traefik"],
+    });
+
+    public static ClusterCapability DnsProviders { get; } = Add(new("a DNS provider or an external account binding", Release12, Managers)
+    {
+        StoredProperties = ["Acme.DnsProvider", "Acme.DnsEnv", "Acme.EabKeyId", "Acme.EabKey"],
+    });
+
+    public static ClusterCapability ProxyFiles { get; } = Add(new("a default certificate or an access log file", Release12, AllNodes)
+    {
+        StoredProperties = ["Proxy.DefaultCertificate", "Proxy.AccessLog"],
+    });
+
+    /// <summary>An older proxy responds with 503 too, but without the page.</summary>
+    public static ClusterCapability Maintenance { get; } = Add(new("the maintenance of a stack", Release12, Managers)
+    {
+        StoredProperties = ["StackMaintenance", "(kind=stack-maintenance-set)"],
+    });
+
     private static ClusterCapability Add(ClusterCapability capability)
     {
         entries ??= [];

@@ -37,6 +37,10 @@ public static class HostNames
 
     public static bool IsWildcard(string host) => host.StartsWith(Wildcard, StringComparison.Ordinal);
 
+    /// <summary>The wildcard that matches a name. Null: the name has one label.</summary>
+    public static string? WildcardFor(string host) =>
+        host.IndexOf('.', StringComparison.Ordinal) is > 0 and var dot ? string.Concat("*", host.AsSpan(dot)) : null;
+
     /// <summary>Whether clients can name the host in a TLS handshake, which they cannot do for an address (RFC 6066, section 3).</summary>
     public static bool AllowsTls(string host) => host != Any && !AddressText.TryRead(host, out _);
 

@@ -15,9 +15,18 @@ public sealed record EffectiveRoutes(IReadOnlyList<HttpRoute> Routes, IReadOnlyL
     /// <summary>The names of Traefik's middlewares that were looked up among the other services. The routes change with them.</summary>
     public IReadOnlyList<string> SharedMiddlewares { get; init; } = [];
 
-    /// <summary>The route's claim without its options, which may be invalid.</summary>
-    internal static HttpRoute Withhold(HttpRoute route) =>
-        new() { Host = route.Host, Path = route.Path, Match = route.Match, Schemes = route.Schemes };
+    /// <summary>The names of the middlewares of Traefik's own configuration that the labels themselves ask for.</summary>
+    public IReadOnlyList<string> FileMiddlewares { get; init; } = [];
+
+    /// <summary>The routes come from Traefik's labels, which name other services as DNS does.</summary>
+    public bool IsFromTraefik { get; init; }
+
+    /// <summary>The route's claim and its need for a certificate, without its other options, which may be invalid.</summary>
+    public static HttpRoute Withhold(HttpRoute route) => new()
+    {
+        Host = route.Host, Path = route.Path, Match = route.Match, Conditions = route.Conditions, Schemes = route.Schemes,
+        Challenge = route.Challenge,
+    };
 }
 
 /// <summary>The service labels that set routes, for clients that drop <see cref="ServiceSpec.Orch"/>.</summary>
@@ -31,14 +40,16 @@ public static class RouteLabels
 
     /// <summary>The service's own routes, else those of its labels, else those of Traefik's labels if the cluster reads them.</summary>
     /// <param name="middlewares">The definitions of one of Traefik's middlewares in the labels of all services, by its name.</param>
+    /// <param name="isExtended">See <see cref="TraefikSetup.IsExtended"/>.</param>
     /// <returns><see cref="EffectiveRoutes.None"/> itself for a service without any.</returns>
     public static EffectiveRoutes Effective(
-        ServiceSpec spec, ProxyConfig? config, Func<string, IEnumerable<TraefikSection>>? middlewares = null)
+        ServiceSpec spec, ProxyConfig? config, Func<string, IEnumerable<TraefikSection>>? middlewares = null, bool isExtended = true)
     {
         if (spec.Orch is { Routes.Count: > 0 } own)
             return new(own.Routes, [], []);
         return AreUsedBy(spec) ? Parse(spec.Labels)
-            : config is { TraefikLabels: true } && !spec.Mode.IsJob && TraefikLabels.AreUsedBy(spec) ? TraefikRoutes.Read(spec, middlewares)
+            : config is { TraefikLabels: true } && !spec.Mode.IsJob && TraefikLabels.AreUsedBy(spec)
+                ? TraefikRoutes.Read(spec, new(config.Traefik, isExtended), middlewares) with { IsFromTraefik = true }
             : EffectiveRoutes.None;
     }
 
@@ -50,7 +61,7 @@ public static class RouteLabels
         var (routes, withheld, problems) = (new List<HttpRoute>(), new List<HttpRoute>(), new List<string>());
         var (claims, count, length) = (new HashSet<RouteClaim>(), 0, 0L);
         var groups = labels.Where(label => IsLabel(label.Key)).OrderBy(label => label.Key, StringComparer.Ordinal)
-            .GroupBy(label => GroupLabel(label.Key), StringComparer.Ordinal);
+            .GroupBy(label => GroupLabel(label.Key, labels), StringComparer.Ordinal);
         foreach (var group in groups)
         {
             var options = group.Where(label => label.Key != group.Key)
@@ -84,6 +95,8 @@ public static class RouteLabels
             }
         }
 
+        if (routes.SelectMany(RoutePatterns.List).Distinct(StringComparer.Ordinal).Count() > RoutePatterns.MaxPatterns)
+            return new([], [], [RouteValidation.TooManyPatterns]);
         return new(routes, withheld, [.. problems.Distinct().Select(ControlCharacters.Escape)]);
     }
 
@@ -91,8 +104,12 @@ public static class RouteLabels
         key.StartsWith(Prefix, StringComparison.Ordinal) && (key.Length == Prefix.Length || key[Prefix.Length] == '.');
 
     /// <summary>The common beginning of the labels that describe the same routes as this one.</summary>
-    private static string GroupLabel(string key) =>
-        key.Split('.', 4) is [_, _, var name, _] && !RouteOptions.Keys.Contains(name) ? $"{Prefix}.{name}" : Prefix;
+    /// <remarks>Release 0.11.0 lacked some options, so a route may have the name of such an option.</remarks>
+    private static string GroupLabel(string key, IReadOnlyDictionary<string, string> labels) =>
+        key.Split('.', 4) is [_, _, var name, _]
+        && (!RouteOptions.Keys.Contains(name) || (RouteKeys.Extended.Contains(name) && labels.ContainsKey($"{Prefix}.{name}.host")))
+            ? $"{Prefix}.{name}"
+            : Prefix;
 
     private static string Place(IReadOnlyDictionary<string, string> labels, string group, string option) =>
         labels.ContainsKey($"{group}.{option}") ? $"{group}.{option}" : group;

@@ -8,6 +8,7 @@ namespace Orchestrator.Shared.Model.Users;
 public static class UserGrants
 {
     public const string Alias = "alias";
+    public const string Auth = "auth";
     public const string Backups = "backups";
     public const string Bind = "bind";
     public const string ReadOnlyBind = "bind-ro";
@@ -19,6 +20,7 @@ public static class UserGrants
     public const string HostResources = "host-resources";
     public const string Image = "image";
     public const string LogDriver = "log-driver";
+    public const string Middleware = "middleware";
     public const string Network = "network";
     public const string Port = "port";
     public const string Privileged = "privileged";
@@ -36,10 +38,10 @@ public static class UserGrants
     /// <summary>Each kind as it is written, with a placeholder for its value.</summary>
     public static IReadOnlyList<string> Forms { get; } =
     [
-        $"{Alias}:NAME", Backups, $"{Bind}:PATH", $"{ReadOnlyBind}:PATH", $"{Build}:REPOSITORY", $"{Capability}:NAME", $"{Config}:NAME",
-        $"{Device}:PATH", HostNamespaces, HostResources, $"{Image}:REPOSITORY", $"{LogDriver}:NAME", $"{Network}:NAME", $"{Port}:NUMBER",
-        Privileged, RemoteSources, $"{Resource}:KIND", $"{Route}:HOST", $"{Secret}:NAME", SecurityOptions, Subnets, $"{Sysctl}:NAME",
-        Traefik, $"{Volume}:NAME", VolumeDrivers,
+        $"{Alias}:NAME", $"{Auth}:SERVICE", Backups, $"{Bind}:PATH", $"{ReadOnlyBind}:PATH", $"{Build}:REPOSITORY", $"{Capability}:NAME",
+        $"{Config}:NAME", $"{Device}:PATH", HostNamespaces, HostResources, $"{Image}:REPOSITORY", $"{LogDriver}:NAME", $"{Middleware}:NAME",
+        $"{Network}:NAME", $"{Port}:NUMBER", Privileged, RemoteSources, $"{Resource}:KIND", $"{Route}:HOST", $"{Secret}:NAME",
+        SecurityOptions, Subnets, $"{Sysctl}:NAME", Traefik, $"{Volume}:NAME", VolumeDrivers,
     ];
 
     /// <param name="needed">A grant without a wildcard.</param>

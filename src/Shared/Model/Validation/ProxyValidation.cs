@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Routes.Traefik;
 
 namespace Orchestrator.Shared.Model.Validation;
 
@@ -9,6 +10,7 @@ namespace Orchestrator.Shared.Model.Validation;
 public static class ProxyValidation
 {
     public const int MaxRootsLength = 256 << 10;
+    public const int MaxTraefikLength = 256 << 10;
 
     /// <param name="path">The place of <paramref name="spec"/> in the request, with a final dot.</param>
     internal static void Check(ProblemCollector found, SwarmSpec spec, string path)
@@ -32,6 +34,11 @@ public static class ProxyValidation
             "Proxy.NodeLabel", $"'{proxy.NodeLabel}' is not a label of nodes: write KEY or KEY=VALUE");
         RouteValidation.Addresses(found, "Proxy.TrustedProxies", proxy.TrustedProxies);
         RouteValidation.Addresses(found, "Proxy.ProxyProtocolFrom", proxy.ProxyProtocolFrom);
+        Secret(found, "Proxy.DefaultCertificate", proxy.DefaultCertificate);
+        if (proxy.Traefik?.Options.Sum(option => (long)option.Key.Length + (option.Value?.Length ?? 0)) > MaxTraefikLength)
+            found.Add("Proxy.Traefik", $"Traefik's options are longer than {MaxTraefikLength} characters");
+        else if (proxy.Traefik is { } traefik)
+            found.Add(traefik.Options.Keys.Where(key => !TraefikSetup.Reads(key)).Select(TraefikSetup.DescribeUnread));
     }
 
     private static void Acme(ProblemCollector found, AcmeConfig acme)
@@ -56,7 +63,25 @@ public static class ProxyValidation
         found.When(
             acme.DnsHook is { } hook && (hook.Length == 0 || !PayloadValidation.IsName(hook)), "Acme.DnsHook",
             $"'{acme.DnsHook}' is not the name of a program in the folder of hooks: use letters, digits, '.', '_' and '-', and no path");
+        found.When(
+            acme.DnsProvider is { } provider
+                && (provider.Length > 64 || !provider.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9'))),
+            "Acme.DnsProvider", $"'{acme.DnsProvider}' is not the name of a provider, such as cloudflare: \"lexicon --help\" lists them");
+        found.When(
+            acme is { DnsHook: not null, DnsProvider.Length: > 0 }, "Acme.DnsProvider", "name a DNS provider or a DNS hook, not both");
+        found.When(
+            acme.EabKeyId is { } id && (id.Length > RouteValidation.MaxTextLength || id.Any(c => c is <= ' ' or > '~')), "Acme.EabKeyId",
+            "a key identifier is one word of printable ASCII characters");
+        found.When(
+            string.IsNullOrEmpty(acme.EabKeyId) != string.IsNullOrEmpty(acme.EabKey), "Acme.EabKey",
+            "an external account binding needs a key identifier and the secret with its key");
+        Secret(found, "Acme.DnsEnv", acme.DnsEnv);
+        Secret(found, "Acme.EabKey", acme.EabKey);
     }
+
+    // The value is not repeated: it may be a key that was written in place of its secret's name.
+    private static void Secret(ProblemCollector found, string where, string? name) => found.When(
+        name is { Length: > 0 } && !PayloadValidation.IsName(name), where, "this takes the name of a secret, not a file or its content");
 
     private static string? FindRootsMistake(string pem)
     {

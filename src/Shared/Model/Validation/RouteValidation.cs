@@ -1,4 +1,3 @@
-using System.Buffers;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Rules;
@@ -6,7 +5,7 @@ using Orchestrator.Shared.Model.Rules;
 namespace Orchestrator.Shared.Model.Validation;
 
 /// <summary>Checks one route. The place of a problem is the key of its option (<see cref="RouteOptions"/>).</summary>
-public static class RouteValidation
+public static partial class RouteValidation
 {
     public const int MaxRoutes = 1_000;
     public const int MaxHeaders = 64;
@@ -16,13 +15,12 @@ public static class RouteValidation
 
     internal static readonly string TooLong = $"the routes of a service have at most {MaxTotalLength} characters in all their options";
 
+    internal static readonly string TooManyPatterns =
+        $"the routes of a service have at most {RoutePatterns.MaxPatterns} different patterns";
+
     internal static readonly string TooManyHeaders = $"a route sets at most {MaxHeaders} headers in each direction";
 
     private static readonly TimeSpan MaxRatePeriod = TimeSpan.FromDays(1);
-
-    // RFC 9110, section 5.6.2.
-    private static readonly SearchValues<char> TokenCharacters =
-        SearchValues.Create("!#$%&'*+-.^_`|~0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
 
     // These headers frame a message or belong to one connection: with a wrong value, two requests could be read as one.
     private static readonly string[] ConnectionHeaders =
@@ -31,6 +29,8 @@ public static class RouteValidation
     public static IReadOnlyList<Problem> Check(HttpRoute route)
     {
         var found = new ProblemCollector();
+        if (route.Conditions.Contains(null) || route.Rewrites.Concat(route.RedirectRules).Contains(null))
+            return [new("host", "a route's conditions and rules cannot be null")];
         Host(found, route);
         if (route.Path is { } path)
         {
@@ -63,6 +63,7 @@ public static class RouteValidation
         found.When(
             route.StickyCookie is { } cookie && !IsToken(cookie), "sticky",
             $"'{route.StickyCookie}' is not the name of a cookie: use letters, digits, '-' and '_'");
+        Middleware(found, route);
         return [.. found.Problems.Select(problem => problem with { Message = ControlCharacters.Escape(problem.Message) })];
     }
 
@@ -148,7 +149,8 @@ public static class RouteValidation
             target == route.Host || (url is { IsDefaultPort: true } && url.Host == route.Host && route.Path is null
                 && (route.Schemes != RouteSchemes.Http || url.Scheme == "http")),
             "redirect", $"the route would redirect {route.Host} to itself");
-        string[] forwarding = ["port", "protocol", "strip_prefix", "request_headers", "max_body", "sticky"];
+        string[] forwarding =
+            ["port", "protocol", "strip_prefix", "request_headers", "max_body", "sticky", "timeout", "compress", "raw_path", "rewrite"];
         foreach (var key in forwarding.Intersect(RouteText.Options(route).Select(o => o.Key.Split('.')[0]), StringComparer.Ordinal))
             found.Add(key, $"a route that redirects forwards nothing, so '{key}' has no effect: remove it");
     }
@@ -192,7 +194,7 @@ public static class RouteValidation
         line.Length <= MaxTextLength && !line.Any(ControlCharacters.Includes) && line.Split(':') is [not "", var hash]
         && hash is ['$', '2', _, '$', _, ..] or ['$', 'a', 'p', 'r', '1', '$', _, ..] or ['{', 'S', 'H', 'A', '}', _, ..];
 
-    private static bool IsToken(string text) => text.Length is > 0 and <= 256 && !text.AsSpan().ContainsAnyExcept(TokenCharacters);
+    private static bool IsToken(string text) => text.Length <= 256 && HttpSyntax.IsToken(text);
 
     private static bool IsHeaderText(string text) => text.Length <= MaxTextLength && !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
 

@@ -28,7 +28,7 @@ internal static class ServiceRouteValidation
 
     private static void CheckOwn(ProblemCollector found, IReadOnlyList<HttpRoute> routes)
     {
-        var (claims, length) = (new HashSet<RouteClaim>(), 0L);
+        var (claims, patterns, length) = (new HashSet<RouteClaim>(), new HashSet<string>(StringComparer.Ordinal), 0L);
         foreach (var (index, route) in routes.Select(route => route ?? new()).Index())
         {
             var problems = RouteValidation.Check(route);
@@ -36,9 +36,15 @@ internal static class ServiceRouteValidation
             if (problems.Count > 0)
                 continue;
             found.When(!claims.Add(RouteClaim.From(route)), $"{Setting}.{index}", $"route {RouteClaim.From(route)} is listed twice");
+            found.When(
+                route.Rewrites.Count > 1 || route.RedirectRules.Count > 1 || route.Cors is { OriginPatterns.Count: > 0 }
+                    || !route.Conditions.All(condition => condition.HasKey),
+                $"{Setting}.{index}", "only Traefik's labels make several rewrites or redirects, patterns of origins, and such conditions");
             length += RouteText.Length(route);
+            patterns.UnionWith(RoutePatterns.List(route));
         }
 
+        found.When(patterns.Count > RoutePatterns.MaxPatterns, Setting, RouteValidation.TooManyPatterns);
         found.When(length > RouteValidation.MaxTotalLength, Setting, RouteValidation.TooLong);
     }
 

@@ -1,4 +1,4 @@
-using System.Text;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Streams;
@@ -31,30 +31,12 @@ internal static class BackupVariables
 
     private static readonly string[] Known = [.. PassedOn, SshKey, SshKnownHosts, CaCertificate];
 
-    /// <summary>A value may span lines if it is in quotes, or is PEM. Messages name lines by number: any part may be a secret.</summary>
     /// <exception cref="ResticException">A line is invalid, or the back end lacks a variable.</exception>
     internal static Dictionary<string, string> Read(BackupAccess access)
     {
-        var lines = InputFile.Text(access.Env).Split('\n', StringSplitOptions.TrimEntries);
-        var variables = new Dictionary<string, string>(StringComparer.Ordinal);
-        for (var at = 0; at < lines.Length; at++)
-        {
-            if (lines[at] is "" or ['#', ..])
-                continue;
-            var line = lines[at].StartsWith("export ", StringComparison.Ordinal) ? lines[at]["export ".Length..] : lines[at];
-            if (line.Split('=', 2, StringSplitOptions.TrimEntries) is not [var name, var first])
-                throw Invalid(at, "is not NAME=VALUE: put a value of several lines in quotes");
-            if (!Known.Contains(name, StringComparer.Ordinal))
-            {
-                throw Invalid(at, Spelling.Nearest(name, Known) is { } nearest
-                    ? $"sets a variable that is not accepted: did you mean {nearest}?"
-                    : $"sets a variable that is not accepted: use only {string.Join(", ", Known)}");
-            }
-
-            variables[name] = ReadValue(first, lines, ref at);
-            if (variables[name].Contains('\0', StringComparison.Ordinal))
-                throw Invalid(at, "contains a NUL character");
-        }
+        var variables = VariableLines.Read(
+            InputFile.Text(access.Env), Refuse,
+                (line, problem) => new ResticException($"line {line} of the secret that 'env' names {problem}"));
 
         // Without them, restic and ssh would use the identity of the host.
         string[] needed = BackupRepository.IsFolder(access.Repository) ? []
@@ -65,23 +47,7 @@ internal static class BackupVariables
             : variables;
     }
 
-    private static string ReadValue(string first, string[] lines, ref int at)
-    {
-        var (begin, value) = (at, new StringBuilder(first));
-        if (first is [('"' or '\'') and var quote, ..])
-        {
-            while (value.Length < 2 || value[^1] != quote)
-                value.Append('\n').Append(++at < lines.Length ? lines[at] : throw Invalid(begin, "opens a quote that is not closed"));
-            return value.ToString(1, value.Length - 2);
-        }
-
-        while (first.StartsWith("-----BEGIN", StringComparison.Ordinal) && !IsEndOfPem(lines, at))
-            value.Append('\n').Append(++at < lines.Length ? lines[at] : throw Invalid(begin, "begins PEM that has no END line"));
-        return value.ToString();
-    }
-
-    private static bool IsEndOfPem(string[] lines, int at) => lines[at].StartsWith("-----END", StringComparison.Ordinal)
-        && (at + 1 == lines.Length || !lines[at + 1].StartsWith("-----BEGIN", StringComparison.Ordinal));
-
-    private static ResticException Invalid(int index, string problem) => new($"line {index + 1} of the secret that 'env' names {problem}");
+    private static string? Refuse(string name) => Known.Contains(name, StringComparer.Ordinal) ? null
+        : Spelling.Nearest(name, Known) is { } nearest ? $"sets a variable that is not accepted: did you mean {nearest}?"
+        : $"sets a variable that is not accepted: use only {string.Join(", ", Known)}";
 }

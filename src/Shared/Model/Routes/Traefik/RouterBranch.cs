@@ -32,6 +32,10 @@ internal sealed record RouterBranch(TraefikRouter Router, RuleCondition Conditio
         var route = Condition.Clients.Count > 0 ? Router.Route with { Allow = Condition.Clients } : Router.Route;
         return Redirect is not { } target
             ? route
-            : new() { Redirect = target, ResponseHeaders = route.ResponseHeaders, BasicAuth = route.BasicAuth, Allow = route.Allow };
+            : new()
+            {
+                Redirect = target, ResponseHeaders = route.ResponseHeaders, BasicAuth = route.BasicAuth, Allow = route.Allow,
+                ForwardAuth = route.ForwardAuth,
+            };
     }
 }

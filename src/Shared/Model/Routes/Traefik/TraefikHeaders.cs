@@ -28,6 +28,9 @@ internal sealed class TraefikHeaders(TraefikProblems problems)
                 break;
             case [_, "stsincludesubdomains" or "stspreload" or "forcestsheader"]:
                 break; // parts of stsseconds, whose header is always sent
+            case [_, "hostsproxyheaders" or "sslproxyheaders", ..]:
+            case [_, "isdevelopment" or "sslforcehost"] when label.Flag == false:
+                break; // they only concern how Traefik itself reads a request
             case [_, var option] when SecurityHeader(option, label, middleware) is var (name, value):
                 if (value.Length > 0)
                     Response.TryAdd(name, value);

@@ -80,8 +80,7 @@ public sealed class TraefikLabels
                 case ["docker" or "swarm", "network" or "lbswarm"]:
                     break; // the proxy reaches every task without a shared network
                 case ["tags" or "constraint-label"]:
-                    Problems.Ignore(label, "it chooses one of several Traefiks, and every route of the cluster is served by one proxy");
-                    break;
+                    break; // see TraefikExposure
                 case ["http", ("routers" or "services" or "middlewares") and var kind, { Length: > 0 } name, _]
                     when name[0] != TraefikV1Labels.Mark:
                     Add(kind, name, new(label.Key, label.Option.Split('.', 4)[3], label.Value));
@@ -96,15 +95,16 @@ public sealed class TraefikLabels
                     Problems.Add(label.Key, "no route of the service is served: Traefik has no such label, and it may be a protection");
                     Malformed ??= label.Key;
                     break;
-                default:
-                    Problems.Ignore(label, "orch does not know it");
+                case ["tls", ..]:
+                    Problems.Ignore(label, "use the route's 'challenge', or --proxy-default-certificate");
                     break;
+                default:
+                    break; // Traefik ignores it too
             }
         }
 
-        if (Sections("routers").Any())
-            older.ForEach(label => Problems.Ignore(label, "it is for Traefik 1, and the service has routers of a later version"));
-        else
+        // A Traefik that reads routers ignores the labels of version 1.
+        if (!Sections("routers").Any())
             TraefikV1Labels.Translate(older, this);
     }
 }

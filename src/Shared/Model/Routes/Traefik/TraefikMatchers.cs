@@ -4,48 +4,50 @@ using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Shared.Model.Routes.Traefik;
 
-/// <summary>A set of requests: those for a host and a path, from certain clients.</summary>
-internal sealed record RuleCondition
-{
-    public string Host { get; init; } = HostNames.Any;
-
-    public string? Path { get; init; }
-
-    public PathMatch Match { get; init; } = PathMatch.Prefix;
-
-    /// <summary>Empty: all clients.</summary>
-    public IReadOnlyList<string> Clients { get; init; } = [];
-
-    /// <summary>If set, only some of these requests match, and this is the reason why a route cannot say which.</summary>
-    public string? Unknown { get; init; }
-
-    /// <summary>Null if no request meets both.</summary>
-    internal RuleCondition? And(RuleCondition other)
-    {
-        var host = CoversHost(other.Host) ? other.Host : other.CoversHost(Host) ? Host : null;
-        var path = CoversPath(other) ? other : other.CoversPath(this) ? this : null;
-        return host is null || path is null ? null : path with
-        {
-            Host = host,
-            Clients = Clients.Count > 0 ? Clients : other.Clients,
-            Unknown = Unknown ?? other.Unknown ?? (Clients.Count > 0 && other.Clients.Count > 0 ? "a route has one list of clients" : null),
-        };
-    }
-
-    internal bool CoversHost(string host) => Host == HostNames.Any || Host == host
-        || (HostNames.IsWildcard(Host) && host.IndexOf('.', StringComparison.Ordinal) is > 0 and var dot && host[dot..] == Host[1..]);
-
-    internal bool CoversPath(RuleCondition other) => Path is null || (Match == PathMatch.Exact
-        ? other.Match == PathMatch.Exact && other.Path == Path
-        : other.Path?.StartsWith(Path, StringComparison.Ordinal) == true);
-}
-
 /// <summary>The meaning of the matchers in a rule, in the syntax of Traefik 2 and of Traefik 3.</summary>
-internal static class TraefikMatchers
+/// <param name="isExtended">See <see cref="TraefikSetup.IsExtended"/>.</param>
+internal sealed class TraefikMatchers(bool isExtended)
 {
     private static readonly SearchValues<char> PatternCharacters = SearchValues.Create(@"\.+*?()|[]{}^$");
 
-    internal static RuleCondition Read(string matcher, string value) => matcher.ToLowerInvariant() switch
+    internal bool IsExtended => isExtended;
+
+    /// <summary>The alternatives that a matcher with its arguments stands for.</summary>
+    internal List<RuleCondition> Read(string matcher, List<string> values) => (isExtended ? matcher.ToLowerInvariant() : "", values) switch
+    {
+        ("method", _) => [Filter(new() { Subject = ConditionSubject.Method, Values = [.. values.Select(v => v.ToUpperInvariant())] })],
+        ("header" or "headers", [var name, var value]) =>
+            [Filter(new() { Subject = ConditionSubject.Header, Name = name, Values = [value] })],
+        ("headerregexp" or "headersregexp", [var name, var pattern]) => [Pattern(ConditionSubject.Header, name, pattern)],
+        ("queryregexp", [var name, var pattern]) => [Pattern(ConditionSubject.Query, name, pattern)],
+        ("query", [var pair]) when !pair.Contains('{', StringComparison.Ordinal) => [Query([.. pair.Split('=', 2)])],
+        ("query", [var name, _]) when !name.Contains('=', StringComparison.Ordinal) => [Query(values)],
+        _ => values.ConvertAll(value => Read(matcher, value)),
+    };
+
+    /// <summary>A filter that is invalid is not understood.</summary>
+    private static RuleCondition Filter(RouteCondition filter) =>
+        RouteValidation.Check(new() { Host = "localhost", Conditions = [filter] }) is [var problem, ..]
+            ? new() { Unknown = problem.Message }
+            : new() { Filters = [filter] };
+
+    private static RuleCondition Pattern(ConditionSubject subject, string? name, string pattern) =>
+        Filter(new() { Subject = subject, Name = name, Pattern = TraefikPatterns.Pattern(pattern) });
+
+    private static RuleCondition Query(List<string> parts) =>
+        Filter(new() { Subject = ConditionSubject.Query, Name = parts[0], Values = parts[1..] });
+
+    /// <summary>The requests below a prefix whose path matches.</summary>
+    /// <param name="written">The pattern as the label has it.</param>
+    private RuleCondition Below(string prefix, string pattern, string written)
+    {
+        var path = prefix.Length == 0 ? new() : Path(prefix, PathMatch.Prefix);
+        return isExtended
+            ? path.And(Filter(new() { Subject = ConditionSubject.Path, Pattern = pattern }))!
+            : path with { Unknown = $"a route cannot match the pattern '{written}'" };
+    }
+
+    private RuleCondition Read(string matcher, string value) => matcher.ToLowerInvariant() switch
     {
         "host" or "hostheader" =>
             HostNames.Normalize(value, out var problem) is { } host ? new() { Host = host } : new() { Unknown = problem },
@@ -59,28 +61,28 @@ internal static class TraefikMatchers
         _ => new() { Unknown = $"a route cannot match by {matcher}" },
     };
 
-    private static RuleCondition Path(string path, PathMatch match)
+    private RuleCondition Path(string path, PathMatch match)
     {
         if (path.IndexOf('{', StringComparison.Ordinal) is >= 0 and var brace)
-            return Path(path[..brace], PathMatch.Prefix) with { Unknown = $"a route cannot match the pattern '{path}'" };
+            return Below(path[..brace], TraefikPatterns.FromTemplate(path) + (match == PathMatch.Exact ? "$" : ""), path);
         return RouteValidation.FindPathMistake(path) is { } mistake
             ? new() { Unknown = mistake }
             : new() { Path = RouteOptions.NormalizePath(path, match), Match = match };
     }
 
     /// <summary>Every path that a pattern with an anchor matches begins with the text before its first special character.</summary>
-    private static RuleCondition PathPattern(string pattern)
+    private RuleCondition PathPattern(string pattern)
     {
-        var unknown = $"a route cannot match the pattern '{pattern}'";
+        var translated = TraefikPatterns.Pattern(pattern);
         if (!pattern.StartsWith("^/", StringComparison.Ordinal) || HasOuterAlternative(pattern))
-            return new() { Unknown = unknown };
+            return Below("", translated, pattern);
         var end = pattern.AsSpan(1).IndexOfAny(PatternCharacters) is >= 0 and var special ? special + 1 : pattern.Length;
         return pattern[end..] switch
         {
             "" or ".*" or ".*$" => Path(pattern[1..end], PathMatch.Prefix),
             "$" => Path(pattern[1..end], PathMatch.Exact),
-            ['*' or '?' or '{', ..] => Path(pattern[1..(end - 1)], PathMatch.Prefix) with { Unknown = unknown },
-            _ => Path(pattern[1..end], PathMatch.Prefix) with { Unknown = unknown },
+            ['*' or '?' or '{', ..] => Below(pattern[1..(end - 1)], translated, pattern),
+            _ => Below(pattern[1..end], translated, pattern),
         };
     }
 

@@ -5,9 +5,11 @@ namespace Orchestrator.Shared.Model.Routes.Traefik;
 
 /// <summary>Turns the middlewares of one router into the options of a route.</summary>
 /// <param name="find">The definitions of a middleware by its name.</param>
-internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection>> find, TraefikProblems problems)
+internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection>> find, TraefikSetup setup, TraefikProblems problems)
 {
     internal const int MaxMiddlewares = 32;
+
+    private const string Undefined = "no service defines the middleware ";
 
     private readonly HashSet<string> applied = new(StringComparer.Ordinal);
     private readonly TraefikHeaders headers = new(problems);
@@ -15,6 +17,13 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
     private readonly List<TraefikPathRedirect> pathRedirects = [];
     private readonly List<(string Key, string Reason)> blockers = [];
     private HttpRoute route = new();
+
+    internal TraefikSetup Setup => setup;
+
+    /// <summary>The middlewares of Traefik's own configuration that labels name.</summary>
+    internal List<string> FromFile { get; } = [];
+
+    private TraefikExtensions Extensions => field ??= new(problems, Block);
 
     /// <summary>The route, without its host and path.</summary>
     internal HttpRoute Route => route with { RequestHeaders = headers.Request, ResponseHeaders = headers.Response };
@@ -30,10 +39,21 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
     internal static string LocalName(string reference) =>
         reference.ToLowerInvariant() is var name && name.Split('@') is [var local, "docker" or "swarm"] ? local : name;
 
+    /// <summary>Whether the blocker is a missing middleware with a name such as <c>https-redirect</c>.</summary>
+    internal static bool IsMissingRedirect(string reason) => reason.StartsWith(Undefined, StringComparison.Ordinal)
+        && (reason.Contains("redirect", StringComparison.Ordinal) || reason.Contains("https", StringComparison.Ordinal));
+
     /// <param name="list">A router's or a chain's list of middlewares. Each is applied once, which also ends a cycle of chains.</param>
     internal void Apply(TraefikLabel list)
     {
-        foreach (var name in list.Items.Select(LocalName).Where(applied.Add))
+        // A name without a provider belongs to the provider of the list. An entry point has none, and may mean a service's middleware.
+        var isFromLabel = list.Key.StartsWith("traefik.", StringComparison.OrdinalIgnoreCase);
+        var isFromEntryPoint = list.Key.StartsWith("entrypoints.", StringComparison.OrdinalIgnoreCase);
+        var names = list.Items.Select(LocalName).Zip(list.Items, (name, item) =>
+            isFromLabel || item.Contains('@', StringComparison.Ordinal) || (isFromEntryPoint && setup.FindMiddleware(name) is null)
+                ? name
+                : name + TraefikSetup.FileProvider);
+        foreach (var name in names.Where(applied.Add))
         {
             if (applied.Count > MaxMiddlewares)
             {
@@ -41,15 +61,26 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
                 return;
             }
 
-            if (name.Contains('@', StringComparison.Ordinal))
-                Block(list, $"the middleware {name} is in Traefik's own configuration; define it by labels, or remove it");
+            if (name.Split('@') is [var local, "file"] && setup.FindMiddleware(local) is { } given)
+                ApplyFromFile(given, isFromLabel);
+            else if (name.Contains('@', StringComparison.Ordinal))
+                Block(list, $"the middleware {name} is in Traefik's own configuration: give its file with --traefik-config");
             else if (find(name).ToList() is not [var first, .. var others])
-                Block(list, $"no service defines the middleware {name}");
+                Block(list, Undefined + name);
             else if (!others.TrueForAll(first.IsSame))
                 Block(list, $"other services define the middleware {name} in different ways");
             else
                 Apply(first);
         }
+    }
+
+    internal void RedirectToHttps() => redirects.Add(TraefikRedirect.ToHttps);
+
+    private void ApplyFromFile(TraefikSection middleware, bool isFromLabel)
+    {
+        if (isFromLabel)
+            FromFile.Add(middleware.Name);
+        Apply(middleware);
     }
 
     private void Apply(TraefikSection middleware)
@@ -62,6 +93,8 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
             "basicauth" when middleware.Find("basicauth.usersfile") is null => "basicauth.users",
             ("ipallowlist" or "ipwhitelist") and var kind => kind + ".sourcerange",
             "redirectscheme" => "redirectscheme.scheme",
+            "forwardauth" => "forwardauth.address",
+            "replacepathregex" => "replacepathregex.regex",
             _ => null,
         };
         if (needed is not null && middleware.Find(needed) is not { Items.Length: > 0 })
@@ -70,6 +103,12 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
 
     private void Apply(TraefikLabel label, TraefikSection middleware)
     {
+        if (setup.IsExtended && Extensions.Apply(route, label, middleware) is { } extended)
+        {
+            route = extended;
+            return;
+        }
+
         switch (label.Name.Split('.', 2))
         {
             case ["chain", "middlewares"]:
@@ -77,14 +116,16 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
                 break;
             case ["redirectscheme", "scheme"] when label.Value == "https":
             case ["headers", "sslredirect" or "ssltemporaryredirect"] when label.Flag == true:
-                redirects.Add(TraefikRedirect.ToHttps);
+                RedirectToHttps();
                 break;
             case ["redirectregex", "regex"]:
-                Redirect(label, middleware.Find("redirectregex.replacement")?.Value ?? "");
+                Redirect(label, middleware);
                 break;
             case ["redirectscheme", "permanent"] or ["redirectregex", "permanent" or "replacement"] or ["stripprefix", "forceslash"]:
             case ["redirectscheme", "port"] when label.Value == "443":
             case ["headers", "sslredirect" or "ssltemporaryredirect"] or ["basicauth", "realm"] or ["ratelimit", "period" or "burst"]:
+            case ["retry", ..] or ["buffering", "memrequestbodybytes" or "memresponsebodybytes" or "retryexpression"]:
+            case ["contenttype", "autodetect"] when label.Flag == false:
                 break; // read with another option of the middleware, or the proxy's own behaviour
             case ["stripprefix", "prefixes"] when route.StripPrefixes.Count == 0:
                 route = route with { StripPrefixes = label.Items };
@@ -112,7 +153,7 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
             case ["headers", not "allowedhosts"]:
                 headers.Add(label, middleware);
                 break;
-            case ["ratelimit" or "buffering" or "compress" or "retry" or "errors" or "circuitbreaker" or "inflightreq", ..]:
+            case ["ratelimit" or "buffering" or "compress" or "errors" or "circuitbreaker" or "inflightreq", ..]:
             case ["contenttype" or "grpcweb", ..] or ["redirectscheme", "port"] or ["ipallowlist", "rejectstatuscode"]:
                 problems.Ignore(label);
                 break;
@@ -125,17 +166,24 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
         }
     }
 
-    private void Redirect(TraefikLabel pattern, string replacement)
+    private void Redirect(TraefikLabel pattern, TraefikSection middleware)
     {
+        var replacement = middleware.Find("redirectregex.replacement")?.Value ?? "";
         const string Reason = "a route redirects one path, or all of its paths to another host or to one URL";
         if (TraefikRedirect.Parse(pattern.Value, replacement) is { } redirect)
             redirects.Add(redirect);
         else if (TraefikPathRedirect.Parse(pattern.Value, replacement) is { } single)
             pathRedirects.Add(single);
+        else if (setup.IsExtended)
+            route = route with { RedirectRules = [.. route.RedirectRules, Rule()] };
         else if (TraefikRedirect.MayProtect(pattern.Value, replacement))
             Block(pattern, $"the redirect may keep clients from some paths, and {Reason}");
         else
             problems.Ignore(pattern, Reason);
+
+        RewriteRule Rule() =>
+            TraefikPatterns.Rule(
+                pattern.Value, replacement) with { IsPermanent = middleware.Find("redirectregex.permanent")?.Flag == true };
     }
 
     /// <summary>Traefik's defaults are a period of one second and a burst of one request.</summary>

@@ -25,7 +25,8 @@ internal sealed record TraefikPathRedirect(string From, string To)
     internal HttpRoute Before(HttpRoute forwarding) => new()
     {
         Host = forwarding.Host, Path = From, Match = PathMatch.Exact, Schemes = forwarding.Schemes, Redirect = To,
-        BasicAuth = forwarding.BasicAuth, Allow = forwarding.Allow,
+        BasicAuth = forwarding.BasicAuth, Allow = forwarding.Allow, ForwardAuth = forwarding.ForwardAuth,
+        Conditions = forwarding.Conditions, Challenge = forwarding.Challenge,
     };
 
     private static bool IsPlain(string path) =>

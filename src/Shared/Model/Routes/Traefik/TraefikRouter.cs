@@ -19,19 +19,21 @@ internal sealed class TraefikRouter
 
     /// <param name="rule">The option <c>rule</c> of <paramref name="router"/>.</param>
     /// <param name="serviceName">The name of the cluster's service that has the labels.</param>
-    /// <param name="find">The definitions of a middleware by its name.</param>
+    /// <param name="middlewares">New, for this router.</param>
     internal TraefikRouter(
-        TraefikSection router, TraefikLabel rule, TraefikLabels labels, string serviceName, Func<string, IEnumerable<TraefikSection>> find)
+        TraefikSection router, TraefikLabel rule, TraefikLabels labels, string serviceName, TraefikMiddlewares middlewares)
     {
         (problems, Rule) = (labels.Problems, rule);
-        Conditions = TraefikRule.Parse(rule.Value);
+        Conditions = TraefikRule.Parse(rule.Value, middlewares.Setup.IsExtended);
         Priority = long.TryParse(router.Find(RuleLength)?.Value, CultureInfo.InvariantCulture, out var length) ? length : rule.Value.Length;
-        var middlewares = new TraefikMiddlewares(find, problems);
+        Tls = new(middlewares.Setup);
+        ReadEntryPoints(router, middlewares);
         foreach (var label in router.Labels)
             Read(label, middlewares);
-        (Redirects, PathRedirects) = (middlewares.Redirects, middlewares.PathRedirects);
+        (Redirects, PathRedirects, FileMiddlewares) = (middlewares.Redirects, middlewares.PathRedirects, middlewares.FromFile);
         blockers.AddRange(middlewares.Blockers);
-        ReadEntryPoints(router);
+        if (Schemes.Contains("https") && Tls.FindBlocker() is { } options)
+            blockers.Add((options, "these TLS options demand a client certificate, or may do so: give them with --traefik-config"));
         Route = WithService(middlewares.Route, router.Find("service"), labels, serviceName);
         foreach (var problem in RouteValidation.Check(Route with { Host = "localhost" }))
             blockers.Add(((problem.Where == "port" ? null : router.Find("middlewares"))?.Key ?? rule.Key, problem.Message));
@@ -46,6 +48,8 @@ internal sealed class TraefikRouter
 
     internal IReadOnlyList<RuleCondition> Conditions { get; }
 
+    internal TraefikTls Tls { get; }
+
     /// <summary>Of the routers that match a request, Traefik takes the one with the highest.</summary>
     internal long Priority { get; private set; }
 
@@ -55,6 +59,8 @@ internal sealed class TraefikRouter
     internal IReadOnlyList<TraefikRedirect> Redirects { get; }
 
     internal IReadOnlyList<TraefikPathRedirect> PathRedirects { get; }
+
+    internal IReadOnlyList<string> FileMiddlewares { get; }
 
     /// <summary>The labels because of which its requests must not be forwarded.</summary>
     internal IReadOnlyList<(string Key, string Reason)> Blockers => blockers;
@@ -71,9 +77,12 @@ internal sealed class TraefikRouter
     /// <summary>Its labels name neither TLS nor an entry point, so Traefik's own configuration decides whether it gets HTTPS.</summary>
     internal bool HasDefaultSchemes { get; private set; }
 
+    /// <summary>One of its entry points redirects HTTP.</summary>
+    internal bool IsOnlyHttps { get; private set; }
+
     /// <summary>Whether its requests would be open to more clients if another router took them.</summary>
     internal bool IsProtected => blockers.Count > 0 || MissingService is not null || Route.BasicAuth is not null || Route.Allow.Count > 0
-        || Redirects.Any(redirect => redirect.IsToUrl);
+        || Route.ForwardAuth is not null || Route.RedirectRules.Count > 0 || Redirects.Any(redirect => redirect.IsToUrl);
 
     internal static string? SchemeOf(string entryPoint) =>
         string.Concat(entryPoint.ToLowerInvariant().Where(c => c is not ('-' or '_'))) is var name && HttpNames.Contains(name) ? "http"
@@ -88,20 +97,14 @@ internal sealed class TraefikRouter
                 middlewares.Apply(label);
                 break;
             case "priority" when long.TryParse(label.Value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var priority):
+                // A priority that puts a longer path first, or all paths last, agrees with the proxy's order.
+                if (priority > Priority && Conditions.Any(condition => condition is { Path: null, Filters.Count: 0 }))
+                    problems.Add(label.Key, "it counts only among the routers of this service; between services, the longest path wins");
                 Priority = priority == 0 ? Priority : priority;
-                problems.Add(label.Key, "it counts only among the routers of this service; between services, the longest path wins");
                 break;
-            case "rule" or RuleLength or "rulesyntax" or "entrypoints" or "service" or "tls" or "tls.certresolver":
-            case "tls.options" when label.Value == "default":
+            case "rule" or RuleLength or "rulesyntax" or "entrypoints" or "service":
                 break;
-            case "tls.options":
-                blockers.Add((label.Key, "TLS options are in Traefik's own files, and they may demand a client certificate"));
-                break;
-            case var name when name.StartsWith("tls.domains[", StringComparison.Ordinal):
-                problems.Ignore(label, "each host name of a route gets a certificate of its own");
-                break;
-            case var name when name.StartsWith("observability.", StringComparison.Ordinal):
-                problems.Ignore(label);
+            case var name when name.StartsWith("observability.", StringComparison.Ordinal) || Tls.TryRead(label, name):
                 break;
             default:
                 blockers.Add((label.Key, "orch does not understand it, and the route may need it as a protection"));
@@ -110,18 +113,35 @@ internal sealed class TraefikRouter
     }
 
     /// <summary>A router with TLS takes only HTTPS requests, on whichever entry point.</summary>
-    private void ReadEntryPoints(TraefikSection router)
+    private void ReadEntryPoints(TraefikSection router, TraefikMiddlewares middlewares)
     {
+        var setup = middlewares.Setup;
         var hasTls = router.Labels.Any(l => l.Name == "tls" ? l.Flag != false : l.Name.StartsWith("tls.", StringComparison.Ordinal));
-        if (router.Find("entrypoints") is not { Items: [_, ..] names } label)
+        var label = router.Find("entrypoints");
+        var names = label is { Items: [_, ..] named } ? named : [.. setup.DefaultEntryPoints()];
+        var served = Array.FindAll(names, name => setup.SchemeOf(name) is not null);
+        (Schemes, HasDefaultSchemes) = label is { Items: [_, ..] } || served.Length < names.Length
+            ? ([.. served.Select(name => hasTls ? "https" : setup.SchemeOf(name)!).Distinct()], false)
+            : ((IReadOnlyList<string>)(hasTls ? ["https"] : ["http", "https"]), !hasTls);
+        foreach (var name in label is null && served.Length > 0 ? [] : names.Except(served, StringComparer.Ordinal))
         {
-            (Schemes, HasDefaultSchemes) = (hasTls ? ["https"] : ["http", "https"], !hasTls);
-            return;
+            problems.Add(
+                (label ?? Rule).Key, $"not served on the entry point {name}, which may be private: the proxy's are web and websecure");
         }
 
-        Schemes = [.. names.Select(SchemeOf).OfType<string>().Select(scheme => hasTls ? "https" : scheme).Distinct()];
-        foreach (var name in names.Where(name => SchemeOf(name) is null))
-            problems.Add(label.Key, $"not served on the entry point {name}, which may be private: the proxy's are web and websecure");
+        // A route has one set of options, so it gets the middlewares of all its entry points.
+        foreach (var option in served.Select(setup.FindEntryPoint).SelectMany(entryPoint => entryPoint?.Labels ?? []))
+        {
+            if (option.Name == "http.middlewares")
+                middlewares.Apply(option);
+            else if (option.Name == "http.redirections.entrypoint.to")
+                IsOnlyHttps = true;
+            else if (option.Name.StartsWith("http.tls", StringComparison.Ordinal))
+                Tls.TryRead(option, option.Name["http.".Length..]);
+        }
+
+        if (IsOnlyHttps)
+            middlewares.RedirectToHttps();
     }
 
     private HttpRoute WithService(HttpRoute route, TraefikLabel? reference, TraefikLabels labels, string serviceName)
@@ -161,7 +181,7 @@ internal sealed class TraefikRouter
             case "loadbalancer.passhostheader" when label.Flag == true:
                 return route;
             case var name when name.StartsWith("loadbalancer.sticky", StringComparison.Ordinal):
-                if (name.Split('.') is [_, _, _, not ("secure" or "httponly" or "name"), ..])
+                if (name.Split('.') is [_, _, _, not ("secure" or "httponly" or "name"), ..] && label.Value is not ("lax" or "Lax"))
                     problems.Ignore(label);
                 return route with { StickyCookie = route.StickyCookie ?? RouteKeys.DefaultStickyCookie };
             case "loadbalancer.server.port" or "loadbalancer.server.scheme":
@@ -170,6 +190,8 @@ internal sealed class TraefikRouter
             case var name when name == "loadbalancer.server.url" || !name.StartsWith("loadbalancer.", StringComparison.Ordinal):
                 MissingService = (label.Key, "a route leads only to the tasks of its service");
                 return route;
+            case "loadbalancer.responseforwarding.flushinterval":
+                return route; // the proxy holds nothing back
             case var name when name.StartsWith("loadbalancer.healthcheck.", StringComparison.Ordinal):
                 problems.Ignore(label, "the proxy follows the service's own health check and readiness check");
                 return route;

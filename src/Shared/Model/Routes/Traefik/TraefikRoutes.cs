@@ -17,7 +17,7 @@ internal sealed class TraefikRoutes(TraefikProblems problems)
     private readonly List<HttpRoute> withheld = [];
 
     /// <param name="shared">The definitions of a middleware in the labels of all services, by its name.</param>
-    internal static EffectiveRoutes Read(ServiceSpec spec, Func<string, IEnumerable<TraefikSection>>? shared)
+    internal static EffectiveRoutes Read(ServiceSpec spec, TraefikSetup setup, Func<string, IEnumerable<TraefikSection>>? shared)
     {
         var labels = TraefikLabels.Read(spec);
         var asked = new SortedSet<string>(StringComparer.Ordinal);
@@ -28,7 +28,7 @@ internal sealed class TraefikRoutes(TraefikProblems problems)
         foreach (var section in sections)
         {
             if (section.Find("rule") is { } rule)
-                routers.Add(new(section, rule, labels, spec.Name, Find));
+                routers.Add(new(section, rule, labels, spec.Name, new(Find, setup, labels.Problems)));
             else
                 labels.Problems.Add(section.Labels[0].Key, "not served: the router has no rule, and orch has no default rule");
         }
@@ -39,8 +39,14 @@ internal sealed class TraefikRoutes(TraefikProblems problems)
         if (!made.TryAdd(routers) || made.routes.Count + made.withheld.Count > RouteValidation.MaxRoutes
             || made.routes.Sum(RouteText.Length) > RouteValidation.MaxTotalLength)
             return TooLarge($"{RouteValidation.MaxRoutes} routes or {RouteValidation.MaxTotalLength} characters of routes");
-        var result = new EffectiveRoutes(made.routes, made.withheld, labels.Problems.ToList()) { SharedMiddlewares = [.. asked] };
-        return labels.Malformed is null
+        if (made.routes.SelectMany(RoutePatterns.List).Distinct(StringComparer.Ordinal).Count() > RoutePatterns.MaxPatterns)
+            return TooLarge($"{RoutePatterns.MaxPatterns} different patterns");
+        var isExposed = routers.Count == 0 || TraefikExposure.IsExposed(spec, setup, labels.Problems);
+        var result = new EffectiveRoutes(made.routes, made.withheld, labels.Problems.ToList())
+        {
+            SharedMiddlewares = [.. asked], FileMiddlewares = [.. routers.SelectMany(router => router.FileMiddlewares).Distinct()],
+        };
+        return labels.Malformed is null && isExposed
             ? result
             : result with { Routes = [], Withheld = [.. made.withheld, .. made.routes.Select(EffectiveRoutes.Withhold)] };
 
@@ -103,21 +109,21 @@ internal sealed class TraefikRoutes(TraefikProblems problems)
             secure.RemoveAll(branch => branch.Router.HasDefaultSchemes && !branch.Router.IsProtected);
         if (RouteValidation.Check(new() { Host = host }) is [var noTls, ..])
         {
-            foreach (var branch in secure.Where(branch => !branch.IsImplied && branch.Condition.Unknown is null))
+            foreach (var branch in secure.Where(b => (!b.IsImplied || b.Router.IsOnlyHttps) && b.Condition.Unknown is null))
                 problems.Add(branch.Router.Rule.Key, $"not served by HTTPS: {noTls.Message.Split(':')[0]}");
             secure.Clear();
         }
 
         var (http, https) = (Chosen(branches.Where(branch => branch.Scheme == "http")), Chosen(secure));
         List<RouterBranch> all = [.. https, .. http];
-        foreach (var pair in all.GroupBy(branch => (branch.Condition.Path, branch.Condition.Match))
-            .OrderBy(pair => pair.Key.Path, StringComparer.Ordinal))
+        foreach (var pair in all.GroupBy(branch => branch.Condition.Key, StringComparer.Ordinal)
+            .OrderBy(pair => pair.First().Condition.Path, StringComparer.Ordinal))
         {
             var (plain, tls) = (pair.FirstOrDefault(b => b.Scheme == "http"), pair.FirstOrDefault(b => b.Scheme == "https"));
 
             // A redirect to HTTPS needs no route of its own, unless a shorter path would serve its requests by HTTP.
             if (tls is null && plain!.RedirectsToHttps && http.Exists(b => !b.RedirectsToHttps && b.Condition.CoversPath(plain.Condition)))
-                tls = https.Find(b => b.Condition.CoversPath(plain.Condition)) ?? plain with { IsCovered = true };
+                tls = https.Find(b => b.Condition.Covers(plain.Condition)) ?? plain with { IsCovered = true };
             if (Add(pair.First().Condition, plain, tls) is { Redirect: null } route)
                 routes.AddRange(PathRedirects(route, tls ?? plain!, all));
         }
@@ -141,16 +147,24 @@ internal sealed class TraefikRoutes(TraefikProblems problems)
             var own = branch.Condition;
 
             // A router for some clients leaves the others to routers with longer paths.
-            var earlier = chosen.Find(other => other.Condition.CoversPath(own)
+            var earlier = chosen.Find(other => other.Condition.Covers(own)
                 && (other.Condition is { Clients.Count: 0 } or { Unknown: not null } || own.CoversPath(other.Condition)));
             if (earlier is null)
             {
+                // The proxy prefers the longer path, so a router with filters and a higher priority is repeated there.
+                foreach (var other in chosen.FindAll(other => other.Condition.Filters.Count > 0 && other.Condition.CoversPath(own)))
+                {
+                    var repeated = other.Condition with { Path = own.Path, Match = own.Match };
+                    if (chosen.Count < MaxBranches && !chosen.Exists(known => known.Condition.Key == repeated.Key))
+                        chosen.Add(other with { Condition = repeated, IsImplied = true });
+                }
+
                 chosen.Add(branch);
             }
             else if (earlier.Condition.Unknown is not null || earlier.IsCovered)
             {
                 problems.Add(branch.Router.Rule.Key, $"not served: {earlier.Router.Rule.Key} may protect some of its requests");
-                if (!chosen.Exists(other => (other.Condition.Path, other.Condition.Match) == (own.Path, own.Match)))
+                if (!chosen.Exists(other => other.Condition.Key == own.Key))
                     chosen.Add(branch with { IsCovered = true });
             }
             else if (earlier.Router != branch.Router && !branch.IsImplied && !earlier.RedirectsToHttps)
@@ -173,7 +187,7 @@ internal sealed class TraefikRoutes(TraefikProblems problems)
             foreach (var (key, reason) in main.Blockers.Concat(http?.Blockers ?? []))
                 problems.Add(key, $"the route is not served: {reason}");
             if (!main.IsForTraefik && (condition.Host != HostNames.Any || condition.Unknown is null))
-                withheld.Add(At(condition, new() { Schemes = main.Scheme == "http" ? RouteSchemes.Http : RouteSchemes.Https }));
+                withheld.Add(At(condition, WithChallenge(new() { Schemes = https is null ? RouteSchemes.Http : RouteSchemes.Https })));
             return null;
         }
 
@@ -182,11 +196,12 @@ internal sealed class TraefikRoutes(TraefikProblems problems)
             : RouteSchemes.Https;
         if (schemes == RouteSchemes.Https && http is { RedirectsToHttps: false })
         {
-            foreach (var (key, reason) in http.Blockers.DefaultIfEmpty((http.Router.Rule.Key, "a route has the same options for both")))
+            var causes = http.Blockers.DefaultIfEmpty((Key: http.Router.Rule.Key, Reason: "a route has the same options for both"));
+            foreach (var (key, reason) in causes.Where(cause => !TraefikMiddlewares.IsMissingRedirect(cause.Reason)))
                 problems.Add(key, $"HTTP is redirected to HTTPS instead: {reason}");
         }
 
-        route = At(condition, route with { Schemes = schemes });
+        route = At(condition, WithChallenge(route with { Schemes = schemes }));
         if (route.Redirect is not null && RouteValidation.Check(route) is [var problem, ..])
         {
             problems.Add(main.Router.Rule.Key, $"the route is not served: {problem.Message}");
@@ -196,8 +211,14 @@ internal sealed class TraefikRoutes(TraefikProblems problems)
 
         routes.Add(route);
         return route;
+
+        HttpRoute WithChallenge(HttpRoute made) => https is null ? made
+            : made with { Challenge = https.Router.Tls.ChooseChallenge(condition.Host) };
     }
 
-    private static HttpRoute At(RuleCondition condition, HttpRoute route) =>
-        route with { Host = condition.Host, Path = condition.Path, Match = condition.Path is null ? default : condition.Match };
+    private static HttpRoute At(RuleCondition condition, HttpRoute route) => route with
+    {
+        Host = condition.Host, Path = condition.Path, Match = condition.Path is null ? default : condition.Match,
+        Conditions = condition.Filters,
+    };
 }

@@ -13,18 +13,20 @@ namespace Orchestrator.Shared.Model.Routes.Traefik;
 internal sealed class TraefikRule
 {
     private const int MaxDepth = 32;
+    private const int MaxFilters = 16;
 
     private readonly string text;
+    private readonly TraefikMatchers matchers;
     private int at;
 
-    private TraefikRule(string text) => this.text = text;
+    private TraefikRule(string text, bool isExtended) => (this.text, matchers) = (text, new(isExtended));
 
     /// <summary>A rule that cannot be read gives one condition that is not understood.</summary>
-    internal static IReadOnlyList<RuleCondition> Parse(string text)
+    internal static IReadOnlyList<RuleCondition> Parse(string text, bool isExtended)
     {
         try
         {
-            var parser = new TraefikRule(text);
+            var parser = new TraefikRule(text, isExtended);
             var conditions = parser.Or(depth: 0);
             return parser.Peek() is null ? MergeClients(conditions) : throw parser.Expected("'&&' or '||'");
         }
@@ -37,7 +39,7 @@ internal sealed class TraefikRule
     /// <summary>Conditions that differ only in their clients become one route with a longer list.</summary>
     private static List<RuleCondition> MergeClients(List<RuleCondition> conditions) =>
     [
-        .. conditions.GroupBy(c => (c.Host, c.Path, c.Match, c.Unknown)).Select(same => same.First() with
+        .. conditions.GroupBy(c => $"{c.Host} {c.Key} {c.Unknown}", StringComparer.Ordinal).Select(same => same.First() with
         {
             Clients = same.Any(c => c.Clients.Count == 0) ? [] : [.. same.SelectMany(c => c.Clients).Distinct()],
         }),
@@ -59,13 +61,17 @@ internal sealed class TraefikRule
     {
         var conditions = Unary(depth);
         while (Take("&&"))
-        {
-            var right = Unary(depth);
-            Limit((long)conditions.Count * right.Count);
-            conditions = [.. conditions.SelectMany(left => right.Select(left.And)).OfType<RuleCondition>()];
-        }
-
+            conditions = Both(conditions, Unary(depth));
         return conditions;
+    }
+
+    private static List<RuleCondition> Both(List<RuleCondition> first, List<RuleCondition> second)
+    {
+        Limit((long)first.Count * second.Count);
+        List<RuleCondition> both = [.. first.SelectMany(left => second.Select(left.And)).OfType<RuleCondition>()];
+        return both.Exists(condition => condition.Filters.Count > MaxFilters)
+            ? throw new FormatException($"the rule combines more than {MaxFilters} tests of headers, methods, queries and patterns")
+            : both;
     }
 
     private List<RuleCondition> Unary(int depth)
@@ -74,8 +80,10 @@ internal sealed class TraefikRule
             throw new FormatException($"the rule has more than {MaxDepth} levels");
         if (Take("!"))
         {
-            Unary(depth + 1);
-            return [new() { Unknown = "a route cannot exclude requests with '!'" }];
+            var excluded = Unary(depth + 1);
+            return matchers.IsExtended
+                ? excluded.Select(condition => condition.Negate()).Aggregate((List<RuleCondition>)[new()], Both)
+                : [new() { Unknown = "a route cannot exclude requests with '!'" }];
         }
 
         if (Take("("))
@@ -90,14 +98,14 @@ internal sealed class TraefikRule
         var matcher = at > start ? text[start..at] : throw Expected("a matcher such as Host");
         if (!Take("("))
             throw Expected("'('");
-        var conditions = new List<RuleCondition>();
+        var values = new List<string>();
         do
         {
-            conditions.Add(TraefikMatchers.Read(matcher, Quoted()));
-            Limit(conditions.Count);
+            values.Add(Quoted());
+            Limit(values.Count);
         }
         while (Take(",") && Peek() != ')');
-        return Take(")") ? conditions : throw Expected("')'");
+        return Take(")") ? matchers.Read(matcher, values) : throw Expected("')'");
     }
 
     /// <summary>A string of Go: raw between backticks, or between double quotes with backslashes.</summary>

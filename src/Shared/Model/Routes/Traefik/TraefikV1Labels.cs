@@ -54,6 +54,7 @@ internal sealed class TraefikV1Labels(string name, TraefikLabels target)
             ["frontend", "passhostheader"] => () => Add("services", label, "loadbalancer.passhostheader"),
             ["frontend", "auth", "basic"] => () => Use(label, "basicauth.users"),
             ["frontend", "auth", "basic", var option] => () => Use(label, "basicauth." + option),
+            ["frontend", "auth", "forward", var option] => () => Use(label, "forwardauth." + option),
             ["frontend", "whitelist", "sourcerange"] or ["frontend", "whitelistsourcerange"] => () => Use(label, "ipallowlist.sourcerange"),
             ["frontend", "whitelist", "usexforwardedfor"] when label.Flag == false => () => { },
             ["frontend", "redirect", "entrypoint"] => () => Use(label, "redirectscheme.scheme", TraefikRouter.SchemeOf(label.Value) ?? ""),
@@ -79,7 +80,9 @@ internal sealed class TraefikV1Labels(string name, TraefikLabels target)
             var kind = matcher.ToLowerInvariant();
             if (kind is "pathprefixstrip" or "pathstrip")
                 Use(label, "stripprefix.prefixes", values);
-            if (kind is "addprefix" or "replacepath" or "replacepathregex" or "pathprefixstripregex" or "pathstripregex")
+            if (kind is "addprefix" or "replacepath")
+                Use(label, kind == "addprefix" ? "addprefix.prefix" : "replacepath.path", values);
+            if (kind is "replacepathregex" or "pathprefixstripregex" or "pathstripregex")
                 Use(label, matcher, values);
             if (kind is "addprefix" or "replacepath" or "replacepathregex")
                 continue;

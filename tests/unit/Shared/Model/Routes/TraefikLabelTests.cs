@@ -10,6 +10,8 @@ namespace Orchestrator.Tests.Unit.Shared.Model.Routes;
 /// <summary>In the labels here, <c>R.</c>, <c>S.</c> and <c>M.</c> stand for the prefixes of routers, services and middlewares.</summary>
 public sealed class TraefikLabelTests
 {
+    internal const string Exposed = "providers.swarm.exposedByDefault=true";
+
     private const string Site = "R.a.rule=Host(`a.test`)", Tls = "R.a.tls=true", Using = "R.a.middlewares=m";
     private const string User = "ann:$apr1$salt$hash";
 
@@ -25,9 +27,8 @@ public sealed class TraefikLabelTests
         Assert.Equal((routes, ""), Read($"R.a.rule={rule}", Tls));
 
     [Theory]
-    [InlineData("Host(`a.test`) && Method(`GET`)", "a route cannot match by Method")]
-    [InlineData("Host(`a.test`) && !PathPrefix(`/admin`)", "a route cannot exclude requests with '!'")]
-    [InlineData("Host(`a.test`) && Path(`/{id:[0-9]+}`)", "a route cannot match the pattern '/{id:[0-9]+}'")]
+    [InlineData("Host(`a.test`) && ALPN(`h2`)", "a route cannot match by ALPN")]
+    [InlineData("Host(`a.test`) && !ClientIP(`10.0.0.0/8`)", "a route cannot exclude hosts or clients with '!'")]
     [InlineData("Host(a.test)", "the rule needs a value in backticks at character 6")]
     [InlineData("Host(`a.test`) && Host(`b.test`)", "no request can match the rule")]
     public void A_rule_that_a_route_cannot_express_serves_nothing_and_is_named(string rule, string reason) =>
@@ -69,10 +70,7 @@ public sealed class TraefikLabelTests
     [InlineData(@"^https?://(www\.)?a\.test(.*)$", "https://b.test${2}", "a.test redirect=b.test|www.a.test redirect=b.test")]
     [InlineData("^https://[^/]+/(.*)", "https://b.test/${1}", "a.test redirect=b.test|www.a.test redirect=b.test")]
     [InlineData(".*", "https://b.test/gone", "a.test redirect=https://b.test/gone|www.a.test redirect=https://b.test/gone")]
-    [InlineData("^https://(.*)/.well-known/(card|cal)dav", "https://${1}/dav/", "a.test|www.a.test")]
-    [InlineData("^(https?://[^/]+/[a-z]+)$", "${1}/", "a.test|www.a.test")]
-    [InlineData("^https://([^/]+)/admin.*", "https://${1}/", "a.test withheld|www.a.test withheld")]
-    public void A_redirect_is_kept_or_ignored_or_counts_as_a_protection(string pattern, string replacement, string routes) => Assert.Equal(
+    public void A_redirect_of_a_usual_form_needs_no_pattern(string pattern, string replacement, string routes) => Assert.Equal(
         routes,
         Read("R.a.rule=Host(`a.test`,`www.a.test`)", Tls, Using, $"M.m.redirectregex.regex={pattern}",
             $"M.m.redirectregex.replacement={replacement}").Routes);
@@ -88,11 +86,11 @@ public sealed class TraefikLabelTests
     }
 
     [Theory]
-    [InlineData("M.m.forwardauth.address=http://sso", Using)]
+    [InlineData("M.m.plugin.sso.realm=staff", Using)]
     [InlineData("M.m.plugin.waf.enabled=true", Using)]
     [InlineData("M.m.basicauth.usersfile=/users", Using)]
     [InlineData("M.m.basicauth.users=", Using)]
-    [InlineData("M.m.addprefix.prefix=/public", Using)]
+    [InlineData("M.m.digestauth.users=ann:a:b", Using)]
     [InlineData("M.m.headers.allowedhosts=a.test", Using)]
     [InlineData("M.m.ipallowlist.ipstrategy.depth=2", "M.m.ipallowlist.sourcerange=::1", Using)]
     [InlineData("R.a.middlewares=m", "M.m.basicauth.users=ann:plain")]
@@ -113,8 +111,9 @@ public sealed class TraefikLabelTests
 
     [Theory]
     [InlineData("Host(`a.test`) && PathPrefix(`/admin`)", "a.test|a.test/admin withheld")]
-    [InlineData("Host(`a.test`) && PathRegexp(`^/admin/[0-9]+`)", "a.test|a.test/admin/ withheld")]
-    [InlineData("Host(`a.test`) && Method(`POST`)", "a.test withheld")]
+    [InlineData("Host(`a.test`) && PathRegexp(`^/admin/[0-9]+`)", "a.test|a.test/admin/ [path~^/admin/[0-9]+] withheld")]
+    [InlineData("Host(`a.test`) && Method(`POST`)", "a.test|a.test [method=POST] withheld")]
+    [InlineData("Host(`a.test`) && ALPN(`h2`)", "a.test withheld")]
     [InlineData("PathPrefix(`/administration`)", "a.test|a.test/administration withheld")]
     public void An_open_router_does_not_take_the_requests_of_a_protected_one(string rule, string routes) =>
         Assert.Equal(routes, Read(Site, Tls, $"R.b.rule={rule}", "R.b.tls=true", "R.b.middlewares=sso@file").Routes);
@@ -130,10 +129,9 @@ public sealed class TraefikLabelTests
         "a.test", Read(Site, Tls, "R.b.rule=Host(`a.test`)", "R.b.entrypoints=http", "R.b.middlewares=https-redirect").Routes);
 
     [Theory]
-    [InlineData("M.m.compress=true", Using)]
+    [InlineData("M.m.inflightreq.amount=9", Using)]
     [InlineData("S.s.loadbalancer.healthcheck.path=/up")]
     [InlineData("traefik.tcp.routers.db.rule=HostSNI(`*`)")]
-    [InlineData("traefik.frontend.rule=Host:b.test")]
     public void A_label_that_protects_nothing_is_named_and_the_route_is_served(string label, params string[] more)
     {
         var (routes, problems) = Read([Site, Tls, label, .. more]);
@@ -152,7 +150,7 @@ public sealed class TraefikLabelTests
         "frontend.headers.customResponseHeaders=A:1||B:2")]
     [InlineData("a.test port=81 tls=optional|b.test port=82 tls=optional", "port=81", "x.frontend.rule=Host:a.test",
         "y.frontend.rule=Host:b.test", "y.port=82")]
-    [InlineData("a.test withheld", "frontend.rule=Host:a.test", "frontend.auth.forward.address=http://sso")]
+    [InlineData("a.test withheld", "frontend.rule=Host:a.test", "frontend.auth.digest.users=ann:a:b")]
     public void Labels_of_version_1_become_routes(string routes, params string[] labels) =>
         Assert.Equal(routes, Read([.. labels.Select(label => $"traefik.{label}")]).Routes);
 
@@ -208,7 +206,12 @@ public sealed class TraefikLabelTests
         };
     }
 
-    private static string Expand(string label) => label switch
+    internal static ProxyConfig Config(params string[] options) => new()
+    {
+        TraefikLabels = true, Traefik = new() { Options = RoutedSpecs.Labelled(options).Labels },
+    };
+
+    internal static string Expand(string label) => label switch
     {
         ['R', '.', .. var rest] => $"traefik.http.routers.{rest}",
         ['S', '.', .. var rest] => $"traefik.http.services.{rest}",
@@ -216,7 +219,7 @@ public sealed class TraefikLabelTests
         _ => label,
     };
 
-    private static EffectiveRoutes Effective(ServiceSpec spec) => RouteLabels.Effective(spec, new() { TraefikLabels = true });
+    private static EffectiveRoutes Effective(ServiceSpec spec) => RouteLabels.Effective(spec, Config(Exposed));
 
     private static (string Routes, string Problems) Read(params string[] labels)
     {
