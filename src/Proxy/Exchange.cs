@@ -2,9 +2,13 @@ using System.Net;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Primitives;
 using Orchestrator.Proxy.Forwarding;
+using Orchestrator.Proxy.Guards;
 using Orchestrator.Proxy.Listening;
+using Orchestrator.Proxy.Responses;
 using Orchestrator.Proxy.Routing;
+using Orchestrator.Proxy.Upstream;
 
 namespace Orchestrator.Proxy;
 
@@ -12,21 +16,22 @@ namespace Orchestrator.Proxy;
 internal sealed class Exchange
 {
     private readonly DefaultHttpContext http;
-    private readonly MonotonicClock clock;
 
     internal Exchange(IFeatureCollection features, MonotonicClock clock)
     {
-        (http, this.clock) = (new(features), clock);
+        (http, Clock) = (new(features), clock);
         Connection = features.GetRequiredFeature<ClientConnection>();
         Client = Connection.Peer;
-        Transformer = new(this);
+        Writer = new(this);
     }
 
     internal HttpContext Http => http;
 
     internal ClientConnection Connection { get; }
 
-    internal ExchangeTransformer Transformer { get; }
+    internal MonotonicClock Clock { get; }
+
+    internal ResponseWriter Writer { get; }
 
     internal TimeSpan Began { get; private set; }
 
@@ -52,34 +57,47 @@ internal sealed class Exchange
     /// <summary>In the form of a route's host.</summary>
     internal string Host { get; set; } = "";
 
+    /// <summary>The method that a task gets.</summary>
+    internal string Method => RequestHeaders.IsWebSocketConnect(http) ? HttpMethods.Get : http.Request.Method;
+
+    internal string RawTarget => http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
+
     internal RequestTarget Target { get; set; }
 
-    internal ServedRoute? Route { get; set; }
+    internal ServedRoute? Route { get; private set; }
+
+    /// <summary>The client's <c>Origin</c>, before the route has changed the headers.</summary>
+    internal string Origin { get; private set; } = "";
+
+    /// <summary>The same for <c>Accept-Encoding</c>.</summary>
+    internal string AcceptedCodings { get; private set; } = "";
+
+    /// <summary>The cookies that forward authentication has set for the client.</summary>
+    internal StringValues Cookies { get; set; }
+
+    /// <summary>The name that the client has sent for a route's password.</summary>
+    internal string? User { get; set; }
+
+    /// <summary>The bytes of the response's body.</summary>
+    internal long SentBytes { get; set; }
 
     /// <summary>The routes whose checks the request has to pass.</summary>
     internal List<ServedRoute> Guards { get; } = [];
-
-    internal string ForwardedPath { get; set; } = "";
-
-    internal string? StrippedPrefix { get; set; }
-
-    /// <summary>The value of the client's sticky cookie.</summary>
-    internal string? Sticky { get; set; }
 
     /// <summary>The target of the last attempt.</summary>
     internal BackendTarget? Backend { get; set; }
 
     internal List<BackendTarget> FailedTargets { get; } = [];
 
-    internal ForwardFailure? Failure { get; set; }
+    internal ForwardFailure? Failure { get; private set; }
 
-    /// <summary>The reason of a refusal or failure, for the access log.</summary>
+    /// <summary>The reason of a refusal or failure, or what was not passed on, for the access log.</summary>
     internal string? Error { get; set; }
 
     internal void Begin(IFeatureCollection features)
     {
         http.Initialize(features);
-        (Began, Responded) = (clock.Now, null);
+        (Began, Responded) = (Clock.Now, null);
         (Client, ClientText, ForwardedFor, IsHttps) = (Connection.Peer, Connection.PeerText, Connection.PeerText, Connection.IsTls);
     }
 
@@ -87,26 +105,35 @@ internal sealed class Exchange
     internal void End()
     {
         http.Uninitialize();
-        (Target, Route, StrippedPrefix, Backend, Failure, Error) = (default, null, null, null, null, null);
+        (Target, Route, Backend, Failure, Error) = (default, null, null, null, null);
+        (Cookies, User, SentBytes) = (default, null, 0);
         Guards.Clear();
-        FailedTargets.Clear();
+    }
+
+    /// <summary>Makes the route the request's, and removes the headers that only its forward authentication may set.</summary>
+    internal void Accept(ServedRoute route)
+    {
+        var headers = http.Request.Headers;
+        (Route, Origin, AcceptedCodings) = (route, headers.Origin.ToString(), headers.AcceptEncoding.ToString());
+        if (route.IsGuarded)
+            Guards.Add(route);
+        if (route.Identity is not null)
+            RemoveIdentity(headers, route.Identity);
     }
 
     /// <summary>Adds the headers that every response of the route has, be it the task's or the proxy's own.</summary>
     internal void BeginResponse()
     {
-        Responded = clock.Now;
+        Responded = Clock.Now;
         if (Connection.IsRetiring && http.Response.StatusCode != StatusCodes.Status101SwitchingProtocols)
             CloseAfterResponse();
-        if (Route?.Spec.ResponseHeaders is not { Count: > 0 } configured)
+        if (Route is null)
             return;
-        foreach (var (name, value) in configured)
-        {
-            if (value.Length == 0)
-                http.Response.Headers.Remove(name);
-            else
-                http.Response.Headers[name] = value;
-        }
+        var headers = http.Response.Headers;
+        if (Cookies.Count > 0)
+            headers.SetCookie = StringValues.Concat(Cookies, headers.SetCookie);
+        Route.Cors?.Apply(Origin, headers);
+        RequestHeaders.Set(headers, Route.Spec.ResponseHeaders);
     }
 
     internal void CloseAfterResponse()
@@ -115,18 +142,55 @@ internal sealed class Exchange
             http.Response.Headers.Connection = "close";
     }
 
-    /// <summary>Responds with an error. The reason has nothing that the client sent.</summary>
-    internal Task RefuseAsync(int status, string reason)
+    /// <summary>The end of a request whose connection or stream was closed, by the client or by the proxy.</summary>
+    internal ForwardFailure DescribeAbort() =>
+        Connection.AbortReason is { } reason ? ForwardFailure.ClientLeft with { Reason = reason } : ForwardFailure.ClientLeft;
+
+    /// <summary>Responds with the failure, or cuts the response that has begun, so that the client does not take a part for all.</summary>
+    internal Task FailAsync(ForwardFailure failure)
     {
-        Error = reason;
-        return RespondAsync(status, reason + "\n");
+        (Failure, Error) = (failure, failure.Reason);
+        if (!http.Response.HasStarted)
+        {
+            http.Response.Clear();
+            return RefuseAsync(failure.Status, failure.Reason);
+        }
+
+        if (http.Features.Get<IHttpResetFeature>() is { } stream)
+            stream.Reset(2); // INTERNAL_ERROR
+        else
+            http.Abort();
+        return Task.CompletedTask;
     }
 
-    internal Task RespondAsync(int status, string text)
+    /// <summary>Responds with an error. The reason has nothing that the client sent.</summary>
+    internal Task RefuseAsync(int status, string reason) => RefuseAsync(status, reason, ErrorPages.Find(status));
+
+    internal Task RefuseForMaintenanceAsync()
+    {
+        http.Response.Headers.RetryAfter = "60";
+        return RefuseAsync(503, "the site is down for maintenance", ErrorPages.Maintenance);
+    }
+
+    internal Task RespondAsync(int status, string text, string type = "text/plain; charset=utf-8")
     {
         var (response, body) = (http.Response, Encoding.UTF8.GetBytes(text));
-        (response.StatusCode, response.ContentType, response.ContentLength) = (status, "text/plain; charset=utf-8", body.Length);
+        (response.StatusCode, response.ContentType, response.ContentLength, SentBytes) = (status, type, body.Length, body.Length);
         BeginResponse();
+        if (status >= 500)
+            response.Headers.CacheControl = "no-store";
         return response.Body.WriteAsync(body, CancellationToken.None).AsTask();
+    }
+
+    private static void RemoveIdentity(IHeaderDictionary headers, HeaderNameSet names) =>
+        RequestHeaders.Remove(headers, (name, _) => names.Includes(name) && !ForwardAuth.IsReserved(name));
+
+    /// <param name="page">For a browser, in place of the reason.</param>
+    private Task RefuseAsync(int status, string reason, string? page)
+    {
+        Error = reason;
+        return page is not null && HopByHop.Lists(http.Request.Headers.Accept.ToString(), "text/html")
+            ? RespondAsync(status, page, "text/html; charset=utf-8")
+            : RespondAsync(status, reason + "\n");
     }
 }

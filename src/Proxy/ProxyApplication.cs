@@ -24,13 +24,22 @@ internal sealed class ProxyApplication(RequestHandler handler, AccessLog log, Mo
     public void DisposeContext(Exchange context, Exception? exception)
     {
         var (now, request, status) = (clock.Now, context.Http.Request, context.Http.Response.StatusCode);
-        var isBroken = exception is not null || context.Failure is { Kind: not FailureKind.Client };
+        var isBroken = exception is not null || context.Failure is { Kind: not FailureKind.Client, IsExcused: false };
         context.Route?.Counters.Add(status, isBroken, (context.Responded ?? now) - context.Began);
-        var path = context.Target.Path ?? context.Http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?')[0];
+        var path = context.Target.Path ?? context.RawTarget.Split('?')[0];
         log.Add(new(
             clock.Time.GetUtcNow(), now - context.Began, status, context.ClientText, AccessLog.Shorten(request.Method), context.Scheme,
             AccessLog.Shorten(context.Host), AccessLog.Shorten(path), request.Protocol, context.Route?.Balancer.ServiceName,
-            context.Backend?.Name, exception is null ? context.Error : "the proxy has failed: see its log"));
+            context.Backend?.Name, exception is null ? context.Error : "the proxy has failed: see its log")
+        {
+            Bytes = context.SentBytes, User = context.User, Referer = request.Headers.Referer, UserAgent = request.Headers.UserAgent,
+        });
+
+        // The trailers are available when the body has been read to its end, or if there is none.
+        if (context.Connection.Http1 is { } transport
+            && (!context.Http.Features.GetRequiredFeature<IHttpRequestBodyDetectionFeature>().CanHaveBody
+                || context.Http.Features.GetRequiredFeature<IHttpRequestTrailersFeature>().Available))
+            transport.ExpectRequest();
         context.Connection.EndRequest(ReferenceEquals(context.Failure, ForwardFailure.ClientLeft));
         context.End();
     }

@@ -71,6 +71,10 @@ public static class ProxyHost
         {
             MaxConnections = connections, MaxServiceRequests = Math.Min(connections / 2, ProxyOptions.DefaultMaxServiceRequests),
             IsShortOfMemory = memory.IsExceeded, DropPrivileges = Environment.IsPrivilegedProcess ? DropPrivileges : null,
+            User = Environment.IsPrivilegedProcess ? Nobody : null,
+
+            // Beside the folder of the table, which is deleted with the last route.
+            LogDirectory = Path.GetFullPath(Path.Combine(directory, "..", "log", "proxy")),
         };
         await using var server = await ProxyServer.StartAsync(options, time, logs);
         var trimming = IdleMemoryTrimmer.RunAsync(IdleMemoryTrimmer.ShimBurst, time, stopping.Token);

@@ -15,6 +15,7 @@ internal sealed record ProxyOptions(string Directory)
     internal static readonly TimeSpan DefaultStartWait = TimeSpan.FromSeconds(60);
     internal static readonly TimeSpan DefaultConnectTimeout = TimeSpan.FromSeconds(3);
     internal static readonly TimeSpan DefaultIdleTimeout = TimeSpan.FromMinutes(2);
+    internal static readonly TimeSpan DefaultStreamTimeout = TimeSpan.FromMinutes(60);
 
     internal int MaxConnections { get; init; } = DefaultMaxConnections;
 
@@ -40,8 +41,25 @@ internal sealed record ProxyOptions(string Directory)
     /// <summary>Ends the connections to a task whose host has been cut off or has lost power for ten seconds.</summary>
     internal TcpKeepAlive TaskKeepAlive { get; init; } = new(Idle: 5, Interval: 1, ProbeCount: 5) { AlsoWhileSending = true };
 
-    /// <summary>The time that a request may pass without a byte in either direction, unless it is a stream.</summary>
+    /// <summary>The time that a request may pass without a byte in either direction, unless its route names another.</summary>
     internal TimeSpan IdleTimeout { get; init; } = DefaultIdleTimeout;
+
+    /// <summary>
+    /// The least such time for upgraded connections, gRPC calls and server-sent events, and the time that a client may pause.
+    /// </summary>
+    internal TimeSpan StreamTimeout { get; init; } = DefaultStreamTimeout;
+
+    /// <summary>The wait for a task's 100 Continue. Some servers never send it (RFC 9110, section 10.1.1).</summary>
+    internal TimeSpan ContinueTimeout { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>The folder of the access log's files.</summary>
+    internal string LogDirectory { get => field ?? Path.Combine(Directory, "log", "proxy"); init; }
+
+    /// <summary>The size at which the access log is rotated.</summary>
+    internal long MaxLogBytes { get; init; } = Telemetry.AccessLogFile.DefaultMaxBytes;
+
+    /// <summary>The user and group that <see cref="DropPrivileges"/> changes to.</summary>
+    internal uint? User { get; init; }
 
     /// <summary>
     /// The time that idle connections stay open after a handover. Closing one loses a request that is just on its way, so responses

@@ -11,6 +11,17 @@ namespace Orchestrator.Proxy;
 internal sealed record ProxyParts(ServedTable Table, ConnectionTable Connections, AccessLog AccessLog, MonotonicClock Clock)
 {
     internal required OverloadMonitor Overload { get; init; }
+
+    internal required AccessLogFile LogFile { get; init; }
+
+    /// <summary>Switches the log's file on or off, as the table says.</summary>
+    internal void FollowLogSetting()
+    {
+        var wanted = Table.Settings.Config.AccessLog == true ? LogFile : null;
+        if (AccessLog.File is null)
+            wanted?.Flush();
+        AccessLog.File = wanted;
+    }
 }
 
 /// <summary>One proxy put together, from its start until its last request has ended.</summary>
@@ -40,10 +51,15 @@ internal sealed class ProxyServer : IAsyncDisposable
     private ProxyServer(ProxyOptions options, TimeProvider time, ILoggerFactory logs)
     {
         (this.options, this.time, log) = (options, time, logs.CreateLogger<ProxyServer>());
-        var connections = new ConnectionTable(options.MaxConnections);
-        parts = new(new(options), connections, new(), new(time)) { Overload = new(connections, options.IsShortOfMemory) };
+        var (connections, clock) = (new ConnectionTable(options.MaxConnections), new MonotonicClock(time));
+        parts = new(new(options), connections, new(), clock)
+        {
+            Overload = new(connections, options.IsShortOfMemory), LogFile = new(options.LogDirectory, options, clock),
+        };
         var files = new TableFiles(options.Directory);
-        frontend = new(new(parts.Table, parts.Connections, parts.AccessLog, options.HandshakeTimeout, time), logs);
+        frontend = new(
+            new(parts.Table, parts.Connections, parts.AccessLog, options.HandshakeTimeout, time),
+            new KestrelRefusals(logs, parts.AccessLog, time));
         controller = new(parts, new(options.Listen, frontend.Serve, time, log), files, log);
         control = new(controller, parts.AccessLog, time, log);
         monitoring = parts.Overload.RunAsync(parts.Clock, disposing.Token);
@@ -104,6 +120,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         disposing.Dispose();
         controller.Dispose();
         frontend.Dispose();
+        parts.LogFile.Dispose();
     }
 
     private async Task OpenAsync()
@@ -112,6 +129,7 @@ internal sealed class ProxyServer : IAsyncDisposable
         await frontend.StartAsync(new(handler, parts.AccessLog, parts.Clock));
         await controller.OpenAsync(options.Directory);
         options.DropPrivileges?.Invoke();
+        parts.FollowLogSetting();
         await controller.StartAsync(control.Accept);
     }
 }

@@ -1,8 +1,8 @@
-using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Orchestrator.Proxy.Forwarding;
 using Orchestrator.Proxy.Guards;
+using Orchestrator.Proxy.Responses;
 using Orchestrator.Proxy.Routing;
 using Orchestrator.Shared.Model.Routes;
 
@@ -12,9 +12,9 @@ namespace Orchestrator.Proxy;
 internal sealed class RequestHandler(ServedTable table, RequestForwarder forwarder, TimeProvider time)
 {
     private const string ChallengePath = "/.well-known/acme-challenge/";
+    private const string InvalidPath = "the path is invalid, or hides a dot segment";
 
-    private readonly RateLimiter rates = new();
-    private readonly BasicAuthenticator logins = new(time);
+    private readonly RouteGuards guards = new(table.Backends, forwarder, time);
 
     internal Task HandleAsync(Exchange exchange)
     {
@@ -29,25 +29,30 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
             return exchange.RefuseAsync(400, error);
         }
 
-        if (RequestTarget.Parse(exchange.Http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget) is not { } target)
-            return exchange.RefuseAsync(400, "the path is invalid, or hides a dot segment");
+        // RFC 9110, section 9.3.7: it asks about the server itself, as the health checks of load balancers do.
+        if (exchange.RawTarget == "*")
+            return exchange.RespondAsync(200, "");
+        var parsed = RequestTarget.Parse(exchange.RawTarget)
+            ?? (table.Routes.TakesAnyPath(exchange.Host) ? RequestTarget.ParseVerbatim(exchange.RawTarget) : null);
+        if (parsed is not { } target)
+            return exchange.RefuseAsync(400, InvalidPath);
         exchange.Target = target;
 
         // Other tokens go to the route: its task may order certificates of its own.
         if (target.Path.StartsWith(ChallengePath, StringComparison.Ordinal)
             && table.State.FindKeyAuthorization(target.Path[ChallengePath.Length..]) is { } keyAuthorization)
             return exchange.RespondAsync(200, keyAuthorization);
+        RequestHeaders.Prepare(exchange);
         var scheme = exchange.IsHttps ? RouteSchemes.Https : RouteSchemes.Http;
-        if (table.Routes.Find(exchange.Host, target, scheme, exchange.Guards) is not { } route
+        if (table.Routes.Find(exchange.Host, target, scheme, request, exchange.Guards) is not { } route
             || (route.Spec.Schemes == RouteSchemes.Http && exchange.Connection.IsTls))
             return exchange.RefuseAsync(404, "no route matches this host and path");
         if (IsMisdirected(exchange))
             return exchange.RefuseAsync(421, "the connection was made for another host");
-        exchange.Route = route;
-        if (route.IsGuarded)
-            exchange.Guards.Add(route);
+        exchange.Accept(route);
         return exchange.Guards.Count > 0 ? GuardAsync(exchange, route)
             : NeedsHttps(exchange, route) ? RedirectToHttpsAsync(exchange)
+            : IsPreflight(exchange, route) ? route.Cors!.RespondToPreflightAsync(exchange)
             : ServeAsync(exchange, route, long.MaxValue);
     }
 
@@ -73,106 +78,93 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
 
     /// <summary>
     /// A browser uses one connection for all hosts of its certificate (RFC 9113, section 9.1.1). Any other host needs its own handshake,
-    /// and status 421 says so. A load balancer may use one server name for all hosts.
+    /// and status 421 says so. A load balancer may use one server name for all hosts, or none.
     /// </summary>
     private bool IsMisdirected(Exchange exchange) =>
-        exchange.Connection.Certificate is { } presented && exchange.Host != exchange.Connection.ServerName && !exchange.IsTrusted
-        && table.Certificates.Find(exchange.Host)?.Pem.Chain != presented.Pem.Chain;
+        exchange.Connection.Certificate is { IsDefault: false } presented && exchange.Host != exchange.Connection.ServerName
+        && !exchange.IsTrusted && table.Certificates.Find(exchange.Host)?.Pem.Chain != presented.Pem.Chain;
 
     private static bool NeedsHttps(Exchange exchange, ServedRoute route) => !exchange.IsHttps && route.Spec.Schemes == RouteSchemes.Https;
+
+    private static bool IsPreflight(Exchange exchange, ServedRoute route) =>
+        route.Cors is not null && CorsPolicy.IsPreflight(exchange.Http.Request);
 
     /// <summary>The cheap checks come first, and no password is asked for before the redirect to HTTPS.</summary>
     private Task GuardAsync(Exchange exchange, ServedRoute route)
     {
-        foreach (var guard in exchange.Guards)
-        {
-            if (guard.IsWithheld)
-                return exchange.RefuseAsync(503, "the route is not served, because its protection cannot be applied");
-            if (guard.Allow?.Contains(exchange.Client) == false)
-                return exchange.RefuseAsync(403, "the client's address is not allowed");
-        }
-
-        if (NeedsHttps(exchange, route) || exchange.Guards.Exists(guard => NeedsHttps(exchange, guard)))
+        if (RouteGuards.CheckAccess(exchange) is { } refusal)
+            return refusal.SendAsync(exchange);
+        if (NeedsHttps(exchange, route) || (!exchange.IsHttps && exchange.Guards.Exists(guard => guard.Spec.Schemes == RouteSchemes.Https)))
             return RedirectToHttpsAsync(exchange);
-        foreach (var guard in exchange.Guards)
-        {
-            if (guard.Spec.RateLimit is { } limit
-                && rates.Take((guard.Counters, guard.Spec.Match), limit, exchange.Client, exchange.Began) is { Ticks: > 0 } wait)
-                return ThrottleAsync(exchange, wait, "too many requests");
-        }
-
-        return AuthenticateAsync(exchange, route);
+        if (exchange.Guards.Exists(guard => guard.IsInMaintenance))
+            return exchange.RefuseForMaintenanceAsync();
+        if (guards.CheckRates(exchange) is { } throttled)
+            return throttled.SendAsync(exchange);
+        return IsPreflight(exchange, route) ? route.Cors!.RespondToPreflightAsync(exchange) : AuthenticateAsync(exchange, route);
     }
 
     private async Task AuthenticateAsync(Exchange exchange, ServedRoute route)
     {
-        foreach (var users in exchange.Guards.Select(guard => guard.Users).OfType<BasicUsers>())
-        {
-            var result = await logins.CheckAsync(users, exchange.Http.Request.Headers.Authorization, exchange.Client);
-            if (result == LoginResult.Accepted)
-                continue;
-            if (result == LoginResult.Refused)
-                exchange.Http.Response.Headers.WWWAuthenticate = users.Challenge;
-            await (result == LoginResult.Refused
-                ? exchange.RefuseAsync(401, "a valid user and password are required")
-                : ThrottleAsync(exchange, TimeSpan.FromSeconds(1), "too many passwords wait for their check"));
+        if (!await guards.AuthenticateAsync(exchange))
             return;
-        }
-
         var maxBody = exchange.Guards.Min(guard => guard.Spec.MaxBody) ?? long.MaxValue;
         await (exchange.Http.Request.ContentLength > maxBody
             ? exchange.RefuseAsync(413, RequestBody.TooLarge)
             : ServeAsync(exchange, route, maxBody));
     }
 
-    private static Task ThrottleAsync(Exchange exchange, TimeSpan wait, string reason)
-    {
-        exchange.Http.Response.Headers.RetryAfter = Math.Ceiling(wait.TotalSeconds).ToString(CultureInfo.InvariantCulture);
-        return exchange.RefuseAsync(429, reason);
-    }
-
     private Task ServeAsync(Exchange exchange, ServedRoute route, long maxBody)
     {
+        var (http, target) = (exchange.Http, exchange.Target);
+        if (route.Spec.RedirectRules.Count > 0 && route.Rewriter!.FindRedirect(
+            $"{exchange.Scheme}://{http.Request.Headers.Host}{target.Path}{target.Query}", out var isPermanent) is { } location)
+            return RedirectAsync(exchange, location, isPermanent);
         if (route.Spec.Redirect is { } destination)
-        {
-            var isUrl = destination.Contains('/', StringComparison.Ordinal);
-            return RedirectAsync(exchange, isUrl ? destination : Locate(exchange, destination));
-        }
-
-        if (HttpMethods.IsConnect(exchange.Http.Request.Method)
-            && exchange.Http.Features.Get<IHttpExtendedConnectFeature>() is not { IsExtendedConnect: true, Protocol: "websocket" })
+            return RedirectAsync(
+                exchange, destination.Contains('/', StringComparison.Ordinal) ? destination : Locate(exchange, destination));
+        if (HttpMethods.IsConnect(exchange.Method))
             return exchange.RefuseAsync(405, "CONNECT is only for WebSockets");
-        exchange.ForwardedPath = exchange.Target.Path;
-        foreach (var prefix in route.StripPrefixes)
+        if ((route.Spec.RawPath ? FindRawPath(exchange) : Rewrite(exchange, route)) is not { } path)
+            return exchange.RefuseAsync(400, route.Spec.RawPath ? InvalidPath : "the path has a dot segment after its prefix");
+        RequestHeaders.Set(http.Request.Headers, route.Spec.RequestHeaders);
+        var hasBody = !HttpMethods.IsConnect(http.Request.Method) && http.Request.ContentLength != 0
+            && http.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: true }
+            && (exchange.Connection.Http1 is null || http.Request.ContentLength is not null
+            || http.Request.Headers.TransferEncoding.Count > 0);
+        var request = new Upstream.TaskRequest(route.Spec, exchange.Method, path, target.Query, http.Request.Headers)
         {
-            if (!exchange.Target.Path.StartsWith(prefix, StringComparison.Ordinal))
-                continue;
-            if (RequestTarget.Strip(exchange.Target.Path, prefix) is not { } rest)
-                return exchange.RefuseAsync(400, "the path has a dot segment after its prefix");
-            (exchange.ForwardedPath, exchange.StrippedPrefix) = (rest, prefix);
-            break;
-        }
-
-        return ForwardAsync(exchange, route, maxBody);
+            HasBody = hasBody, Upgrade = RequestHeaders.FindUpgrade(http.Request),
+        };
+        return ForwardAsync(exchange, new(route.Balancer, request)
+        {
+            Body = hasBody ? new(http.Request.BodyReader, maxBody) : null,
+            Sticky = route.Spec.StickyCookie is { } cookie ? http.Request.Cookies[cookie] : null,
+        });
     }
 
-    private async Task ForwardAsync(Exchange exchange, ServedRoute route, long maxBody)
-    {
-        if ((exchange.Failure = await forwarder.ForwardAsync(exchange, route, maxBody)) is not { } failure)
-            return;
-        exchange.Error = failure.Reason;
-        if (exchange.Http.Response.HasStarted)
-        {
-            // The client must not take a part of the response for all of it. The forwarder has done this in most cases.
-            if (exchange.Http.Features.Get<IHttpResetFeature>() is { } stream)
-                stream.Reset(2); // INTERNAL_ERROR
-            else
-                exchange.Http.Abort();
-            return;
-        }
+    /// <summary>With a dot segment the routes have seen another path than a task may, so that needs a host without other routes.</summary>
+    private string? FindRawPath(Exchange exchange) =>
+        RequestTarget.ParseVerbatim(exchange.RawTarget)?.Path is { } raw
+        && (!RequestTarget.HasDotSegment(raw) || table.Routes.TakesAnyPath(exchange.Host))
+            ? raw
+            : null;
 
-        exchange.Http.Response.Clear();
-        await exchange.RefuseAsync(failure.Status, failure.Reason);
+    private static string? Rewrite(Exchange exchange, ServedRoute route)
+    {
+        if (route.Rewriter is null)
+            return exchange.Target.Path;
+        var (headers, path) = (exchange.Http.Request.Headers, route.Rewriter.Rewrite(exchange.Target.Path, route.Path, out var prefix));
+        if (prefix is not null)
+            headers["X-Forwarded-Prefix"] = prefix;
+        if (route.Spec.Rewrites.Count > 0)
+            headers["X-Replaced-Path"] = exchange.Target.Path;
+        return path;
+    }
+
+    private async Task ForwardAsync(Exchange exchange, ServiceCall call)
+    {
+        if (await forwarder.ForwardAsync(exchange, call) is { } failure)
+            await exchange.FailAsync(failure);
     }
 
     private Task RedirectToHttpsAsync(Exchange exchange) => RedirectAsync(exchange, Locate(exchange, exchange.Host, "https"));
@@ -183,13 +175,15 @@ internal sealed class RequestHandler(ServedTable table, RequestForwarder forward
         scheme ??= exchange.Scheme;
         var (port, usual) = scheme == "https" ? (table.Settings.HttpsPort, 443) : (table.Settings.HttpPort, 80);
         var suffix = port == usual || exchange.IsTrusted || exchange.Connection.HasProxyHeader ? "" : $":{port}";
-        return $"{scheme}://{host}{suffix}{exchange.Target.Path}{exchange.Target.Query}";
+        var target = exchange.Route!.Spec.RawPath ? RequestTarget.ParseVerbatim(exchange.RawTarget)!.Value : exchange.Target;
+        return $"{scheme}://{host}{suffix}{target.Path}{target.Query}";
     }
 
-    /// <summary>After 301 a client may change the method to GET, and some old ones do not know 308.</summary>
-    private static Task RedirectAsync(Exchange exchange, string location)
+    /// <summary>After 301 or 302 a client may change the method to GET, and some old ones do not know 308.</summary>
+    private static Task RedirectAsync(Exchange exchange, string location, bool isPermanent = true)
     {
         exchange.Http.Response.Headers.Location = location;
-        return exchange.RespondAsync(exchange.Http.Request.Method is "GET" or "HEAD" ? 301 : 308, "");
+        return exchange.RespondAsync(
+            exchange.Http.Request.Method is "GET" or "HEAD" ? (isPermanent ? 301 : 302) : isPermanent ? 308 : 307, "");
     }
 }

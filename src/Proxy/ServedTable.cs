@@ -1,3 +1,4 @@
+using System.Net;
 using Orchestrator.Proxy.Forwarding;
 using Orchestrator.Proxy.Guards;
 using Orchestrator.Proxy.Routing;
@@ -49,6 +50,16 @@ internal sealed class ServedTable(ProxyOptions options)
                 Backends.Prune(service);
         }
     }
+
+    /// <summary>
+    /// Null refuses the handshake. A load balancer may name no host, and a CDN passes the authority's request for a first certificate on by
+    /// HTTPS. Neither verifies the certificate.
+    /// </summary>
+    internal PresentedCertificate? FindCertificate(string serverName, IPAddress peer, DateTimeOffset now) => Certificates.Find(serverName)
+        ?? (settings.Config.DefaultCertificate is not null || settings.Trusted.Contains(peer)
+        || (State.HasChallenges && Routes.Serves(serverName))
+            ? Certificates.FindDefault(now)
+            : null);
 
     internal IEnumerable<RouteTraffic> ReadTraffic() =>
         from route in Routes.All.Where(route => route.Counters.HasRequests).DistinctBy(route => route.Counters)

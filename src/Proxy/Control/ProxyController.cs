@@ -169,6 +169,7 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
     private async Task<ControlReply> ApplyAsync(ControlRequest request, ProxyChanges changes)
     {
         parts.Table.Apply(changes);
+        parts.FollowLogSetting();
         await PassOnAsync(request);
 
         // The ports and the files of a retired proxy are its successor's.
@@ -189,7 +190,7 @@ internal sealed class ProxyController(ProxyParts parts, PortListeners ports, Tab
         await ports.ReconcileAsync(table.Ports);
         ports.Start();
         files.Repair(table.State);
-        string?[] own = [files.Problem, parts.Overload.FindProblem(parts.Clock.Now)];
+        string?[] own = [files.Problem, parts.LogFile.Problem, parts.Overload.FindProblem(parts.Clock.Now)];
         string[] problems = [.. own.OfType<string>(), .. table.FindProblems(parts.Clock)];
         var status = new ProxyStatus
         {

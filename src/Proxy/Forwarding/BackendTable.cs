@@ -6,7 +6,7 @@ using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Proxy.Forwarding;
 
-/// <summary>The balancers of all services. One caller at a time changes and reads it; requests only use the balancers.</summary>
+/// <summary>The balancers of all services. One caller at a time changes and reads it; requests only find and use the balancers.</summary>
 internal sealed class BackendTable(ProxyOptions options)
 {
     private readonly Dictionary<ServiceId, BackendBalancer> balancers = [];
@@ -28,9 +28,18 @@ internal sealed class BackendTable(ProxyOptions options)
         balancers.Values.Where(balancer => Array.Exists(balancer.Backends, backend => backend.IsCanary))
             .SelectMany(balancer => balancer.Backends).Where(backend => backend.IsCanary).Select(backend => backend.Traffic);
 
-    internal BackendBalancer GetBalancer(ServiceId service) => balancers.TryGetValue(service, out var balancer)
-        ? balancer
-        : balancers[service] = new(service) { OnHold = signalHold ??= id => Held.TrySend(id) };
+    internal BackendBalancer GetBalancer(ServiceId service)
+    {
+        lock (guard)
+            return Find(service) ?? (balancers[service] = new(service) { OnHold = signalHold ??= id => Held.TrySend(id) });
+    }
+
+    /// <summary>Requests may call this during a change.</summary>
+    internal BackendBalancer? Find(ServiceId service)
+    {
+        lock (guard)
+            return balancers.GetValueOrDefault(service);
+    }
 
     internal IEnumerable<RequestCount> TakeRequestCounts() =>
         balancers.Values.Select(balancer => balancer.TakeCount()).OfType<RequestCount>();
@@ -58,8 +67,11 @@ internal sealed class BackendTable(ProxyOptions options)
     /// <summary>Forgets the balancer of a service without routes, if it has no backends either.</summary>
     internal void Prune(ServiceId service)
     {
-        if (balancers.GetValueOrDefault(service) is { Backends: [] })
-            balancers.Remove(service);
+        lock (guard)
+        {
+            if (Find(service) is { Backends: [] })
+                balancers.Remove(service);
+        }
     }
 
     /// <summary>Closes all connections to tasks, each backend's after its last request.</summary>

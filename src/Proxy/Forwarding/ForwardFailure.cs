@@ -1,12 +1,12 @@
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Http;
-using Yarp.ReverseProxy.Forwarder;
+using Orchestrator.Proxy.Upstream;
 
 namespace Orchestrator.Proxy.Forwarding;
 
 internal enum FailureKind
 {
-    /// <summary>The client left, or sent something invalid.</summary>
+    /// <summary>The client left, paused for too long, or sent something invalid.</summary>
     Client,
 
     /// <summary>There was no connection to the task.</summary>
@@ -30,60 +30,41 @@ internal sealed record ForwardFailure(FailureKind Kind, int Status, string Reaso
     internal static ForwardFailure ClientLeft { get; } =
         new(FailureKind.Client, StatusCodes.Status499ClientClosedRequest, "the client has closed the request");
 
-    /// <summary>Null: the client has its response, and only the rest of an upload or the end of a WebSocket was cut.</summary>
-    internal static ForwardFailure? Classify(ForwarderError error, Exception? cause) => error switch
+    /// <summary>The client may have caused it, so it does not count against the task.</summary>
+    internal bool IsExcused { get; init; }
+
+    /// <summary>A failure of the task before the head of its response.</summary>
+    internal static ForwardFailure BeforeResponse(Exception cause) => cause switch
     {
-        // If an upload fails before the response is complete, the forwarder reports both exceptions.
-        ForwarderError.RequestBodyClient or ForwarderError.RequestBodyDestination or ForwarderError.RequestBodyCanceled
-            when cause is not AggregateException => null,
-        ForwarderError.Request or ForwarderError.RequestTimedOut when FindConnectProblem(cause) is { } problem =>
-            new(FailureKind.Unreachable, 502, problem),
-        ForwarderError.Request or ForwarderError.RequestBodyDestination when Find<StaleConnectionException>(cause) is { } stale =>
-            new(FailureKind.Stale, 502, stale.Message),
-        ForwarderError.Request when IsRefusedStream(cause) => new(FailureKind.Stale, 502, "the task refused the request's HTTP/2 stream"),
-        ForwarderError.RequestTimedOut => new(FailureKind.Broken, 504, "the task did not respond in time"),
-        ForwarderError.RequestBodyDestination when Find<OperationCanceledException>(cause) is not null =>
-            new(FailureKind.Broken, 504, "the task did not read the request in time"),
-        ForwarderError.Request when cause is HttpRequestException
+        _ when FindConnectProblem(cause) is { } problem => new(FailureKind.Unreachable, 502, problem),
+        _ when Find<StaleConnectionException>(cause) is { } stale => new(FailureKind.Stale, 502, stale.Message),
+        InvalidResponseException or HttpRequestException
         {
             HttpRequestError: HttpRequestError.InvalidResponse or HttpRequestError.ConfigurationLimitExceeded
             or HttpRequestError.VersionNegotiationError,
-        } => new(FailureKind.Broken, 502, "the task's response is not valid HTTP of the route's protocol"),
-        ForwarderError.Request or ForwarderError.RequestBodyDestination
-            when Find<SocketException>(cause)?.SocketErrorCode is SocketError.TimedOut or SocketError.HostUnreachable =>
+        } => new(FailureKind.Broken, 502, InvalidResponseException.Reason),
+        _ when Find<SocketException>(cause)?.SocketErrorCode is SocketError.TimedOut or SocketError.HostUnreachable =>
             new(FailureKind.Dropped, 504, "the task's host has stopped responding"),
-        ForwarderError.Request or ForwarderError.RequestBodyDestination =>
-            new(FailureKind.Dropped, 502, "the task closed the connection without a response"),
-        ForwarderError.ResponseHeaders or ForwarderError.UpgradeResponseClient =>
-            new(FailureKind.Broken, 502, "the headers of the task's response are invalid"),
-        ForwarderError.ResponseBodyDestination when cause is OperationCanceledException =>
-            new(FailureKind.Broken, 504, "the task stalled within its response"),
-        ForwarderError.ResponseBodyDestination => new(FailureKind.Broken, 502, "the task broke off its response"),
-        ForwarderError.RequestCreation => new(FailureKind.Client, 400, "the request cannot be forwarded"),
-        ForwarderError.RequestBodyClient => Find<BadHttpRequestException>(cause)?.StatusCode switch
-        {
-            413 => new(FailureKind.Client, 413, RequestBody.TooLarge),
-            408 => new(FailureKind.Client, 408, "the request's body arrived too slowly"),
-            _ => new(FailureKind.Client, 400, "the request's body is invalid or incomplete"),
-        },
-        ForwarderError.RequestCanceled or ForwarderError.RequestBodyCanceled or ForwarderError.ResponseBodyCanceled
-            or ForwarderError.ResponseBodyClient => ClientLeft,
-        _ => null,
+        _ => new(FailureKind.Dropped, 502, "the task closed the connection without a response"),
     };
 
-    /// <summary>
-    /// <see cref="SocketsHttpHandler"/> repeats a request that the task has declared unprocessed, by GOAWAY or REFUSED_STREAM (RFC 9113,
-    /// section 8.7). The forwarder then refuses to send the body a second time.
-    /// </summary>
-    private static bool IsRefusedStream(Exception? cause) =>
-        Find<InvalidOperationException>(cause)?.Message == "Stream was already consumed.";
-
-    private static string? FindConnectProblem(Exception? cause) => cause switch
+    /// <summary>A failure to read the request's body.</summary>
+    internal static ForwardFailure InUpload(Exception cause) => cause switch
     {
-        OperationCanceledException { InnerException: TimeoutException } => "the connection to the task timed out",
-        HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } => "the TLS handshake with the task failed",
-        HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError } =>
+        BadHttpRequestException { StatusCode: 413 } => new(FailureKind.Client, 413, RequestBody.TooLarge),
+        BadHttpRequestException => new(FailureKind.Client, 400, "the request's body is invalid or incomplete"),
+        _ => ClientLeft,
+    };
+
+    private static string? FindConnectProblem(Exception cause) => cause switch
+    {
+        OperationCanceledException { InnerException: TimeoutException }
+            or ConnectFailedException { InnerException: OperationCanceledException } => "the connection to the task timed out",
+        HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError }
+            or ConnectFailedException { InnerException: SocketException } =>
             $"cannot connect to the task: {Find<SocketException>(cause)?.Message ?? "unknown error"}",
+        HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } or ConnectFailedException =>
+            "the TLS handshake with the task failed",
         _ => null,
     };
 
@@ -91,7 +72,6 @@ internal sealed record ForwardFailure(FailureKind Kind, int Status, string Reaso
     {
         null => null,
         T found => found,
-        AggregateException several => several.InnerExceptions.Select(Find<T>).FirstOrDefault(found => found is not null),
         _ => Find<T>(cause.InnerException),
     };
 }

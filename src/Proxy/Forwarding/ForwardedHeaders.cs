@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Net;
-using System.Net.Http.Headers;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 using Orchestrator.Proxy.Guards;
 using Orchestrator.Shared.Model.Formats;
+using static Orchestrator.Proxy.Upstream.HopByHop;
 
 namespace Orchestrator.Proxy.Forwarding;
 
@@ -18,7 +18,6 @@ internal static class ForwardedHeaders
     private const string Proto = "X-Forwarded-Proto";
     private const string Host = "X-Forwarded-Host";
     private const string Port = "X-Forwarded-Port";
-    private const string Prefix = "X-Forwarded-Prefix";
     private const string RealIp = "X-Real-Ip";
 
     /// <summary>
@@ -42,31 +41,18 @@ internal static class ForwardedHeaders
             exchange.IsHttps = scheme.ToLowerInvariant() is "https" or "wss";
     }
 
-    /// <summary>Replaces the client's headers of this kind in the request to a task.</summary>
-    internal static void Write(Exchange exchange, HttpRequestHeaders headers)
+    /// <summary>For headers without the forged ones, so those that are present are a trusted load balancer's.</summary>
+    internal static void Write(Exchange exchange, IHeaderDictionary headers)
     {
-        List<string>? forged = null;
-        foreach (var (name, _) in headers.NonValidated)
-        {
-            if (IsForged(name, exchange.IsTrusted))
-                (forged ??= []).Add(name);
-        }
-
-        forged?.ForEach(name => headers.Remove(name));
-        var incoming = exchange.Http.Request.Headers;
-        headers.TryAddWithoutValidation(For, exchange.ForwardedFor);
-        headers.TryAddWithoutValidation(RealIp, exchange.ClientText);
-        headers.TryAddWithoutValidation(Proto, exchange.Scheme);
-        if (!exchange.IsTrusted || !headers.NonValidated.Contains(Host))
-            headers.TryAddWithoutValidation(Host, incoming.Host.ToString());
-        if (!exchange.IsTrusted || !headers.NonValidated.Contains(Port))
-            headers.TryAddWithoutValidation(Port, PortIn(incoming.Host) ?? (exchange.IsHttps ? "443" : "80"));
-        if (exchange.StrippedPrefix is { } prefix)
-        {
-            headers.Remove(Prefix);
-            headers.TryAddWithoutValidation(Prefix, prefix);
-        }
+        (headers[For], headers[RealIp], headers[Proto]) = (exchange.ForwardedFor, exchange.ClientText, exchange.Scheme);
+        if (!exchange.IsTrusted || !headers.ContainsKey(Host))
+            headers[Host] = headers.Host.ToString();
+        if (!exchange.IsTrusted || !headers.ContainsKey(Port))
+            headers[Port] = PortIn(headers.Host) ?? (exchange.IsHttps ? "443" : "80");
     }
+
+    /// <summary>Whether <see cref="Write"/> sets the header.</summary>
+    internal static bool IsOwn(string name) => name is For or RealIp or Proto || Is(name, Host) || Is(name, Port);
 
     private static string? PortIn(StringValues host) => new HostString(host.ToString()).Port?.ToString(CultureInfo.InvariantCulture);
 
@@ -74,7 +60,7 @@ internal static class ForwardedHeaders
     /// CGI and its heirs read an underscore as a hyphen, so such spellings are removed even from a load balancer, which has passed them on
     /// unread. <c>Proxy</c> would become their variable <c>HTTP_PROXY</c>.
     /// </summary>
-    private static bool IsForged(string name, bool isTrusted)
+    internal static bool IsForged(string name, bool isTrusted)
     {
         if (name[0] is not ('x' or 'X'))
             return Is(name, "Forwarded") || Is(name, "Proxy");
@@ -82,6 +68,4 @@ internal static class ForwardedHeaders
         return Is(spelled, RealIp) || (spelled.StartsWith("X-Forwarded", StringComparison.OrdinalIgnoreCase)
             && (!isTrusted || spelled != name || Is(name, For) || Is(name, Proto)));
     }
-
-    private static bool Is(string name, string other) => name.Equals(other, StringComparison.OrdinalIgnoreCase);
 }

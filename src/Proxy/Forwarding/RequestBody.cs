@@ -1,51 +1,55 @@
 using System.Buffers;
+using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http;
-using Orchestrator.Shared.Streams;
+using Orchestrator.Proxy.Upstream;
 
 namespace Orchestrator.Proxy.Forwarding;
 
-/// <summary>
-/// A request's body on its way to a task. It is streamed, and a short one is also kept, so that it can be sent again. The route's limit is
-/// enforced here, because the forwarder lifts Kestrel's for every request that calls itself gRPC.
-/// </summary>
-internal sealed class RequestBody(Stream client, long maxBytes) : AsyncForwardStream
+/// <summary>A request's body on its way to a task. It is streamed, and a short one is also kept, so that it can be sent again.</summary>
+/// <remarks>Each method that reads throws a <see cref="BadHttpRequestException"/> for a body that is too large or invalid.</remarks>
+internal sealed class RequestBody(PipeReader client, long maxBytes)
 {
     internal const int MaxReplayBytes = 64 << 10;
     internal const string TooLarge = "the request's body is larger than the route allows";
 
     private ArrayBufferWriter<byte>? kept = new();
     private long received;
-    private long position;
 
-    public override bool CanRead => true;
+    /// <summary>The client has sent all of it.</summary>
+    internal bool IsComplete { get; private set; }
 
-    /// <summary>Goes back to the first byte. False: the body was too long to be kept.</summary>
-    internal bool TryRewind()
+    /// <summary>False: the body was too long to be kept.</summary>
+    internal bool CanReplay => kept is not null;
+
+    /// <summary>Writes what earlier attempts have read, or else what has arrived. It never takes more than can be kept.</summary>
+    internal void CopyStart(TaskChannel channel)
     {
-        if (kept is null)
-            return false;
-        position = 0;
-        return true;
+        if (received > 0)
+            channel.Write(new(kept!.WrittenMemory));
+        else if (!IsComplete && client.TryRead(out var read))
+            Copy(read, channel);
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
-    {
-        if (position < received)
-        {
-            var replayed = (int)Math.Min(buffer.Length, received - position);
-            kept!.WrittenMemory.Slice((int)position, replayed).CopyTo(buffer);
-            position += replayed;
-            return replayed;
-        }
+    /// <summary>Waits for the next part. After <see cref="CancelRead"/> there may be none.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    internal async ValueTask CopyNextAsync(TaskChannel channel) => Copy(await client.ReadAsync(CancellationToken.None), channel);
 
-        var count = await client.ReadAsync(buffer, cancellationToken);
-        position = received += count;
-        if (received > MaxReplayBytes)
+    internal void CancelRead() => client.CancelPendingRead();
+
+    private void Copy(ReadResult read, TaskChannel channel)
+    {
+        var part = read.Buffer.Slice(0, Math.Min(read.Buffer.Length, MaxReplayBytes));
+        IsComplete = read.IsCompleted && part.Length == read.Buffer.Length;
+        received += part.Length;
+        if (received > Math.Min(MaxReplayBytes, maxBytes))
             kept = null;
-        if (count > 0)
-            kept?.Write(buffer.Span[..count]);
-        return received <= maxBytes ? count : throw new BadHttpRequestException(TooLarge, StatusCodes.Status413PayloadTooLarge);
+        if (received <= maxBytes)
+            channel.Write(part);
+        foreach (var segment in part)
+            kept?.Write(segment.Span);
+        client.AdvanceTo(part.End);
+        if (received > maxBytes)
+            throw new BadHttpRequestException(TooLarge, StatusCodes.Status413PayloadTooLarge);
     }
 }

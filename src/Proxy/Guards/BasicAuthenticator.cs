@@ -54,6 +54,12 @@ internal sealed class BasicAuthenticator(TimeProvider time)
         return await check && own is not null ? LoginResult.Accepted : LoginResult.Refused;
     }
 
+    /// <summary>The name that the client has sent, for the access log.</summary>
+    internal static string? FindUser(string? authorization) =>
+        Decode(authorization) is { } credentials && Array.IndexOf(credentials, (byte)':') is >= 0 and var colon
+            ? Encoding.Latin1.GetString(credentials, 0, colon)
+            : null;
+
     private static byte[]? Decode(string? authorization)
     {
         Span<byte> bytes = stackalloc byte[MaxCredentialBytes];

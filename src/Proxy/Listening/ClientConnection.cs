@@ -33,6 +33,12 @@ internal sealed class ClientConnection(ConnectionContext transport, ConnectionTa
 
     internal bool IsTls => Certificate is not null;
 
+    /// <summary>Null for HTTP/2.</summary>
+    internal Http1Transport? Http1 { get; set; }
+
+    /// <summary>The reason why the proxy has closed the connection.</summary>
+    internal string? AbortReason { get; private set; }
+
     internal bool IsRetiring => table.IsRetiring;
 
     internal int Requests => Volatile.Read(ref active);
@@ -61,5 +67,5 @@ internal sealed class ClientConnection(ConnectionContext transport, ConnectionTa
             Abort("the client cancels most of its requests");
     }
 
-    internal void Abort(string reason) => transport.Abort(new ConnectionAbortedException(reason));
+    internal void Abort(string reason) => transport.Abort(new ConnectionAbortedException(AbortReason ??= reason));
 }

@@ -1,11 +1,12 @@
+using System.Globalization;
 using System.IO.Pipelines;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
-using Orchestrator.Proxy.Routing;
 
 namespace Orchestrator.Proxy.Listening;
 
@@ -44,7 +45,7 @@ internal sealed class ClientTls : IDuplexPipe, ITlsConnectionFeature, ITlsApplic
     public Task<X509Certificate2?> GetClientCertificateAsync(CancellationToken cancellationToken) => Task.FromResult(ClientCertificate);
 
     /// <summary>A name without a certificate fails here, and leaves nothing behind.</summary>
-    internal async Task HandshakeAsync(ClientConnection client, CertificateTable certificates, CancellationToken stop)
+    internal async Task HandshakeAsync(ClientConnection client, ServedTable table, DateTimeOffset now, CancellationToken stop)
     {
         await tls.AuthenticateAsServerAsync(SelectAsync, null, stop);
         connection.Features.Set<ITlsConnectionFeature>(this);
@@ -54,8 +55,8 @@ internal sealed class ClientTls : IDuplexPipe, ITlsConnectionFeature, ITlsApplic
         async ValueTask<SslServerAuthenticationOptions> SelectAsync(
             SslStream stream, SslClientHelloInfo hello, object? state, CancellationToken token)
         {
-            client.ServerName = hello.ServerName.TrimEnd('.').ToLowerInvariant();
-            client.Certificate = certificates.Find(client.ServerName);
+            client.ServerName = ToPunycode(hello.ServerName.TrimEnd('.')).ToLowerInvariant();
+            client.Certificate = table.FindCertificate(client.ServerName, client.Peer, now);
             if (client.Certificate?.Load() is { } context)
             {
 #pragma warning disable CA5398 // The host's OpenSSL may allow older versions.
@@ -91,5 +92,18 @@ internal sealed class ClientTls : IDuplexPipe, ITlsConnectionFeature, ITlsApplic
 
         connection.Transport = plain;
         await tls.DisposeAsync();
+    }
+
+    /// <summary>Clients send an international name in Punycode, as routes have it. <see cref="SslStream"/> has decoded it.</summary>
+    private static string ToPunycode(string name)
+    {
+        try
+        {
+            return Ascii.IsValid(name) ? name : new IdnMapping { AllowUnassigned = true }.GetAscii(name);
+        }
+        catch (ArgumentException)
+        {
+            return name; // no route has it
+        }
     }
 }

@@ -22,17 +22,40 @@ internal sealed class ConnectionSetup(ServedTable table, ConnectionTable connect
             return;
         try
         {
+            var (socket, closed) = (connection.Transport, connection.ConnectionClosed);
             connection.Features.Set(client);
-            connection.Transport = new YieldingTransport(connection.Transport);
-            var isTls = (connection.LocalEndPoint as IPEndPoint)?.Port == table.Settings.HttpsPort;
-            await using var tls = isTls ? new ClientTls(connection) : null;
-            if (await NegotiateAsync(connection, client, tls) is { } isHttp2)
-                await (isHttp2 ? AbandonAfterCloseAsync(http2(connection), connection.ConnectionClosed) : http1(connection));
+            connection.Transport = new YieldingTransport(socket);
+            await ServeAsync(connection, client, http1, http2);
+            await SendRestAsync(socket, client, closed);
         }
         finally
         {
             connections.Remove(entry);
         }
+    }
+
+    private async Task ServeAsync(ConnectionContext connection, ClientConnection client, ConnectionDelegate http1, ConnectionDelegate http2)
+    {
+        var isTls = (connection.LocalEndPoint as IPEndPoint)?.Port == table.Settings.HttpsPort;
+        await using var tls = isTls ? new ClientTls(connection) : null;
+        if (await NegotiateAsync(connection, client, tls) is not { } isHttp2)
+            return;
+        connection.ConnectionId = KestrelRefusals.ToConnectionId(isTls ? "https" : "http", client.PeerText);
+        using var transport = client.Http1 = isHttp2 ? null : new(connection);
+        await (isHttp2 ? AbandonAfterCloseAsync(http2(connection), connection.ConnectionClosed) : http1(connection));
+    }
+
+    /// <summary>
+    /// Kestrel would send the rest of the last response without a timeout. A client that has paused keeps its place in the table meanwhile,
+    /// so it gives way at the limit of connections.
+    /// </summary>
+    private async Task SendRestAsync(IDuplexPipe socket, ClientConnection client, CancellationToken closed)
+    {
+        await socket.Input.CompleteAsync();
+        await socket.Output.CompleteAsync();
+        await Task.Delay(ProxyOptions.DefaultStreamTimeout, time, closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!closed.IsCancellationRequested)
+            client.Abort("the client has not read the response for too long");
     }
 
     /// <summary>
@@ -58,7 +81,7 @@ internal sealed class ConnectionSetup(ServedTable table, ConnectionTable connect
                 client.AcceptProxyHeader(await ReadProxyHeaderAsync(connection.Transport.Input, deadline.Token));
             if (tls is null)
                 return await StartsWithPrefaceAsync(connection.Transport.Input, deadline.Token);
-            await tls.HandshakeAsync(client, table.Certificates, deadline.Token);
+            await tls.HandshakeAsync(client, table, time.GetUtcNow(), deadline.Token);
             return tls.IsHttp2;
         }
         catch (Exception failure) when (failure is InvalidDataException or AuthenticationException)
@@ -66,9 +89,8 @@ internal sealed class ConnectionSetup(ServedTable table, ConnectionTable connect
             var reason = failure is InvalidDataException ? failure.Message
                 : client is { ServerName: not null, Certificate: null } ? "the server name has no certificate"
                 : "the TLS handshake failed";
-            log.Add(new(
-                time.GetUtcNow(), TimeSpan.Zero, 400, client.PeerText, "-", tls is null ? "http" : "https",
-                AccessLog.Shorten(client.ServerName ?? ""), "", "-", null, null, reason));
+            log.Add(AccessRecord.Refusal(
+                time.GetUtcNow(), client.PeerText, tls is null ? "http" : "https", AccessLog.Shorten(client.ServerName ?? ""), reason));
             return null;
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException)

@@ -20,11 +20,9 @@ internal sealed class HttpFrontend : IConnectionListenerFactory, IDisposable
     internal const int MaxHeaderBytes = 64 << 10;
     internal const int MaxHeaders = 200;
     internal const int MaxStreams = 100;
-    internal const int MinBytesPerSecond = 100;
 
     internal static readonly TimeSpan HeadersTimeout = TimeSpan.FromSeconds(20);
     internal static readonly TimeSpan KeepAliveTimeout = TimeSpan.FromMinutes(3);
-    internal static readonly TimeSpan RateGrace = TimeSpan.FromSeconds(30);
 
     private const int BufferBytes = 128 << 10;
 
@@ -87,8 +85,11 @@ internal sealed class HttpFrontend : IConnectionListenerFactory, IDisposable
         {
             MaxRequestLineSize = MaxRequestLineBytes, MaxRequestHeadersTotalSize = MaxHeaderBytes, MaxRequestHeaderCount = MaxHeaders,
             MaxRequestBufferSize = BufferBytes, MaxRequestBodySize = null, RequestHeadersTimeout = HeadersTimeout,
-            KeepAliveTimeout = KeepAliveTimeout, MinRequestBodyDataRate = new(MinBytesPerSecond, RateGrace),
-            MinResponseDataRate = new(MinBytesPerSecond, RateGrace),
+            KeepAliveTimeout = KeepAliveTimeout,
+
+            // A rate that is missed ends a whole connection of HTTP/2, without a reason. So each request has its own timeout of silence,
+            // and this rate only ends the writes that no request watches.
+            MinRequestBodyDataRate = null, MinResponseDataRate = new(100, ProxyOptions.DefaultStreamTimeout + TimeSpan.FromMinutes(1)),
             Http2 = { MaxStreamsPerConnection = MaxStreams, MaxRequestHeaderFieldSize = MaxHeaderBytes },
         },
     };

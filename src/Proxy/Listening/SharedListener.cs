@@ -14,11 +14,6 @@ namespace Orchestrator.Proxy.Listening;
 /// </remarks>
 internal sealed class SharedListener : IAsyncDisposable
 {
-    /// <summary>
-    /// Kestrel sends the rest of a closed connection's response without a timeout, so the kernel has to end a client that does not read.
-    /// </summary>
-    private static readonly TcpKeepAlive ClientKeepAlive = TcpKeepAlive.ForClients with { AlsoWhileSending = true };
-
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly Socket socket;
@@ -40,7 +35,10 @@ internal sealed class SharedListener : IAsyncDisposable
 
         // Accepted sockets inherit these options.
         socket.NoDelay = true;
-        ClientKeepAlive.Apply(socket);
+        TcpKeepAlive.ForClients.Apply(socket);
+
+        // A user timeout would end a client that only pauses in reading. A socket from a proxy of release 0.11.0 has one.
+        TcpKeepAlive.ClearUserTimeout(socket);
     }
 
     internal SafeFileHandle Handle { get; }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Proxy.Routing;
@@ -10,9 +11,13 @@ namespace Orchestrator.Proxy.Routing;
 internal sealed class CertificateTable
 {
     private readonly ConcurrentDictionary<string, PresentedCertificate> hosts = new(StringComparer.Ordinal);
+    private PresentedCertificate? selfSigned;
 
     internal PresentedCertificate? Find(string host) =>
-        hosts.GetValueOrDefault(host) ?? (RouteTable.WildcardFor(host) is { } wildcard ? hosts.GetValueOrDefault(wildcard) : null);
+        hosts.GetValueOrDefault(host) ?? (HostNames.WildcardFor(host) is { } wildcard ? hosts.GetValueOrDefault(wildcard) : null);
+
+    /// <summary>For a client that names no host with a certificate: the operator's, or else one that signs itself.</summary>
+    internal PresentedCertificate FindDefault(DateTimeOffset now) => hosts.GetValueOrDefault(HostNames.Any) ?? (selfSigned ??= Sign(now));
 
     internal void Apply(HostCertificate change)
     {
@@ -23,6 +28,14 @@ internal sealed class CertificateTable
     }
 
     internal IEnumerable<string> FindProblems(DateTimeOffset now) => hosts.Select(host => host.Value.FindProblem(now)).OfType<string>();
+
+    private static PresentedCertificate Sign(DateTimeOffset now)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var made = new CertificateRequest("CN=orch default certificate", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(now.AddDays(-1), now.AddYears(10));
+        return new(new() { Host = HostNames.Any, Chain = made.ExportCertificatePem(), Key = key.ExportPkcs8PrivateKeyPem() });
+    }
 }
 
 /// <summary>A certificate that is parsed at its first handshake: OpenSSL's form of it takes ten times the memory of its PEM.</summary>
@@ -34,6 +47,10 @@ internal sealed class PresentedCertificate(HostCertificate pem)
     private DateTimeOffset notAfter = DateTimeOffset.MaxValue;
 
     internal HostCertificate Pem => pem;
+
+    internal bool IsDefault => pem.Host == HostNames.Any;
+
+    private string Subject => IsDefault ? "the default certificate" : $"the certificate of {pem.Host}";
 
     /// <summary>Null: the chain or the key is invalid.</summary>
     internal SslStreamCertificateContext? Load()
@@ -64,8 +81,8 @@ internal sealed class PresentedCertificate(HostCertificate pem)
     {
         lock (guard)
         {
-            return defect is not null ? $"the certificate of {pem.Host} cannot be used: {defect}"
-                : notAfter < now ? $"the certificate of {pem.Host} expired at {notAfter:u}"
+            return defect is not null ? $"{Subject} cannot be used: {defect}"
+                : notAfter < now ? $"{Subject} expired at {notAfter:u}"
                 : null;
         }
     }

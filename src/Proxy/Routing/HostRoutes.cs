@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Http;
 using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Proxy.Routing;
@@ -22,6 +23,9 @@ internal sealed class HostRoutes
         Array.Reverse(lengths);
     }
 
+    /// <summary>The host's only route, if it has one that takes every request.</summary>
+    internal ServedRoute? Only => routes is [{ Spec: { Path: null, Conditions.Count: 0 } } only] ? only : null;
+
     /// <summary>Null: no route is left.</summary>
     internal static HostRoutes? Change(HostRoutes? before, IReadOnlySet<ServedRoute> removed, IEnumerable<ServedRoute> added)
     {
@@ -41,7 +45,7 @@ internal sealed class HostRoutes
     /// Receives the guarded routes with longer paths that match only loosely, as <c>/admin</c> matches <c>/ADMIN</c> and <c>/admin%2Fx</c>.
     /// A task may take the request for one of theirs, so it has to pass their checks too.
     /// </param>
-    internal ServedRoute? Find(RequestTarget target, RouteSchemes scheme, List<ServedRoute> guards)
+    internal ServedRoute? Find(RequestTarget target, RouteSchemes scheme, HttpRequest request, List<ServedRoute> guards)
     {
         foreach (var length in lengths)
         {
@@ -50,9 +54,9 @@ internal sealed class HostRoutes
             var key = target.LoosePath.AsSpan(0, length);
             for (var at = LowerBound(key); at < routes.Length && key.Equals(routes[at].Key, StringComparison.OrdinalIgnoreCase); at++)
             {
-                if (routes[at].Matches(target.Path))
+                if (routes[at].Matches(target, request))
                     return ForScheme(at, scheme);
-                if (routes[at].IsGuarded && routes[at].MatchesLoosely(target.LoosePath.AsSpan(length)))
+                if (routes[at].IsGuarded && routes[at].MatchesLoosely(target, request))
                     guards.Add(routes[at]);
             }
         }
@@ -63,7 +67,8 @@ internal sealed class HostRoutes
     private ServedRoute ForScheme(int at, RouteSchemes scheme)
     {
         var first = routes[at];
-        for (; at < routes.Length && routes[at].Path == first.Path && routes[at].Spec.Match == first.Spec.Match; at++)
+        for (; at < routes.Length && routes[at].Path == first.Path && routes[at].Spec.Match == first.Spec.Match
+            && routes[at].Conditions == first.Conditions; at++)
         {
             if (routes[at].Spec.Schemes == scheme || routes[at].Spec.Schemes == RouteSchemes.Both)
                 return routes[at];
@@ -93,12 +98,13 @@ internal sealed class HostRoutes
         : Rank(b).CompareTo(Rank(a)) is not 0 and var byRank ? byRank
         : string.CompareOrdinal(a.Path, b.Path) is not 0 and var byPath ? byPath
         : b.IsWithheld.CompareTo(a.IsWithheld) is not 0 and var withheldFirst ? withheldFirst
-        : a.Balancer.ServiceId.CompareTo(b.Balancer.ServiceId);
+        : a.Balancer.ServiceId.CompareTo(b.Balancer.ServiceId) is not 0 and var byService ? byService
+        : a.Position.CompareTo(b.Position);
 
-    private static int Rank(ServedRoute route) => route.Spec.Match switch
+    private static int Rank(ServedRoute route) => (route.Conditions.Length > 0 ? 2 : 0) + route.Spec.Match switch
     {
-        PathMatch.Exact => int.MaxValue,
-        PathMatch.Segments => (2 * route.Path.Length) + 1,
-        _ => route.Path == "/" ? 0 : 2 * route.Path.Length,
+        PathMatch.Exact => int.MaxValue - 2,
+        PathMatch.Segments => (4 * route.Path.Length) + 1,
+        _ => route.Path == "/" ? 0 : 4 * route.Path.Length,
     };
 }

@@ -6,7 +6,7 @@ namespace Orchestrator.Proxy.Routing;
 
 /// <summary>
 /// The path and query of a request. The path that is matched is also the one that is forwarded, so that a task cannot be sent a path
-/// which the routes have not seen.
+/// which the routes have not seen. Only a route with <see cref="Shared.Model.Routes.HttpRoute.RawPath"/> forwards another spelling.
 /// </summary>
 /// <param name="Path">In the normal form of RFC 3986, section 6.2.2, and without empty segments.</param>
 /// <param name="LoosePath">The path as the most lenient task would read it (<see cref="Loosen"/>).</param>
@@ -31,6 +31,19 @@ internal readonly record struct RequestTarget(string Path, string LoosePath, str
             ? new(path, loose, mark < 0 ? "" : EscapeQuery(target[mark..]))
             : null;
     }
+
+    /// <summary>The target as the client has sent it, with only those escapes added that a request line needs.</summary>
+    internal static RequestTarget? ParseVerbatim(string raw) =>
+        (raw is ['/', ..] ? raw : WithoutAuthority(raw)) is { } target && EscapeQuery(target).Split('?', 2) is [var path, .. var query]
+            ? new(path, path, query is [var text] ? $"?{text}" : "")
+            : null;
+
+    /// <summary>Whether any reading of the path has one. An invalid escape counts too, because its readings are not known.</summary>
+    internal static bool HasDotSegment(string path) =>
+        NormalizeEscapes(path) is not { } normal || Decode(normal).Split('/').Any(segment => segment.Split(';')[0] is "." or "..");
+
+    /// <summary>Null: the path has a dot segment, which the client may have formed from parts that the rewrite has joined.</summary>
+    internal static string? NormalizeRewritten(string path) => HasDotSegment(path) ? null : Normalize(path);
 
     /// <summary>Null: the path has an invalid escape.</summary>
     internal static string? Normalize(string path)

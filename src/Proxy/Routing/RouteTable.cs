@@ -1,5 +1,8 @@
 using System.Collections.Concurrent;
+using System.Text.RegularExpressions;
+using Microsoft.AspNetCore.Http;
 using Orchestrator.Proxy.Forwarding;
+using Orchestrator.Proxy.Guards;
 using Orchestrator.Proxy.Telemetry;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
@@ -29,18 +32,24 @@ internal sealed class RouteTable
 
     internal bool Has(ServiceId service) => services.ContainsKey(service);
 
-    /// <summary>The wildcard that matches a name. Null: the name has one label.</summary>
-    internal static string? WildcardFor(string host) =>
-        host.IndexOf('.', StringComparison.Ordinal) is > 0 and var dot ? string.Concat("*", host.AsSpan(dot)) : null;
+    /// <summary>Whether the name has routes of its own, or those of its wildcard.</summary>
+    internal bool Serves(string host) =>
+        hosts.ContainsKey(host) || (HostNames.WildcardFor(host) is { } wildcard && hosts.ContainsKey(wildcard));
+
+    /// <summary>Whether one route with raw paths gets all requests of the host, so that no spelling of a path avoids anything.</summary>
+    internal bool TakesAnyPath(string host) =>
+        (hosts.GetValueOrDefault(host) ?? hosts.GetValueOrDefault(HostNames.WildcardFor(host) ?? host)
+            ?? hosts.GetValueOrDefault(HostNames.Any))
+            ?.Only is { Spec: { RawPath: true, ForwardAuth: null, RedirectRules.Count: 0 } };
 
     /// <summary>Looks among the routes of the host, then of its wildcard, then of all hosts.</summary>
     /// <param name="guards">As in <see cref="HostRoutes.Find"/>.</param>
-    internal ServedRoute? Find(string host, RequestTarget target, RouteSchemes scheme, List<ServedRoute> guards)
+    internal ServedRoute? Find(string host, RequestTarget target, RouteSchemes scheme, HttpRequest request, List<ServedRoute> guards)
     {
-        return FindAt(host) ?? FindAt(WildcardFor(host)) ?? FindAt(HostNames.Any);
+        return FindAt(host) ?? FindAt(HostNames.WildcardFor(host)) ?? FindAt(HostNames.Any);
 
         ServedRoute? FindAt(string? name) =>
-            name is not null && hosts.TryGetValue(name, out var routes) ? routes.Find(target, scheme, guards) : null;
+            name is not null && hosts.TryGetValue(name, out var routes) ? routes.Find(target, scheme, request, guards) : null;
     }
 
     /// <summary>The routes of a host change in one step, so a path that moves to another service is never without its route.</summary>
@@ -52,7 +61,7 @@ internal sealed class RouteTable
         {
             var before = services.Remove(change.ServiceId, out var known) ? known : [];
             removed.UnionWith(before);
-            if (change.Routes.Count + change.Withheld.Count > 0)
+            if (!change.IsRemoval())
                 added.AddRange(services[change.ServiceId] = Compile(change, before, findBalancer(change.ServiceId)));
         }
 
@@ -66,7 +75,7 @@ internal sealed class RouteTable
         }
     }
 
-    /// <summary>A host and path keep their counters, and with them their rate limit's buckets.</summary>
+    /// <summary>A host and path keep their counters.</summary>
     private static ServedRoute[] Compile(ServiceRoutes service, ServedRoute[] before, BackendBalancer balancer)
     {
         balancer.ServiceName = service.ServiceName;
@@ -74,13 +83,34 @@ internal sealed class RouteTable
         var counters = new Dictionary<string, RouteCounters>(StringComparer.Ordinal);
         foreach (var route in before)
             counters[route.ToString()] = route.Counters;
-        return [.. service.Routes.Select(spec => Make(spec, false)), .. service.Withheld.Select(spec => Make(spec, true))];
+        var (patterns, position) = (new Dictionary<string, Regex>(StringComparer.Ordinal), 0);
+        var identity = FindIdentityHeaders(service.Extended);
+        var claims = service.Extended.Select(RouteClaim.From).ToHashSet();
+        return
+        [
+            .. service.Routes.Concat(service.Extended).Select(spec => Make(spec, false)),
+            .. service.Withheld.Where(spec => !claims.Contains(RouteClaim.From(spec))).Select(spec => Make(spec, true)),
+        ];
 
         ServedRoute Make(HttpRoute spec, bool isWithheld)
         {
             if (!counters.TryGetValue(spec.Host + spec.Path, out var kept))
                 counters[spec.Host + spec.Path] = kept = new();
-            return new(spec, balancer, kept, isWithheld);
+            return new(spec, balancer, kept, isWithheld, CompileOnce)
+            {
+                Position = position++, IsInMaintenance = service.IsInMaintenance, Identity = identity,
+            };
         }
+
+        Regex CompileOnce(string pattern) => patterns.TryGetValue(pattern, out var known) ? known
+            : patterns[pattern] = RoutePatterns.Compile(pattern);
     }
+
+    /// <summary>A client's own credentials are not among them: the server needs them, and so may a route without authentication.</summary>
+    private static HeaderNameSet? FindIdentityHeaders(IEnumerable<HttpRoute> routes) =>
+        routes.SelectMany(route => route.ForwardAuth?.Headers ?? [])
+            .Where(name => name.ToLowerInvariant() is not ("authorization" or "cookie"))
+            .ToList() is [_, ..] names
+            ? new(names)
+            : null;
 }

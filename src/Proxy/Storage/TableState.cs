@@ -16,6 +16,8 @@ internal sealed class TableState
     /// <summary>Null: no change has arrived yet.</summary>
     internal ProxyConfig? Config { get; private set; }
 
+    internal bool HasChallenges => !challenges.IsEmpty;
+
     /// <summary>Requests may call this during a change.</summary>
     internal string? FindKeyAuthorization(string token) => challenges.GetValueOrDefault(token)?.KeyAuthorization;
 
@@ -30,8 +32,7 @@ internal sealed class TableState
         return new()
         {
             Config = Config,
-            Routes = Merge(
-                routes, changes.Routes, r => r.ServiceId, r => r.Routes.Count + r.Withheld.Count > 0, id => new() { ServiceId = id }),
+            Routes = Merge(routes, changes.Routes, r => r.ServiceId, r => !r.IsRemoval(), id => new() { ServiceId = id }),
             Backends = Merge(backends, changes.Backends, b => b.ServiceId, b => b.Backends.Count > 0, id => new() { ServiceId = id }),
             Certificates = Merge(certificates, changes.Certificates, c => c.Host, c => c.Chain is not null, host => new() { Host = host }),
             Challenges = Merge(

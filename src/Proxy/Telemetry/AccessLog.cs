@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Proxy.Telemetry;
 
@@ -14,17 +15,23 @@ internal sealed class AccessLog
     private AccessRecord[]? ring;
     private long count;
 
+    /// <summary>Also gets each new entry; null while the cluster's setting is off.</summary>
+    internal AccessLogFile? File { get; set; }
+
     internal void Add(in AccessRecord record)
     {
-        lock (guard)
-            (ring ??= new AccessRecord[MaxEntries])[count++ % MaxEntries] = record;
+        var number = AddToRing(record with { User = null, Referer = null, UserAgent = null });
+        File?.Add(record, number);
     }
 
     /// <summary>Adds the entries of a predecessor.</summary>
     internal void Import(IEnumerable<AccessLogEntry> entries)
     {
         foreach (var e in entries)
-            Add(new(e.Time, e.Duration, e.Status, e.Client, e.Method, e.Scheme, e.Host, e.Path, e.Protocol, e.Service, e.Backend, e.Error));
+        {
+            AddToRing(
+                new(e.Time, e.Duration, e.Status, e.Client, e.Method, e.Scheme, e.Host, e.Path, e.Protocol, e.Service, e.Backend, e.Error));
+        }
     }
 
     /// <summary>A client's text, cut to the length that the log keeps.</summary>
@@ -53,10 +60,19 @@ internal sealed class AccessLog
         return entries;
     }
 
+    private long AddToRing(in AccessRecord record)
+    {
+        lock (guard)
+        {
+            (ring ??= new AccessRecord[MaxEntries])[count % MaxEntries] = record;
+            return ++count;
+        }
+    }
+
     private static bool IsSelected(AccessRecord record, AccessLogQuery query) =>
         (query.Since is null || record.Time > query.Since)
         && (query.Names.Count == 0 || query.Names.Any(
-            name => name == record.Service || name == record.Host || name == Routing.RouteTable.WildcardFor(record.Host)));
+            name => name == record.Service || name == record.Host || name == HostNames.WildcardFor(record.Host)));
 
     private static AccessLogEntry ToEntry(AccessRecord record) => new()
     {
@@ -86,4 +102,18 @@ internal sealed class AccessLog
 /// <summary>An <see cref="AccessLogEntry"/> as the ring holds it.</summary>
 internal readonly record struct AccessRecord(
     DateTimeOffset Time, TimeSpan Duration, int Status, string Client, string Method, string Scheme, string Host, string Path,
-    string Protocol, string? Service, string? Backend, string? Error);
+    string Protocol, string? Service, string? Backend, string? Error)
+{
+    // Only the file has these.
+    internal long Bytes { get; init; }
+
+    internal string? User { get; init; }
+
+    internal string? Referer { get; init; }
+
+    internal string? UserAgent { get; init; }
+
+    /// <summary>The entry of a client that was refused before the proxy had its request.</summary>
+    internal static AccessRecord Refusal(DateTimeOffset time, string client, string scheme, string host, string reason) =>
+        new(time, TimeSpan.Zero, 400, client, "-", scheme, host, "", "-", null, null, reason);
+}

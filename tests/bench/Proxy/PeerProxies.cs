@@ -2,14 +2,24 @@ namespace Orchestrator.Tests.Bench.Proxy;
 
 /// <summary>
 /// The backend and the proxies beside which orch's is measured. Each forwards the host <c>localhost</c> over kept connections, sets
-/// <c>X-Forwarded-*</c>, writes no access log, and has the certificate in <c>member.pem</c>.
+/// <c>X-Forwarded-*</c>, writes no access log unless it is asked to, and has the certificate in <c>member.pem</c>.
 /// </summary>
 internal static class PeerProxies
 {
     internal const int BackendPort = 9000;
 
-    internal static BenchServer? Backend(string folder) =>
-        StartNginx("the backend", BackendPort, 1, folder, $$"""server { listen 127.0.0.1:{{BackendPort}}; return 200 "hello"; }""");
+    /// <summary>It responds with five bytes, and at <c>/page.html</c> with the 11 KiB of the Apache license.</summary>
+    internal static BenchServer? Backend(string folder)
+    {
+        File.Copy("/usr/share/common-licenses/Apache-2.0", Path.Combine(folder, "page.html"));
+        return StartNginx("the backend", BackendPort, 1, folder, $$"""
+            server {
+              listen 127.0.0.1:{{BackendPort}};
+              location / { return 200 "hello"; }
+              location = /page.html { root {{folder}}; default_type text/html; open_file_cache max=1; }
+            }
+            """);
+    }
 
     internal static BenchServer? Nginx(string folder) => StartNginx("nginx", 8010, 0, folder, $$"""
         upstream tasks { server 127.0.0.1:{{BackendPort}}; keepalive 64; keepalive_requests 1000000; }
@@ -42,21 +52,30 @@ internal static class PeerProxies
         return BenchServer.Start("Caddy", 8020, 0, folder, "caddy", "run", "--config", "Caddyfile");
     }
 
-    internal static BenchServer? Traefik(string folder)
+    internal static BenchServer? Traefik(string folder) => TraefikWith(folder, 8030, ProxyFeature.None);
+
+    /// <summary>Its access log is buffered, as orch's is.</summary>
+    internal static BenchServer? TraefikWith(string folder, int port, ProxyFeature feature)
     {
-        File.WriteAllText(Path.Combine(folder, "routes.yml"), $$$"""
+        var middlewares = feature == ProxyFeature.Compression ? "[zip]" : "[]";
+        File.WriteAllText(Path.Combine(folder, $"routes-{port}.yml"), $$$"""
             http:
               routers:
-                plain: {rule: "Host(`localhost`)", service: tasks, entryPoints: [http]}
-                secure: {rule: "Host(`localhost`)", service: tasks, entryPoints: [https], tls: {}}
+                plain: {rule: "Host(`localhost`)", service: tasks, entryPoints: [http], middlewares: {{{middlewares}}} }
+                secure: {rule: "Host(`localhost`)", service: tasks, entryPoints: [https], middlewares: {{{middlewares}}}, tls: {}}
+              middlewares:
+                zip: {compress: {}}
               services:
                 tasks: {loadBalancer: {servers: [{url: "http://127.0.0.1:{{{BackendPort}}}"}]}}
             tls:
               certificates: [{certFile: member.pem, keyFile: member-key.pem}]
             """);
-        return BenchServer.Start(
-            "Traefik", 8030, 0, folder, "traefik", "--entrypoints.http.address=:8030", "--entrypoints.https.address=:8031",
-            "--providers.file.filename=routes.yml", "--global.checknewversion=false", "--global.sendanonymoususage=false");
+        string[] log = feature == ProxyFeature.AccessLog ? ["--accesslog.filepath=traefik.log", "--accesslog.bufferingsize=100"] : [];
+        return BenchServer.Start("Traefik", port, 0, folder,
+        [
+            "traefik", $"--entrypoints.http.address=:{port}", $"--entrypoints.https.address=:{port + 1}",
+            $"--providers.file.filename=routes-{port}.yml", "--global.checknewversion=false", "--global.sendanonymoususage=false", .. log,
+        ]);
     }
 
     private static BenchServer? StartNginx(string name, int port, int cpu, string folder, string servers)
@@ -70,4 +89,12 @@ internal static class PeerProxies
             """);
         return BenchServer.Start(name, port, cpu, folder, "nginx", "-e", "stderr", "-c", file);
     }
+}
+
+/// <summary>A feature that is switched on in both proxies of a comparison.</summary>
+internal enum ProxyFeature
+{
+    None,
+    AccessLog,
+    Compression,
 }

@@ -9,7 +9,9 @@ namespace Orchestrator.Tests.Bench.Proxy;
 
 /// <summary>
 /// The proxy beside Traefik, Caddy and nginx. The proxies have the first CPU and take turns in every round; the backend and wrk share the
-/// second. Two more of orch's proxies have 10,000 routes: one as hosts, and one as paths of a single host.
+/// second. Two more of orch's proxies have 10,000 routes: one as hosts, and one as paths of a single host. With
+/// <c>ORCH_RELEASED_BINARY</c>, that version takes part too. Then orch and Traefik are compared with their access logs, and with
+/// compression.
 /// </summary>
 internal static class ProxyBench
 {
@@ -38,9 +40,12 @@ internal static class ProxyBench
             using var certificates = new BenchCertificates(folder);
             using var backend = PeerProxies.Backend(folder) ?? throw new InvalidOperationException("the backend needs nginx on PATH");
             await backend.WaitForPortAsync();
-            await StartOrchAsync(servers, "orch", folder, []);
-            await StartOrchAsync(servers, "orch, 10,000 hosts", folder, Many(i => new() { Host = $"h{i}.shop.test" }));
-            await StartOrchAsync(servers, "orch, 10,000 paths", folder, Many(i => new() { Host = "localhost", Path = $"/p{i}" }));
+            await StartOrchAsync(servers, new("orch"), folder);
+            if (Environment.GetEnvironmentVariable("ORCH_RELEASED_BINARY") is { Length: > 0 } released)
+                await StartOrchAsync(servers, new("orch, released") { Program = released }, folder);
+            await StartOrchAsync(servers, new("orch, 10,000 hosts") { Others = Many(i => new() { Host = $"h{i}.shop.test" }) }, folder);
+            await StartOrchAsync(
+                servers, new("orch, 10,000 paths") { Others = Many(i => new() { Host = "localhost", Path = $"/p{i}" }) }, folder);
             foreach (var start in new[] { PeerProxies.Traefik, PeerProxies.Caddy, PeerProxies.Nginx })
             {
                 if (start(folder) is { } peer)
@@ -53,11 +58,23 @@ internal static class ProxyBench
             await Task.Delay(IdleTime, TimeProvider.System);
             var fresh = servers.ConvertAll(server => server.OwnMemory);
             foreach (var scheme in new[] { "http", "https" })
-                await CompareAsync(servers, scheme, rounds, seconds, folder);
+                await CompareAsync(servers, new(scheme, "/p5000x/item", rounds, seconds), folder);
             await Task.Delay(IdleTime, TimeProvider.System);
             Console.WriteLine("own memory when idle, MiB: before the load, after it");
             foreach (var (server, before) in servers.Zip(fresh))
                 Console.WriteLine($"  {server.Name,-20} {before,6:F1} {server.OwnMemory,6:F1}");
+            foreach (var feature in new[] { ProxyFeature.AccessLog, ProxyFeature.Compression })
+            {
+                await StartOrchAsync(servers, new($"orch, {feature}") { Feature = feature }, folder);
+                if (PeerProxies.TraefikWith(folder, 8100 + (2 * servers.Count), feature) is not { } traefik)
+                    break;
+                servers.Add(traefik);
+                await traefik.WaitForPortAsync();
+                var path = feature == ProxyFeature.Compression ? "/page.html" : "/item";
+                foreach (var scheme in new[] { "http", "https" })
+                    await CompareAsync(servers[^2..], new(scheme, path, rounds, seconds), folder);
+            }
+
             return 0;
         }
         finally
@@ -70,18 +87,21 @@ internal static class ProxyBench
     private static HttpRoute[] Many(Func<int, HttpRoute> route) => [.. Enumerable.Range(1, ManyRoutes - 1).Select(route)];
 
     /// <summary>Starts a proxy with the measured route and a service for each other one, and prints the time of one change.</summary>
-    private static async Task StartOrchAsync(List<BenchServer> servers, string name, string folder, HttpRoute[] others)
+    private static async Task StartOrchAsync(List<BenchServer> servers, OrchOptions options, string folder)
     {
-        var port = 8000 + (2 * servers.Count);
+        var (name, port) = (options.Name, 8100 + (2 * servers.Count));
         var directory = Path.Combine(folder, $"proxy-{port}");
-        var server = BenchServer.Start(name, port, 0, folder, OrchBinary.Path, "proxy", "--dir", directory)
-            ?? throw new InvalidOperationException($"{OrchBinary.Path} does not exist");
+        var server = BenchServer.Start(name, port, 0, folder, options.Program, "proxy", "--dir", directory)
+            ?? throw new InvalidOperationException($"{options.Program} does not exist");
         servers.Add(server);
         var client = new ProxyClient(directory, TimeProvider.System);
         await server.WaitAsync(async () => await client.StatusAsync(CancellationToken.None) is not null);
-        var table = Services([new() { Host = "localhost", Schemes = RouteSchemes.Both }, .. others]) with
+        HttpRoute measured =
+            new() { Host = "localhost", Schemes = RouteSchemes.Both, Compress = options.Feature == ProxyFeature.Compression };
+        var table = Services([measured, .. options.Others]) with
         {
-            Complete = true, Config = new() { HttpPort = port, HttpsPort = port + 1 },
+            Complete = true,
+            Config = new() { HttpPort = port, HttpsPort = port + 1, AccessLog = options.Feature == ProxyFeature.AccessLog },
             Certificates = [new() { Host = "localhost", Chain = Read(folder, "member.pem"), Key = Read(folder, "member-key.pem") }],
         };
         await client.ApplyAsync(table, CancellationToken.None);
@@ -115,15 +135,16 @@ internal static class ProxyBench
         ],
     };
 
-    private static async Task CompareAsync(List<BenchServer> servers, string scheme, int rounds, int seconds, string folder)
+    private static async Task CompareAsync(List<BenchServer> servers, Load load, string folder)
     {
+        var (scheme, path, rounds, seconds) = load;
         var runs = servers.ConvertAll(_ => new List<WrkRun>());
         for (var round = -1; round < rounds; round++)
         {
             foreach (var (server, own) in servers.Zip(runs))
             {
                 // The first round warms up. The path is as long as most of the 10,000, so their lookup takes all its steps.
-                var run = await WrkRun.MeasureAsync(server, server.Url(scheme) + "/p5000x/item", round < 0 ? 1 : seconds, folder);
+                var run = await WrkRun.MeasureAsync(server, server.Url(scheme) + path, round < 0 ? 1 : seconds, folder);
                 if (round >= 0)
                     own.Add(run);
             }
@@ -139,5 +160,18 @@ internal static class ProxyBench
 
             double Median(Func<WrkRun, double> figure) => BenchReport.Median([.. own.Select(figure)]);
         }
+    }
+
+    private sealed record Load(string Scheme, string Path, int Rounds, int Seconds);
+
+    /// <summary>The settings of one of orch's proxies.</summary>
+    private sealed record OrchOptions(string Name)
+    {
+        internal string Program { get; init; } = OrchBinary.Path;
+
+        /// <summary>The routes beside the measured one.</summary>
+        internal HttpRoute[] Others { get; init; } = [];
+
+        internal ProxyFeature Feature { get; init; }
     }
 }

@@ -23,7 +23,7 @@ internal sealed record WrkRun(double Rate, double P99, double Cpu)
         var script = Path.Combine(folder, "report.lua");
         await File.WriteAllTextAsync(script, Script);
         var before = CpuTime.ReadSeconds(server.Pid);
-        string[] arguments = ["-c", "1", "wrk", "-t1", "-c32", $"-d{seconds}s", "-s", script, url];
+        string[] arguments = ["-c", "1", "wrk", "-t1", "-c32", $"-d{seconds}s", "-s", script, "-H", "Accept-Encoding: gzip", url];
 
         // With OpenSSL's defaults wrk offers X25519, as browsers do. A host may prefer P-384, which makes a handshake five times as long.
         using var wrk = Process.Start(new ProcessStartInfo("taskset", arguments)

@@ -23,6 +23,46 @@ public sealed class ClientTlsTests
         Assert.Equal(("a.b.shop.test", "the server name has no certificate"), (logged.Host, logged.Error));
     }
 
+    [Theory]
+    [InlineData("xn--bcher-kva.test", "xn--bcher-kva.test")]
+    [InlineData("xn--strae-oqa.xn--p1ai.test", "*.xn--p1ai.test")]
+    public async Task An_international_name_gets_its_certificate_and_its_route(string name, string certificate)
+    {
+        await using var task = await FakeTask.EchoAsync();
+        await using var proxy = await StartAsync();
+        await proxy.ApplyAsync(
+            Service("web", [Secure with { Host = name }], task.Backend) with { Certificates = [Certificate(certificate)] });
+
+        Assert.StartsWith("HTTP/1.1 200", await proxy.GetAsync("/", "", name, await proxy.HandshakeAsync(name)));
+    }
+
+    [Fact]
+    public async Task A_trusted_load_balancer_needs_no_server_name_and_other_clients_need_a_default_certificate()
+    {
+        await using var task = await FakeTask.EchoAsync();
+        await using var proxy = await StartAsync();
+        await proxy.ServeAsync(Secure, task.Backend);
+        await Assert.ThrowsAsync<AuthenticationException>(() => proxy.HandshakeAsync(""));
+
+        await proxy.ApplyAsync(new() { Config = proxy.Config with { TrustedProxies = ["127.0.0.1"] } });
+        Assert.StartsWith("HTTP/1.1 200", await proxy.GetAsync("/", connection: await proxy.HandshakeAsync("")));
+        await proxy.ApplyAsync(new() { Config = proxy.Config with { DefaultCertificate = "own" }, Certificates = [Certificate("*")] });
+
+        var tls = await proxy.HandshakeAsync("unknown.test");
+        Assert.Equal("CN=*", tls.RemoteCertificate!.Subject);
+        Assert.StartsWith("HTTP/1.1 200", await proxy.GetAsync("/", connection: tls));
+    }
+
+    [Fact]
+    public async Task A_CDN_gets_the_token_of_a_first_order_by_HTTPS()
+    {
+        await using var proxy = await StartAsync();
+        await proxy.ApplyAsync(Service("web", [Secure with { Host = "new.test" }]) with { Challenges = [new("token", "token.key")] });
+
+        Assert.Equal("token.key", await proxy.Http.GetStringAsync("https://new.test/.well-known/acme-challenge/token"));
+        await Assert.ThrowsAsync<AuthenticationException>(() => proxy.HandshakeAsync("unrouted.test"));
+    }
+
     [Fact]
     public async Task A_host_is_served_only_on_a_connection_with_its_certificate()
     {

@@ -65,7 +65,7 @@ public sealed class OverloadTests
         Assert.Equal(connections, new MemoryBudget(hostBytes).MaxConnections);
 
     [Fact]
-    public async Task The_kernel_ends_the_connection_of_a_client_that_does_not_read()
+    public async Task The_kernel_keeps_the_connection_of_a_client_that_pauses_in_reading()
     {
         var accepted = new TaskCompletionSource<Socket>(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var listener = new SharedListener(TcpListeners.Open(new IPEndPoint(IPAddress.Loopback, 0)));
@@ -75,7 +75,7 @@ public sealed class OverloadTests
         await client.ConnectAsync(IPAddress.Loopback, listener.Port!.Value);
 
         using var socket = await accepted.Task.WaitAsync(TestTimeout.Default, TimeProvider.System);
-        Assert.Equal((60_000, true), (RetryTests.UserTimeout(socket), socket.NoDelay));
+        Assert.Equal((0, true), (RetryTests.UserTimeout(socket), socket.NoDelay));
     }
 
     [Fact]

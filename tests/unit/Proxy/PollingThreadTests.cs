@@ -2,8 +2,8 @@ using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Proxy;
-using Orchestrator.Proxy.Forwarding;
 using Orchestrator.Proxy.Listening;
+using Orchestrator.Proxy.Upstream;
 
 namespace Orchestrator.Tests.Unit.Proxy;
 

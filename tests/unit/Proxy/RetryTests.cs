@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Orchestrator.Proxy;
 using Orchestrator.Proxy.Forwarding;
+using Orchestrator.Proxy.Upstream;
 using Orchestrator.Shared.Model.Routes;
 using static Orchestrator.Tests.Unit.Proxy.TestProxy;
 
@@ -201,7 +202,9 @@ public sealed class RetryTests
             accepted.Dispose();
         }
 
-        var failure = await Assert.ThrowsAnyAsync<IOException>(() => stream.ReadAsync(new byte[1]).AsTask());
+        var failure = await Record.ExceptionAsync(async () => Assert.Equal(0, await stream.ReadAsync(new byte[1])))
+            ?? stream.DescribeClose();
+        Assert.IsType<IOException>(failure, exactMatch: false);
         Assert.Equal(closesFirst, failure is StaleConnectionException);
     }
 

@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Http;
 using Orchestrator.Proxy;
 using Orchestrator.Proxy.Routing;
 using Orchestrator.Shared.Model.Routes;
@@ -112,5 +113,5 @@ public sealed class RouteTableTests
     private void Add(string service, HttpRoute route) => table.Apply(TestProxy.Service(service, [route]));
 
     private ServedRoute? Find(string host, string path, List<ServedRoute> guards) =>
-        table.Routes.Find(host, RequestTarget.Parse(path)!.Value, RouteSchemes.Https, guards);
+        table.Routes.Find(host, RequestTarget.Parse(path)!.Value, RouteSchemes.Https, new DefaultHttpContext().Request, guards);
 }

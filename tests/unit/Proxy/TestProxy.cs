@@ -186,6 +186,20 @@ internal sealed class TestProxy : IAsyncDisposable
         return Encoding.Latin1.GetString(received.ToArray());
     }
 
+    /// <summary>Returns all that has arrived by the time that the text is among it.</summary>
+    internal async Task<string> ReadUntilAsync(Socket socket, string part)
+    {
+        var (text, buffer) = ("", new byte[4096]);
+        while (!text.Contains(part, StringComparison.Ordinal))
+        {
+            var count = await socket.ReceiveAsync(buffer, Deadline);
+            Assert.True(count > 0, $"the connection has ended after: {text}");
+            text += Encoding.Latin1.GetString(buffer, 0, count);
+        }
+
+        return text;
+    }
+
     internal Task<string> GetAsync(string target, string headers = "", string host = Host, Stream? connection = null) =>
         SendAsync($"GET {target} HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n{headers}\r\n", connection);
 

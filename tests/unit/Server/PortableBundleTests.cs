@@ -11,7 +11,7 @@ public sealed class PortableBundleTests
     {
         PortableBundle.LoadReferences(Assembly.Load("Orchestrator.Proxy"), []);
         Assert.Superset(
-            new HashSet<string?> { "Yarp.ReverseProxy", "Cronos", "System.IO.Compression.Brotli" },
+            new HashSet<string?> { "Cronos", "System.IO.Compression.Brotli" },
             AssemblyLoadContext.Default.Assemblies.Select(assembly => assembly.GetName().Name).ToHashSet());
     }
 }

@@ -1,9 +1,10 @@
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Streams;
 
-namespace Orchestrator.Proxy.Forwarding;
+namespace Orchestrator.Proxy.Upstream;
 
 /// <summary>
 /// A connection to a task, which can prove that a request that failed has not reached the task. A task may close an idle connection
@@ -17,7 +18,6 @@ internal sealed class BackendStream(Socket socket, bool isPlainHttp1) : AsyncFor
     internal const int MinReceiveWindow = 16 << 10;
 
     private const int TcpInfo = 11;
-    private const int TcpUserTimeout = 18;
 
     /// <summary>The offset of tcpi_bytes_acked in struct tcp_info (linux/tcp.h).</summary>
     private const int BytesAckedOffset = 120;
@@ -25,11 +25,13 @@ internal sealed class BackendStream(Socket socket, bool isPlainHttp1) : AsyncFor
     /// <summary>The kernel counts the SYN as a byte.</summary>
     private long sent = 1;
 
-    /// <summary>The bytes that were sent before the task last sent any. The bytes after them are the request without a response.</summary>
     private long sentBeforeRequest = 1;
 
     /// <summary>The kernel reports a reset or a timeout once. Later calls then look as if a FIN had come.</summary>
     private volatile bool hasFailed;
+
+    /// <summary>A write that is under way may have been given the reset.</summary>
+    private volatile bool isSending;
 
     private bool hasUserTimeout = true;
 
@@ -37,10 +39,31 @@ internal sealed class BackendStream(Socket socket, bool isPlainHttp1) : AsyncFor
 
     public override bool CanWrite => true;
 
-    /// <remarks>
-    /// The end of the stream within a request is an exception. <see cref="SocketsHttpHandler"/> would otherwise repeat a request without a
-    /// body by itself, also a POST, and always at the same task.
-    /// </remarks>
+    internal void BeginRequest() => sentBeforeRequest = sent;
+
+    internal void TryShutDownSending()
+    {
+        try
+        {
+            socket.Shutdown(SocketShutdown.Send);
+        }
+        catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
+        {
+            // The connection has ended, which a read reports.
+        }
+    }
+
+    /// <summary>The exception for a close before the first byte of a response.</summary>
+    internal IOException DescribeClose()
+    {
+        Span<byte> info = stackalloc byte[BytesAckedOffset + sizeof(long)];
+        return isPlainHttp1 && !isSending && !hasFailed
+            && socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpInfo, info) == info.Length
+            && MemoryMarshal.Read<long>(info[BytesAckedOffset..]) <= sentBeforeRequest
+                ? new StaleConnectionException("the task had closed the connection before the request arrived")
+                : new IOException("the task has closed the connection");
+    }
+
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -54,12 +77,7 @@ internal sealed class BackendStream(Socket socket, bool isPlainHttp1) : AsyncFor
             throw Describe(failure);
         }
 
-        if (count > 0)
-            sentBeforeRequest = sent;
-        else if (isPlainHttp1 && !buffer.IsEmpty && sent > sentBeforeRequest)
-            throw DescribeClose();
-
-        // Not before the read: SocketsHttpHandler finds a closed connection by a read that completes at once.
+        // Not before the read: a closed connection is found by a read that completes at once.
         if (count > 0 && PollingThread.MustYield(GetHashCode()))
             await Task.Yield();
         return count;
@@ -69,13 +87,14 @@ internal sealed class BackendStream(Socket socket, bool isPlainHttp1) : AsyncFor
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
         sent += buffer.Length;
+        isSending = true;
         try
         {
             // The user timeout also ends a connection whose window stays closed, and a task may pause while it reads an upload.
             if (hasUserTimeout && sent - sentBeforeRequest > MinReceiveWindow)
             {
                 hasUserTimeout = false;
-                socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpUserTimeout, BitConverter.GetBytes(0));
+                TcpKeepAlive.ClearUserTimeout(socket);
             }
 
             while (!buffer.IsEmpty)
@@ -83,8 +102,12 @@ internal sealed class BackendStream(Socket socket, bool isPlainHttp1) : AsyncFor
         }
         catch (SocketException failure)
         {
+            hasFailed |= failure.SocketErrorCode != SocketError.Shutdown;
+            isSending = false;
             throw Describe(failure);
         }
+
+        isSending = false;
     }
 
     public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -104,16 +127,7 @@ internal sealed class BackendStream(Socket socket, bool isPlainHttp1) : AsyncFor
         hasFailed = true;
         return new(failure.Message, failure);
     }
-
-    private IOException DescribeClose()
-    {
-        Span<byte> info = stackalloc byte[BytesAckedOffset + sizeof(long)];
-        return !hasFailed && socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, TcpInfo, info) == info.Length
-            && MemoryMarshal.Read<long>(info[BytesAckedOffset..]) <= sentBeforeRequest
-                ? new StaleConnectionException()
-                : new IOException("the task has closed the connection");
-    }
 }
 
-/// <summary>The task had closed the connection before the request arrived.</summary>
-internal sealed class StaleConnectionException() : IOException("the task had closed the connection before the request arrived");
+/// <summary>The task has certainly not acted on the request.</summary>
+internal sealed class StaleConnectionException(string message) : IOException(message);

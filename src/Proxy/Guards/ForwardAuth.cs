@@ -1,0 +1,109 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Primitives;
+using Orchestrator.Proxy.Forwarding;
+using Orchestrator.Proxy.Upstream;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Routes;
+
+namespace Orchestrator.Proxy.Guards;
+
+/// <summary>Asks a service whether a request may pass, with the headers that Traefik and Caddy send for that.</summary>
+internal sealed class ForwardAuth
+{
+    internal static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>They belong to the body, or some servers would take them for the request's address.</summary>
+    private static readonly HeaderNameSet Omitted =
+        new(["Content-Length", "Content-Type", "Expect", "Trailer", "X-Original-*", "X-Rewrite-Url", "X-Forwarded-Method",
+            "X-Forwarded-Uri"]);
+
+    private readonly ForwardAuthConfig config;
+    private readonly HeaderNameSet granted;
+    private readonly HttpRoute server;
+    private readonly string path;
+    private readonly string query;
+
+    internal ForwardAuth(ForwardAuthConfig config)
+    {
+        (this.config, granted) = (config, new(config.Headers));
+        server = new() { Port = config.Port, Protocol = config.Protocol, Timeout = Timeout };
+        (path, query) = config.Path?.Split('?', 2) is [var before, var after] ? (before, $"?{after}") : (config.Path ?? "/", "");
+    }
+
+    internal ServiceId Service => new(config.Service);
+
+    /// <summary>Whether the header stays in a request although a prefix of granted headers matches it.</summary>
+    internal static bool IsReserved(string name) => ForwardedHeaders.IsOwn(name) || IsFraming(name);
+
+    /// <summary>The request has passed if the call does not fail, and the client has got no response.</summary>
+    internal ServiceCall Ask(Exchange exchange, BackendBalancer balancer)
+    {
+        var request = exchange.Http.Request;
+        var headers = new HeaderDictionary();
+        foreach (var (name, values) in request.Headers)
+        {
+            if (!Omitted.Includes(name))
+                headers[name] = values;
+        }
+
+        // A load balancer may have passed on the client's X-Forwarded-Host, and the server's rules must see the host of the route.
+        headers["X-Forwarded-Host"] = request.Headers.Host;
+        headers["X-Forwarded-Method"] = exchange.Method;
+        headers["X-Forwarded-Uri"] = exchange.Target.Path + exchange.Target.Query;
+        return new(balancer, new(server, HttpMethods.Get, path, query, headers)) { Admit = response => Admit(exchange, response) };
+    }
+
+    private bool Admit(Exchange exchange, HttpResponse response)
+    {
+        if (response.StatusCode is < 200 or > 299)
+        {
+            exchange.Error = "the forward authentication has not admitted the request";
+            return false;
+        }
+
+        var headers = exchange.Http.Request.Headers;
+        RequestHeaders.Remove(headers, (name, _) => granted.Includes(name) && !IsReserved(name));
+        foreach (var (name, values) in response.Headers)
+        {
+            if (granted.Includes(name) && !IsFraming(name))
+                headers[name] = values;
+        }
+
+        foreach (var cookie in response.Headers.SetCookie)
+        {
+            if (config.Cookies.Contains(cookie!.Split('=', 2)[0].Trim(), StringComparer.Ordinal))
+                exchange.Cookies = StringValues.Concat(exchange.Cookies, cookie);
+        }
+
+        response.Clear();
+        return true;
+    }
+
+    private static bool IsFraming(string name) =>
+        HopByHop.Includes(name) || HopByHop.Is(name, "Content-Length") || HopByHop.Is(name, "Host");
+}
+
+/// <summary>
+/// Names of headers, and prefixes that end in <c>*</c>. CGI and its heirs read other signs as a hyphen, and so does this.
+/// </summary>
+internal sealed class HeaderNameSet(IEnumerable<string> patterns)
+{
+    private readonly string[] patterns = [.. patterns.Distinct(StringComparer.OrdinalIgnoreCase)];
+
+    internal bool Includes(string name)
+    {
+        foreach (var pattern in patterns)
+        {
+            var length = pattern is [.., '*'] ? pattern.Length - 1 : pattern.Length;
+            var matches = length < pattern.Length ? name.Length >= length : name.Length == length;
+            for (var at = 0; matches && at < length; at++)
+                matches = Fold(name[at]) == Fold(pattern[at]);
+            if (matches)
+                return true;
+        }
+
+        return false;
+    }
+
+    private static char Fold(char c) => char.IsAsciiLetterOrDigit(c) ? char.ToLowerInvariant(c) : '-';
+}

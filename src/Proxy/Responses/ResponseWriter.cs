@@ -1,0 +1,143 @@
+using System.Buffers;
+using System.Globalization;
+using System.IO.Pipelines;
+using System.Runtime.CompilerServices;
+using System.Text;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Orchestrator.Shared.Streams;
+
+namespace Orchestrator.Proxy.Responses;
+
+/// <summary>Writes the body of a task's response to the client. An exchange uses it for one response after the other.</summary>
+/// <remarks>It writes the chunks of HTTP/1.1 itself, because Kestrel's own end with no place for trailers.</remarks>
+internal sealed class ResponseWriter(Exchange exchange) : IDisposable
+{
+    private Stream? compressor;
+    private bool isChunked;
+    private bool isAbandoned;
+
+    /// <summary>The bytes of the task that were written since the last flush.</summary>
+    internal int Unflushed { get; private set; }
+
+    private HttpResponse Response => exchange.Http.Response;
+
+    internal ResponseWriter Begin(bool hasBody)
+    {
+        (Unflushed, isChunked, isAbandoned) = (0, false, false);
+        if (!hasBody)
+            return this;
+        if (exchange.Route!.Spec.Compress)
+            compressor = ResponseCompression.Begin(Response, exchange.AcceptedCodings, new CompressedOutput(this));
+        isChunked = HttpProtocol.IsHttp11(exchange.Http.Request.Protocol)
+            && (Response.ContentLength is null || Response.Headers.Trailer.Count > 0);
+        if (isChunked)
+            (Response.ContentLength, Response.Headers.TransferEncoding) = (null, "chunked");
+        return this;
+    }
+
+    /// <summary>Copies the part, and waits for nothing but Kestrel's callbacks at the response's start.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    internal async ValueTask WriteAsync(ReadOnlyMemory<byte> part)
+    {
+        await Response.StartAsync(CancellationToken.None);
+        Unflushed += part.Length;
+        if (compressor is not null)
+            compressor.Write(part.Span);
+        else
+            Frame(part.Span);
+    }
+
+    /// <summary>False if the client has left.</summary>
+    /// <param name="endsBlock">The client has to be able to decompress all that was written, because more may take long.</param>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    internal async ValueTask<bool> FlushAsync(bool endsBlock)
+    {
+        try
+        {
+            await Response.StartAsync(CancellationToken.None);
+            if (endsBlock)
+                compressor?.Flush();
+            Unflushed = 0;
+            return !(await Response.BodyWriter.FlushAsync(CancellationToken.None)).IsCompleted;
+        }
+        catch (Exception gone) when (gone is IOException or OperationCanceledException)
+        {
+            return false;
+        }
+    }
+
+    /// <inheritdoc cref="FlushAsync"/>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    internal async ValueTask<bool> EndAsync(IHeaderDictionary? trailers)
+    {
+        if (compressor is not null || isChunked)
+            await Response.StartAsync(CancellationToken.None);
+        compressor?.Dispose();
+        compressor = null;
+        if (isChunked)
+            WriteLastChunk(Response.BodyWriter, trailers);
+        else if (trailers is not null)
+            AddTrailers(trailers);
+
+        // Kestrel sends the rest of an HTTP/2 response together with the end of its stream.
+        return HttpProtocol.IsHttp2(exchange.Http.Request.Protocol) || !Response.HasStarted || await FlushAsync(endsBlock: false);
+    }
+
+    /// <summary>A response that was cut gets no end of its compressed data.</summary>
+    public void Dispose()
+    {
+        isAbandoned = true;
+        compressor?.Dispose();
+        compressor = null;
+    }
+
+    private static void WriteLastChunk(PipeWriter output, IHeaderDictionary? trailers)
+    {
+        output.Write("0\r\n"u8);
+        if (trailers is not null)
+        {
+            foreach (var (name, values) in trailers)
+                Encoding.Latin1.GetBytes($"{name}: {values}\r\n", output);
+        }
+
+        output.Write("\r\n"u8);
+    }
+
+    private void AddTrailers(IHeaderDictionary trailers)
+    {
+        if (exchange.Http.Features.Get<IHttpResponseTrailersFeature>()?.Trailers is not { IsReadOnly: false } target)
+        {
+            exchange.Error ??= "the proxy cannot pass on this response's trailers";
+            return;
+        }
+
+        foreach (var (name, values) in trailers)
+            target[name] = values;
+    }
+
+    private void Frame(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.IsEmpty || isAbandoned)
+            return;
+        var output = Response.BodyWriter;
+        exchange.SentBytes += bytes.Length;
+        if (isChunked)
+        {
+            bytes.Length.TryFormat(output.GetSpan(2 * sizeof(int)), out var digits, "x", CultureInfo.InvariantCulture);
+            output.Advance(digits);
+            output.Write("\r\n"u8);
+        }
+
+        output.Write(bytes);
+        if (isChunked)
+            output.Write("\r\n"u8);
+    }
+
+    private sealed class CompressedOutput(ResponseWriter writer) : ForwardStream
+    {
+        public override bool CanWrite => true;
+
+        public override void Write(ReadOnlySpan<byte> buffer) => writer.Frame(buffer);
+    }
+}
