@@ -43,7 +43,7 @@ internal static class ArgumentNormalizer
             {
                 var options = command.Options.Concat(root.Options).ToList();
                 tokens.AddRange(Flag(word, options, path));
-                if (!TakesNext(word, options))
+                if (!TakesNext(word, options) || OmitsValue(word, options, args.ElementAtOrDefault(at + 1)))
                     continue;
                 if (++at == args.Count)
                     throw new CommandException(
@@ -117,6 +117,10 @@ internal static class ArgumentNormalizer
         return option is not null && !IsSwitch(option) && option.Arity.MaximumNumberOfValues > 0
             && !AttachedValue(token, options);
     }
+
+    /// <summary>A flag whose value is optional has none before another flag, or at the end.</summary>
+    private static bool OmitsValue(string token, List<Option> options, string? next) =>
+        next is null or ['-', ..] && options.Exists(option => option.Name == token && option.Arity.Equals(ArgumentArity.ZeroOrOne));
 
     internal static bool IsSwitch(Option option) => option.ValueType == typeof(bool) || option.ValueType == typeof(bool?);
 

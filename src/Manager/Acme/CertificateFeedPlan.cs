@@ -1,4 +1,6 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.RouteCertificates;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Acme;
@@ -14,6 +16,8 @@ internal static class CertificateFeedPlan
         var (certificates, removed, added) = (new List<HostCertificate>(), new List<HttpChallenge>(), new List<HttpChallenge>());
         foreach (var host in CertificateNeed.ChangedHosts(sent, state))
         {
+            if (host == HostNames.Any)
+                continue;
             var (before, after) = (Entries(sent, host), Entries(state, host));
             if (before.Certificate != after.Certificate)
                 certificates.Add(after.Certificate);
@@ -23,13 +27,22 @@ internal static class CertificateFeedPlan
                 added.Add(present);
         }
 
+        if (Default(state) is var fallback && fallback != Default(sent))
+            certificates.Add(fallback);
         return (certificates, [.. removed, .. added]);
+    }
+
+    private static HostCertificate Default(ClusterState state)
+    {
+        var secret = state.RouteIndex.IsEmpty ? null : state.SecretData(state.RouteIndex.Config.FindCertificateSecret());
+        var chain = secret is null ? null : SecretCertificate.Read(secret, secret).Chain;
+        return new() { Host = HostNames.Any, Chain = chain?.Chain, Key = chain?.Key };
     }
 
     private static (HostCertificate Certificate, HttpChallenge? Challenge) Entries(ClusterState state, string host)
     {
         var need = CertificateNeed.Find(state, host);
-        var served = need?.Served(state);
+        var served = need?.Own(state);
         return (
             new() { Host = host, Chain = served?.Chain, Key = served?.Key },
             need is not null && state.SiteCertificates.GetValueOrDefault(host)?.Challenge is { Hook: null } open

@@ -16,6 +16,8 @@ internal static class CertificateOverviews
             return null;
         var served = need.Served(state);
         var isQueued = false;
+        if (need.Wildcard is { } wildcard)
+            (need, route) = (wildcard, wildcard.Route);
         var (nextOrder, problem) = need.Source == CertificateSource.Secret ? (null, SecretProblem(state, need, route, now))
             : ClusterCapabilities.SiteCertificates.Check(state.NodeIndex.Outdated.Values) is [var outdated, ..] ? (null, outdated.Message)
             : Progress(state, need, now, ref isQueued);

@@ -19,9 +19,9 @@ internal static class CertificatePlan
     {
         var record = state.SiteCertificates.GetValueOrDefault(host) ?? new() { Host = host };
         var need = CertificateNeed.Find(state, host);
-        var served = need?.Served(state);
-        var canOrder = need is { Source: CertificateSource.Acme } && need.FindBlocker(state) is null;
-        var hook = HostNames.IsWildcard(host) ? state.Swarm?.Spec.Acme?.DnsHook : null;
+        var served = need?.Own(state);
+        var canOrder = need is { Source: CertificateSource.Acme, Wildcard: null } && need.FindBlocker(state) is null;
+        var hook = need?.FindHook(state);
 
         var tidied = Retain(DropObsolete(state, record), need, now) with
         {
@@ -34,7 +34,7 @@ internal static class CertificatePlan
             return new() { Edit = tidied };
 
         var decision = isChallengeOver ? new() { Step = CertificateStep.CleanUp }
-            : canOrder ? PlanAcme(state, record, schedule, now)
+            : canOrder ? PlanAcme(state, record, schedule, need!.UsesDns, now)
             : need?.Source == CertificateSource.Private ? Due(CertificateStep.Sign, NextOrder(state, record, now), now)
             : new CertificateDecision { WakeAt = record.UnusedSince + Retention };
         var alertAt = now < served?.WarnAt ? served?.WarnAt : now < served?.NotAfter ? served?.NotAfter : null;
@@ -66,7 +66,7 @@ internal static class CertificatePlan
     /// <summary>A certificate of the private CA costs nothing, so it is not kept.</summary>
     private static SiteCertificate Retain(SiteCertificate record, CertificateNeed? need, DateTimeOffset now)
     {
-        if (need is { Source: not CertificateSource.Secret })
+        if (need is { Source: not CertificateSource.Secret, Wildcard: null })
             return record with { UnusedSince = null };
         var isWorthless = record is { Issued: null, Order: null, Failure: null } || HostNames.IsPrivate(record.Host);
         return isWorthless || record.UnusedSince + Retention <= now
@@ -74,12 +74,13 @@ internal static class CertificatePlan
             : record with { UnusedSince = record.UnusedSince ?? now };
     }
 
-    private static CertificateDecision PlanAcme(ClusterState state, SiteCertificate record, HostSchedule schedule, DateTimeOffset now)
+    private static CertificateDecision PlanAcme(
+        ClusterState state, SiteCertificate record, HostSchedule schedule, bool usesDns, DateTimeOffset now)
     {
-        var (orderAt, isWildcard) = (NextOrder(state, record, now), HostNames.IsWildcard(record.Host));
+        var orderAt = NextOrder(state, record, now);
         if (record.Order is not null)
         {
-            var advance = isWildcard ? CertificateStep.AdvanceWithHook : CertificateStep.Advance;
+            var advance = usesDns ? CertificateStep.AdvanceWithHook : CertificateStep.Advance;
             return Due(advance, Decision.Later(orderAt, schedule.PollAt), now);
         }
 
@@ -89,7 +90,7 @@ internal static class CertificatePlan
             return order;
 
         var check = new CertificateDecision();
-        if (!isWildcard && record.Failure is { Refusals: > 0 and <= RetryPlan.MaxEarlyRetries, HasNewAddresses: false } failure)
+        if (!usesDns && record.Failure is { Refusals: > 0 and <= RetryPlan.MaxEarlyRetries, HasNewAddresses: false } failure)
         {
             var interval = TimeSpan.FromMinutes(Math.Min(failure.Refusals, 5));
             check = Due(CertificateStep.CheckAddresses, Decision.Later(schedule.AddressesCheckedAt, failure.At) + interval, now);

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
 
 namespace Orchestrator.Manager.Acme;
 
@@ -17,7 +18,8 @@ internal sealed class CertificateQueue
     /// <summary>Takes the hosts that the difference to the last state concerns. New settings or a new CA concern all.</summary>
     internal void Follow(ClusterState state, DateTimeOffset now)
     {
-        if (!ReferenceEquals(state.Swarm, seen.Swarm) || !ReferenceEquals(state.PrivateCas, seen.PrivateCas))
+        if (!ReferenceEquals(state.Swarm, seen.Swarm) || !ReferenceEquals(state.PrivateCas, seen.PrivateCas)
+            || ProxySecrets.FindAcmeVersion(state) != ProxySecrets.FindAcmeVersion(seen))
             seen = ClusterState.Empty;
         foreach (var host in CertificateNeed.ChangedHosts(seen, state).Concat(UpdatedHosts(state)))
             changed.Add(host);

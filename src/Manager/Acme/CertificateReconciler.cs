@@ -147,7 +147,7 @@ internal sealed class CertificateReconciler(StepRunner runner, DateTimeOffset si
         else if (RetryPlan.RetryAt(state, account.Failure, null, now) is var retryAt && retryAt > now)
             return retryAt;
         else
-            wakeup.SetAfter(registration = runner.RegisterAsync(account, AccountPlan.Email(config), stop));
+            wakeup.SetAfter(registration = runner.RegisterAsync(state, account, stop));
         return null;
     }
 

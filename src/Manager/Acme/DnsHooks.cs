@@ -1,5 +1,7 @@
 using Orchestrator.Manager.Acme.Protocol;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Acme;
 
@@ -7,11 +9,30 @@ namespace Orchestrator.Manager.Acme;
 /// <param name="Record">The TXT record's name, with a final dot.</param>
 internal sealed record DnsHookCall(string Hook, string Action, string Record, string Value)
 {
-    internal static DnsHookCall Present(string hook, string wildcard, string value) => new(hook, "present", RecordFor(wildcard), value);
+    internal const string PresentAction = "present";
 
-    internal static DnsHookCall CleanUp(string hook, string wildcard, string value) => new(hook, "cleanup", RecordFor(wildcard), value);
+    private const string Label = "_acme-challenge.";
 
-    private static string RecordFor(string wildcard) => $"_acme-challenge{wildcard[1..]}.";
+    /// <summary>No file of a hook has a colon in its name.</summary>
+    private const string ProviderPrefix = "lexicon:";
+
+    /// <summary>The provider that stands in place of a hook; null for a hook.</summary>
+    internal string? Provider => Hook.StartsWith(ProviderPrefix, StringComparison.Ordinal) ? Hook[ProviderPrefix.Length..] : null;
+
+    /// <summary>The secret with the provider's login.</summary>
+    internal byte[]? Login { get; init; }
+
+    internal string Domain => Record[Label.Length..^1];
+
+    /// <summary>Null if the settings name neither a hook nor a provider.</summary>
+    internal static string? FindHook(AcmeConfig? config) =>
+        config?.DnsProvider is { } provider ? ProviderPrefix + provider : config?.DnsHook is { Length: > 0 } hook ? hook : null;
+
+    internal static DnsHookCall Present(string hook, string host, string value) => new(hook, PresentAction, RecordFor(host), value);
+
+    internal static DnsHookCall CleanUp(string hook, string host, string value) => new(hook, "cleanup", RecordFor(host), value);
+
+    private static string RecordFor(string host) => $"{Label}{(HostNames.IsWildcard(host) ? host[2..] : host)}.";
 }
 
 /// <summary>Runs the programs that set and remove the TXT records of DNS-01.</summary>
@@ -33,27 +54,42 @@ internal sealed class DnsHooks(string directory, TimeProvider time)
     /// <exception cref="AcmeException">The hook could not be run, or has failed.</exception>
     internal async Task RunAsync(DnsHookCall call, CancellationToken stop)
     {
+        if (call.Provider is { } provider)
+        {
+            await new DnsProviders(path: null, time).RunAsync(provider, call, stop);
+            return;
+        }
+
+        var hook = new ChildProcess([Find(call), call.Action, call.Record, call.Value])
+        {
+            Folder = directory, Environment = ChildEnvironment.CreateWithProxies(),
+        };
+        await RunAsync(hook, $"the DNS hook {call.Hook}", errors => errors, time, stop);
+    }
+
+    /// <param name="redact">Removes credentials from the program's standard error.</param>
+    internal static async Task RunAsync(
+        ChildProcess program, string subject, Func<string, string> redact, TimeProvider time, CancellationToken stop)
+    {
         try
         {
-            var hook = new ChildProcess([Find(call), call.Action, call.Record, call.Value])
-            {
-                Folder = directory, Environment = ChildEnvironment.CreateWithProxies(),
-            };
-            var exit = await hook.RunAsync(Timeout, time, stop);
-            var reason = exit.Errors[Math.Max(0, exit.Errors.Length - MaxErrorLength)..].Trim().Split('\n')[^1];
+            var exit = await program.RunAsync(Timeout, time, stop);
+            var reason = redact(exit.Errors).Trim().Split('\n')[^1];
             if (exit.IsTimedOut)
-                throw Failed(call, $"has not ended within {Timeout.TotalMinutes:0} minutes");
+                throw new AcmeException(AcmeFault.Local, $"{subject} has not ended within {Timeout.TotalMinutes:0} minutes");
             if (exit.Code != 0)
-                throw Failed(call, $"has failed with exit code {exit.Code}{(reason.Length > 0 ? ": " : "")}{reason}");
+            {
+                throw new AcmeException(AcmeFault.Local, $"{subject} has failed with exit code {exit.Code}{(reason.Length > 0 ? ": " : "")}"
+                    + reason[..Math.Min(reason.Length, MaxErrorLength)]);
+            }
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw Failed(call, $"cannot be started: {failure.Message}", failure);
+            throw new AcmeException(AcmeFault.Local, $"{subject} cannot be started: {failure.Message}", failure);
         }
     }
 
-    private static AcmeException Failed(DnsHookCall call, string reason, Exception? inner = null) =>
-        new(AcmeFault.Local, $"the DNS hook {call.Hook} {reason}", inner);
+    private static AcmeException Failed(DnsHookCall call, string reason) => new(AcmeFault.Local, $"the DNS hook {call.Hook} {reason}");
 
     private string Find(DnsHookCall call)
     {

@@ -2,7 +2,6 @@ using Orchestrator.Manager.Acme.Protocol;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Acme;
 
@@ -83,7 +82,7 @@ internal sealed class OrderSteps(
     /// <summary>The challenge is stored first, which takes its token to the proxies, or lets any leader remove its record.</summary>
     private async Task<HostProgress> RespondAsync(AcmeAuthorization authorization, CancellationToken stop)
     {
-        var hook = HostNames.IsWildcard(Record.Host) ? state.Swarm!.Spec.Acme!.DnsHook : null;
+        var hook = CertificateNeed.Find(state, Record.Host)?.FindHook(state);
         var type = hook is null ? "http-01" : "dns-01";
         if (authorization.Challenges.FirstOrDefault(c => c.Type == type) is not { Url: { } url, Token: { } token } offered)
             throw new AcmeException(AcmeFault.Refused, $"the authority offers no valid {type} challenge");

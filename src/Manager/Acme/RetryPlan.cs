@@ -1,6 +1,7 @@
 using Orchestrator.Manager.Acme.Protocol;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.RouteCertificates;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Manager.Acme;
@@ -63,7 +64,7 @@ internal static class RetryPlan
         if (failure is null || failure.At > now + Day)
             return DateTimeOffset.MinValue;
         var services = host is null ? [] : state.RouteIndex.ByHost.GetValueOrDefault(host)?.Keys ?? [];
-        return failure.HasNewAddresses || state.Swarm?.Version.Index > failure.Index
+        return failure.HasNewAddresses || ProxySecrets.FindAcmeVersion(state) > failure.Index
             || services.Any(id => state.Services.GetValueOrDefault(id)?.SpecVersion.Index > failure.Index)
             ? failure.EarlyRetryAt
             : failure.RetryAt;

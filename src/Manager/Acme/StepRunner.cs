@@ -3,12 +3,11 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.Acme.Protocol;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.RouteCertificates;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Acme;
 
@@ -42,11 +41,14 @@ internal sealed class StepRunner(AcmeConfig? config, AcmeServices services, Conf
     private AcmeClient Client => client ??= new(config!.Directory, transport = new(services.Connect(config.TrustedRoots), time));
 
     /// <summary>Returns the account's URL, or the failure.</summary>
-    internal async Task<(string? Url, AcmeException? Failure)> RegisterAsync(AcmeAccount account, string? email, CancellationToken stop)
+    internal async Task<(string? Url, AcmeException? Failure)> RegisterAsync(
+        ClusterState state, AcmeAccount account, CancellationToken stop)
     {
         try
         {
-            return (await Client.RegisterAsync(account.Key, email, stop), null);
+            var binding = config!.EabKeyId is { } id ? new AccountBinding(id, AcmeLogins.ReadBindingKey(state.SecretData(config.EabKey)))
+                : null;
+            return (await Client.RegisterAsync(account.Key, AccountPlan.Email(config), stop, binding), null);
         }
         catch (Exception failure) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(failure))
         {
@@ -69,7 +71,7 @@ internal sealed class StepRunner(AcmeConfig? config, AcmeServices services, Conf
                 CertificateStep.Advance or CertificateStep.AdvanceWithHook =>
                     await new OrderSteps(Client, state, start, (open, token) => PublishAsync(state, record, open, token), time)
                         .AdvanceAsync(stop),
-                CertificateStep.CleanUp => await CleanUpAsync(record, stop),
+                CertificateStep.CleanUp => await CleanUpAsync(state, record, stop),
                 CertificateStep.CheckRenewal => await CheckRenewalAsync(record, stop),
                 CertificateStep.CheckAddresses => await CheckAddressesAsync(state, record, stop),
                 _ => throw new UnreachableException(),
@@ -106,7 +108,7 @@ internal sealed class StepRunner(AcmeConfig? config, AcmeServices services, Conf
 
     private async Task<HostProgress> BeginAsync(ClusterState state, SiteCertificate record, CancellationToken stop)
     {
-        var addresses = HostNames.IsWildcard(record.Host) ? null : await ResolveAsync(state, record.Host, stop);
+        var addresses = CertificateNeed.Find(state, record.Host)?.UsesDns == true ? null : await ResolveAsync(state, record.Host, stop);
         var order = new OpenOrder { Directory = config!.Directory, Key = EcKeys.Generate() };
         return new(record with { Order = order, Addresses = addresses }, new() { UnsentKey = order.Key });
     }
@@ -116,7 +118,7 @@ internal sealed class StepRunner(AcmeConfig? config, AcmeServices services, Conf
     {
         if (challenge.Hook is { } hook)
         {
-            await services.RunHook(DnsHookCall.Present(hook, record.Host, challenge.Response), stop);
+            await services.RunHook(DnsHookCall.Present(hook, record.Host, challenge.Response) with { Login = Login(state) }, stop);
             return;
         }
 
@@ -133,9 +135,12 @@ internal sealed class StepRunner(AcmeConfig? config, AcmeServices services, Conf
         log.ProxySkipped(record.Host, names);
     }
 
-    private async Task<HostProgress> CleanUpAsync(SiteCertificate record, CancellationToken stop)
+    private byte[]? Login(ClusterState state) => state.SecretData(config?.DnsEnv);
+
+    private async Task<HostProgress> CleanUpAsync(ClusterState state, SiteCertificate record, CancellationToken stop)
     {
-        await services.RunHook(DnsHookCall.CleanUp(record.Challenge!.Hook!, record.Host, record.Challenge.Response), stop);
+        var call = DnsHookCall.CleanUp(record.Challenge!.Hook!, record.Host, record.Challenge.Response);
+        await services.RunHook(call with { Login = Login(state) }, stop);
         return new(record with { Challenge = null }, HostSchedule.None);
     }
 

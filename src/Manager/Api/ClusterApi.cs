@@ -34,6 +34,7 @@ public static class ClusterApi
         new PayloadApi(access).Map(routes);
         new StackApi(access, host, pin).Map(deploys);
         new StackEnvApi(access).Map(routes);
+        new MaintenanceApi(access).Map(routes);
         new DeployApi(access).Map(routes);
         new HistoryApi(access).Map(routes);
         new OwnedVolumeApi(access).Map(routes);

@@ -1,4 +1,6 @@
+using Orchestrator.Manager.Acme;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Routes.Traefik;
@@ -21,6 +23,17 @@ internal static class RouteWarnings
             var found = state.RouteIndex.Read(service);
             warnings.AddRange(found.Problems.Select(problem => $"WARNING: {service.Spec.Name}: {problem}"));
             routes.AddRange(found.Routes);
+            if (state.RouteIndex.ByService.GetValueOrDefault(service.Id) is { } entry)
+            {
+                warnings.AddRange(found.Routes.Select(route => route.ForwardAuth).OfType<ForwardAuthConfig>()
+                    .Where(auth => entry.FindAuthServer(auth) is null).Select(auth => auth.Service).Distinct(StringComparer.Ordinal)
+                    .Select(name => $"WARNING: {entry.Name}: routes respond with 503 until exactly one service has the name {name}, "
+                        + "which their forward authentication asks"));
+                if (ServedRoutes.IsInMaintenance(state, entry) && entry.Routes.Count > 0)
+                    warnings.Add(
+                        $"WARNING: {entry.Name}: its routes respond with 503 until you run: orch stack maintenance off {entry.Stack}");
+            }
+
             if (state.RouteIndex.Config.TraefikLabels && TraefikLabels.HasRouters(service.Spec)
                 && RouteLabels.Effective(service.Spec, null).Routes.Count > 0)
                 warnings.Add($"WARNING: {service.Spec.Name}: Traefik's labels are ignored, because the service has routes of its own");
@@ -35,10 +48,10 @@ internal static class RouteWarnings
             warnings.Add($"WARNING: no certificate is ordered for {List(hosts)}, because no certificate authority is named. "
                 + "Name one with: orch swarm update --acme-directory letsencrypt");
         }
-        else if (acme is { DnsHook: null } && hosts.FindAll(HostNames.IsWildcard) is [_, ..] wildcards)
+        else if (hosts.FindAll(host => CertificateNeed.Find(state, host)?.FindBlocker(state) is not null) is [_, ..] blocked)
         {
-            warnings.Add($"WARNING: no certificate is ordered for {List(wildcards)}, because a wildcard needs a DNS hook. "
-                + "Name one with: orch swarm update --acme-dns-hook NAME");
+            warnings.Add($"WARNING: no certificate is ordered for {List(blocked)}, because that needs a DNS provider or a DNS hook. "
+                + "Name one with: orch swarm update --acme-dns PROVIDER --acme-dns-env SECRET");
         }
 
         return warnings;

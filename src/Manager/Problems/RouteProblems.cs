@@ -5,6 +5,7 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 using static Orchestrator.Shared.Model.Problems.ProblemTypes;
 
@@ -60,6 +61,10 @@ internal static class RouteProblems
         {
             if (route.BasicAuth is { } auth && ServedRoutes.UsersOf(state, auth).Count == 0)
                 yield return new(route, [], Found(RouteWithoutUsers, state, service, route, ("secret", auth.Secret)));
+            else if (route.ForwardAuth is { } server && FindAuthProblem(route, server) is { } problem)
+                yield return new(route, [], problem);
+            else if (ServedRoutes.IsInMaintenance(state, service))
+                yield return new(route, [], Found(RouteInMaintenance, state, service, route, ("owner", service.Stack)));
             else if (route.Redirect is not null)
                 yield return new(route, []);
             else if (service.Id == RoutedService.RegistryId)
@@ -70,6 +75,11 @@ internal static class RouteProblems
 
         foreach (var route in service.Withheld)
             yield return new(route, [], Found(RouteWithheld, state, service, route, ("error", null)));
+
+        ClusterProblem? FindAuthProblem(HttpRoute route, ForwardAuthConfig auth) =>
+            service.FindAuthServer(auth) is not { } id ? Found(RouteWithoutAuthService, state, service, route, ("service", auth.Service))
+            : FindServerProblem(state, state.Services[id]) is { } error ? Found(RouteUnreachable, state, service, route, ("error", error))
+            : null;
 
         RouteState Forwarding(HttpRoute route, int? own) => new(
             route,
@@ -101,6 +111,12 @@ internal static class RouteProblems
             return null;
         }
     }
+
+    /// <summary>A server at zero replicas has no problem of its own, but it closes the routes of another service.</summary>
+    private static string? FindServerProblem(ClusterState state, Service server) =>
+        ReplicaCount.For(server) == 0 && AutoscaleOptions.Effective(server.Spec) is null
+            ? $"it admits no request, because its forward authentication asks {server.Spec.Name}, which has 0 replicas: scale that service up"
+            : RouteTargets.FindProblem(state, server);
 
     private static ClusterProblem Found(
         ProblemType type, ClusterState state, RoutedService service, HttpRoute route, (string Name, object? Value) argument) =>

@@ -55,7 +55,11 @@ public sealed record ClusterState
     public BTreeMap<NodeId, Node> Nodes
     {
         get;
-        init => (field, NodeIndex) = (value, value.ChangesSince(field).Aggregate(NodeIndex, (index, change) => index.With(change)));
+        init
+        {
+            (field, NodeIndex) = (value, value.ChangesSince(field).Aggregate(NodeIndex, (index, change) => index.With(change)));
+            RouteIndex = RouteIndex.With(NodeIndex, Services);
+        }
     } = BTreeMap<NodeId, Node>.Empty;
 
     /// <summary>Follows <see cref="Nodes"/>.</summary>
@@ -67,7 +71,7 @@ public sealed record ClusterState
         init
         {
             foreach (var change in value.ChangesSince(field))
-                (ServiceIndex, RouteIndex) = (ServiceIndex.With(change), RouteIndex.With(change));
+                (ServiceIndex, RouteIndex) = (ServiceIndex.With(change), RouteIndex.With(change, value));
             field = value;
         }
     } = BTreeMap<ServiceId, Service>.Empty;
@@ -75,7 +79,7 @@ public sealed record ClusterState
     /// <summary>Follows <see cref="Services"/>.</summary>
     internal ServiceIndex ServiceIndex { get; private init; } = ServiceIndex.Empty;
 
-    /// <summary>Follows <see cref="Services"/>, <see cref="Swarm"/> and <see cref="Registry"/>.</summary>
+    /// <summary>Follows <see cref="Services"/>, <see cref="Swarm"/>, <see cref="Nodes"/> and <see cref="Registry"/>.</summary>
     internal RouteIndex RouteIndex { get; private init; } = RouteIndex.Empty;
 
     public TaskTable Tasks { get; init; } = TaskTable.Empty;
@@ -97,6 +101,9 @@ public sealed record ClusterState
 
     /// <summary>The variables of stacks, by the stack's name.</summary>
     internal BTreeMap<string, StackEnv> StackEnvs { get; init; } = BTreeMap<string, StackEnv>.Empty;
+
+    /// <summary>The stacks that are in maintenance, by name.</summary>
+    internal BTreeMap<string, StackMaintenance> Maintenances { get; init; } = BTreeMap<string, StackMaintenance>.Empty;
 
     /// <summary>Removed networks that tasks still use. The API no longer shows them, but their subnets are not free yet.</summary>
     public BTreeMap<NetworkId, Network> LeavingNetworks { get; init; } = BTreeMap<NetworkId, Network>.Empty;

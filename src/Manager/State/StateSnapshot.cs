@@ -26,6 +26,7 @@ internal sealed record SnapshotRecord
     public Attachment? Attachment { get; init; }
     public OneOffPermit? OneOffPermit { get; init; }
     public StackEnv? StackEnv { get; init; }
+    public StackMaintenance? StackMaintenance { get; init; }
     public Secret? Secret { get; init; }
     public Config? Config { get; init; }
     public StoredClusterVolume? ClusterVolume { get; init; }

@@ -14,7 +14,8 @@ internal sealed class PebbleServer : IAsyncDisposable
         (FreePorts.Next(), FreePorts.Next(), FreePorts.Next(), FreePorts.Next());
 
     /// <param name="httpPort">The port at which it validates HTTP-01.</param>
-    internal PebbleServer(int httpPort)
+    /// <param name="settings">Further members of its configuration, each after a comma.</param>
+    internal PebbleServer(int httpPort, string settings = "")
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var now = TimeProvider.System.GetUtcNow();
@@ -25,6 +26,7 @@ internal sealed class PebbleServer : IAsyncDisposable
             { "pebble": {
                 "listenAddress": "127.0.0.1:{{ports.Acme}}", "managementListenAddress": "127.0.0.1:{{ports.Management}}",
                 "certificate": "{{folder.At("cert.pem")}}", "privateKey": "{{folder.At("key.pem")}}", "httpPort": {{httpPort}}
+                {{settings}}
             } }
             """);
         Start(

@@ -1,4 +1,6 @@
+using System.Buffers.Text;
 using System.Net;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Orchestrator.Manager.Acme;
 using Orchestrator.Manager.Acme.Protocol;
@@ -59,16 +61,32 @@ public sealed class PebbleTests : IAsyncDisposable
 
         await OrderWithLostResponseAsync();
         var chains = proxy.Follow(cluster.Current).Chains;
-        Assert.Equal([Wildcard, "www.shop.example"], chains.Keys.Order(StringComparer.Ordinal));
+        Assert.Equal([Wildcard, "www.other.example"], chains.Keys.Order(StringComparer.Ordinal));
         Assert.All(chains.Values, chain => Assert.Equal(X509ChainStatusFlags.NoError, Sites.Verify(chain, root, Time.GetUtcNow())));
         await Shell.EventuallyAsync("Pebble's log", () => Task.FromResult(pebble.Count("Issued certificate")), count => count == 2);
         Assert.Equal(1, pebble.Count("accounts in memory"));
     }
 
+    [Fact]
+    public async Task An_authority_that_demands_an_external_account_takes_the_binding_and_refuses_another_key()
+    {
+        var key = RandomNumberGenerator.GetBytes(32);
+        var encoded = Base64Url.EncodeToString(key);
+        await using var strict = new PebbleServer(
+            httpPort, $$""", "externalAccountBindingRequired": true, "externalAccountMACKeys": {"shop": "{{encoded}}"}""");
+        await strict.ReadyAsync();
+        using var transport = new AcmeTransport(AcmeTransport.Connect(strict.TrustedRoot), Time);
+        Task<string> Register(byte[] mac) =>
+            new AcmeClient(strict.Directory, transport).RegisterAsync(EcKeys.Generate(), null, CancellationToken.None, new("shop", mac));
+
+        await Assert.ThrowsAsync<AcmeException>(() => Register(new byte[32]));
+        Assert.StartsWith("https://127.0.0.1:", await Register(key));
+    }
+
     /// <summary>A former leader has stored and placed an order, and ended before it could store the order's URL.</summary>
     private async Task OrderWithLostResponseAsync()
     {
-        const string Host = "www.shop.example";
+        const string Host = "www.other.example";
         var account = cluster.Current.AcmeAccounts[pebble.Directory];
         await DoAsync(new RemoveService(new("web")) { At = Time.GetUtcNow() });
         await DoAsync(new CreateService(new("www"), Sites.Service("www", Sites.Routes(Host, Wildcard))) { At = Time.GetUtcNow() });

@@ -25,6 +25,29 @@ public sealed class SeveralNodesTests
     }
 
     [Fact]
+    public async Task The_proxies_of_all_nodes_reach_a_server_of_forward_authentication_from_its_gateway_and_maintenance_closes_the_site()
+    {
+        await using var lab = await UpAsync();
+        await OrchAsync(
+            lab, "service", "create", "--name", "auth", "--init", "--constraint", "node.hostname==host1", "busybox:latest",
+            "httpd", "-f", "-v", "-h", "/etc");
+        await OrchAsync(
+            lab, "service", "update", "--label-add", "com.docker.stack.namespace=shop",
+            "--route-add", "http://shop.test,forward_auth=auth,forward_auth.path=/hostname", "web");
+        foreach (var host in new[] { "host1", "host2" })
+            await RespondsAsync(lab, host, "hello\n");
+
+        var log = await Shell.EventuallyAsync(
+            "both questions", () => lab.OrchAsync("host1", "service", "logs", "--raw", "auth"), found => found.Error.Count('\n') >= 2);
+        Assert.All(log.Error.TrimEnd().Split('\n'), line => Assert.Matches(@"\b10\.0\.0\.1\b", line));
+        await OrchAsync(lab, "stack", "maintenance", "on", "shop");
+        await RespondsAsync(lab, "host2", "the site is down for maintenance\n");
+        await OrchAsync(lab, "stack", "maintenance", "off", "shop");
+        await OrchAsync(lab, "service", "rm", "auth");
+        await RespondsAsync(lab, "host2", "the route is not served, because its protection cannot be applied\n");
+    }
+
+    [Fact]
     public async Task A_canary_whose_requests_fail_is_rolled_back()
     {
         await using var lab = await UpAsync();

@@ -176,9 +176,8 @@ internal sealed class AcmeLab
         await Task.Delay(TimeSpan.FromSeconds(5), world.Time, stop);
     }
 
-    private string? Fetch(string host, string token) => host[0] == '*' ? Zone.GetValueOrDefault($"_acme-challenge.{host[2..]}.")
-        : IsReachable ? proxy.Challenges.GetValueOrDefault(token)
-        : null;
+    private string? Fetch(string host, string token) => Zone.GetValueOrDefault($"_acme-challenge.{host.TrimStart('*', '.')}.")
+        ?? (IsReachable && host[0] != '*' ? proxy.Challenges.GetValueOrDefault(token) : null);
 
     private sealed class Handler(AcmeLab lab) : HttpMessageHandler
     {

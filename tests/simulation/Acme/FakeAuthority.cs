@@ -169,23 +169,27 @@ internal sealed class FakeAuthority(string name, TimeProvider time)
     private HttpResponseMessage Authorization(Order order)
     {
         var status = order.Status is "pending" or "invalid" ? order.Status : "valid";
-        var challenge = new JsonObject
+        JsonObject Challenge(string type) => new()
         {
-            ["type"] = order.Host[0] == '*' ? "dns-01" : "http-01",
+            ["type"] = type,
             ["status"] = status,
             ["url"] = At($"challenge/{order.Id}"),
             ["token"] = order.Token,
             ["error"] = status != "invalid" ? null
                 : new JsonObject { ["type"] = "urn:ietf:params:acme:error:connection", ["detail"] = "Timeout" },
         };
-        return Json(new() { ["status"] = status, ["challenges"] = new JsonArray(new JsonObject { ["type"] = "future-01" }, challenge) });
+        var challenges = new JsonArray(new JsonObject { ["type"] = "future-01" }, Challenge("dns-01"));
+        if (order.Host[0] != '*')
+            challenges.Add((JsonNode)Challenge("http-01"));
+        return Json(new() { ["status"] = status, ["challenges"] = challenges });
     }
 
     private HttpResponseMessage Validate(Order order)
     {
         var expected = $"{order.Token}.{order.Account.Thumbprint}";
         if (order.Status == "pending")
-            order.Status = Fetch(order.Host, order.Token) == (order.Host[0] == '*' ? Digest(expected) : expected) ? "ready" : "invalid";
+            order.Status = Fetch(order.Host, order.Token) is var found && (found == expected || found == Digest(expected)) ? "ready"
+                : "invalid";
         return Json([]);
     }
 

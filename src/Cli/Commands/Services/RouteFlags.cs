@@ -36,7 +36,7 @@ internal sealed class RouteFlags
         var routes = (spec.Orch?.Routes ?? []).ToList();
         foreach (var text in remove is null ? [] : call.Get(remove) ?? [])
         {
-            // The option "match" is needed only to choose between two routes with one host and path.
+            // The option "match" and the conditions are needed only to choose between routes with one host and path.
             var gone = RouteClaim.From(Parse(remove!, text, []));
             if (routes.RemoveAll(route => RouteClaim.From(route) == gone) == 0
                 && routes.RemoveAll(route => route.Host == gone.Host && (route.Path?.TrimEnd('/') ?? "") == (gone.Path ?? "")) == 0)
@@ -61,7 +61,7 @@ internal sealed class RouteFlags
                 options.Add(new(key, value));
             else if (index == 0)
                 options.AddRange(RouteOptions.Expand(field));
-            else if (field is "strip_prefix" or "sticky")
+            else if (field is "strip_prefix" or "sticky" or "compress" or "raw_path")
                 options.Add(new(field, "true"));
             else
                 found.Add(new("", $"'{field}' is not OPTION=VALUE: repeat the option for a list, and put a field with a comma in double quotes"));

@@ -40,7 +40,7 @@ internal sealed class SetupFlags
     internal Argument<string[]> Servers { get; } = Flags.Several("[USER@]HOST[:PORT]");
 
     internal IEnumerable<Symbol> All =>
-        [Name, managers, encrypt, advertise, .. proxy.ForAcme, .. Release.Options, Ssh, Yes, DryRun, Servers];
+        [Name, managers, encrypt, advertise, .. proxy.ForAuthority, .. Release.Options, Ssh, Yes, DryRun, Servers];
 
     /// <summary>Checks the flags that need no server. The request's spec is not complete yet.</summary>
     /// <exception cref="CommandException">All problems of the flags.</exception>

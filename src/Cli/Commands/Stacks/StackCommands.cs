@@ -20,7 +20,7 @@ internal static class StackCommands
     internal static Command Create(Shell shell) => Flags.Group(
         "stack", "Manage Swarm stacks", Config(shell), StackDeploy.Create(shell), List(shell), Tasks(shell), Remove(shell),
         Services(shell), StackLogs.Create(shell), HistoryCommand.Create(shell, "stack"), StackRollbackCommand.Create(shell),
-        StackEnvCommands.Create(shell));
+        StackEnvCommands.Create(shell), StackMaintenanceCommands.Create(shell));
 
     private static string NamespaceLabel(string stack) => $"{StackSpec.NamespaceLabel}={stack}";
 

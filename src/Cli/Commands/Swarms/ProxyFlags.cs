@@ -17,7 +17,13 @@ internal sealed class ProxyFlags
     private readonly Option<string?> roots = Flags.Text(
         "--acme-ca", $"Root certificates in PEM for the authority's own HTTPS ({Off}: the host's)", "file");
     private readonly Option<string?> hook = Flags.Text(
-        "--acme-dns-hook", $"Program in the managers' folder of hooks that sets DNS records for wildcards, or {Off}", "name");
+        "--acme-dns-hook", $"Program in the managers' folder of hooks that sets DNS records, or {Off}", "name");
+    private readonly Option<string?> provider = Flags.Text(
+        "--acme-dns", $"Set DNS records at this provider, by its name in lexicon (such as cloudflare), or {Off}", "provider");
+    private readonly Option<string?> login = Flags.Text(
+        "--acme-dns-env", $"Secret with the provider's login, as lines LEXICON_NAME=VALUE, or {Off}", "secret");
+    private readonly Option<string?> binding = Flags.Text(
+        "--acme-eab", $"External account binding: the key identifier, and the secret with the HMAC key; or {Off}", "kid:secret");
     private readonly Option<int?> httpPort = Flags.Integer("--proxy-http-port", "Port of the routes for HTTP (default 80)", "port");
     private readonly Option<int?> httpsPort = Flags.Integer("--proxy-https-port", "Port of the routes for HTTPS (default 443)", "port");
     private readonly Option<string?> nodeLabel = Flags.Text(
@@ -30,12 +36,28 @@ internal sealed class ProxyFlags
     {
         Description = "Make routes from the services' labels for Traefik (true|false)", Arity = ArgumentArity.ZeroOrOne,
     };
+    private readonly Option<string?> fallback = new("--proxy-default-certificate")
+    {
+        Description =
+            $"Certificate for clients that name no known host: a secret with chain and key, {ProxyConfig.SelfSigned} (default), or {Off}",
+        Arity = ArgumentArity.ZeroOrOne, HelpName = "secret",
+    };
+    private readonly Option<string?> accessLog = new("--proxy-access-log")
+    {
+        Description = "Append requests to log/proxy/access.log in each node's data root (true|false)", Arity = ArgumentArity.ZeroOrOne,
+        HelpName = "bool",
+    };
+    private readonly TraefikFlags traefikFlags = new();
 
     internal IEnumerable<Option> All => [.. ForAcme, .. ForProxy];
 
-    internal IEnumerable<Option> ForAcme => [directory, email, roots, hook];
+    /// <summary>Those that need no secret, so that a new cluster can have them.</summary>
+    internal IEnumerable<Option> ForAuthority => [directory, email, roots, hook];
 
-    private IEnumerable<Option> ForProxy => [httpPort, httpsPort, nodeLabel, trusted, protocolFrom, traefik];
+    private IEnumerable<Option> ForAcme => [.. ForAuthority, provider, login, binding];
+
+    private IEnumerable<Option> ForProxy =>
+        [httpPort, httpsPort, nodeLabel, trusted, protocolFrom, fallback, accessLog, traefik, .. traefikFlags.All];
 
     internal SwarmSpec Apply(Invocation call, SwarmSpec spec) => spec with
     {
@@ -52,9 +74,26 @@ internal sealed class ProxyFlags
         var spec = (await call.Client.GetAsync<Swarm>("/swarm", stop)).Spec;
         if ((ForProxy.Any(call.Has) && spec.Proxy is null) || (ForAcme.Any(call.Has) && call.Get(directory) != Off && spec.Acme is null))
             throw new CommandException($"{given.Name} had no effect: it needs orch 0.11.0 on every manager");
-        if (call.Has(traefik))
+        if (FindDropped(call, spec) is { } dropped)
+            throw new CommandException($"{dropped.Name} had no effect: it needs orch 0.12.0 on every manager");
+        if (call.Has(traefik) || traefikFlags.All.Any(call.Has))
             await call.WarnAsync(await call.Client.LabelWarningsAsync(spec.Proxy, stop));
     }
+
+    private Option? FindDropped(Invocation call, SwarmSpec spec) =>
+        call.Get(provider) is not (null or Off) && spec.Acme?.DnsProvider is null ? provider
+        : call.Get(binding) is not (null or Off) && spec.Acme?.EabKeyId is null ? binding
+        : call.Has(fallback) && call.Get(fallback) != Off && spec.Proxy?.DefaultCertificate is null ? fallback
+        : ReadAccessLog(call) == true && spec.Proxy?.AccessLog is null ? accessLog
+        : spec.Proxy?.Traefik is null ? traefikFlags.All.FirstOrDefault(call.Has)
+        : null;
+
+    private bool? ReadAccessLog(Invocation call) => !call.Has(accessLog) ? null : call.Get(accessLog) switch
+    {
+        null or "true" or "on" => true,
+        "false" or "off" or Off => false,
+        _ => throw new CommandException($"{accessLog.Name} takes true or false: the file is log/proxy/access.log in each node's data root"),
+    };
 
     private ProxyConfig Proxy(Invocation call, ProxyConfig old) => new()
     {
@@ -64,6 +103,9 @@ internal sealed class ProxyFlags
         TrustedProxies = Addresses(call, trusted, old.TrustedProxies),
         ProxyProtocolFrom = Addresses(call, protocolFrom, old.ProxyProtocolFrom),
         TraefikLabels = call.Has(traefik) ? call.Get(traefik) ?? true : old.TraefikLabels,
+        Traefik = traefikFlags.Read(call, old.Traefik),
+        DefaultCertificate = call.Has(fallback) ? Change(call.Get(fallback) ?? ProxyConfig.SelfSigned) : null,
+        AccessLog = ReadAccessLog(call),
     };
 
     private AcmeConfig? Acme(Invocation call, AcmeConfig? old)
@@ -84,6 +126,14 @@ internal sealed class ProxyFlags
             return old is null ? null : new(); // an empty directory removes the authority; no settings at all would keep it
         }
 
+        var (keyId, key) = call.Get(binding) switch
+        {
+            null => ((string?)null, (string?)null),
+            Off => ("", ""),
+            var text when text.LastIndexOf(':') is > 0 and var colon && colon < text.Length - 1 => (text[..colon], text[(colon + 1)..]),
+            _ => throw new CommandException($"{binding.Name} takes KID:SECRET, where SECRET is the name of a secret with the HMAC key"),
+        };
+
         // The roots belong to one authority, so another authority does not inherit them.
         return new()
         {
@@ -95,9 +145,16 @@ internal sealed class ProxyFlags
                 Off => null,
                 var file => InputFile.ReadText(call.Shell.PathOf(file)),
             },
-            DnsHook = Text(call, hook, old?.DnsHook),
+            DnsHook = Text(call, hook, call.Get(provider) is null or Off ? old?.DnsHook : null),
+            DnsProvider = Change(call.Get(provider)),
+            DnsEnv = Change(call.Get(login)),
+            EabKeyId = keyId,
+            EabKey = key,
         };
     }
+
+    /// <summary>For the settings that the manager keeps if they are null, and removes if they are empty.</summary>
+    private static string? Change(string? given) => given == Off ? "" : given;
 
     private static string? Text(Invocation call, Option<string?> option, string? old) =>
         call.Get(option) == Off ? null : call.Get(option) ?? old;

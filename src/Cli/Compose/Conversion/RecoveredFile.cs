@@ -28,6 +28,9 @@ internal sealed class RecoveredFile(StackSpec spec, string stack, Func<string, s
     internal string Key(string name) =>
         name.StartsWith(stack + "_", StringComparison.Ordinal) && name.Length > stack.Length + 1 ? name[(stack.Length + 1)..] : name;
 
+    /// <summary>A service of another stack keeps its full name.</summary>
+    internal string Service(string name) => spec.Services.Any(service => service.Name == name) ? Key(name) : name;
+
     internal static IEnumerable<KeyValuePair<string, string>> Own(IReadOnlyDictionary<string, string> labels) =>
         labels.Where(l => l.Key is not (StackSpec.NamespaceLabel or StackSpec.ImageLabel or StackSpec.BuildLabel));
 

@@ -21,7 +21,7 @@ internal static class RecoveredSettings
     internal static ComposeNode Route(HttpRoute route, RecoveredFile file) =>
         RouteText.Options(route) is var options && options.All(option => option.Key is "host" or "path")
             ? YamlMap.Text(route.Host + route.Path)
-            : Write(RouteKeys.Table.Keys, "", options, file).Node;
+            : Write(RouteKeys.Table.Keys, "", RouteText.Options(ComposeRoute.RenameAuthService(route, file.Service)), file).Node;
 
     /// <summary>The volume's <c>x-orch</c>. It is empty if the labels are invalid, as those from an earlier release may be.</summary>
     internal static YamlMap Volume(Mount mount, RecoveredFile file) => VolumeLabelValidation.Check(VolumeMounts.Labels(mount)).Count > 0

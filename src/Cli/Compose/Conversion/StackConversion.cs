@@ -36,7 +36,7 @@ internal static class StackConversion
                 Name = Name(p, stack), Labels = Labelled(p.Labels, stack), Data = p.Data, Templating = Templating(p),
             })],
             Services = [.. file.Services.OrderBy(s => s.Name, StringComparer.Ordinal)
-                .Select(s => Service(s, stack, networks, volumes, payloads))],
+                .Select(s => NameAuthServices(Service(s, stack, networks, volumes, payloads), file, stack))],
             ClusterVolumes = [.. ClusterVolumes(file, stack, payloads)],
             Prune = prune,
             OnFailure = file.OnFailure,
@@ -86,6 +86,16 @@ internal static class StackConversion
         Configs = [.. service.Configs.OrderBy(r => r.File.Name, StringComparer.Ordinal)
             .Select(r => new ConfigReference { ConfigName = names.Configs[r.Source], File = r.File })],
     };
+
+    /// <summary>Forward authentication names a service of the file by its key, and any other by its full name.</summary>
+    private static ServiceSpec NameAuthServices(ServiceSpec spec, ComposeFile file, string stack)
+    {
+        return spec.Orch is { Routes.Count: > 0 } own
+            ? spec with { Orch = own with { Routes = [.. own.Routes.Select(route => ComposeRoute.RenameAuthService(route, FullName))] } }
+            : spec;
+
+        string FullName(string name) => file.Services.FirstOrDefault(s => s.Name == name) is { } service ? NameOf(service, stack) : name;
+    }
 
     private static ServiceSpec Service(
         ComposeService service, string stack, Dictionary<string, ComposeNetwork> networks, Dictionary<string, ComposeVolume> volumes,

@@ -5,6 +5,9 @@ using System.Text.Json.Nodes;
 
 namespace Orchestrator.Manager.Acme.Protocol;
 
+/// <summary>The credentials of an account that the operator has at the authority.</summary>
+internal sealed record AccountBinding(string KeyId, byte[] MacKey);
+
 /// <summary>The key of an ACME account, which signs requests as JWS with ES256 (RFC 8555, section 6.2).</summary>
 /// <param name="accountUrl">Null: requests carry the public key, as a registration does.</param>
 internal sealed class AccountKey(string pem, string? accountUrl)
@@ -33,6 +36,15 @@ internal sealed class AccountKey(string pem, string? accountUrl)
             Encoding.ASCII.GetBytes($"{head}.{body}"), HashAlgorithmName.SHA256, DSASignatureFormat.IeeeP1363FixedFieldConcatenation);
         var jws = new JsonObject { ["protected"] = head, ["payload"] = body, ["signature"] = Base64Url.EncodeToString(signature) };
         return Encoding.UTF8.GetBytes(jws.ToJsonString());
+    }
+
+    /// <summary>The public key as a JWS with the binding's MAC (section 7.3.4).</summary>
+    internal JsonObject Bind(AccountBinding binding, string url)
+    {
+        using var key = Load();
+        var (head, body) = (Encode(new() { ["alg"] = "HS256", ["kid"] = binding.KeyId, ["url"] = url }), Encode(Jwk(key)));
+        var mac = HMACSHA256.HashData(binding.MacKey, Encoding.ASCII.GetBytes($"{head}.{body}"));
+        return new() { ["protected"] = head, ["payload"] = body, ["signature"] = Base64Url.EncodeToString(mac) };
     }
 
     /// <summary>The members are in the order that the key's thumbprint needs (RFC 7638, section 3).</summary>

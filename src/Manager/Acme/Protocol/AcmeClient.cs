@@ -22,16 +22,25 @@ internal sealed class AcmeClient(string directoryUrl, AcmeTransport transport)
     private volatile AcmeDirectory? directory;
 
     /// <summary>Creates the key's account or finds it, sets its contact, and returns its URL. This accepts the terms of service.</summary>
-    internal async Task<string> RegisterAsync(string keyPem, string? email, CancellationToken stop)
+    internal async Task<string> RegisterAsync(string keyPem, string? email, CancellationToken stop, AccountBinding? binding = null)
     {
         directory = null; // the authority may have moved its resources while it was away
         nonces.Clear();
         var resources = await DirectoryAsync(stop);
-        if (resources.NeedsExternalAccount)
-            throw new AcmeException(AcmeFault.Refused, "the authority needs an external account binding, which orch does not support");
         string[] contact = email is null ? [] : [$"mailto:{email}"];
-        var response = await PostAsync(
-            new(keyPem, null), resources.NewAccount, new() { ["termsOfServiceAgreed"] = true, ["contact"] = ToJson(contact) }, stop);
+        var (key, request) =
+            (new AccountKey(keyPem, null), new JsonObject { ["termsOfServiceAgreed"] = true, ["contact"] = ToJson(contact) });
+        if (binding is not null)
+        {
+            request["externalAccountBinding"] = key.Bind(binding, resources.NewAccount);
+        }
+        else if (resources.NeedsExternalAccount)
+        {
+            throw new AcmeException(
+                AcmeFault.Refused, "the authority needs an external account binding: run \"orch swarm update --acme-eab KID:SECRET\"");
+        }
+
+        var response = await PostAsync(key, resources.NewAccount, request, stop);
         var account = response.Json();
         if (account.Text("status") is { } status and not "valid")
             throw new AcmeException(AcmeFault.Refused, $"the account is {status}") { ProblemType = "unauthorized" };

@@ -32,7 +32,10 @@ internal sealed record ProxyTable
             return Empty;
         var withNewSecrets = state.Secrets.ChangesSince(before.Secrets)
             .SelectMany(change => index.UsingSecret((change.After ?? change.Before)!.Spec.Name), (_, service) => service.Id);
-        foreach (var id in index.ByService.ChangesSince(before.RouteIndex.ByService).Select(change => change.Key).Union(withNewSecrets))
+        var switched = state.Maintenances.ChangesSince(before.Maintenances)
+            .SelectMany(change => state.ServiceIndex.InStack(change.Key), (_, service) => service.Id);
+        var changed = index.ByService.ChangesSince(before.RouteIndex.ByService).Select(change => change.Key);
+        foreach (var id in changed.Union(withNewSecrets).Union(switched))
             routes = routes.SetOrRemove(id, index.ByService.TryGetValue(id, out var service) ? ServedRoutes.From(state, service) : null);
         var (certificates, challenges) = CertificateFeedPlan.Plan(before, state);
         var next = this with
@@ -48,7 +51,7 @@ internal sealed record ProxyTable
     internal ProxyChanges ChangesSince(ProxyTable earlier) => new()
     {
         Complete = ReferenceEquals(earlier, Empty),
-        Config = ReferenceEquals(Config, earlier.Config) ? null : Config,
+        Config = ReferenceEquals(Config, earlier.Config) ? null : Config! with { Traefik = null }, // the routes have its effect
         Routes = [.. Routes.ChangesSince(earlier.Routes).Select(change => change.After ?? new() { ServiceId = change.Key })],
         Certificates = [.. Certificates.ChangesSince(earlier.Certificates).Select(change => change.After ?? new() { Host = change.Key })],
         Challenges = [.. Challenges.ChangesSince(earlier.Challenges).Select(change => change.After ?? new(change.Key, null))],

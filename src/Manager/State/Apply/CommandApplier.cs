@@ -137,6 +137,7 @@ internal static class CommandApplier
             case EndRun end: ScheduleSteps.End(draft, end); break;
             case PermitOneOff permit: OneOffSteps.Permit(draft, permit); break;
             case ChangeStackEnv change: StackEnvSteps.Change(draft, change); break;
+            case SetMaintenance set: RouteSteps.SetMaintenance(draft, set); break;
             case CreateNetwork create: NetworkSteps.Create(draft, create.Id, create.Spec); break;
             case RemoveNetwork remove: NetworkSteps.Remove(draft, remove); break;
             case AllocateNetwork allocate: NetworkSteps.Allocate(draft, allocate); break;

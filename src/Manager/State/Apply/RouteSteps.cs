@@ -1,6 +1,8 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Apply;
@@ -21,12 +23,57 @@ internal static class RouteSteps
 
     /// <summary>Stock clients and older managers post the swarm's settings back without those of the proxies and of ACME.</summary>
     internal static SwarmSpec KeepSettings(Draft draft, SwarmSpec wanted, SwarmSpec old) => draft.Has(ClusterCapabilities.Routes)
-        ? wanted with { Proxy = wanted.Proxy ?? old.Proxy, Acme = wanted.Acme is { Directory: "" } ? null : wanted.Acme ?? old.Acme }
+        ? wanted with
+        {
+            Proxy = wanted.Proxy is { } proxy ? Keep(draft, proxy, old.Proxy ?? new()) : old.Proxy,
+            Acme = wanted.Acme switch { null => old.Acme, { Directory: "" } => null, var acme => Keep(acme, old.Acme ?? new()) },
+        }
         : wanted with { Proxy = old.Proxy, Acme = old.Acme };
+
+    internal static void SetMaintenance(Draft draft, SetMaintenance command)
+    {
+        var (stack, wasOn) = (command.Stack, draft.State.Maintenances.ContainsKey(command.Stack));
+        var services = draft.ServiceIndex.InStack(stack).Where(service => !service.PendingDelete).ToList();
+        if (!wasOn && services.Count == 0)
+            draft.Refuse(RefusalKind.NotFound, $"stack {stack} not found");
+        else if (!wasOn && command.IsOn && !services.Exists(service => draft.State.RouteIndex.ByService.ContainsKey(service.Id)))
+            draft.Refuse(RefusalKind.Invalid, $"stack {stack} has no route, and only routes show a maintenance page");
+        if (wasOn == command.IsOn)
+            return;
+        if (command.IsOn)
+            draft.Put(StoredKinds.Maintenances, new StackMaintenance { Stack = stack, Since = draft.At });
+        else
+            draft.Remove(StoredKinds.Maintenances, stack);
+        draft.RecordChange(new ClientAction("stack", command.IsOn ? "maintenance-on" : "maintenance-off", stack, stack));
+    }
 
     /// <summary>The names of the services whose routes need this secret.</summary>
     internal static IEnumerable<string> Users(Draft draft, StoredPayload stored) =>
         draft.Has(ClusterCapabilities.Routes) && draft.Secrets.ContainsKey(stored.Id)
             ? draft.State.RouteIndex.UsingSecret(stored.Content.Name).Select(service => service.Name)
             : [];
+
+    /// <summary>A cluster that begins to read Traefik's labels gets the rules that withhold what Traefik may not have served.</summary>
+    private static ProxyConfig Keep(Draft draft, ProxyConfig wanted, ProxyConfig old) => wanted with
+    {
+        Traefik = wanted.Traefik ?? old.Traefik
+            ?? (wanted.TraefikLabels && !old.TraefikLabels && draft.Has(ClusterCapabilities.TraefikOptions) ? new() : null),
+        DefaultCertificate = Keep(wanted.DefaultCertificate, old.DefaultCertificate),
+        AccessLog = (wanted.AccessLog ?? old.AccessLog) == true ? true : null,
+    };
+
+    /// <summary>A hook replaces a provider, and a binding belongs to one authority.</summary>
+    private static AcmeConfig Keep(AcmeConfig wanted, AcmeConfig old)
+    {
+        var (hasProvider, isSame) = (wanted.DnsHook is null && wanted.DnsProvider != "", wanted.Directory == old.Directory);
+        return wanted with
+        {
+            DnsProvider = hasProvider ? Keep(wanted.DnsProvider, old.DnsProvider) : null,
+            DnsEnv = Keep(wanted.DnsEnv, hasProvider ? old.DnsEnv : null),
+            EabKeyId = Keep(wanted.EabKeyId, isSame ? old.EabKeyId : null),
+            EabKey = Keep(wanted.EabKey, isSame ? old.EabKey : null),
+        };
+    }
+
+    private static string? Keep(string? wanted, string? old) => wanted == "" ? null : wanted ?? old;
 }

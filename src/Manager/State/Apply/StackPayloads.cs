@@ -47,7 +47,8 @@ internal static class StackPayloads
                 .Where(p => StackSteps.InStack(p.Content.Labels, stack) && !kept.Contains((p.Noun, p.Content.Name))
                     && PayloadSteps.Users(draft, p).Count == 0 && ClusterVolumeSteps.UsersOf(draft, p).Count == 0
                     && !(p is Secret && draft.Has(ClusterCapabilities.BackupChecks)
-                    && BackupSecretUsers.List(draft.State, p.Content.Name).Any())),
+                    && BackupSecretUsers.List(draft.State, p.Content.Name).Concat(ProxySecrets.ListUsers(draft.State, p.Content.Name))
+                    .Any())),
         ];
         foreach (var payload in gone)
         {

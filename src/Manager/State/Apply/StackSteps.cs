@@ -62,6 +62,7 @@ internal static class StackSteps
     {
         var changes = Prune(draft, command.Name, []).ToList();
         draft.Remove(StoredKinds.Deploys, command.Name);
+        draft.Remove(StoredKinds.Maintenances, command.Name);
 
         // A cluster volume outlives its stack, and its plugin still needs its secrets.
         foreach (var payload in draft.Secrets.Values.Concat<StoredPayload>(draft.Configs.Values)

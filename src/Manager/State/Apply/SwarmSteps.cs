@@ -20,7 +20,9 @@ internal static class SwarmSteps
             return;
         }
 
-        draft.Put(WireGuardSteps.Init(draft, command.Swarm) with { CreatedAt = draft.At });
+        var spec = draft.Has(ClusterCapabilities.TraefikOptions) ? RouteSteps.KeepSettings(draft, command.Swarm.Spec, new())
+            : command.Swarm.Spec;
+        draft.Put(WireGuardSteps.Init(draft, command.Swarm with { Spec = spec }) with { CreatedAt = draft.At });
         draft.Put(command.FirstNode with { CreatedAt = draft.At });
         if (command.Security is { } security)
             draft.Put(security);

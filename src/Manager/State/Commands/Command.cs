@@ -34,6 +34,7 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(RemoveStack), "stack-remove")]
 [JsonDerivedType(typeof(RestoreStack), "stack-restore")]
 [JsonDerivedType(typeof(ChangeStackEnv), "stack-env-change")]
+[JsonDerivedType(typeof(SetMaintenance), "stack-maintenance-set")]
 [JsonDerivedType(typeof(PermitOneOff), "one-off-permit")]
 [JsonDerivedType(typeof(RestoreService), "service-restore")]
 [JsonDerivedType(typeof(CreateUser), "user-create")]
@@ -198,6 +199,8 @@ internal sealed record PermitOneOff(OneOffPermit Permit) : Command;
 
 /// <summary>Sets and removes variables of a stack.</summary>
 internal sealed record ChangeStackEnv(string Stack, StackEnvChange Change) : Command;
+
+internal sealed record SetMaintenance(string Stack, bool IsOn) : Command;
 
 /// <summary>Adds a network to the cluster state, for <c>POST /networks/create</c>.</summary>
 internal sealed record CreateNetwork(NetworkId Id, NetworkCreateRequest Spec) : Command;

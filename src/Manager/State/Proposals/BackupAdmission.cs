@@ -33,14 +33,14 @@ internal static class BackupAdmission
         return [.. problems, .. CheckSharing(state, command)];
     }
 
-    /// <summary>The secrets that the command removes, and that backups still need after it.</summary>
+    /// <summary>The secrets that the command removes, and that backups or the cluster's settings still need after it.</summary>
     internal static IEnumerable<Problem> CheckRemoval(ClusterState state, Command command)
     {
         var after = CommandApplier.DryRun(state, command).State;
         return from change in after.Secrets.ChangesSince(state.Secrets)
                let name = change.Before?.Spec.Name
                where name is not null && after.SecretNamed(name) is null
-               from user in BackupSecretUsers.List(after, name)
+               from user in BackupSecretUsers.List(after, name).Concat(ProxySecrets.ListUsers(after, name))
                select new Problem("", $"secret '{name}' is in use by {user}");
     }
 

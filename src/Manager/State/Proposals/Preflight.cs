@@ -25,7 +25,7 @@ internal static class Preflight
             UpdateSwarm update =>
             [
                 .. SwarmValidation.CheckSpec(update.Spec), .. VolumeData(state, update.Spec), .. Rebalance(state, update.Spec),
-                .. ProxySettings(state, update.Spec), .. Receivers(state, update.Spec),
+                .. ProxySettingChecks.CheckCapabilities(state, update.Spec), .. Receivers(state, update.Spec),
             ],
             CreateService create =>
                 [.. SingleService(state, create.Spec, null), .. FixedAddressAdmission.Check(state, create, create.Id, create.Spec)],
@@ -50,6 +50,7 @@ internal static class Preflight
             PermitOneOff => ClusterCapabilities.OneOffCommands.Check(state.NodeIndex.Outdated.Values),
             ChangeStackEnv env =>
                 [.. ClusterCapabilities.StackVariables.Check(state.NodeIndex.Outdated.Values), .. env.Change.Check(env.Stack)],
+            SetMaintenance => ClusterCapabilities.Maintenance.Check(state.NodeIndex.Outdated.Values),
             SetPrivateCa => ClusterCapabilities.SiteCertificates.Check(state.NodeIndex.Outdated.Values),
             UserCommand => ClusterCapabilities.Users.Check(state.NodeIndex.Outdated.Values),
             CreateSecret create => PayloadValidation.Check(create.Spec),
@@ -76,7 +77,7 @@ internal static class Preflight
         if (command is { UserId: not null } and not UserCommand)
             problems = [.. ClusterCapabilities.Users.Check(state.NodeIndex.Outdated.Values), .. problems];
         if (problems.Count == 0)
-            problems = [.. RouteCertificateChecks.Check(state, command)];
+            problems = [.. RouteCertificateChecks.Check(state, command), .. ProxySettingChecks.CheckSecrets(state, command)];
         if (problems.Count == 0)
             return TaskAdmission.Check(state, command) is { } excess ? new(RefusalKind.Invalid, [excess]) : null;
         var also = CommandApplier.DryRun(state, command).Outcome.Refusal;
@@ -100,12 +101,6 @@ internal static class Preflight
         spec.Orchestration.Rebalance is { } wanted && wanted != (state.Swarm?.Spec.Orchestration.Rebalance ?? RebalanceMode.Off)
             ? ClusterCapabilities.Rebalancing.Check(state.NodeIndex.Outdated.Values, "Orchestration.Rebalance")
             : [];
-
-    private static IReadOnlyList<Problem> ProxySettings(ClusterState state, SwarmSpec spec) =>
-    [
-        .. NeedsRoutes(state, state.Swarm?.Spec.Proxy is null ? spec.Proxy : null, "Proxy"),
-        .. NeedsRoutes(state, state.Swarm?.Spec.Acme is null ? spec.Acme : null, "Acme"),
-    ];
 
     private static IReadOnlyList<Problem> Receivers(ClusterState state, SwarmSpec spec) =>
         spec.Notifications is { Receivers.Count: > 0 } && state.Swarm?.Spec.Notifications is null

@@ -24,12 +24,16 @@ internal sealed record SecretCertificate(CertificateChain? Chain, string? Proble
         var (chain, key) = (findSecret(chainName), findSecret(keyName));
         if (chain is null || key is null)
             return new(null, $"secret {(chain is null ? chainName : keyName)} does not exist");
-        var read = Parsed.GetOrCreateValue(chain).GetValue(key, _ => Parse(chain, key));
+        var read = Read(chain, key);
         if (read.Chain?.Covers(route.Host) == true)
             return read;
         var secrets = chainName == keyName ? $"secret {chainName}" : $"secrets {chainName} and {keyName}";
         return new(null, $"{secrets}: {read.Problem ?? $"the certificate is for {List(read.Chain!.Names)}, not for {route.Host}"}");
     }
+
+    /// <summary>For any name.</summary>
+    internal static SecretCertificate Read(byte[] chain, byte[] key) =>
+        Parsed.GetOrCreateValue(chain).GetValue(key, _ => Parse(chain, key));
 
     private static SecretCertificate Parse(byte[] chain, byte[] key)
     {

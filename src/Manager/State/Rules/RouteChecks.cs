@@ -34,7 +34,7 @@ internal static class RouteChecks
             var name = service.Id == RoutedService.RegistryId ? null : service.Name;
             foreach (var route in service.All.Where(route => !before.RouteIndex.Claiming(route).Any(old => old.Id == service.Id)))
             {
-                var address = route.Host + route.Path;
+                var address = RouteClaim.From(route).ToString();
                 if (after.RouteIndex.Claiming(route).FirstOrDefault(other => other.Id != service.Id) is { } holder
                     && !reported.Contains((address, holder.Id, service.Id)) && reported.Add((address, service.Id, holder.Id)))
                     yield return new(RefusalKind.Conflict, $"route {address} of {service.Owner} is already in use by {holder.Owner}",

@@ -5,8 +5,8 @@ using Orchestrator.Shared.Model.Rules;
 namespace Orchestrator.Manager.State.Tables;
 
 /// <summary>
-/// The index of all routes. It follows the services, the proxies' settings and the registry's route. An entry keeps its instance while its
-/// content stays the same, so <c>ChangesSince</c> lists only the services and host names whose routes have changed.
+/// The index of all routes. It follows the services, the proxies' settings, the managers' releases and the registry's route. An entry keeps
+/// its instance while its content stays the same, so <c>ChangesSince</c> lists only the services and host names whose routes have changed.
 /// </summary>
 internal sealed record RouteIndex
 {
@@ -25,8 +25,20 @@ internal sealed record RouteIndex
 
     private BTreeMap<ServiceIndex.NameKey, bool> BySecret { get; init; } = BTreeMap<ServiceIndex.NameKey, bool>.Empty;
 
+    /// <summary>The services by the names in their routes' forward authentication.</summary>
+    private BTreeMap<ServiceIndex.NameKey, bool> ByAuthName { get; init; } = BTreeMap<ServiceIndex.NameKey, bool>.Empty;
+
+    /// <summary>The same by the ids of the services that these names mean.</summary>
+    private BTreeMap<ServiceIndex.NameKey, bool> ByAuthServer { get; init; } = BTreeMap<ServiceIndex.NameKey, bool>.Empty;
+
+    /// <summary>The host names below each wildcard. See <see cref="WildcardKey"/>.</summary>
+    private BTreeMap<string, bool> ByWildcard { get; init; } = BTreeMap<string, bool>.Empty;
+
     /// <summary>Empty unless Traefik's labels are read.</summary>
     private MiddlewareIndex Middlewares { get; init; } = MiddlewareIndex.Empty;
+
+    /// <summary>A manager runs a release that understands fewer of Traefik's labels.</summary>
+    private bool HasOlderManager { get; init; }
 
     internal bool IsEmpty => ByService.Count == 0;
 
@@ -45,53 +57,98 @@ internal sealed record RouteIndex
     /// <summary>The services whose routes name this secret.</summary>
     internal IEnumerable<RoutedService> UsingSecret(string name) => Under(BySecret, name);
 
+    /// <summary>The host names with routes that a wildcard matches.</summary>
+    internal IEnumerable<string> Below(string wildcard) => KeysFrom($"{wildcard} ").Select(key => key[(wildcard.Length + 2)..]);
+
+    /// <summary>Whether the route of a name below the wildcard asks for the wildcard's certificate.</summary>
+    internal bool IsRequested(string wildcard) => KeysFrom($"{wildcard} !").Any();
+
     /// <summary>The services that define one of Traefik's middlewares.</summary>
     internal IEnumerable<ServiceId> Defining(string middleware) => Middlewares.Defining(middleware);
 
     /// <summary>The routes in a service's spec, with the middlewares of other services. A service that is being removed has none.</summary>
     internal EffectiveRoutes Read(Service? service) => service is { PendingDelete: false }
-        ? RouteLabels.Effective(service.Spec, Config, Config.TraefikLabels ? Middlewares.Find : null)
+        ? RouteLabels.Effective(service.Spec, Config, Config.TraefikLabels ? Middlewares.Find : null, !HasOlderManager)
         : EffectiveRoutes.None;
 
-    internal RouteIndex With(EntryChange<ServiceId, Service> change)
+    /// <param name="services">All services, with the change.</param>
+    internal RouteIndex With(EntryChange<ServiceId, Service> change, BTreeMap<ServiceId, Service> services)
     {
         if (ReferenceEquals(change.Before?.Spec, change.After?.Spec) && change.Before?.PendingDelete == change.After?.PendingDelete)
             return this;
-        if (!Config.TraefikLabels)
-            return WithService(change.Key, change.After);
-        var middlewares = Middlewares.WithDefinitions(change.Key, change.Before, change.After, out var changed);
-        var index = (changed.Count == 0 ? this : this with { Middlewares = middlewares }).WithService(change.Key, change.After);
-        return changed.SelectMany(index.Middlewares.UsersOf).DistinctBy(user => user.Id)
-            .Aggregate(index, (rest, user) => rest.WithService(user.Id, user));
+        IReadOnlyList<string> changed = [];
+        var middlewares = Config.TraefikLabels ? Middlewares.WithDefinitions(change.Key, change.Before, change.After, out changed) : null;
+        var index = (changed.Count == 0 ? this : this with { Middlewares = middlewares! }).WithService(change.Key, services);
+        if (changed.Count == 0 && ByAuthName.Count == 0)
+            return index;
+        var authUsers = HasSameNames(change) ? [] : AuthServerNames.List(change.Before).Union(AuthServerNames.List(change.After))
+            .SelectMany(name => index.Under(index.ByAuthName, name)).Select(user => user.Id);
+        return changed.SelectMany(index.Middlewares.UsersOf).Select(user => user.Id).Union(authUsers)
+            .Aggregate(index, (rest, user) => rest.WithService(user, services));
     }
 
     internal RouteIndex With(RegistrySpec? registry) => With(RoutedService.RegistryId, RoutedService.From(registry));
 
-    /// <summary>Passes over all services when Traefik's labels are switched on or off.</summary>
+    /// <summary>Passes over all services when Traefik's labels are switched on or off, or get other options.</summary>
     internal RouteIndex With(ProxyConfig? config, BTreeMap<ServiceId, Service> services)
     {
         if (ReferenceEquals(config ??= Empty.Config, Config))
             return this;
-        if (config.TraefikLabels == Config.TraefikLabels)
+        if (config.TraefikLabels == Config.TraefikLabels && ReferenceEquals(config.Traefik, Config.Traefik))
             return this with { Config = config };
         var middlewares = (config.TraefikLabels ? services.Values : [])
             .Aggregate(MiddlewareIndex.Empty, (rest, service) => rest.WithDefinitions(service.Id, null, service, out _));
-        return services.Values.Aggregate(
-            this with { Config = config, Middlewares = middlewares }, (index, service) => index.WithService(service.Id, service));
+        return (this with { Config = config, Middlewares = middlewares }).WithAll(services);
     }
 
-    private RouteIndex WithService(ServiceId id, Service? service)
+    /// <summary>A manager that is joining has not reported its release yet. It reads the present log, so it is not an older one.</summary>
+    internal RouteIndex With(NodeIndex nodes, BTreeMap<ServiceId, Service> services)
     {
+        var hasOlder = nodes.Outdated.Count > 0
+            && nodes.Managers.Values.Any(node => node.Description is not null && !ClusterCapabilities.TraefikOptions.IsSupportedBy(node));
+        return hasOlder == HasOlderManager ? this : (this with { HasOlderManager = hasOlder }).WithAll(services);
+    }
+
+    private static bool HasSameNames(EntryChange<ServiceId, Service> change) =>
+        change is { Before: { } before, After: { } after } && AuthServerNames.StackOf(before) == AuthServerNames.StackOf(after)
+        && before.Spec.Name == after.Spec.Name && AuthServerNames.List(before).SequenceEqual(AuthServerNames.List(after));
+
+    private RouteIndex WithAll(BTreeMap<ServiceId, Service> services) =>
+        services.Keys.Aggregate(this, (index, id) => index.WithService(id, services));
+
+    private RouteIndex WithService(ServiceId id, BTreeMap<ServiceId, Service> services)
+    {
+        var (service, before) = (services.GetValueOrDefault(id), ByService.GetValueOrDefault(id));
         var found = Read(service);
         var middlewares = Middlewares.WithUses(id, service, found.SharedMiddlewares);
-        return (ReferenceEquals(middlewares, Middlewares) ? this : this with { Middlewares = middlewares })
-            .With(id, RoutedService.From(service, found));
+        var after = RoutedService.From(service, found, IsAuthServer(id));
+        if (after is not null && AuthServerNames.Resolve(service!, found, services) is { } servers)
+            after = after with { AuthServers = servers };
+        var index = (ReferenceEquals(middlewares, Middlewares) ? this : this with { Middlewares = middlewares }).With(id, after);
+
+        // The services that have become its servers, or are none any more, get or lose their backends in the proxies.
+        foreach (var server in (before?.AuthServerIds ?? []).Union(after?.AuthServerIds ?? []))
+        {
+            if (services.ContainsKey(server)
+                && index.IsAuthServer(server) != (index.ByService.GetValueOrDefault(server)?.Authenticates == true))
+                index = index.WithService(server, services);
+        }
+
+        return index;
     }
 
+    private bool IsAuthServer(ServiceId id) => ByAuthServer.Count > 0 && Under(ByAuthServer, id.Value).Any();
+
+    /// <summary>The names that ask for the wildcard's certificate come first.</summary>
+    private static string WildcardKey(string host, bool isRequested) => $"{HostNames.WildcardFor(host)} {(isRequested ? '!' : '=')}{host}";
+
+    private IEnumerable<string> KeysFrom(string prefix) =>
+        ByWildcard.From(prefix).Select(entry => entry.Key).TakeWhile(key => key.StartsWith(prefix, StringComparison.Ordinal));
+
     /// <summary>A route for exactly one path takes nothing from the route for the paths below it, so the two claims differ.</summary>
-    private static string Claim(HttpRoute route) => route is { Match: PathMatch.Exact, Path: { } path }
-        ? $"{route.Host} ={path}"
-        : $"{route.Host} {route.Path?.TrimEnd('/')}";
+    private static string Claim(HttpRoute route) =>
+        (route is { Match: PathMatch.Exact, Path: { } path } ? $"{route.Host} ={path}" : $"{route.Host} {route.Path?.TrimEnd('/')}")
+        + RouteClaim.From(route).Conditions;
 
     private IEnumerable<RoutedService> Under(BTreeMap<ServiceIndex.NameKey, bool> map, string name) =>
         map.From(new(name, default)).TakeWhile(entry => entry.Key.Name == name).Select(entry => ByService[entry.Key.Service]);
@@ -101,27 +158,35 @@ internal sealed record RouteIndex
         var before = ByService.GetValueOrDefault(id);
         if (before is null ? after is null : after is not null && before.HasSameContent(after))
             return this;
-        var (byHost, batch) = (ByHost, new EditBatch());
+        var (byHost, byWildcard, batch) = (ByHost, ByWildcard, new EditBatch());
         var hosts = (after?.All ?? []).ToLookup(route => route.Host, StringComparer.Ordinal);
         foreach (var host in (before?.All ?? []).Select(route => route.Host).Union(hosts.Select(h => h.Key), StringComparer.Ordinal))
         {
             var services = (byHost.GetValueOrDefault(host) ?? BTreeMap<ServiceId, IReadOnlyList<HttpRoute>>.Empty)
                 .SetOrRemove(id, hosts.Contains(host) ? hosts[host].ToList() : null);
             byHost = byHost.SetOrRemove(host, services.Count == 0 ? null : services, batch);
+            if (host is [] or ['*', ..] || HostNames.IsPrivate(host))
+                continue;
+            byWildcard = byWildcard.Remove(WildcardKey(host, true), batch).Remove(WildcardKey(host, false), batch);
+            var isRequested = services.Values.Any(routes => routes.Any(route => route.Challenge == ChallengeChoice.Wildcard));
+            byWildcard = services.Count == 0 ? byWildcard : byWildcard.SetItem(WildcardKey(host, isRequested), true, batch);
         }
 
         return this with
         {
             ByService = ByService.SetOrRemove(id, after),
             ByHost = byHost,
-            ByClaim = Edit(ByClaim, route => [Claim(route)]),
-            BySecret = Edit(BySecret, RoutedService.SecretsOf),
+            ByWildcard = byWildcard,
+            ByClaim = Edit(ByClaim, service => service.All.Select(Claim)),
+            BySecret = Edit(BySecret, service => service.All.SelectMany(RoutedService.SecretsOf)),
+            ByAuthName = Edit(ByAuthName, service => service.AuthNames),
+            ByAuthServer = Edit(ByAuthServer, service => service.AuthServerIds.Select(server => server.Value)),
         };
 
-        BTreeMap<ServiceIndex.NameKey, bool> Edit(BTreeMap<ServiceIndex.NameKey, bool> map, Func<HttpRoute, IEnumerable<string>> names)
+        BTreeMap<ServiceIndex.NameKey, bool> Edit(BTreeMap<ServiceIndex.NameKey, bool> map, Func<RoutedService, IEnumerable<string>> names)
         {
-            map = (before?.All ?? []).SelectMany(names).Aggregate(map, (rest, name) => rest.Remove(new(name, id), batch));
-            return (after?.All ?? []).SelectMany(names).Aggregate(map, (rest, name) => rest.SetItem(new(name, id), true, batch));
+            map = (before is null ? [] : names(before)).Aggregate(map, (rest, name) => rest.Remove(new(name, id), batch));
+            return (after is null ? [] : names(after)).Aggregate(map, (rest, name) => rest.SetItem(new(name, id), true, batch));
         }
     }
 }

@@ -15,24 +15,41 @@ internal sealed record RoutedService(
     /// <summary>Stands for the cluster's registry. The ids of services are longer.</summary>
     internal static ServiceId RegistryId { get; } = new("registry");
 
+    private static RoutePorts AnyPort { get; } = new() { HasUnnamed = true };
+
     internal IEnumerable<HttpRoute> All => Routes.Concat(Withheld);
 
     /// <summary>The ports that the tasks have to open; null if no route leads to the tasks.</summary>
-    internal RoutePorts? Ports { get; } = RoutePorts.From(Routes);
+    /// <remarks>A port of another service's route is not waited for: a mistake there must not stop this service's updates.</remarks>
+    internal RoutePorts? Ports { get => field ?? (Authenticates ? AnyPort : null); } = RoutePorts.From(Routes);
 
     internal bool Forwards => Ports is not null;
 
     internal AutoscaleConfig? Autoscale { get; init; }
 
+    internal string? Stack { get; init; }
+
+    /// <summary>The forward authentication of some route asks this service. Its entry exists even if it has no routes.</summary>
+    internal bool Authenticates { get; init; }
+
+    /// <summary>The services that the forward authentication of its routes asks, by the names that the routes have for them.</summary>
+    internal IReadOnlyDictionary<string, Service>? AuthServers { get; init; }
+
+    internal IEnumerable<string> AuthNames => Routes.Select(route => route.ForwardAuth?.Service.ToLowerInvariant()).OfType<string>();
+
+    internal IEnumerable<ServiceId> AuthServerIds => AuthServers?.Values.Select(server => server.Id) ?? [];
+
     /// <summary>The subject of messages.</summary>
     internal string Owner => Id == RegistryId ? "the cluster's registry" : $"service '{Name}'";
 
-    /// <summary>Null for a service without routes.</summary>
-    internal static RoutedService? From(Service? service, EffectiveRoutes found) =>
-        service is not null && found.Routes.Count + found.Withheld.Count > 0
+    /// <summary>Null for a service that the proxies need not know.</summary>
+    internal static RoutedService? From(Service? service, EffectiveRoutes found, bool authenticates) =>
+        service is not null && (authenticates || found.Routes.Count + found.Withheld.Count > 0)
             ? new(service.Id, service.Spec.Name, found.Routes, found.Withheld, found.Problems)
             {
                 Autoscale = AutoscaleOptions.Effective(service.Spec),
+                Stack = AuthServerNames.StackOf(service),
+                Authenticates = authenticates,
             }
             : null;
 
@@ -44,12 +61,15 @@ internal sealed record RoutedService(
     /// <summary>The names of the secrets that a route needs.</summary>
     internal static IEnumerable<string> SecretsOf(HttpRoute route) => RouteText.Secrets(route).Select(use => use.Value);
 
+    internal ServiceId? FindAuthServer(ForwardAuthConfig config) => AuthServers?.GetValueOrDefault(config.Service)?.Id;
+
     internal bool HasSameContent(RoutedService other) =>
-        Problems.SequenceEqual(other.Problems, StringComparer.Ordinal) && Json().AsSpan().SequenceEqual(other.Json());
+        Stack == other.Stack && Problems.SequenceEqual(other.Problems, StringComparer.Ordinal)
+        && AuthServerIds.SequenceEqual(other.AuthServerIds) && Json().AsSpan().SequenceEqual(other.Json());
 
     internal ServiceRoutes ToTable() => new()
     {
-        ServiceId = Id, ServiceName = Name, Routes = Routes, Withheld = Withheld,
+        ServiceId = Id, ServiceName = Name, Routes = Routes, Withheld = Withheld, Authenticates = Authenticates,
         CountsRequests = Autoscale is not null, ScalesToZero = Autoscale is { Min: 0 },
     };
 

@@ -58,6 +58,12 @@ internal static class StoredKinds
         ToRecord = e => new() { StackEnv = e }, FromRecord = record => record.StackEnv,
     };
 
+    internal static readonly StoredKind<string, StackMaintenance> Maintenances = new()
+    {
+        Key = m => m.Stack, Get = state => state.Maintenances, Set = (state, table) => state with { Maintenances = table },
+        ToRecord = m => new() { StackMaintenance = m }, FromRecord = record => record.StackMaintenance, Part = StateParts.Work,
+    };
+
     internal static readonly StoredKind<string, Secret> Secrets = new()
     {
         Key = s => s.Id, Get = state => state.Secrets, Set = (state, table) => state with { Secrets = table },
@@ -194,6 +200,6 @@ internal static class StoredKinds
     [
         Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins, CommandParts,
         RetiredPayloads, ServiceHistories, StackHistories, Volumes, ClusterVolumes, SiteCertificates, AcmeAccounts, PrivateCas, Rebalances,
-        Users, UserAuthorities, Alerts, Notifications, Images, ProblemRecords, OneOffPermits, StackEnvs, Deploys,
+        Users, UserAuthorities, Alerts, Notifications, Images, ProblemRecords, OneOffPermits, StackEnvs, Deploys, Maintenances,
     ];
 }

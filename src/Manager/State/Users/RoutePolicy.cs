@@ -27,9 +27,18 @@ internal static class RoutePolicy
             refusals.AddRange(RoutedService.SecretsOf(route).Select(name => ServicePolicy.RefuseUse(scope, after.SecretNamed(name))));
         }
 
+        // The proxy sends the server requests for any of its paths and ports, and passes their responses on.
+        var entry = after.RouteIndex.ByService.GetValueOrDefault(service.Id);
+        refusals.AddRange(found.Routes.Select(route => route.ForwardAuth).OfType<ForwardAuthConfig>().Select(auth =>
+            entry?.FindAuthServer(auth) is { } id && after.Services[id].Spec is var server
+                ? scope.User.Owns(server.Labels) ? null : RefuseServer(scope, server.Name)
+                : scope.OwnsName(auth.Service) ? null : RefuseServer(scope, auth.Service)));
+
         // A middleware may hold password hashes, or a header with a token that the proxy would send to the deployer's task.
         refusals.AddRange(found.SharedMiddlewares.Where(name => scope.State.RouteIndex.Defining(name).Any(id => !scope.OwnsService(id)))
             .Select(name => UserGrants.Refuse(scope.User, $"the middleware {name} of another stack", UserGrants.Traefik)));
+        refusals.AddRange(found.FileMiddlewares
+            .Select(name => UserGrants.Refuse(scope.User, $"the middleware {name} of the cluster", $"{UserGrants.Middleware}:{name}")));
         if (!after.RouteIndex.Config.TraefikLabels && TraefikLabels.AreUsedBy(service.Spec))
             refusals.Add(UserGrants.Refuse(scope.User, "a label for Traefik, which can claim any host,", UserGrants.Traefik));
         return refusals.OfType<string>().Distinct(StringComparer.Ordinal).Select(refusal => new Problem(Where, refusal));
@@ -38,8 +47,17 @@ internal static class RoutePolicy
     /// <summary>A service that defines a middleware changes the routes of all services that use one of that name.</summary>
     internal static IEnumerable<Problem> CheckOthers(DeployerScope scope, ClusterState after) =>
         from change in after.RouteIndex.ByService.ChangesSince(scope.State.RouteIndex.ByService)
-        where scope.State.Services.ContainsKey(change.Key) && !scope.OwnsService(change.Key)
+        where scope.State.Services.ContainsKey(change.Key) && !scope.OwnsService(change.Key) && ChangesRoutes(change.Before, change.After)
         select new Problem(Where, $"user {scope.User.Name} may not change the routes of service {(change.Before ?? change.After)!.Name}");
+
+    /// <summary>A service that only becomes a server of forward authentication, or ceases to be one, keeps its routes.</summary>
+    private static bool ChangesRoutes(RoutedService? before, RoutedService? after) => before is null || after is null
+        ? (before ?? after)!.All.Any()
+        : !before.HasSameContent(after with { Authenticates = before.Authenticates });
+
+    private static string? RefuseServer(DeployerScope scope, string name) =>
+        UserGrants.Refuse(
+            scope.User, $"forward authentication by {name}, which is not a service of the user,", $"{UserGrants.Auth}:{name}");
 
     /// <summary>The subject of the refusal; null if the host is free.</summary>
     private static string? Describe(DeployerScope scope, HttpRoute route)

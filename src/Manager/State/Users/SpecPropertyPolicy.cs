@@ -35,7 +35,11 @@ internal static class SpecPropertyPolicy
         [typeof(AutoscaleConfig)] = Properties(AutoscaleOptions.Table.Keys) + " MemoryBytes",
         [typeof(HttpRoute)] =
             "Host? Path Match Port Protocol Schemes Certificate? Key? Redirect StripPrefixes RequestHeaders ResponseHeaders BasicAuth "
-            + "Allow MaxBody RateLimit StickyCookie",
+            + "Allow MaxBody RateLimit StickyCookie Conditions Challenge Timeout Compress RawPath Rewrites RedirectRules ForwardAuth Cors",
+        [typeof(RouteCondition)] = "Subject Name Values Pattern IsNegated",
+        [typeof(RewriteRule)] = "Pattern To IsPermanent",
+        [typeof(ForwardAuthConfig)] = "Service? Port Path Protocol Headers Cookies",
+        [typeof(CorsConfig)] = "Origins OriginPatterns Methods Headers Expose Credentials MaxAge",
         [typeof(BasicAuthConfig)] = "Secret? Users Realm",
         [typeof(RateLimitConfig)] = "Requests Period Burst",
         [typeof(TaskSpec)] = "ContainerSpec ImageDigest Resources RestartPolicy Placement Networks LogDriver ForceUpdate Runtime?",

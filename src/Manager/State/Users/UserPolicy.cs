@@ -22,8 +22,8 @@ internal static class UserPolicy
         if (user.Role == UserRole.Deployer && command is BackUpVolume or VerifyVolume or RestoreVolume
             && RightsFence.IsInForce(command.Rules))
             return [.. BackupRights.Refuse(before, user, (VolumeCommand)command).Select(refusal => new Problem("", refusal))];
-        if (user.Role == UserRole.Deployer && command is ChangeStackEnv env)
-            return user.HasStack(env.Stack) ? [] : [new("", $"user {user.Name} may not use stack {env.Stack}")];
+        if (user.Role == UserRole.Deployer && ((command as ChangeStackEnv)?.Stack ?? (command as SetMaintenance)?.Stack) is { } named)
+            return user.HasStack(named) ? [] : [new("", $"user {user.Name} may not use stack {named}")];
         if (user.Role == UserRole.Deployer && command is PermitOneOff { Permit.ServiceId: var id })
             return new DeployerScope(before, user) is var own && own.OwnsService(id) ? [] : [own.Foreign($"service {id}")];
         if (user.Role != UserRole.Deployer || !IsForDeployers(command))

@@ -21,7 +21,7 @@ public sealed class RouteWarningTests : AppliedApiScene
             Assert.Single(await WarningsAsync(stack)));
         await SetAsync(spec => spec with { Acme = new() { Directory = "https://ca.test/dir" } });
         Assert.Contains(
-            "for *.shop.example, because a wildcard needs", Assert.Single(await WarningsAsync(stack)), StringComparison.Ordinal);
+            "for *.shop.example, because that needs a DNS", Assert.Single(await WarningsAsync(stack)), StringComparison.Ordinal);
         await SetAsync(spec => spec with { Acme = spec.Acme! with { DnsHook = "dns" } });
         Assert.Empty(await WarningsAsync(stack));
     }
@@ -52,7 +52,7 @@ public sealed class RouteWarningTests : AppliedApiScene
     {
         Assert.Empty(Warnings(await CreateAsync(Labelled("web", Rule, "traefik.colour=red"))));
         Assert.Empty(RoutesOf("web"));
-        await SetAsync(spec => spec with { Proxy = new() { TraefikLabels = true } });
+        await SetAsync(spec => spec with { Proxy = TraefikLabelTests.Config(TraefikLabelTests.Exposed) });
         Assert.Equal(["a.test tls=optional"], RoutesOf("web"));
         await SetAsync(spec => spec with { Proxy = new() });
         Assert.Empty(RoutesOf("web"));
@@ -62,7 +62,7 @@ public sealed class RouteWarningTests : AppliedApiScene
     public async Task A_route_follows_the_middleware_of_another_service_and_is_withheld_without_it()
     {
         const string Range = "traefik.http.middlewares.lan.ipallowlist.sourcerange";
-        await SetAsync(spec => spec with { Proxy = new() { TraefikLabels = true } });
+        await SetAsync(spec => spec with { Proxy = TraefikLabelTests.Config(TraefikLabelTests.Exposed) });
         Assert.Equal(
             ["WARNING: web: label 'traefik.http.routers.r.middlewares': the route is not served: no service defines the middleware lan"],
             Warnings(await CreateAsync(Labelled("web", Rule, "traefik.http.routers.r.middlewares=lan@swarm"))));

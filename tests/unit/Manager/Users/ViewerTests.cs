@@ -71,10 +71,12 @@ public sealed class ViewerTests
             // names of secrets
             "VolumeBackupPolicy.Password", "VolumeBackupPolicy.Env", "ClusterVolumeSecret.Key", "ClusterVolumeSecret.Secret",
             "SecretReference.SecretID", "SecretReference.SecretName", "HttpRoute.Key", "BasicAuthConfig.Secret",
+            "AcmeConfig.DnsEnv", "AcmeConfig.EabKey",
 
             // public, or never stored
             "TlsInfo.CertIssuerPublicKey", "NodeDescription.TunnelKey", "ContainerNetworkSettings.SandboxKey", "ImageInspect.Author",
             "Node.DataPathAddr", "SwarmCaOptions.SigningCAKey", "Alert.Key", "ClusterProblem.Key", "WireGuardKey.PublicKey",
+            "AcmeConfig.EabKeyId",
         ];
         var allowed = RouteList.All().Where(route => ApiUser.Has(Orchestrator.Shared.Model.Users.UserRole.Viewer, route.Permission))
             .Select(route => RouteList.Describe(route).Replace("{name*}", "{name}", StringComparison.Ordinal));

@@ -12,12 +12,21 @@ internal static class RouteParser
     internal static IReadOnlyList<ComposeRoute> Read(MapReader extension) =>
         [.. extension.Items(Key).Select(item => Read(extension, item)).OfType<ComposeRoute>()];
 
-    /// <summary>The host and path of an item as it is written; null if it has no host.</summary>
+    /// <summary>The host, path and conditions of an item as they are written; null if it has no host.</summary>
     internal static string? Address(ComposeNode item) => item switch
     {
         ScalarNode text => string.Concat(RouteOptions.Expand(text.Text).Where(o => o.Key != "tls").Select(o => o.Value)),
-        MappingNode map when map.Find("host")?.Value is ScalarNode host => host.Text + (map.Find("path")?.Value as ScalarNode)?.Text,
+        MappingNode map when map.Find("host")?.Value is ScalarNode host => host.Text + (map.Find("path")?.Value as ScalarNode)?.Text
+            + Describe(map.Find("methods")?.Value) + Describe(map.Find("match_headers")?.Value),
         _ => null,
+    };
+
+    private static string Describe(ComposeNode? conditions) => conditions switch
+    {
+        ScalarNode text => $" {text.Text}",
+        SequenceNode list => string.Concat(list.Items.Select(Describe).Order(StringComparer.Ordinal)),
+        MappingNode map => string.Concat(map.Entries.Select(e => $" {e.Key}={Describe(e.Value).Trim()}").Order(StringComparer.Ordinal)),
+        _ => "",
     };
 
     private static ComposeRoute? Read(MapReader extension, ComposeNode item)

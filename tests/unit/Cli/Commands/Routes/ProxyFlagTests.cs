@@ -38,6 +38,17 @@ public sealed class ProxyFlagTests
             ("", null, 0, false), (spec.Acme!.Directory, spec.Proxy!.NodeLabel, spec.Proxy.TrustedProxies.Count, spec.Proxy.TraefikLabels));
     }
 
+    [Theory]
+    [InlineData(true, "self-signed", "--proxy-default-certificate --proxy-access-log")]
+    [InlineData(true, "self-signed", "--proxy-access-log --proxy-default-certificate")]
+    [InlineData(true, "origin", "--proxy-access-log true --proxy-default-certificate origin")]
+    [InlineData(false, "", "--proxy-access-log=false --proxy-default-certificate=none")]
+    public async Task The_values_of_the_access_log_and_the_default_certificate_are_optional(bool log, string certificate, string flags)
+    {
+        var proxy = (await UpdateAsync("""{"Proxy":{"AccessLog":true,"DefaultCertificate":"old"}}""", flags.Split(' '))).Proxy!;
+        Assert.Equal((log, certificate), (proxy.AccessLog, proxy.DefaultCertificate));
+    }
+
     [Fact]
     public async Task The_authority_s_roots_come_from_a_file()
     {
@@ -51,9 +62,10 @@ public sealed class ProxyFlagTests
     public async Task The_switch_for_Traefik_names_the_labels_that_are_not_understood()
     {
         await using var engine = (await EngineAsync("{}"))
-            .On("GET /services", """[{"ID":"s","Spec":{"Name":"web","Labels":{"traefik.colour":"red"}}}]""");
+            .On("GET /services", """[{"ID":"s","Spec":{"Name":"web","Labels":{"traefik.tcp.routers.a.rule":"x"}}}]""");
         Assert.Equal(
-            new(0, "Swarm updated.\n", "WARNING: web: label 'traefik.colour': ignored: orch does not know it\n"),
+            new(0, "Swarm updated.\n",
+                "WARNING: web: label 'traefik.tcp.routers.a.rule': ignored: the proxy forwards only HTTP; publish the port instead\n"),
             await engine.RunAsync("swarm", "update", "--traefik-labels"));
     }
 

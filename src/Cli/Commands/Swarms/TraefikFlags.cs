@@ -1,0 +1,106 @@
+using System.CommandLine;
+using System.Globalization;
+using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Routes.Traefik;
+using Orchestrator.Shared.Streams;
+
+namespace Orchestrator.Cli.Commands.Swarms;
+
+/// <summary>The flags that give the cluster the options of Traefik's own configuration.</summary>
+internal sealed class TraefikFlags
+{
+    private readonly Option<string[]> files = Flags.List(
+        "--traefik-config", "Take middlewares and entry points from Traefik's YAML files, in place of the earlier ones, or none", "file");
+    private readonly Option<string[]> options = Flags.List(
+        "--traefik-option", "Set one option of Traefik's configuration, as its flag spells it", "key=value");
+
+    internal IEnumerable<Option> All => [files, options];
+
+    /// <summary>Null, which changes nothing, if neither flag is given.</summary>
+    internal TraefikConfig? Read(Invocation call, TraefikConfig? old)
+    {
+        if (!All.Any(call.Has))
+            return null;
+        var read = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var (key, value) in call.Has(files) ? ReadFiles(call) : old?.Options.ToList() ?? [])
+            read[key] = value;
+        foreach (var option in call.Get(options) ?? [])
+        {
+            var (key, value) = option.TrimStart('-').Split('=', 2) is [var name, var text] ? (name, text) : (option.TrimStart('-'), "true");
+            read[key] = value;
+        }
+
+        return new() { Options = read };
+    }
+
+    /// <summary>The options that orch reads, as Traefik's flags and labels spell them.</summary>
+    internal static List<KeyValuePair<string, string>> Flatten(MappingNode root)
+    {
+        var found = new List<KeyValuePair<string, string>>();
+        foreach (var entry in root.Entries)
+            Flatten(entry.Key, entry.Value, found);
+
+        // A file that configures the provider and lacks these options has Traefik's defaults.
+        if (found.Exists(option => option.Key.ToLowerInvariant().Split('.') is ["providers", "docker" or "swarm", ..]))
+        {
+            AddDefault("exposedByDefault", "true");
+            AddDefault("constraints", "");
+        }
+
+        return found.FindAll(option => TraefikSetup.Reads(option.Key));
+
+        void AddDefault(string name, string value)
+        {
+            if (!found.Exists(
+                option => TraefikSetup.Reads(option.Key) && option.Key.EndsWith($".{name}", StringComparison.OrdinalIgnoreCase)))
+                found.Add(new($"providers.swarm.{name}", value));
+        }
+    }
+
+    private static void Flatten(string key, ComposeNode node, List<KeyValuePair<string, string>> found)
+    {
+        switch (node)
+        {
+            case MappingNode { Entries.IsEmpty: true }:
+            case ScalarNode { IsNull: true }:
+                found.Add(new(key, node is MappingNode || key.Count(c => c == '.') <= 1 ? "true" : ""));
+                break;
+            case MappingNode map:
+                foreach (var entry in map.Entries)
+                    Flatten($"{key}.{entry.Key}", entry.Value, found);
+                break;
+            case SequenceNode list when list.Items.All(item => item is ScalarNode):
+                found.Add(new(key, string.Join(',', list.Items.Cast<ScalarNode>().Select(item => item.Text))));
+                break;
+            case SequenceNode list:
+                for (var at = 0; at < list.Items.Length; at++)
+                    Flatten(string.Create(CultureInfo.InvariantCulture, $"{key}[{at}]"), list.Items[at], found);
+                break;
+            case ScalarNode text:
+                found.Add(new(key, text.Text));
+                break;
+        }
+    }
+
+    private List<KeyValuePair<string, string>> ReadFiles(Invocation call)
+    {
+        var (names, problems, found) = (call.Get(files) ?? [], new ProblemList(), new List<KeyValuePair<string, string>>());
+        foreach (var name in names is ["none"] ? [] : names)
+        {
+            if (name.EndsWith(".toml", StringComparison.OrdinalIgnoreCase))
+                throw new CommandException($"{files.Name} {name}: orch reads only YAML: convert the file, as with \"yq -oy . {name}\"");
+            var text = InputFile.ReadText(call.Shell.PathOf(name));
+            if (ComposeYaml.Parse(name, text, problems) is not { } root)
+                continue;
+            var read = Flatten(root);
+            if (read.Count == 0)
+                problems.Add(root.At, "the file has no middleware, entry point or other option that orch reads");
+            foreach (var option in read.Where(option => option.Value.Contains("{{", StringComparison.Ordinal)))
+                problems.Add(root.At, $"{option.Key} has a template, which orch does not fill: write its value");
+            found.AddRange(read);
+        }
+
+        return problems.Any ? throw new CommandException(string.Join('\n', problems.InOrder(names))) : found;
+    }
+}

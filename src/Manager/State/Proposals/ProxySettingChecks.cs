@@ -1,0 +1,81 @@
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.RouteCertificates;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Manager.State.Proposals;
+
+/// <summary>Refuses settings of the proxies and of ACME that some nodes would ignore, or whose secrets cannot be used.</summary>
+internal static class ProxySettingChecks
+{
+    private const string Missing = "there is no secret of that name";
+
+    internal static IEnumerable<Problem> CheckCapabilities(ClusterState state, SwarmSpec spec)
+    {
+        var (old, outdated) = (state.Swarm?.Spec, state.NodeIndex.Outdated.Values);
+        return
+        [
+            .. When(old?.Proxy is null && spec.Proxy is not null, ClusterCapabilities.Routes, "Proxy"),
+            .. When(old?.Acme is null && spec.Acme is not null, ClusterCapabilities.Routes, "Acme"),
+            .. When(spec.Proxy?.Traefik is not null, ClusterCapabilities.TraefikOptions, "Proxy.Traefik"),
+            .. When(
+                (spec.Proxy?.AccessLog == true && old?.Proxy?.AccessLog != true)
+                || (spec.Proxy?.DefaultCertificate is { Length: > 0 } && old?.Proxy?.DefaultCertificate is null),
+                ClusterCapabilities.ProxyFiles, "Proxy"),
+            .. When(
+                spec.Acme is { DnsProvider.Length: > 0 } or { DnsEnv.Length: > 0 } or { EabKeyId.Length: > 0 },
+                ClusterCapabilities.DnsProviders, "Acme"),
+        ];
+
+        IReadOnlyList<Problem> When(bool isUsed, ClusterCapability capability, string where) => isUsed ? capability.Check(outdated, where)
+            : [];
+    }
+
+    /// <summary>Only the problems that the command adds count, so that an old one blocks no other update.</summary>
+    internal static IEnumerable<Problem> CheckSecrets(ClusterState state, Command command)
+    {
+        var concerns = command switch
+        {
+            InitSwarm or UpdateSwarm => true,
+            ReplacePayload replace => ProxySecrets.ListUsers(state, replace.ToPayload().Content.Name).Any(),
+            DeployStack deploy => deploy.Spec.Secrets.Any(secret => ProxySecrets.ListUsers(state, secret.Name).Any()),
+            _ => false,
+        };
+        if (!concerns)
+            return [];
+        var known = Find(state).Select(problem => problem.Where).ToList();
+        return Find(CommandApplier.DryRun(state, command).State).Where(problem => !known.Contains(problem.Where, StringComparer.Ordinal));
+    }
+
+    /// <summary>No problem repeats a name: it may be a key that was written in place of its secret's name.</summary>
+    private static IEnumerable<Problem> Find(ClusterState state)
+    {
+        var acme = state.Swarm?.Spec.Acme;
+        if (state.Swarm?.Spec.Proxy?.FindCertificateSecret() is { } name
+            && (state.SecretData(name) is { } pem ? SecretCertificate.Read(pem, pem).Problem : Missing) is { } unusable)
+            yield return new("Proxy.DefaultCertificate", unusable);
+        if (acme is { DnsEnv: not null, DnsProvider: null })
+            yield return new("Acme.DnsProvider", "the login needs its DNS provider: name it with --acme-dns");
+        if (Judge(acme?.DnsEnv, data => AcmeLogins.ReadProviderVariables(data, out _)) is { } login)
+            yield return new("Acme.DnsEnv", login);
+        if (Judge(acme?.EabKey, data => AcmeLogins.ReadBindingKey(data)) is { } binding)
+            yield return new("Acme.EabKey", binding);
+
+        string? Judge(string? secret, Action<byte[]> read)
+        {
+            if (state.SecretData(secret) is not { } data)
+                return secret is null ? null : Missing;
+            try
+            {
+                read(data);
+                return null;
+            }
+            catch (InvalidDataException invalid)
+            {
+                return invalid.Message;
+            }
+        }
+    }
+}

@@ -1,0 +1,180 @@
+using Orchestrator.Manager.Problems;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Protocol;
+using Orchestrator.Tests.Unit.Manager.Dispatch;
+using Orchestrator.Tests.Unit.Manager.Users;
+using static Orchestrator.Tests.Unit.Manager.Users.UserScene;
+
+namespace Orchestrator.Tests.Unit.Manager.Routes;
+
+/// <summary>Forward authentication, maintenance, and the proxies' later settings in the control plane.</summary>
+public sealed class ExtendedRouteTests
+{
+    private const string Auth = $"{{'Name':'shop_auth','Labels':{{{Shop}}},'TaskTemplate':{{'ContainerSpec':{{'Image':'auth:1'}}}}}}";
+    private const string Maintenance = "/orch/stacks/shop/maintenance";
+
+    [Fact]
+    public async Task A_server_without_routes_gets_backends_and_its_removal_withholds_the_routes_that_ask_it()
+    {
+        var scene = await CreateAsync();
+        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", Stack($"{Asking("shop_auth")},{Auth}"));
+        scene.Run();
+        var server = scene.State.ServiceIndex.Named("shop_auth")!.Id;
+
+        var table = new DispatchScene(scene.Scene);
+        table.Synchronize();
+        Assert.Single(table[1].Proxy.Backends.Single(backends => backends.ServiceId == server).Backends);
+        Assert.Equal(server.Value, Assert.Single(Served(scene.State).Extended).ForwardAuth!.Service);
+        Assert.Equal((0, 1), (Served(scene.State).Routes.Count, Served(scene.State).Withheld.Count)); // all that an older proxy reads
+        Assert.Equal(server.Value, Served(await RestoreAsync(scene.State)).Extended[0].ForwardAuth!.Service);
+
+        await scene.SucceedAsync("ci", "DELETE", "/services/shop_auth");
+        Assert.Equal((0, 1), (Served(scene.State).Extended.Count, Served(scene.State).Withheld.Count));
+        Assert.False(scene.State.RouteIndex.Forwards(server));
+    }
+
+    [Fact]
+    public async Task A_server_at_zero_replicas_is_a_problem_of_the_routes_that_ask_it()
+    {
+        var scene = await CreateAsync();
+        var idle = Auth[..^1] + ",'Mode':{'Replicated':{'Replicas':0}}}";
+        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", Stack($"{Asking("shop_auth")},{idle}"));
+
+        var asking = scene.State.RouteIndex.ByService.Values.Single(service => service.Routes.Count > 0);
+        Assert.Equal("RouteUnreachable", Assert.Single(RouteProblems.Describe(scene.State, asking, 1)).Problem?.Code);
+    }
+
+    [Fact]
+    public async Task A_deployer_needs_a_grant_to_ask_a_service_of_another_stack_whether_it_exists_or_not()
+    {
+        var scene = await CreateAsync();
+        await scene.RefusedAsync("PUT", "/orch/stacks/shop", Stack(Asking("bank_db")), "auth:bank_db");
+        await scene.RefusedAsync("PUT", "/orch/stacks/shop", Stack(Asking("bank_later")), "auth:bank_later");
+
+        scene = await CreateAsync("auth:bank_db");
+        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", Stack(Asking("bank_db")));
+        Assert.Single(Served(scene.State).Extended);
+    }
+
+    [Fact]
+    public async Task A_label_names_a_server_as_DNS_does_and_a_deployer_cannot_take_that_name()
+    {
+        var scene = await CreateAsync();
+        Update(scene, new() { Proxy = new() { TraefikLabels = true } });
+        await scene.AdminAsync("POST", "/services/create", """
+            {'Name':'wiki','TaskTemplate':{'ContainerSpec':{'Image':'wiki:1'}},'Labels':{'traefik.enable':'true',
+             'traefik.http.routers.a.rule':'Host(`wiki.test`)','traefik.http.routers.a.middlewares':'m',
+             'traefik.http.middlewares.m.forwardauth.address':'http://db:9091/'}}
+            """);
+        Assert.Equal(scene.State.ServiceIndex.Named("bank_db")!.Id.Value, Served(scene.State, "wiki").Extended[0].ForwardAuth!.Service);
+
+        var rival = Service(task: "'Networks':[{'Target':'shop_net','Aliases':['db']}]");
+        await scene.RefusedAsync(
+            "PUT", "/orch/stacks/shop", $"{{'Networks':[{{'Name':'shop_net','Labels':{{{Shop}}}}}],'Services':[{rival}]}}",
+            "may not change the routes of service wiki");
+    }
+
+    [Fact]
+    public async Task Maintenance_lasts_through_deploys_and_snapshots_and_ends_with_its_stack()
+    {
+        var (scene, site) = (await CreateAsync(), "'Orch':{'Routes':[{'Host':'shop.test'}]}");
+        await scene.RefusedAsync("POST", Maintenance, null, "stack shop not found", 404);
+        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", Stack(Service(service: site)));
+        var table = new DispatchScene(scene.Scene);
+        bool IsSent()
+        {
+            _ = table[1];
+            table.Synchronize();
+            return table[1].Proxy.Routes.Single(routes => routes.ServiceName == "shop_web").IsInMaintenance;
+        }
+
+        Assert.False(IsSent());
+        Assert.Equal(403, (await scene.SendAsync("eu", "POST", Maintenance)).Status);
+        await scene.SucceedAsync("ci", "POST", Maintenance);
+        Assert.True(IsSent());
+        var deploy = await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", Stack(Service(service: site, image: "web:2")));
+        Assert.Contains("orch stack maintenance off shop", deploy.Text, StringComparison.Ordinal);
+        Assert.True(Served(await RestoreAsync(scene.State)).IsInMaintenance);
+        await scene.SucceedAsync("ci", "DELETE", Maintenance);
+        Assert.False(IsSent());
+
+        await scene.SucceedAsync("ci", "POST", Maintenance);
+        await scene.SucceedAsync("ci", "DELETE", "/orch/stacks/shop");
+        Assert.Empty(scene.State.Maintenances);
+    }
+
+    [Fact]
+    public async Task Later_settings_outlast_an_older_client_and_keep_their_secrets()
+    {
+        var (scene, authority) = (await CreateAsync(), new AcmeConfig { Directory = "https://ca.example/" });
+        await scene.AdminAsync("POST", "/secrets/create", "{'Name':'eab','Data':'YUdWc2JHOA=='}");
+        Update(scene, new()
+        {
+            Proxy = new() { AccessLog = true, DefaultCertificate = ProxyConfig.SelfSigned },
+            Acme = authority with { DnsProvider = "ovh", EabKeyId = "kid", EabKey = "eab" },
+        });
+
+        Update(scene, new() { Proxy = new() { HttpPort = 81 }, Acme = authority with { Email = "a@b.example" } });
+
+        var spec = scene.State.Swarm!.Spec;
+        Assert.Equal((true, "self-signed", "ovh", "eab"),
+            (spec.Proxy!.AccessLog, spec.Proxy.DefaultCertificate, spec.Acme!.DnsProvider, spec.Acme.EabKey));
+        Assert.Contains("in use by the orders", (await scene.SendAsync(null, "DELETE", "/secrets/eab")).Text, StringComparison.Ordinal);
+        Update(scene,
+            new() { Proxy = new() { AccessLog = false, DefaultCertificate = "" }, Acme = new() { Directory = "https://b.example/" } });
+        spec = scene.State.Swarm!.Spec;
+        Assert.Equal(
+            (null, null, "ovh", null), (spec.Proxy!.AccessLog, spec.Proxy.DefaultCertificate, spec.Acme!.DnsProvider, spec.Acme.EabKey));
+    }
+
+    [Fact]
+    public async Task Settings_whose_secrets_cannot_be_used_are_refused_together_and_without_their_values()
+    {
+        var scene = await CreateAsync();
+        var refusal = scene.Propose(new UpdateSwarm(scene.State.Swarm!.Version.Index, new()
+        {
+            Proxy = new() { DefaultCertificate = "bank_key" },
+            Acme = new() { Directory = "https://ca.example/", DnsProvider = "ovh", DnsEnv = "bank_key", EabKeyId = "a",
+                EabKey = "swordfish" },
+        }) { At = scene.Scene.Now }).Refusal!;
+
+        Assert.Equal(["Proxy.DefaultCertificate", "Acme.DnsEnv", "Acme.EabKey"], refusal.Problems.Select(problem => problem.Where));
+        Assert.DoesNotContain("swordfish", string.Concat(refusal.Problems), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_labels_that_an_older_manager_does_not_understand_make_no_claim_until_it_is_upgraded()
+    {
+        var scene = new Scene(swarm: new() { Id = "swarm", Spec = new() { Proxy = new() { TraefikLabels = true } } });
+        var labels = new Dictionary<string, string> { ["traefik.http.routers.a.rule"] = "Host(`a.test`) && Method(`GET`)" };
+        scene.Create(Scene.Spec("web") with { Labels = labels });
+        var manager = scene.State.NodeIndex.Managers.Values.Single();
+        ClusterState With(ClusterState state, string release) => state with
+        {
+            Nodes = state.Nodes.SetItem(manager.Id, manager with { Description = new() { Engine = new() { EngineVersion = release } } }),
+        };
+
+        var mixed = With(scene.State, "0.11.0");
+
+        Assert.Equal((true, false), (mixed.RouteIndex.IsEmpty, With(mixed, "0.12.0").RouteIndex.IsEmpty));
+    }
+
+    private static string Asking(string server) =>
+        Service(service: $"'Orch':{{'Routes':[{{'Host':'shop.test','ForwardAuth':{{'Service':'{server}','Port':9091}}}}]}}");
+
+    private static ServiceRoutes Served(ClusterState state, string service = "shop_web") =>
+        ServedRoutes.From(state, state.RouteIndex.ByService[state.ServiceIndex.Named(service)!.Id]);
+
+    private static void Update(UserScene scene, SwarmSpec spec) =>
+        Assert.Null(scene.Propose(new UpdateSwarm(scene.State.Swarm!.Version.Index, spec) { At = scene.Scene.Now }).Refusal);
+
+    private static async Task<ClusterState> RestoreAsync(ClusterState state)
+    {
+        using var snapshot = new MemoryStream([.. StateSnapshot.Lines(state).SelectMany(line => line)]);
+        return await StateSnapshot.ReadAsync(snapshot, TestContext.Current.CancellationToken);
+    }
+}
