@@ -22,6 +22,7 @@ pages=$prefix/share/man/man1
 manual=$prefix/share/doc/orch
 profiles=$prefix/share/orch
 completion=$prefix/share/bash-completion/completions/orch
+restart_scripts=/etc/needrestart/restart.d
 
 fail() { echo "install.sh: $*" >&2; exit 1; }
 
@@ -65,6 +66,10 @@ install_documents() {
     fi
     mkdir -p "$profiles"
     install -m 644 orch.ufw orch.xml "$profiles/"
+    if [ -d $restart_scripts ] && [ -e needrestart ]; then
+        install -m 755 needrestart $restart_scripts/orch.service
+        install -m 755 needrestart $restart_scripts/orch-proxy.service
+    fi
     [ -d doc ] || return 0 # "orch node add" sends no manual
     rm -rf "$manual"
     mkdir -p "$(dirname "$manual")"
@@ -105,6 +110,7 @@ remove_all() { # remove|purge
     fi
     if [ -e $unit ] && command -v systemctl >/dev/null; then systemctl disable --quiet orch.service; fi
     rm -rf $unit $containers_unit "$program" "$completion" "$manual" "$profiles/orch.ufw" "$profiles/orch.xml"
+    rm -f $restart_scripts/orch.service $restart_scripts/orch-proxy.service
     rmdir "$profiles" 2>/dev/null || true
     remove_pages
     reload_units

@@ -17,6 +17,8 @@ make_tree() { # FORMAT UNIT-DIRECTORY ZSH-DIRECTORY
     install -D -m 644 -t "$tree$2" "$root"/packaging/*.service
     # Not where the firewalls look for profiles: their triggers would reload them at every upgrade, which interrupts traffic.
     install -D -m 644 -t "$tree/usr/share/orch" "$root"/packaging/firewall/* "$root/packaging/daemon.json"
+    install -D -m 755 "$root/packaging/needrestart" "$tree/etc/needrestart/restart.d/orch.service"
+    install -D -m 755 "$root/packaging/needrestart" "$tree/etc/needrestart/restart.d/orch-proxy.service"
     copy_manual "$tree/usr/share/doc/orch"
     "${orch[@]}" system manual "$tree/usr/share/man/man1"
     gzip -9n "$tree"/usr/share/man/man1/*
@@ -88,6 +90,7 @@ make_deb() {
         chmod 755 "$tree/DEBIAN/$script"
     done
     install -m 644 "$root/packaging/debian/templates" "$tree/DEBIAN/"
+    printf '/etc/needrestart/restart.d/%s\n' orch.service orch-proxy.service >"$tree/DEBIAN/conffiles"
     fill "$root/packaging/debian/control" VERSION="$version" ARCHITECTURE="$architecture" SIZE="$(du -sk "$tree" | cut -f1)" \
         LIBRARIES="$dependencies" DESCRIPTION="$(sed 's/^/ /' "$root/packaging/description")" MAINTAINER="$maintainer" \
         >"$tree/DEBIAN/control"
@@ -128,7 +131,7 @@ make_tar() {
     [ -z "${ORCH_PACKAGE_FAST-}" ] || level=1
     install -D -m 755 "$binary" "$work/$name/orch"
     install -m 755 "$root/packaging/install.sh" "$work/$name/"
-    install -m 644 "$root"/packaging/{lifecycle.sh,dependencies.sh,*.service,daemon.json,firewall/*} "$root"/{LICENSE,NOTICE} "$work/$name/"
+    install -m 644 "$root"/packaging/{lifecycle.sh,dependencies.sh,*.service,daemon.json,firewall/*,needrestart} "$root"/{LICENSE,NOTICE} "$work/$name/"
     copy_manual "$work/$name/doc"
     tar -C "$work" --owner=0 --group=0 --numeric-owner -I "gzip -$level" -cf "$out/$name.tar.gz" "$name"
     echo "$out/$name.tar.gz"

@@ -31,6 +31,8 @@ cp -a "%{tree}/." "%{buildroot}"
 %files
 %defattr(-, root, root, -)
 %dir /etc/orch
+/etc/needrestart/restart.d/orch.service
+/etc/needrestart/restart.d/orch-proxy.service
 /usr/bin/orch
 /usr/lib/systemd/system/orch.service
 /usr/lib/systemd/system/orch-containers.service

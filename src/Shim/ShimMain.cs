@@ -54,6 +54,8 @@ internal static class ShimMain
         var path = ShimPaths.SocketPath(execRoot);
         var server = new ShimServer(
             path, [.. services, new RuntimeService(runtime), runtime.Freezer, new ShimControlService(version, runtime, stop)], time, log);
+        var proxy = new ProxyRestarter(execRoot, () => server.HasClients, time, log);
+        server.Disconnected = proxy.Wakeup.Set;
         var serving = server.RunAsync(
             () =>
             {
@@ -62,8 +64,10 @@ internal static class ShimMain
             },
             stop.Token);
         var idleMemory = IdleMemoryTrimmer.RunAsync(IdleMemoryTrimmer.ShimBurst, time, stop.Token);
+        var restarting = proxy.RunAsync(stop.Token);
         var ended = await Task.WhenAny(serving, runtime.Broken);
         await stop.CancelAsync();
+        await restarting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await EndAsync(idleMemory, log);
         if (ended == serving)
         {

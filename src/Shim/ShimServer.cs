@@ -12,6 +12,12 @@ internal sealed class ShimServer(string path, IReadOnlyList<IShimService> servic
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     private readonly Dictionary<string, IShimService> byName = services.ToDictionary(s => s.Name);
+    private int clients;
+
+    internal bool HasClients => Volatile.Read(ref clients) > 0;
+
+    /// <summary>Called after the end of each connection.</summary>
+    internal Action? Disconnected { get; set; }
 
     /// <summary>Listens until <paramref name="stop"/> is cancelled, and then removes the socket file.</summary>
     /// <param name="listening">Called when the server accepts connections.</param>
@@ -45,6 +51,7 @@ internal sealed class ShimServer(string path, IReadOnlyList<IShimService> servic
         var writer = new FrameWriter();
         var writing = writer.RunAsync(stream, gone.Token);
         var requests = new Dictionary<uint, Request>();
+        Interlocked.Increment(ref clients);
         try
         {
             await using var cut = stop.Register(stream.ShutdownRead);
@@ -55,6 +62,8 @@ internal sealed class ShimServer(string path, IReadOnlyList<IShimService> servic
             if (error is not (IOException or OperationCanceledException))
                 log.BadFrame(error);
         }
+        Interlocked.Decrement(ref clients);
+        Disconnected?.Invoke();
         await gone.CancelAsync();
         await Task.WhenAll(requests.Values.Select(r => r.Handling));
         writer.Complete();

@@ -28,6 +28,7 @@ internal sealed record RootLayout
         [
             "agent", "build", "build-cache", "build-history", "cache-mounts", "containers", "content", "engine-id", "image", "layers",
             "manager", "network", "plugins", "proxy", "registry", "restic", "swarm", "unreadable", "volumes", "cgroup-root", "daemon.lock",
+            "log",
         ],
         LegacyMarkers = ["cgroup-root"],
         LegacyFirstFiles = ["daemon.lock"],
@@ -47,7 +48,7 @@ internal sealed record RootLayout
         [
             "bridges", "build", "containers", "csi", "files", "forwarding", "netns", "plugins", "userns", "tunnel.key", "cluster.sock",
             "orch.sock", "registry.sock", "shim.sock", "shim.log", "shim.lock", "orch.pid", "proxy.log", "proxy.build", "wireguard",
-            "unfenced", "private.sock",
+            "unfenced", "private.sock", "proxy.launch",
         ],
         LegacyMarkers = ["shim.lock", "orch.pid"],
         LegacyFirstFiles = ["shim.log", "orch.sock"],

@@ -1,10 +1,8 @@
 using System.Globalization;
 using Orchestrator.Daemon.Settings;
+using Orchestrator.Linux;
 using Orchestrator.Proxy;
-using Orchestrator.Runtime;
-using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Runtime.Launch;
-using Orchestrator.Runtime.Spec;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Hosting;
 
@@ -15,42 +13,69 @@ namespace Orchestrator.Daemon.Routes;
 /// <param name="instanceGroup">The cgroup of the instance, which a teardown empties.</param>
 internal sealed class ProxyLauncher(DaemonOptions options, IReadOnlyList<string> self, string instanceGroup, TimeProvider time)
 {
-    private const int MaxLogBytes = 1 << 20;
+    private const string DeletedSuffix = " (deleted)";
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
+
+    /// <summary>The program's file as it was when this daemon started.</summary>
+    private readonly string ownBuild = Describe(self[^1]);
 
     /// <summary>The folder of the proxy's table and control socket. It exists while the node is meant to run a proxy.</summary>
     internal string Folder { get; } = FolderIn(options.DataRoot);
 
-    internal static string FolderIn(string dataRoot) => Path.Combine(dataRoot, "proxy");
-
     /// <summary>Whether the program's file has been replaced since the running proxy was started from it.</summary>
-    internal bool IsOutdated => !File.Exists(BuildPath) || File.ReadAllText(BuildPath) != Build();
+    internal bool IsOutdated => !File.Exists(BuildPath) || File.ReadAllText(BuildPath) != Describe(self[^1]);
 
-    private string LogPath => Path.Combine(options.ExecRoot, "proxy.log");
-
+    /// <summary>needrestart's script deletes this file to have the proxy replaced.</summary>
     private string BuildPath => Path.Combine(options.ExecRoot, "proxy.build");
 
-    private string Group => Path.Combine(instanceGroup, ShimPaths.ProxyGroupName);
+    private ProxyLaunch Launch => field ??= new(
+        [.. self, "proxy", "--dir", Folder], [.. ChildEnvironment.Create().Select(variable => $"{variable.Key}={variable.Value}")],
+        Path.Combine(instanceGroup, ShimPaths.ProxyGroupName), Path.Combine(options.ExecRoot, "proxy.log"));
+
+    internal static string FolderIn(string dataRoot) => Path.Combine(dataRoot, "proxy");
+
+    /// <summary>Whether a process maps a library that has been replaced, as by a security update.</summary>
+    /// <param name="maps">The text of <c>/proc/PID/maps</c>.</param>
+    internal static bool MapsDeletedLibrary(string maps) => maps.Split('\n').Any(
+        line => line.EndsWith(DeletedSuffix, StringComparison.Ordinal) && Path.GetFileName(line).Contains(".so", StringComparison.Ordinal));
+
+    /// <summary>False while a new program waits for its daemon: that daemon starts its own proxy.</summary>
+    internal bool NeedsSuccessor(int pid) => ownBuild == Describe(self[^1])
+        && (IsOutdated || MapsDeletedLibrary(KernelFile.ReadOrNull(FormattableString.Invariant($"/proc/{pid}/maps")) ?? ""));
 
     /// <summary>Returns when the new process responds on the control socket.</summary>
     /// <exception cref="IOException">It cannot be started, or has ended.</exception>
     internal async Task<ProxyProcess> StartAsync(ProxyClient client, CancellationToken stop)
     {
-        var (build, process) = (Build(), Spawn());
+        Directory.CreateDirectory(Folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        var (build, started) = (Describe(self[^1]), Launch.Start(time));
+        var process = ProxyProcess.OfChild(started.Pid, started.PidFd);
         while (!await RespondsAsync(client, process, stop))
         {
             if (process.Ended.IsCompleted)
-                throw new IOException($"it has ended at its start: {File.ReadLines(LogPath).LastOrDefault()} (see {LogPath})");
+                throw new IOException(
+                    $"it has ended at its start: {File.ReadLines(Launch.LogPath).LastOrDefault()} (see {Launch.LogPath})");
             await Task.Delay(PollInterval, time, stop);
         }
 
+        Launch.Save(options.ExecRoot, process.Pid);
         await File.WriteAllTextAsync(BuildPath, build, stop);
         return process;
     }
 
-    /// <summary>Kills every process of the proxy, also one that has never responded.</summary>
-    internal void KillAll() => GroupAt(Group).Remove();
+    /// <summary>Takes a process that an earlier daemon or the shim has started.</summary>
+    internal ProxyProcess Adopt(int pid)
+    {
+        Launch.Save(options.ExecRoot, pid);
+        return ProxyProcess.Adopt(pid);
+    }
+
+    /// <summary>From now on the shim does not start the proxy.</summary>
+    internal void Forget() => ProxyLaunch.Delete(options.ExecRoot);
+
+    /// <inheritdoc cref="ProxyLaunch.KillAll"/>
+    internal void KillAll() => Launch.KillAll();
 
     private static async Task<bool> RespondsAsync(ProxyClient client, ProxyProcess process, CancellationToken stop)
     {
@@ -64,31 +89,7 @@ internal sealed class ProxyLauncher(DaemonOptions options, IReadOnlyList<string>
         }
     }
 
-    private static Cgroup GroupAt(string path) => Cgroup.Adopt(CgroupPlan.For(CgroupLayout.Discover(), path, new OciResources()));
-
-    private string Build() => new FileInfo(self[^1]) is { Exists: true } file
+    private static string Describe(string program) => new FileInfo(program) is { Exists: true } file
         ? string.Create(CultureInfo.InvariantCulture, $"{file.FullName} {file.Length} {file.LastWriteTimeUtc.Ticks}")
         : "";
-
-    private ProxyProcess Spawn()
-    {
-        Directory.CreateDirectory(Folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        if (new FileInfo(LogPath) is { Exists: true, Length: > MaxLogBytes })
-            File.WriteAllBytes(LogPath, []);
-        var groups = GroupAt(Group).Directories.Where(Directory.Exists).SelectMany(Directory.EnumerateDirectories)
-            .Select(path => Path.GetFileName(path)).Distinct(StringComparer.Ordinal).ToList();
-        foreach (var unused in groups.Select(name => GroupAt(Path.Combine(Group, name))).Where(group => !group.HasProcesses()))
-            unused.Remove();
-        try
-        {
-            var own = Path.Combine(Group, time.GetTimestamp().ToString(CultureInfo.InvariantCulture));
-            List<string> variables = [.. ChildEnvironment.Create().Select(variable => $"{variable.Key}={variable.Value}")];
-            var started = new DetachedProgram([.. self, "proxy", "--dir", Folder], variables, own, LogPath).Start();
-            return ProxyProcess.OfChild(started.Pid, started.PidFd);
-        }
-        catch (Exception failure) when (failure is LaunchFailedException or RuntimeException)
-        {
-            throw new IOException($"it cannot be started: {failure.Message}", failure);
-        }
-    }
 }

@@ -26,6 +26,9 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
 
     private static readonly TimeSpan ReconnectDelay = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>The time until a successor that has failed is tried again.</summary>
+    private static readonly TimeSpan UpgradeInterval = TimeSpan.FromMinutes(1);
+
     private static readonly Backoff Restarts = new() { First = TimeSpan.FromMilliseconds(20), Max = TimeSpan.FromSeconds(5) };
 
     private readonly Lock guard = new();
@@ -40,6 +43,7 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
     private bool hasTable;
     private string? upgradeFailure;
     private long lastStatus;
+    private long lastUpgradeCheck;
 
     internal ProxyClient Client { get; } = new(launcher.Folder, loop.Time);
 
@@ -176,6 +180,9 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
     {
         if (process is not { Ended.IsCompleted: false })
             await FindOrStartAsync(stop);
+        else if (changes is null
+            && loop.Time.GetElapsedTime(lastUpgradeCheck) >= (upgradeFailure is null ? StatusInterval : UpgradeInterval))
+            await ReplaceIfOutdatedAsync(process, stop);
         var table = hasTable ? null : pending.Snapshot();
         if ((table ?? changes) is { } due)
             await Client.ApplyAsync(due, stop);
@@ -192,17 +199,37 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
             loop.Log.ProxyEnded(process.Pid);
         (process, hasTable, upgradeFailure) = (null, false, null);
         var found = await Client.StatusAsync(stop);
+        if (found is null)
+            await StartAsync(stop);
+        else if (found.Version != Release.Version || launcher.IsOutdated || launcher.NeedsSuccessor(found.Pid))
+            await StartSuccessorAsync(stop);
+        process ??= launcher.Adopt(found!.Pid);
+    }
+
+    private async Task ReplaceIfOutdatedAsync(ProxyProcess present, CancellationToken stop)
+    {
+        lastUpgradeCheck = loop.Time.GetTimestamp();
+        if (launcher.NeedsSuccessor(present.Pid))
+            await StartSuccessorAsync(stop);
+    }
+
+    private async Task StartSuccessorAsync(CancellationToken stop)
+    {
         try
         {
-            if (found is null || found.Version != Release.Version || launcher.IsOutdated)
-                loop.Log.ProxyStarted((process = await launcher.StartAsync(Client, stop)).Pid);
+            await StartAsync(stop);
         }
-        catch (IOException failure) when (found is not null)
+        catch (IOException failure)
         {
-            upgradeFailure = $"the proxy still runs its former program, because the new one failed: {failure.Message}";
+            upgradeFailure = $"the proxy still runs its former program or libraries, because the new one failed: {failure.Message}";
         }
+    }
 
-        process ??= ProxyProcess.Adopt(found!.Pid);
+    private async Task StartAsync(CancellationToken stop)
+    {
+        lastUpgradeCheck = loop.Time.GetTimestamp();
+        (process, hasTable, upgradeFailure) = (await launcher.StartAsync(Client, stop), false, null);
+        loop.Log.ProxyStarted(process.Pid);
     }
 
     private void Report(ProxyStatus status)
@@ -224,6 +251,7 @@ internal sealed class ProxySupervisor(ProxyLauncher launcher, ProxyPortAccess po
 
     private async Task StopAsync(CancellationToken stop)
     {
+        launcher.Forget();
         if (Directory.Exists(launcher.Folder))
         {
             await Client.StopAsync(stop);

@@ -29,4 +29,5 @@ public sealed record ShimProgram(ImmutableArray<string> Arguments, ImmutableArra
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(ShimIdentity))]
 [JsonSerializable(typeof(ShimProgram))]
+[JsonSerializable(typeof(Launch.ProxyLaunch))]
 public sealed partial class ShimJson : JsonSerializerContext;

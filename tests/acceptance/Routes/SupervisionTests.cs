@@ -27,6 +27,28 @@ public sealed class SupervisionTests
     }
 
     [Fact]
+    public async Task The_shim_starts_the_proxy_again_while_no_daemon_runs_and_needrestart_has_it_replaced()
+    {
+        await using var site = await ServingAsync();
+        await site.Host.KillDaemonAsync();
+        var killed = Assert.Single(await site.ProxyPidsAsync());
+        (await Shell.RunAsync("kill", ["-KILL", $"{killed}"])).Succeeded();
+        await Shell.EventuallyAsync("another proxy", site.ProxyPidsAsync, pids => pids is [var pid] && pid != killed);
+        await site.ServesAsync();
+
+        await site.Host.StartDaemonAsync();
+        await site.OrchAsync("service", "update", "--route-add", "next.test", "shop_web");
+        await site.ServesAsync("https://next.test/");
+        var former = Assert.Single(await site.ProxyPidsAsync());
+        Assert.Contains(
+            "/orch-proxy.service\n", await File.ReadAllTextAsync($"/proc/{former}/cgroup", TestContext.Current.CancellationToken),
+            StringComparison.Ordinal);
+        File.Delete($"{site.Host.Root}/exec/proxy.build");
+        await Shell.EventuallyAsync("a successor alone", site.ProxyPidsAsync, pids => pids is [var pid] && pid != former);
+        await site.ServesAsync();
+    }
+
+    [Fact]
     public async Task A_daemon_of_another_build_replaces_the_proxy_without_a_failed_request()
     {
         await using var site = await ServingAsync();
