@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 
@@ -20,9 +21,7 @@ internal static class PortPlan
         var open = services.Where(s => !IsSettled(state, s)).OrderBy(s => s.Id).ToList();
         if (open.Count == 0)
             return Decision.Nothing;
-        var taken = new HashSet<(string Protocol, int Port)>(state.RouteIndex.ReservedPorts.Select(port => ("tcp", port)));
-        if (state.Registry?.Spec is { } registry)
-            taken.Add(("tcp", registry.Port));
+        var taken = OwnPorts.Reserved(state).Select(own => (own.Protocol, own.Number)).ToHashSet();
         return new(
         [
             .. open.Select(s => new SetServicePorts(s.Id, s.Spec.EndpointSpec ?? new(), Settle(state, s, taken)) { At = now })

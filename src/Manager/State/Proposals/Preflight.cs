@@ -77,7 +77,14 @@ internal static class Preflight
         if (command is { UserId: not null } and not UserCommand)
             problems = [.. ClusterCapabilities.Users.Check(state.NodeIndex.Outdated.Values), .. problems];
         if (problems.Count == 0)
-            problems = [.. RouteCertificateChecks.Check(state, command), .. ProxySettingChecks.CheckSecrets(state, command)];
+        {
+            problems =
+            [
+                .. RouteCertificateChecks.Check(state, command), .. ProxySettingChecks.CheckSecrets(state, command),
+                .. OwnPortChecks.Check(state, command),
+            ];
+        }
+
         if (problems.Count == 0)
             return TaskAdmission.Check(state, command) is { } excess ? new(RefusalKind.Invalid, [excess]) : null;
         var also = CommandApplier.DryRun(state, command).Outcome.Refusal;

@@ -16,7 +16,6 @@ internal static class WireGuardChecks
             .. ClusterCapabilities.WireGuard.Check(
                 state.NodeIndex.Outdated.Values.Where(n => !WireGuardNodes.HasLeft(n)), "WireGuard.Enabled"),
             .. SwarmValidation.CheckPorts(config, state.Swarm?.DataPathPort ?? 0, "WireGuard.Port"),
-            .. new[] { config.Port, config.Port + 1 }.SelectMany(port => Publishers(state, port)),
         ],
         JoinNode { Node: { } node }
             when state.Swarm?.Spec.WireGuard is { Enabled: true } && !ClusterCapabilities.WireGuard.IsSupportedBy(node) =>
@@ -32,10 +31,4 @@ internal static class WireGuardChecks
         ],
         _ => [],
     };
-
-    private static IEnumerable<Problem> Publishers(ClusterState state, int port) =>
-        from id in state.ServiceIndex.References.Publishing(port)
-        let spec = state.Services[id].Spec
-        where spec.EndpointSpec?.Ports.Any(one => one.PublishedPort == port && one.Protocol == "udp") == true
-        select new Problem("WireGuard.Port", $"service {spec.Name} publishes UDP port {port}: choose other ports with --encrypt-port");
 }

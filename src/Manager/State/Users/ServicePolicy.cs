@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Users;
@@ -18,8 +19,8 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
     /// <summary>Lower ports are those of the host's own servers, such as ssh. A published port takes their connections.</summary>
     private const int FirstFreePort = 1024;
 
-    /// <summary>The usual ports of the Engine API, of the cluster and its users, and of the tunnels.</summary>
-    private static readonly int[] OwnPorts = [2375, 2376, 2377, 2378, 4789];
+    /// <summary>The default ports of the Engine API, of the cluster and of the tunnels, which a Docker on the same host has too.</summary>
+    private static readonly int[] UsualPorts = [2375, 2376, 2377, 2378, 4789];
 
     private ContainerSpec Spec => service.Spec.TaskTemplate.ContainerSpec ?? new();
 
@@ -108,9 +109,7 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
     private string? RefusePort(PortConfig port)
     {
         var number = port.PublishedPort;
-        var isTaken = number < FirstFreePort || OwnPorts.Contains(number) || number == after.Swarm?.DataPathPort
-            || (after.Swarm?.Spec.WireGuard is { Enabled: true } encryption && number - encryption.Port is 0 or 1)
-            || after.NodeIndex.Managers.Values.Any(manager => ManagerAddresses.PortsOf(manager).Contains(number))
+        var isTaken = number < FirstFreePort || UsualPorts.Contains(number) || OwnPorts.Reserved(after).Any(IsSame)
             || after.ServiceIndex.References.Publishing(number).Any(id => !scope.User.Owns(after.Services[id].Spec.Labels));
         var text = number.ToString(CultureInfo.InvariantCulture);
 
@@ -121,6 +120,8 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
         return number != 0 && isTaken
             ? UserGrants.Refuse(scope.User, $"port {text}, which the hosts or other stacks may use,", $"{UserGrants.Port}:{text}")
             : null;
+
+        bool IsSame(OwnPort own) => own.Number == number && (own.IsKnownToApply || (!scope.IsInApply && own.Protocol == port.Protocol));
     }
 
     private string? RefuseDependency(ServiceDependency needed) =>

@@ -44,7 +44,7 @@ public sealed class ExtendedRouteTests
         var idle = Auth[..^1] + ",'Mode':{'Replicated':{'Replicas':0}}}";
         await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", Stack($"{Asking("shop_auth")},{idle}"));
 
-        var asking = scene.State.RouteIndex.ByService.Values.Single(service => service.Routes.Count > 0);
+        var asking = scene.State.RouteIndex.ByService.Values.Single(service => service.Name == "shop_web");
         Assert.Equal("RouteUnreachable", Assert.Single(RouteProblems.Describe(scene.State, asking, 1)).Problem?.Code);
     }
 

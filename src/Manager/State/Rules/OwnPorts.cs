@@ -1,0 +1,64 @@
+using Orchestrator.Manager.State.Users;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Manager.State.Rules;
+
+/// <summary>A port that orch opens on the nodes.</summary>
+/// <param name="Purpose">It completes "in use by".</param>
+/// <param name="Flag">The flag that chooses another port for a running cluster; null if there is none.</param>
+internal sealed record OwnPort(string Protocol, int Number, string Purpose, string? Flag = null)
+{
+    /// <summary>The member of the swarm's spec that chooses it.</summary>
+    internal string Member { get; init; } = "";
+
+    /// <summary>Some nodes do not open it, so a service may publish it there in host mode.</summary>
+    internal bool IsOnSomeNodes { get; init; }
+
+    /// <summary>Release 0.11.0 denies its number to deployers in Apply, whose results must not change.</summary>
+    internal bool IsKnownToApply { get; init; } = true;
+}
+
+/// <summary>The register of orch's own ports. Whatever gives out or admits a port asks it.</summary>
+internal static class OwnPorts
+{
+    /// <summary>The ports that are open in this state.</summary>
+    internal static IEnumerable<OwnPort> InUse(ClusterState state) =>
+        List(state, hasUsers: state.Users.Count > 0, encrypts: () => state.Networks.Values.Any(n => NetworkEncryption.IsOn(n.Options)));
+
+    /// <summary>Those, and the ports that the first user and the first encrypted network will need. It passes over no table.</summary>
+    internal static IEnumerable<OwnPort> Reserved(ClusterState state) => List(state, hasUsers: true, encrypts: () => true);
+
+    private static IEnumerable<OwnPort> List(ClusterState state, bool hasUsers, Func<bool> encrypts)
+    {
+        if (state.Swarm is not { } swarm)
+            yield break;
+        foreach (var ports in state.NodeIndex.Managers.Values.Select(ManagerAddresses.PortsOf).Where(ports => ports.Length > 0)
+            .DistinctBy(ports => ports[0]))
+        {
+            yield return new("tcp", ports[0], "the managers") { IsOnSomeNodes = true };
+            if (hasUsers)
+                yield return new("tcp", ports[1], "the managers' API for users") { IsOnSomeNodes = true };
+        }
+
+        yield return new("udp", (int)swarm.DataPathPort, "the tunnels between the nodes");
+        if (encrypts())
+            yield return new("udp", (int)swarm.DataPathPort + 1, "the tunnels of encrypted networks") { IsKnownToApply = false };
+
+        // The two ports are used in turn, so the idle one is needed at the next rotation of the keys.
+        if (swarm.Spec.WireGuard is { Enabled: true } encryption)
+        {
+            yield return new("udp", encryption.Port, "WireGuard", "--encrypt-port") { Member = "WireGuard.Port" };
+            yield return new("udp", encryption.Port + 1, "WireGuard", "--encrypt-port") { Member = "WireGuard.Port" };
+        }
+
+        if (state.Registry?.Spec is { } registry)
+            yield return new("tcp", registry.Port, "the cluster's registry", "orch registry enable --port") { IsKnownToApply = false };
+        foreach (var port in state.RouteIndex.ReservedPorts.Distinct())
+        {
+            yield return new("tcp", port, "the proxy", "--proxy-http-port or --proxy-https-port")
+            {
+                IsOnSomeNodes = true, IsKnownToApply = false,
+            };
+        }
+    }
+}
