@@ -15,8 +15,8 @@ public sealed partial class LimitTableTests
     private static readonly string[][] Rows =
     [
         ["FileText.MaxBytes"],
-        ["ComposeYaml.MaxValues"],
-        ["ComposeYaml.MaxLevels"],
+        ["BoundedYamlParser.MaxValues"],
+        ["BoundedYamlParser.MaxLevels"],
         ["ComposeYaml.MaxKeyLength"],
         ["Interpolation.MaxLevels"],
         ["Interpolation.MaxCharacters"],

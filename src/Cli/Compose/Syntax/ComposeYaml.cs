@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orchestrator.Shared.Streams;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
@@ -9,40 +10,17 @@ namespace Orchestrator.Cli.Compose.Syntax;
 /// </summary>
 internal sealed class ComposeYaml
 {
-    /// <summary>
-    /// The maximum number of values in a file after aliases are expanded. Each 256 characters of a string count as one more. A larger file
-    /// is an alias bomb, not a stack.
-    /// </summary>
-    private const int MaxValues = 50_000;
-
-    /// <summary>The maximum nesting depth of mappings and lists.</summary>
-    internal const int MaxLevels = 100;
-
     /// <summary>YAML's own limit for a key without <c>?</c> before it.</summary>
     private const int MaxKeyLength = 1024;
 
     private readonly string file;
     private readonly ContinuedLines lines;
     private readonly ProblemList problems;
-    private readonly Scanner scanner;
-    private readonly Parser parser;
-    private readonly Dictionary<string, Anchor> anchors = new(StringComparer.Ordinal);
-    private int level;
+    private readonly BoundedYamlParser parser;
+    private readonly Dictionary<string, ComposeNode> anchors = new(StringComparer.Ordinal);
 
-    /// <summary>The deepest level in the value that is being read, with the levels of its aliases.</summary>
-    private int deepest;
-
-    /// <summary>The number of values so far. A value counts again for each alias that refers to it.</summary>
-    private long values;
-
-    private ComposeYaml(string file, ContinuedLines lines, ProblemList problems)
-    {
-        (this.file, this.lines, this.problems) = (file, lines, problems);
-        scanner = new Scanner(new StringReader(lines.Text), skipComments: true);
-        parser = new Parser(scanner);
-    }
-
-    private readonly record struct Anchor(ComposeNode Node, long Values, int Levels);
+    private ComposeYaml(string file, ContinuedLines lines, ProblemList problems) =>
+        (this.file, this.lines, this.problems, parser) = (file, lines, problems, new(lines.Text));
 
     /// <summary>Null when the text is not YAML or not a mapping; the problem is in the list.</summary>
     internal static MappingNode? Parse(string file, string text, ProblemList problems) => Parse(file, new(text), text, problems);
@@ -63,16 +41,21 @@ internal sealed class ComposeYaml
             problems.Add(e.At, e.Message);
             return null;
         }
+        catch (YamlLimitException e)
+        {
+            problems.Add(lines.Original(new(file, (int)e.At.Line, (int)e.At.Column)), e.Message);
+            return null;
+        }
         catch (YamlException e)
         {
-            var (at, message) = YamlErrorExplainer.Explain(file, text, e, (int)yaml.scanner.CurrentPosition.Line);
+            var (at, message) = YamlErrorExplainer.Explain(file, text, e, (int)yaml.parser.Position.Line);
             problems.Add(yaml.lines.Original(at), message);
             return null;
         }
         catch (Exception e) when (e is InvalidOperationException or ArgumentException)
         {
             // YamlDotNet has no error of its own for these mistakes.
-            var reached = yaml.scanner.CurrentPosition;
+            var reached = yaml.parser.Position;
             problems.Add(yaml.lines.Original(new(file, (int)reached.Line, (int)reached.Column)), e is ArgumentException
                 ? "not valid YAML: a tag or a Unicode escape before this place is invalid"
                 : "not valid YAML: a bracket is not closed, a line in brackets is not indented, or text follows the end of the document ('...')");
@@ -125,17 +108,10 @@ internal sealed class ComposeYaml
                 problems.Add(Here(alias), $"alias '*{alias.Value.Value}' has no anchor '&{alias.Value.Value}' above it");
                 return null;
             }
-            Count(alias, target.Values);
-            Descend(alias, level + target.Levels);
-            return target.Node;
+            return target;
         }
         var start = parser.Consume<NodeEvent>();
-        var (before, around) = (values, deepest);
-        deepest = level;
-        Count(start, 1 + ((start as Scalar)?.Value.Length ?? 0) / 256);
         var order = Order(start);
-        if (start is not Scalar)
-            Descend(start, ++level);
         ComposeNode node = start switch
         {
             Scalar scalar => Text(scalar) with { Order = order },
@@ -143,26 +119,9 @@ internal sealed class ComposeYaml
             MappingStart => Mapping(start) with { Order = order },
             _ => throw new YamlException(start.Start, start.End, "unexpected " + start.GetType().Name),
         };
-        if (start is not Scalar)
-            level--;
         if (!start.Anchor.IsEmpty)
-            anchors[start.Anchor.Value] = new Anchor(node, values - before, deepest - level);
-        deepest = Math.Max(deepest, around);
+            anchors[start.Anchor.Value] = node;
         return node;
-    }
-
-    private void Descend(ParsingEvent at, int to)
-    {
-        if ((deepest = Math.Max(deepest, to)) > MaxLevels)
-            throw new StackLimitException(Here(at), $"mappings and lists are nested more than {MaxLevels} levels deep");
-    }
-
-    private void Count(ParsingEvent at, long values)
-    {
-        this.values += values;
-        if (this.values > MaxValues)
-            throw new StackLimitException(Here(at),
-                $"the file has more than {MaxValues} values up to here{(anchors.Count > 0 ? ", counting every use of its aliases" : "")}");
     }
 
     private ScalarNode Text(Scalar scalar)

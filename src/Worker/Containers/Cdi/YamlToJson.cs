@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Globalization;
 using System.Text.Json;
+using Orchestrator.Shared.Streams;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
@@ -9,8 +10,6 @@ namespace Orchestrator.Worker.Containers.Cdi;
 /// <summary>Converts a CDI file from YAML to JSON. Every scalar but null becomes a string.</summary>
 internal static class YamlToJson
 {
-    /// <summary>After aliases are expanded. A file for eight GPUs with all libraries has some thousands.</summary>
-    private const int MaxEvents = 1_000_000;
     private const int MaxDepth = 32;
 
     /// <exception cref="InvalidDataException">The text is not YAML.</exception>
@@ -21,6 +20,10 @@ internal static class YamlToJson
         {
             using var json = new Utf8JsonWriter(bytes, new() { MaxDepth = MaxDepth });
             Write(json, Expand(text));
+        }
+        catch (YamlLimitException error)
+        {
+            throw new InvalidDataException($"line {error.At.Line}: {error.Message}", error);
         }
         catch (YamlException error)
         {
@@ -36,10 +39,9 @@ internal static class YamlToJson
 
     private static List<ParsingEvent> Expand(string text)
     {
-        using var reader = new StringReader(text);
-        var (parser, events) = (new Parser(reader), new List<ParsingEvent>());
+        var (parser, events) = (new BoundedYamlParser(text), new List<ParsingEvent>());
         var anchors = new Dictionary<string, int>(StringComparer.Ordinal);
-        while (parser.MoveNext() && events.Count <= MaxEvents)
+        while (parser.MoveNext())
         {
             if (parser.Current is AnchorAlias alias)
             {
@@ -53,7 +55,7 @@ internal static class YamlToJson
             }
         }
 
-        return events.Count <= MaxEvents ? events : throw new InvalidDataException($"it has more than {MaxEvents} values");
+        return events;
     }
 
     private static List<ParsingEvent> NodeAt(List<ParsingEvent> events, int start)

@@ -84,6 +84,17 @@ public sealed class CdiTests : IDisposable
     }
 
     [Theory]
+    [InlineData("a: ", "[", "nested more than 100 levels")]
+    [InlineData("a: [&s LONG", ", *s", "more than 50000 values")]
+    [InlineData("a: [&s {? LONG : 1}", ", *s", "more than 50000 values")]
+    public void A_small_file_that_would_cost_much_is_refused_by_the_limits_of_stack_files(string start, string repeated, string problem)
+    {
+        var text = start.Replace("LONG", new('x', 100_000), StringComparison.Ordinal) + string.Concat(Enumerable.Repeat(repeated, 1_000));
+        var refusal = Assert.Throws<InvalidDataException>(() => YamlToJson.Convert(text + "]"));
+        Assert.Contains(problem, refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("x.yaml", "", "it is empty")]
     [InlineData("x.yaml", "kind: [a", "line ")]
     [InlineData("x.yaml", "a: &a [*a]", "an alias names no value")]
