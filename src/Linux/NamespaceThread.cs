@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Microsoft.Win32.SafeHandles;
 
 namespace Orchestrator.Linux;
 
@@ -6,6 +7,10 @@ namespace Orchestrator.Linux;
 /// A dedicated thread for work inside a network namespace. It is not a thread of the pool, so no other code runs in the namespace that it
 /// was left in. Work is done in the order in which it was queued.
 /// </summary>
+/// <remarks>
+/// Completing a task may start a thread of the pool, and a new thread inherits its creator's namespace. So this thread completes each task
+/// in the process's own namespace, and then goes back.
+/// </remarks>
 public sealed class NamespaceThread : IDisposable
 {
     private const int StackBytes = 512 * 1024;
@@ -25,13 +30,30 @@ public sealed class NamespaceThread : IDisposable
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         Enqueue(() =>
         {
+            SafeFileHandle? entered = null;
             try
             {
-                done.SetResult(function());
+                T result;
+                try
+                {
+                    result = function();
+                }
+                finally
+                {
+                    entered = ReturnToOwnNamespace();
+                }
+
+                done.SetResult(result);
             }
             catch (Exception error)
             {
                 done.SetException(error);
+            }
+
+            using (entered)
+            {
+                if (entered is not null)
+                    Namespaces.EnterNetwork(entered);
             }
         });
         return done.Task;
@@ -51,6 +73,25 @@ public sealed class NamespaceThread : IDisposable
         work.CompleteAdding();
         thread.Join();
         work.Dispose();
+    }
+
+    /// <summary>Returns the namespace that the thread was in; null if that was the process's own.</summary>
+    private static SafeFileHandle? ReturnToOwnNamespace()
+    {
+        if (!Namespaces.HasLeftOwn())
+            return null;
+        using var own = Namespaces.OpenOwn();
+        var entered = Namespaces.OpenCurrent();
+        try
+        {
+            Namespaces.EnterNetwork(own);
+            return entered;
+        }
+        catch
+        {
+            entered.Dispose();
+            throw;
+        }
     }
 
     private void Enqueue(Action item)

@@ -16,17 +16,24 @@ public static partial class Namespaces
     private const int OReadOnly = 0;
     private const int OCloexec = 0x80000;
     private const string MountInfoPath = "/proc/self/mountinfo";
+    private const string OwnPath = "/proc/self/ns/net";
+    private const string CurrentPath = "/proc/thread-self/ns/net";
+
+    private static string? ownLink;
+
+    [ThreadStatic] private static bool mayHaveLeft;
 
     /// <summary>Moves the calling thread into a new, empty network namespace and returns its handle.</summary>
     public static SafeFileHandle UnshareNetwork()
     {
         if (unshare(CloneNewNet) == -1)
             throw LinuxException.Last("unshare network namespace");
+        mayHaveLeft = true;
         return OpenCurrent();
     }
 
     /// <summary>The calling thread's network namespace.</summary>
-    public static SafeFileHandle OpenCurrent() => Open("/proc/thread-self/ns/net");
+    public static SafeFileHandle OpenCurrent() => Open(CurrentPath);
 
     public static SafeFileHandle Open(string path)
     {
@@ -41,7 +48,15 @@ public static partial class Namespaces
     {
         if (setns(ns, CloneNewNet) == -1)
             throw LinuxException.Last("setns network namespace");
+        mayHaveLeft = true;
     }
+
+    /// <summary>The namespace of the process, which is that of its first thread.</summary>
+    internal static SafeFileHandle OpenOwn() => Open(OwnPath);
+
+    /// <summary>Whether the calling thread is outside of that. For a thread that has not moved, this makes no system call.</summary>
+    internal static bool HasLeftOwn() =>
+        mayHaveLeft = mayHaveLeft && new FileInfo(CurrentPath).LinkTarget != (ownLink ??= new FileInfo(OwnPath).LinkTarget);
 
     /// <summary>Mounts the namespace on a file, which keeps it alive.</summary>
     public static void Pin(SafeFileHandle ns, string path)
