@@ -57,7 +57,7 @@ public sealed class CleanupLoop(
     }
 
     private Task FreeSourcesAsync(CleanupMarks marks, CancellationToken stop) =>
-        host.Volumes.Sources.FreeUntilAsync(disk => disk.AvailableBytes >= marks.StartBelow(disk.Bytes), stop);
+        host.Volumes.Sources.FreeUntilAsync(disk => !marks.IsHigh(disk), stop);
 
     private async Task StepAsync(CancellationToken stop)
     {
@@ -72,7 +72,9 @@ public sealed class CleanupLoop(
             return;
         blockedAt = time.GetTimestamp();
         var (cluster, found) = (await askCluster(stop), FileSystemUsage.Read(dataRoot));
-        var cause = string.Create(CultureInfo.InvariantCulture, $"the disk was {100 - (found.AvailableBytes * 100 / found.Bytes)}% full");
+        var cause = marks.LacksBytes(found) || found.Inodes == 0
+            ? FormattableString.Invariant($"the disk was {100 - (found.AvailableBytes * 100 / found.Bytes)}% full")
+            : FormattableString.Invariant($"{100 - (found.AvailableInodes * 100 / found.Inodes)}% of the disk's inodes were used");
 
         // A removed image leaves the layers that it shared to the build cache, so another round may find more.
         List<CleanupItem> items;
@@ -83,10 +85,12 @@ public sealed class CleanupLoop(
         while (await RemoveAsync(items, marks, cluster, cause, stop));
 
         // Logs go last, because nothing brings them back.
-        if (IsHigh(marks))
-            await logs.FreeAsync(host.Settings.TaskLogs, FileSystemUsage.Read(dataRoot), marks, stop);
+        if (FileSystemUsage.Read(dataRoot) is var left && marks.LacksBytes(left))
+            await logs.FreeAsync(host.Settings.TaskLogs, left, marks, stop);
         var disk = FileSystemUsage.Read(dataRoot);
-        Report(IsHigh(marks) ? CleanupPlan.Explain(items, await inventory.OthersAsync(stop), disk.Bytes, disk.AvailableBytes) : null);
+        Report(marks.LacksBytes(disk) ? CleanupPlan.Explain(items, await inventory.OthersAsync(stop), disk.Bytes, disk.AvailableBytes)
+            : marks.IsHigh(disk) ? CleanupPlan.InodesStay
+            : null);
     }
 
     /// <summary>Returns whether it has removed something and has not reached the low mark. Items that stay get their reason.</summary>
@@ -97,7 +101,7 @@ public sealed class CleanupLoop(
         foreach (var item in CleanupPlan.Order(items))
         {
             // Measured and not computed, because images share layers and containers write at the same time.
-            if (FileSystemUsage.Read(dataRoot) is var disk && disk.AvailableBytes >= marks.StopAt(disk.Bytes))
+            if (marks.IsLow(FileSystemUsage.Read(dataRoot)))
                 return false;
             var reason = string.Create(
                 CultureInfo.InvariantCulture, $"clean-up: {cause}, and this was last used at {item.LastUsed.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC");
@@ -136,9 +140,7 @@ public sealed class CleanupLoop(
         return null;
     }
 
-    /// <summary>False for a file system that reports no size.</summary>
-    private bool IsHigh(CleanupMarks marks) =>
-        FileSystemUsage.Read(dataRoot) is var disk && disk.AvailableBytes < marks.StartBelow(disk.Bytes);
+    private bool IsHigh(CleanupMarks marks) => marks.IsHigh(FileSystemUsage.Read(dataRoot));
 
     private void Report(string? blocked)
     {

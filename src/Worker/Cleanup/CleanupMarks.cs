@@ -1,3 +1,5 @@
+using Orchestrator.Linux;
+
 namespace Orchestrator.Worker.Cleanup;
 
 /// <summary>The settings of the clean-up. The marks are percentages of the data root's disk that are used.</summary>
@@ -23,6 +25,14 @@ public sealed record CleanupMarks
 
     /// <summary>The free bytes at which it ends.</summary>
     internal long StopAt(long size) => Free(size, Low ?? Math.Max(HighOrDefault - DefaultGap, 0));
+
+    /// <summary>Whether bytes or inodes are beyond the high mark. False for a file system that reports neither.</summary>
+    internal bool IsHigh(FileSystemUsage disk) => LacksBytes(disk) || disk.AvailableInodes < StartBelow(disk.Inodes);
+
+    internal bool LacksBytes(FileSystemUsage disk) => disk.AvailableBytes < StartBelow(disk.Bytes);
+
+    /// <summary>Whether both are at the low mark.</summary>
+    internal bool IsLow(FileSystemUsage disk) => disk.AvailableBytes >= StopAt(disk.Bytes) && disk.AvailableInodes >= StopAt(disk.Inodes);
 
     private int HighOrDefault => High ?? Math.Clamp((Low ?? 0) + DefaultGap, DefaultHigh, 100);
 

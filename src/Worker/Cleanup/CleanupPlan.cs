@@ -30,6 +30,9 @@ internal sealed record CleanupItem(DateTimeOffset LastUsed, IReadOnlyList<(strin
 /// <summary>Decides what a host removes from a disk that is filling, and explains what stays.</summary>
 internal static class CleanupPlan
 {
+    internal const string InodesStay = "the clean-up cannot bring the inodes of the data root's disk below its high mark: "
+        + "find the directories with the most files by \"du --inodes -x\"";
+
     /// <summary>The items that may be removed, least recently used first. The loop stops among them when the low mark is reached.</summary>
     internal static IReadOnlyList<CleanupItem> Order(IEnumerable<CleanupItem> items) =>
         [.. items.Where(item => item.Kept is null).OrderBy(item => item.LastUsed).ThenBy(item => item.Image?.Id, StringComparer.Ordinal)];

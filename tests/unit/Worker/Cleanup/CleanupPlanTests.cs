@@ -62,6 +62,17 @@ public sealed class CleanupPlanTests
         static long Rounded(long bytes) => (bytes + (1 << 29)) >> 30;
     }
 
+    [Theory]
+    [InlineData(1_000, 40, true, false)]
+    [InlineData(1_000, 170, false, false)]
+    [InlineData(1_000, 200, false, true)]
+    [InlineData(0, 0, false, true)]
+    public void The_marks_hold_for_inodes_too(long inodes, long free, bool isHigh, bool isLow)
+    {
+        var (marks, disk) = (new CleanupMarks(), new Orchestrator.Linux.FileSystemUsage(1 << 30, 1 << 29, inodes, free, 0));
+        Assert.Equal((isHigh, isLow), (marks.IsHigh(disk), marks.IsLow(disk)));
+    }
+
     private static HashSet<string> Ids(params string[] ids) => new(ids, StringComparer.Ordinal);
 
     private static CleanupItem Item(ImageSnapshot image) => new(image.LastUsed, []) { Image = image };
