@@ -85,7 +85,10 @@ internal sealed class RoleReconciler(
     private async Task DemoteAsync(CancellationToken stop)
     {
         log.RoleChanges(identity.Current.NodeId.Value, "worker");
-        identity.Change(identity.Current with { Worker = true, Joined = true, Member = null });
+
+        // As at a worker's start, the links of its addresses are recorded. By them the next start finds new addresses.
+        var worker = identity.Current with { Worker = true, Joined = true, Member = null };
+        identity.Change(OwnAddressPlan.Follow(worker, NodeAddresses.Read(), toward: () => null));
         await manager.StopAsync();
         files.DropJournal();
         await renewal.RenewAsync(stop);

@@ -35,6 +35,8 @@ public sealed class RoleTests
         await world.SpreadEventuallyAsync("web", "1 1 1", from: 1);
         await Shell.EventuallyAsync("no journal and no member number on the demoted manager",
             () => Task.FromResult((Directory.Exists($"{world[0].Root}/data/manager"), world.Number(0))), kept => kept is (false, null));
+        var identity = await File.ReadAllTextAsync($"{world[0].Root}/data/swarm/node.json", TestContext.Current.CancellationToken);
+        Assert.Matches("\"AddressLink\": ?\"[^\"]", identity); // by which it follows a new address
 
         // And back.
         (await world[1].OrchAsync("node", "promote", await world.NodeAsync(0))).Succeeded();
