@@ -92,7 +92,9 @@ public sealed class DaemonHost
 
         UseProxies(loaded.Options);
         var levels = new LogFilter(loaded.Options.Level);
-        var console = new ConsoleLog(Console.Error, TimeProvider.System, loaded.Options.LogFormat == "json" ? LogLine.Json : LogLine.Text);
+        LogLineFormat format = loaded.Options.LogFormat == "json" ? LogLine.Json : LogLine.Text;
+        var isJournal = LogLine.IsJournal(Environment.GetEnvironmentVariable("JOURNAL_STREAM"), new FileInfo("/proc/self/fd/2").LinkTarget);
+        var console = new ConsoleLog(Console.Error, TimeProvider.System, isJournal ? LogLine.WithPriority(format) : format);
         using var factory = new LoggedFaults(console.Factory(levels), TimeProvider.System);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         using var signals = new StopSignals(ending);

@@ -49,6 +49,26 @@ public static class LogLine
         return ControlCharacters.Escape(Encoding.UTF8.GetString(buffer.WrittenSpan)) + "\n";
     }
 
+    /// <summary>Begins each line with its priority, which journald reads and removes (sd-daemon(3)).</summary>
+    public static LogLineFormat WithPriority(LogLineFormat format) => (at, level, category, message, failure) =>
+    {
+        var priority = level switch
+        {
+            LogLevel.Trace or LogLevel.Debug => "<7>",
+            LogLevel.Information => "<6>",
+            LogLevel.Warning => "<4>",
+            LogLevel.Error => "<3>",
+            _ => "<2>",
+        };
+        var lines = format(at, level, category, message, failure).TrimEnd('\n').Split('\n');
+        return string.Concat(lines.Select(line => $"{priority}{line}\n"));
+    };
+
+    /// <summary>Whether a stream leads to journald. Children inherit the variable with other streams (systemd.exec(5)).</summary>
+    /// <param name="variable">The value of <c>JOURNAL_STREAM</c>, which is DEVICE:INODE.</param>
+    /// <param name="link">The stream's link in <c>/proc/self/fd</c>.</param>
+    public static bool IsJournal(string? variable, string? link) => variable?.Split(':') is [_, var inode] && link == $"socket:[{inode}]";
+
     private static string Time(DateTimeOffset at) => at.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
 
     private static string Short(LogLevel level) => level switch

@@ -24,6 +24,16 @@ public sealed class ConsoleLogTests
     }
 
     [Fact]
+    public void For_journald_each_line_has_the_priority_of_its_event()
+    {
+        var text = LogLine.WithPriority(LogLine.Text)(default, LogLevel.Warning, "Worker", "<0>a\n<0>b", new IOException("c"));
+
+        Assert.Equal(["<4>0001", "<4>    "], text.TrimEnd('\n').Split('\n').Select(line => line[..7]));
+        Assert.True(LogLine.IsJournal("8:123", "socket:[123]"));
+        Assert.False(LogLine.IsJournal("8:123", "pipe:[124]") || LogLine.IsJournal(null, "socket:[123]"));
+    }
+
+    [Fact]
     public void Users_text_neither_commands_the_terminal_nor_begins_a_line_of_the_log()
     {
         const string text = "a\e[2J\u202e\nb";
