@@ -61,6 +61,8 @@ public sealed class CronSchedule
             throw new FormatException($"the schedule is longer than {MaxLength} characters");
         string[] texts = text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries) switch
         {
+            [var first, ..] when first.Split('=') is ["CRON_TZ" or "TZ", var name] =>
+                throw new FormatException($"invalid schedule '{text}': remove {first}, and give the schedule the zone {name} instead"),
             [['@', ..] name] when !name.Equals("@every_second", StringComparison.OrdinalIgnoreCase) => [name],
 
             // With both a day and a weekday, cron runs when either matches. Cronos would wait until both do.
@@ -97,5 +99,6 @@ public sealed class CronSchedule
         && TimeZoneInfo.TryFindSystemTimeZoneById(name, out var found)
         && (found.Id == name || found.Id == "UTC" || !found.Id.Equals(name, StringComparison.OrdinalIgnoreCase))
             ? found
-            : throw new FormatException($"unknown time zone '{name}': use a name such as Europe/Berlin, and install the package tzdata");
+            : throw new FormatException($"unknown time zone '{name}': use a name such as Europe/Berlin, and install the package tzdata"
+                + (HostHasZones ? ", or tzdata-legacy for a former name such as US/Eastern" : ""));
 }

@@ -29,6 +29,7 @@ public sealed class CronScheduleTests
     [InlineData("@every_second", "expected five fields")]
     [InlineData("@sometimes", "expected five fields")]
     [InlineData("61 * * * *", "invalid schedule '61 * * * *': ")]
+    [InlineData("CRON_TZ=Asia/Tokyo 0 0 * * *", "give the schedule the zone Asia/Tokyo")]
     [InlineData("0 0 30 2 *", "names a day that does not exist")]
     public void An_invalid_schedule_is_refused_with_the_reason(string text, string reason)
     {
