@@ -11,11 +11,18 @@ internal sealed record ComposeContainer(ContainerInspect Inspect, ContainerConfi
     /// <summary>The values of its secrets, by their paths in the container.</summary>
     public IReadOnlyDictionary<string, byte[]> Secrets { get; init; } = FrozenDictionary<string, byte[]>.Empty;
 
+    /// <summary>The names that its anonymous volumes get, by their paths in the container.</summary>
+    public IReadOnlyDictionary<string, string> VolumeNames { get; init; } = FrozenDictionary<string, string>.Empty;
+
     public bool HasGpus { get; init; }
 
     internal string Service => Inspect.Config.Labels[ComposeLabels.Service];
 
     internal string Name => Inspect.Name.TrimStart('/');
+
+    /// <summary>It has a <c>container_name</c>, and not a name such as <c>notes-db-1</c>.</summary>
+    internal bool HasChosenName => !Name.Replace('_', '-')
+        .StartsWith($"{Inspect.Config.Labels[ComposeLabels.Project]}-{Service}-".Replace('_', '-'), StringComparison.Ordinal);
 }
 
 /// <summary>The labels that Compose gives to its objects.</summary>

@@ -18,13 +18,16 @@ internal static class ComposeContainerPlan
     internal static bool IsShortId(string? text) => text is { Length: 12 } && text.All(char.IsAsciiHexDigitLower);
 
     /// <param name="differs">Receives the rest of a sentence about the service.</param>
-    internal static ContainerSpec Convert(ComposeContainer container, string project, SourceHost host, int replicas, Action<string> differs)
+    internal static ContainerSpec Convert(ComposeContainer container, string project, SourceHost host, Action<string> differs)
     {
         var (config, settings, image) = (container.Inspect.Config, container.Inspect.HostConfig, container.Image);
         var (entrypoint, command) = ((config.Entrypoint ?? []).Where(word => word.Length > 0).ToList(), config.Cmd ?? []);
         var keepsEntrypoint = entrypoint.SequenceEqual(image.Entrypoint ?? []);
         if (Unsupported(container).ToList() is [_, ..] keys)
             differs($"loses these settings, which a service cannot have: {string.Join(", ", keys)}");
+        var variables = config.Env.Except(image.Env).OrderBy(entry => entry.Split('=')[0], StringComparer.Ordinal).ToList();
+        foreach (var entry in variables.Where(entry => TaskTemplates.Escape(entry) != entry))
+            differs($"keeps the braces in its variable {entry.Split('=')[0]}: in your file, write {TaskTemplates.Escape("{{")} for {{{{");
         return new()
         {
             Image = config.Image,
@@ -32,7 +35,7 @@ internal static class ComposeContainerPlan
                 config.Labels.Where(l => l.Key == ComposeLabels.Project || !image.Labels.Contains(l)).ToDictionary(), project),
             Command = keepsEntrypoint ? [] : entrypoint.Count > 0 ? entrypoint : command,
             Args = (keepsEntrypoint ? command.SequenceEqual(image.Cmd ?? []) : entrypoint.Count == 0) ? [] : command,
-            Env = [.. config.Env.Except(image.Env).OrderBy(entry => entry.Split('=')[0], StringComparer.Ordinal)],
+            Env = [.. variables.Select(TaskTemplates.Escape)],
             Hostname = IsShortId(config.Hostname) || config.Hostname == host.Name ? null : config.Hostname,
             Dir = Own(config.WorkingDir, image.WorkingDir),
             User = Own(config.User, image.User),
@@ -52,7 +55,7 @@ internal static class ComposeContainerPlan
             Hosts = [.. settings.ExtraHosts.Select(entry => entry.Split([':', '='], 2)).Select(parts => $"{parts[^1]} {parts[0]}")],
             DnsConfig = new() { Nameservers = settings.Dns, Search = settings.DnsSearch, Options = settings.DnsOptions },
             Privileges = Privileges(settings, differs),
-            Mounts = [.. Mounts(container, project, host, replicas, differs)],
+            Mounts = [.. Mounts(container, project, host, differs)],
             Secrets = [.. container.Secrets.Keys.Order(StringComparer.Ordinal).Select(path => new SecretReference
             {
                 SecretName = SecretName(project, path), File = new() { Name = FileName(path), Mode = 0x124 },
@@ -138,8 +141,7 @@ internal static class ComposeContainerPlan
         return privileges;
     }
 
-    private static IEnumerable<Mount> Mounts(
-        ComposeContainer container, string project, SourceHost host, int replicas, Action<string> differs)
+    private static IEnumerable<Mount> Mounts(ComposeContainer container, string project, SourceHost host, Action<string> differs)
     {
         var settings = container.Inspect.HostConfig;
         foreach (var point in container.Inspect.Mounts.OrderBy(m => m.Destination, StringComparer.Ordinal))
@@ -149,13 +151,13 @@ internal static class ComposeContainerPlan
             if (point.Type == "bind" && !container.Secrets.ContainsKey(point.Destination))
             {
                 var options = point.Propagation is "" or "rprivate" ? null : new BindOptions { Propagation = point.Propagation };
-                yield return mount with { Source = point.Source, BindOptions = options };
+                yield return mount with
+                {
+                    Source = TaskTemplates.Escape(point.Source), Target = TaskTemplates.Escape(point.Destination), BindOptions = options,
+                };
             }
-            else if (point is { Type: "volume", Name: { Length: 64 } id } && id.All(char.IsAsciiHexDigitLower))
+            else if (container.VolumeNames.TryGetValue(point.Destination, out var name))
             {
-                // Compose keeps an anonymous volume when it replaces a container, and a service does not.
-                var path = string.Concat(point.Destination.Select(c => char.IsAsciiLetterOrDigit(c) ? c : '-')).Trim('-');
-                var name = $"{project}_{container.Service}-{path}{(replicas > 1 ? "-{{.Task.Slot}}" : "")}";
                 differs($"gets the volume {name} for its anonymous one at {point.Destination}: write it into your file, "
                     + "or a deploy starts without it");
                 yield return mount with { Source = name };

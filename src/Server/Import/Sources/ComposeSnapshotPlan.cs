@@ -18,17 +18,17 @@ internal static class ComposeSnapshotPlan
         var (differences, problems, services) = (new List<string>(), new List<string>(), new List<SourceService>());
         var groups = containers.OrderBy(c => c.Name, StringComparer.Ordinal).GroupBy(c => c.Service).ToList();
         var created = groups.Where(group => !IsFinished(group)).Select(group => group.Key).ToHashSet(StringComparer.Ordinal);
+        var firsts = AnonymousVolumeNames.Assign(project, groups.ConvertAll(Members));
         foreach (var group in groups)
         {
-            var running = group.Where(c => c.Inspect.State.Running).ToList();
-            var members = running.Count > 0 ? running : [.. group];
+            var (members, running) = (Members(group), group.Count(c => c.Inspect.State.Running));
             var name = $"{project}_{group.Key}";
             if (members[0].Inspect.HostConfig.NetworkMode?.StartsWith("container:", StringComparison.Ordinal) == true)
                 problems.Add(
                     $"service {name} shares the network of another container, which a task cannot: change network_mode in its file");
-            var spec = Service(project, members, host, created, text => differences.Add($"service {name} {text}"));
+            var spec = Service(project, firsts[group.Key], host, created, text => differences.Add($"service {name} {text}"));
             var tasks = members.Select((c, index) => new SourceTask(index + 1, host.Id, c.Inspect.Id, c.Inspect.State.Running));
-            services.Add(new(spec with { Mode = new() { Replicated = new() { Replicas = (ulong)running.Count } } }, [.. tasks])
+            services.Add(new(spec with { Mode = new() { Replicated = new() { Replicas = (ulong)running } } }, [.. tasks])
             {
                 IsFinished = !created.Contains(group.Key),
             });
@@ -51,12 +51,16 @@ internal static class ComposeSnapshotPlan
             })],
             Workloads = [.. containers.OrderBy(c => c.Inspect.State.StartedAt).Select(c => new SourceWorkload(
                 c.Inspect.Id, c.Name, c.Inspect.State.Running ? PolicyJson(c.Inspect.HostConfig.RestartPolicy ?? new()) : null, []))],
-            Differences = differences,
+            Differences = [.. differences, .. ComposeDifferences.List(containers, joined)],
             Problems = problems,
         };
     }
 
     private static string[] PredefinedNames => ["host", "none", "bridge"];
+
+    /// <summary>The containers that become a service's slots.</summary>
+    private static List<ComposeContainer> Members(IEnumerable<ComposeContainer> containers) =>
+        containers.Where(c => c.Inspect.State.Running).ToList() is [_, ..] running ? running : [.. containers];
 
     private static bool IsFinished(IEnumerable<ComposeContainer> containers) => containers.All(c =>
         c.Inspect.State is { Status: ContainerRunState.Exited, ExitCode: 0 }
@@ -68,9 +72,8 @@ internal static class ComposeSnapshotPlan
     }.ToJsonString();
 
     private static ServiceSpec Service(
-        string project, List<ComposeContainer> members, SourceHost host, HashSet<string> created, Action<string> differs)
+        string project, ComposeContainer first, SourceHost host, HashSet<string> created, Action<string> differs)
     {
-        var first = members[0];
         var (config, settings) = (first.Inspect.Config, first.Inspect.HostConfig);
         var ports = Ports(first.Inspect);
         var dependencies = Dependencies(config.Labels, project, created);
@@ -82,7 +85,7 @@ internal static class ComposeSnapshotPlan
             Orch = dependencies.Count > 0 ? new() { DependsOn = dependencies } : null,
             TaskTemplate = new()
             {
-                ContainerSpec = ComposeContainerPlan.Convert(first, project, host, members.Count, differs),
+                ContainerSpec = ComposeContainerPlan.Convert(first, project, host, differs),
                 Resources = ComposeContainerPlan.Resources(settings),
                 RestartPolicy = settings.RestartPolicy is { Name: "on-failure", MaximumRetryCount: var attempts }
                     ? new() { Condition = RestartCondition.OnFailure, MaxAttempts = (ulong)attempts }
@@ -90,16 +93,15 @@ internal static class ComposeSnapshotPlan
                 LogDriver = settings.LogConfig is { } log && (log.Type is not ("" or "json-file") || log.Config.Count > 0)
                     ? new() { Name = log.Type, Options = log.Config }
                     : null,
-                Networks = Attachments(first, project, differs),
+                Networks = Attachments(first, differs),
             },
         };
     }
 
-    private static List<NetworkAttachmentConfig> Attachments(ComposeContainer container, string project, Action<string> differs)
+    private static List<NetworkAttachmentConfig> Attachments(ComposeContainer container, Action<string> differs)
     {
         var inspect = container.Inspect;
-        var isNamed = !container.Name.Replace('_', '-')
-            .StartsWith($"{project}-{container.Service}-".Replace('_', '-'), StringComparison.Ordinal);
+        var isNamed = container.HasChosenName;
         if (isNamed)
             differs($"keeps its container_name {container.Name} as an alias: write it into your file under networks.NAME.aliases");
         var attachments = new List<NetworkAttachmentConfig>();
@@ -128,8 +130,11 @@ internal static class ComposeSnapshotPlan
         var bound = container.State.Running
             ? container.NetworkSettings.Ports.SelectMany(p => p.Value ?? [], (p, binding) => (p.Key, Binding: binding))
             : container.HostConfig.PortBindings.SelectMany(p => p.Value ?? [], (p, binding) => (p.Key, Binding: binding));
-        var ports = new List<PortConfig>();
-        foreach (var (key, binding) in bound.Where(b => b.Binding.HostIp != "::"))
+        var (all, ports) = (bound.ToList(), new List<PortConfig>());
+
+        // Docker lists a port without an address once for each family.
+        foreach (var (key, binding) in all.Where(b => b.Binding.HostIp != "::"
+            || !all.Exists(other => other.Key == b.Key && other.Binding.HostIp is "" or "0.0.0.0")))
         {
             ports.Add(new()
             {

@@ -132,10 +132,13 @@ internal static class SwarmSnapshotPlan
                 },
             },
         };
-        var hasCompleted = template.RestartPolicy is { Condition: not RestartCondition.Any } && current.Count > 0
-            && current.TrueForAll(t => t.Status.State == TaskState.Complete) && tasks.TrueForAll(t => t.Status.State.IsTerminal());
+
+        // Swarm creates the successor of a failed task at once, so a failure without one is final.
+        var hasEnded = template.RestartPolicy is { Condition: not RestartCondition.Any } && current.Count > 0
+            && current.TrueForAll(t => t.Status.State is TaskState.Complete or TaskState.Failed)
+            && tasks.TrueForAll(t => t.Status.State.IsTerminal());
         var slots = current.Select(t => new SourceTask(t.Slot, t.NodeId.Value, t.Status.ContainerStatus!.ContainerId, IsRunning(t)));
-        return new(converted, [.. slots]) { IsFinished = spec.Mode.IsJob || hasCompleted };
+        return new(converted, [.. slots]) { IsFinished = spec.Mode.IsJob || hasEnded };
     }
 
     private static bool IsRunning(ServiceTask task) =>

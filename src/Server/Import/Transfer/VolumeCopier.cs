@@ -107,7 +107,8 @@ internal sealed class VolumeCopier(ImportSession session, IReadOnlyList<VolumeTr
         foreach (var container in await session.Docker[host.Key].GetAsync<IReadOnlyList<ContainerSummary>>("/containers/json", stop))
         {
             if (!container.Labels.ContainsKey(HelperImage.Label)
-                && container.Mounts.FirstOrDefault(m => m.Rw && host.Any(volume => volume.SourceName == m.Name)) is { } mount)
+                && container.Mounts.FirstOrDefault(m => m.Rw && host.Any(volume => volume.SourceName == m.Name)) is { } mount
+                && await IsRunningAsync(host.Key, container.Id, stop))
                 throw new CommandException(
                     $"Docker's container {container.Names[0].TrimStart('/')} writes the volume {mount.Name}: stop it");
         }
@@ -116,6 +117,10 @@ internal sealed class VolumeCopier(ImportSession session, IReadOnlyList<VolumeTr
     internal Task RunInDockerAsync(HelperOperation operation, CancellationToken stop) => RunAsync(inDocker, operation, stop);
 
     internal Task RunInOrchAsync(HelperOperation operation, CancellationToken stop) => RunAsync(inOrch, operation, stop);
+
+    /// <summary>Docker may still list a container after its stop has returned. The container's own state does not lag.</summary>
+    private async Task<bool> IsRunningAsync(string host, string id, CancellationToken stop) =>
+        await session.Docker[host].FindAsync<ContainerInspect>($"/containers/{id}/json", stop) is { State.Running: true };
 
     private static string Folder(VolumeTransfer volume) => $"/volumes/{volume.Name}";
 

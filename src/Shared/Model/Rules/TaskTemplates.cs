@@ -39,6 +39,9 @@ public static class TaskTemplates
             texts.OfType<string>().Where(text => text.Contains("{{", StringComparison.Ordinal)).Select(text => (member, text));
     }
 
+    /// <summary>The template that gives exactly this text.</summary>
+    public static string Escape(string text) => text.Replace("{{", "{{\"{{\"}}", StringComparison.Ordinal);
+
     /// <summary>The error of a template that cannot work on any node; else null.</summary>
     public static string? Check(string text)
     {

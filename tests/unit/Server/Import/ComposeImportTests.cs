@@ -4,6 +4,7 @@ using Orchestrator.Server.Import.Sources;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Templates;
 
 namespace Orchestrator.Tests.Unit.Server.Import;
 
@@ -99,6 +100,58 @@ public sealed class ComposeImportTests
         Assert.Equal(
             new ServiceDependency { Service = "notes_db", Condition = DependencyCondition.Healthy },
             Assert.Single(source.Services[^1].Spec.Orch!.DependsOn));
+    }
+
+    [Fact]
+    public void Services_that_share_an_anonymous_volume_get_one_copy_of_it()
+    {
+        var reader = Other("backup", Web.Inspect.State);
+        reader = reader with
+        {
+            Inspect = reader.Inspect with { Mounts = [Web.Inspect.Mounts[0]], HostConfig = new() { VolumesFrom = ["c1"] } },
+        };
+
+        var steps = ImportPlan.Plan(Read(Web, reader), new DockerScene().Target, [], new Dictionary<string, string>(), DockerScene.Machine);
+
+        Assert.Equal("notes_web-var-cache", Assert.Single(steps.Volumes).Name);
+        Assert.Equal(2, steps.Services.Count(s => s.Spec.TaskTemplate.ContainerSpec!.Mounts.Any(m => m.Source == "notes_web-var-cache")));
+    }
+
+    [Fact]
+    public void A_service_that_shares_the_volume_of_one_replica_gets_that_of_its_slot()
+    {
+        var (first, own) = (Web.Inspect.Mounts[0], Web.Inspect.Mounts[0] with { Name = new('f', 64) });
+        var second = Web with { Inspect = Web.Inspect with { Id = "c2", Name = "/notes-web-2", Mounts = [own] } };
+        var reader = Other("backup", Web.Inspect.State);
+
+        var source = Read(Web, second, reader with { Inspect = reader.Inspect with { Mounts = [first] } });
+
+        Assert.Equal(
+            ["notes_web-var-cache-1", "notes_web-var-cache-{{.Task.Slot}}"],
+            source.Services.Select(service => service.Mounts.Single(mount => mount.Type == "volume").Source));
+    }
+
+    [Theory]
+    [InlineData("A=backup.{{ .Extension }}")]
+    [InlineData("A={{.Service.Name}}{{{")]
+    public void Braces_in_a_variable_stay_text(string entry)
+    {
+        var source = Read(Web with { Inspect = Web.Inspect with { Config = Web.Inspect.Config with { Env = [entry] } } });
+
+        var template = Assert.Single(source.Services[0].Spec.TaskTemplate.ContainerSpec!.Env);
+        Assert.Equal(entry, Template.Parse(template).Render(new TemplateRecord(), new()));
+    }
+
+    [Fact]
+    public void The_plan_names_the_lost_names_of_containers_and_the_ports_that_lose_IPv6()
+    {
+        var app = Other("app", Web.Inspect.State);
+        app = app with { Inspect = app.Inspect with { Config = app.Inspect.Config with { Env = ["URL=http://notes-web-1/"] } } };
+
+        var differences = Read(Web, app).Differences;
+
+        Assert.Contains("service app names the container notes-web-1, which will NOT resolve: write web instead", differences);
+        Assert.Contains(differences, text => text.Contains("with the setting ipv6: 8080.", StringComparison.Ordinal));
     }
 
     private static ComposeContainer Other(string service, ContainerStateReply state) => new(

@@ -80,6 +80,8 @@ public sealed class SwarmImportTests
         scene.Service("shop_migrate", spec: job).Task("shop_migrate", 0, "a", state: TaskState.Complete)
             .Service("shop_once", template: """ "RestartPolicy": {"Condition": "none"}, """)
             .Task("shop_once", 1, "a", state: TaskState.Complete)
+            .Service("shop_invoices", template: """ "RestartPolicy": {"Condition": "none"}, """)
+            .Task("shop_invoices", 1, "a", state: TaskState.Failed)
             .Service("shop_report", spec: job).Task("shop_report", 0, "a");
 
         var steps = scene.Plan();
