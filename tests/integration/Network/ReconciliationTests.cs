@@ -32,8 +32,8 @@ public sealed class ReconciliationTests
         var table = await world.TableAsync(world.Far, isEncrypted: false);
         var (right, handles) = (Describe(world.Far), TableHandles());
         await world.Far.Networks.ApplyTunnelsAsync(table with { Peers = table.Peers.Add(IPAddress.Parse("198.51.100.77")) }, default);
-        // The sets of senders and of tunnel ends, and its own rule.
-        Assert.Equal(3, Rules().Count(line => line.Contains("198.51.100.77", StringComparison.Ordinal)));
+        // The sets of senders and of tunnel ends, and its own rules: for its tasks, and for its proxy.
+        Assert.Equal(4, Rules().Count(line => line.Contains("198.51.100.77", StringComparison.Ordinal)));
         await world.AssertConnectedAsync();
         await world.Far.Networks.ApplyTunnelsAsync(table, default);
         Assert.Equal((right, handles), (Describe(world.Far), TableHandles()));
