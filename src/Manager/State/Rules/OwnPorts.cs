@@ -4,8 +4,8 @@ using Orchestrator.Shared.Model.Rules;
 namespace Orchestrator.Manager.State.Rules;
 
 /// <summary>A port that orch opens on the nodes.</summary>
-/// <param name="Purpose">It completes "in use by".</param>
-/// <param name="Flag">The flag that chooses another port for a running cluster; null if there is none.</param>
+/// <param name="Purpose">The user of the port, as messages name it after "in use by".</param>
+/// <param name="Flag">The flag that moves the port; null for a port that is fixed once the cluster runs.</param>
 internal sealed record OwnPort(string Protocol, int Number, string Purpose, string? Flag = null)
 {
     /// <summary>The member of the swarm's spec that chooses it.</summary>
@@ -32,13 +32,14 @@ internal static class OwnPorts
     {
         if (state.Swarm is not { } swarm)
             yield break;
-        foreach (var ports in state.NodeIndex.Managers.Values.Select(ManagerAddresses.PortsOf).Where(ports => ports.Length > 0)
-            .DistinctBy(ports => ports[0]))
-        {
-            yield return new("tcp", ports[0], "the managers") { IsOnSomeNodes = true };
-            if (hasUsers)
-                yield return new("tcp", ports[1], "the managers' API for users") { IsOnSomeNodes = true };
-        }
+
+        // Each number is listed once: one manager's cluster port may be the users' port of a manager on another host.
+        var managers = state.NodeIndex.Managers.Values.Select(ManagerAddresses.PortsOf).Where(ports => ports.Length > 0).ToList();
+        var clusterPorts = managers.Select(ports => ports[0]).Distinct().ToList();
+        foreach (var port in clusterPorts)
+            yield return new("tcp", port, "the managers") { IsOnSomeNodes = true };
+        foreach (var port in hasUsers ? managers.Select(ports => ports[1]).Except(clusterPorts) : [])
+            yield return new("tcp", port, "the managers' API for users") { IsOnSomeNodes = true };
 
         yield return new("udp", (int)swarm.DataPathPort, "the tunnels between the nodes");
         if (encrypts())

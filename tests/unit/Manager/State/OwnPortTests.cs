@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Unit.Manager.Users;
 using static Orchestrator.Tests.Unit.Manager.Users.UserScene;
@@ -45,6 +46,22 @@ public sealed class OwnPortTests
     [Fact]
     public async Task A_deployer_needs_a_grant_for_a_port_that_orch_may_need_later() => await (await CreateAsync()).RefusedAsync(
         "PUT", "/orch/stacks/shop", Stack(Service(service: Ports(4790, "udp"))), "port:4790");
+
+    [Fact]
+    public async Task Managers_on_adjacent_ports_do_not_conflict_with_each_others_ports_for_users()
+    {
+        var state = (await CreateAsync()).State;
+        foreach (var address in (string[])["10.9.0.1:3000", "10.9.0.2:3001"])
+        {
+            var manager = new Node
+            {
+                Id = new(address), Spec = new() { Role = NodeRole.Manager }, ManagerStatus = new() { Addr = address },
+            };
+            state = state with { Nodes = state.Nodes.SetItem(manager.Id, manager) };
+        }
+
+        Assert.Equal([3000, 3001, 3002], OwnPorts.InUse(state).Select(own => own.Number).Where(port => port is >= 3000 and < 3010).Order());
+    }
 
     private static string Ports(int port, string protocol) =>
         FormattableString.Invariant($"'EndpointSpec':{{'Ports':[{{'Protocol':'{protocol}','TargetPort':1,'PublishedPort':{port}}}]}}");
