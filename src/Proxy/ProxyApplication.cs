@@ -35,7 +35,7 @@ internal sealed class ProxyApplication(RequestHandler handler, AccessLog log, Mo
             Bytes = context.SentBytes, User = context.User, Referer = request.Headers.Referer, UserAgent = request.Headers.UserAgent,
         });
 
-        // The trailers are available when the body has been read to its end, or if there is none.
+        // Kestrel offers the trailers only after the end of the body, so their presence shows that the next byte begins a request.
         if (context.Connection.Http1 is { } transport
             && (!context.Http.Features.GetRequiredFeature<IHttpRequestBodyDetectionFeature>().CanHaveBody
                 || context.Http.Features.GetRequiredFeature<IHttpRequestTrailersFeature>().Available))

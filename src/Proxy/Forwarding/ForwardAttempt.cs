@@ -63,8 +63,7 @@ internal sealed partial class ForwardAttempt(
         finally
         {
             leaving.Unregister();
-            lock (guard)
-                isOver = true;
+            EndInterruptions();
             await EndUploadAsync();
             channel.Release();
         }
@@ -152,6 +151,12 @@ internal sealed partial class ForwardAttempt(
         : hasHead ? new(FailureKind.Broken, 504, "the task stalled within its response")
         : new(FailureKind.Broken, 504, IsUploadOpen ? "the task did not read the request in time" : "the task did not respond in time"));
 
+    private void EndInterruptions()
+    {
+        lock (guard)
+            isOver = true;
+    }
+
     /// <summary>Any thread may call it. The first reason counts.</summary>
     private void Interrupt(ForwardFailure reason)
     {
@@ -161,7 +166,7 @@ internal sealed partial class ForwardAttempt(
                 return;
             interruption = ReferenceEquals(reason, ForwardFailure.ClientLeft) ? exchange.DescribeAbort() : reason;
             channel.Abort();
-            if (isWritingToClient && !isOver)
+            if (isWritingToClient)
                 exchange.Http.Abort();
         }
     }

@@ -46,8 +46,8 @@ internal sealed class ConnectionSetup(ServedTable table, ConnectionTable connect
     }
 
     /// <summary>
-    /// Kestrel would send the rest of the last response without a timeout. A client that has paused keeps its place in the table meanwhile,
-    /// so it gives way at the limit of connections.
+    /// Waits until the client has read the last response, for which Kestrel has no timeout. The connection stays in the table during the
+    /// wait, so the limit of connections can close it.
     /// </summary>
     private async Task SendRestAsync(IDuplexPipe socket, ClientConnection client, CancellationToken closed)
     {

@@ -7,7 +7,7 @@ namespace Orchestrator.Proxy.Telemetry;
 
 /// <summary>
 /// Appends the requests to <c>access.log</c>, in batches and in the thread pool, so that no request waits for the disk. Each batch opens
-/// the file anew. So logrotate may move it, and a proxy that has handed over writes beside its successor.
+/// the file anew, so logrotate may move the file, and the old and the new proxy can both append during a handover.
 /// </summary>
 internal sealed class AccessLogFile : IDisposable
 {

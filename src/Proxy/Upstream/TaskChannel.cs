@@ -22,7 +22,7 @@ internal abstract class TaskChannel : IDisposable
     /// <summary>Whether the response has a body. Valid after its head.</summary>
     internal bool HasBody { get; private protected set; }
 
-    /// <summary>Valid after the end of the body; null if there are none.</summary>
+    /// <summary>The response's trailers, once its body has ended; null for a response without trailers.</summary>
     internal IHeaderDictionary? Trailers { get; private protected set; }
 
     /// <summary>Null: no request uses the channel.</summary>

@@ -126,7 +126,7 @@ internal sealed record RouteIndex
             after = after with { AuthServers = servers };
         var index = (ReferenceEquals(middlewares, Middlewares) ? this : this with { Middlewares = middlewares }).With(id, after);
 
-        // The services that have become its servers, or are none any more, get or lose their backends in the proxies.
+        // The proxies need the backends of a service as long as some route's forward authentication asks that service.
         foreach (var server in (before?.AuthServerIds ?? []).Union(after?.AuthServerIds ?? []))
         {
             if (services.ContainsKey(server)

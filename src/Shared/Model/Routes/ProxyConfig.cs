@@ -41,7 +41,7 @@ public sealed record ProxyConfig
     /// <summary>Each proxy appends its requests to a file.</summary>
     public bool? AccessLog { get; init; }
 
-    /// <summary>The secret of the default certificate; null if there is none.</summary>
+    /// <summary>The name of the default certificate's secret; null if that certificate is off or self-signed.</summary>
     public string? FindCertificateSecret() => DefaultCertificate is null or "" or SelfSigned ? null : DefaultCertificate;
 
     /// <summary>The ports in force: HTTP, then HTTPS.</summary>

@@ -24,7 +24,7 @@ internal sealed class TraefikTls(TraefikSetup setup)
         return true;
     }
 
-    /// <summary>The key of TLS options that may demand a client certificate; null if there are none.</summary>
+    /// <summary>The label whose TLS options may demand a client certificate; null if the router admits all clients.</summary>
     internal string? FindBlocker() => options.Count == 0
         ? setup.AdmitsAllClients("default") ? null : "tls.options.default"
         : options.Find(label => !setup.AdmitsAllClients(label.Value))?.Key;
