@@ -1,0 +1,70 @@
+using System.Collections;
+using System.Collections.Immutable;
+
+#pragma warning disable IDE0130 // extensions of an enclosing namespace take precedence over System.Linq's, also in queries
+namespace Orchestrator;
+
+/// <summary>The most used operators of LINQ as plain iterators, with the same results.</summary>
+/// <remarks>
+/// System.Linq fuses its operators, and the native compiler has to make every possible fusion for every pair of element types. Without
+/// that, the binary is 6 MB smaller. The price: <c>Count</c>, <c>Last</c> and <c>Skip</c> pass over a list that was projected.
+/// </remarks>
+public static class LeanLinq
+{
+    public static IEnumerable<TResult> Select<T, TResult>(this IEnumerable<T> source, Func<T, TResult> selector)
+    {
+        foreach (var item in source)
+            yield return selector(item);
+    }
+
+    /// <summary>As an <see cref="IEnumerable{T}"/>, the struct would need all its interfaces compiled.</summary>
+    public static IEnumerable<TResult> Select<T, TResult>(this ImmutableArray<T> source, Func<T, TResult> selector) =>
+        Unwrap(source).Select(selector);
+
+    public static IEnumerable<T> Where<T>(this IEnumerable<T> source, Func<T, bool> predicate)
+    {
+        foreach (var item in source)
+        {
+            if (predicate(item))
+                yield return item;
+        }
+    }
+
+    public static IEnumerable<T> Where<T>(this ImmutableArray<T> source, Func<T, bool> predicate) => Unwrap(source).Where(predicate);
+
+    public static IEnumerable<TResult> SelectMany<T, TResult>(this IEnumerable<T> source, Func<T, IEnumerable<TResult>> selector)
+    {
+        foreach (var item in source)
+        {
+            foreach (var inner in selector(item))
+                yield return inner;
+        }
+    }
+
+    public static IEnumerable<T> OfType<T>(this IEnumerable source)
+    {
+        foreach (var item in source)
+        {
+            if (item is T found)
+                yield return found;
+        }
+    }
+
+    public static IEnumerable<T> Concat<T>(this IEnumerable<T> first, IEnumerable<T> second)
+    {
+        foreach (var item in first)
+            yield return item;
+        foreach (var item in second)
+            yield return item;
+    }
+
+    public static IEnumerable<T> Append<T>(this IEnumerable<T> source, T last)
+    {
+        foreach (var item in source)
+            yield return item;
+        yield return last;
+    }
+
+    private static T[] Unwrap<T>(ImmutableArray<T> source) => System.Runtime.InteropServices.ImmutableCollectionsMarshal.AsArray(source)
+        ?? throw new InvalidOperationException("the immutable array is not initialized");
+}
