@@ -26,6 +26,7 @@ public static class IdleMemoryTrimmer
     /// <summary>Checks every two seconds until cancelled.</summary>
     public static async Task RunAsync(long burst, TimeProvider time, CancellationToken stop)
     {
+        ProgramPages.ProtectMethodTables();
         var detector = new IdleDetector(burst);
         var live = 0L;
         using var timer = new PeriodicTimer(Period, time);

@@ -11,6 +11,25 @@ namespace Orchestrator.Linux;
 public static partial class ProgramPages
 {
     private const int MADV_DONTNEED = 4;
+    private const int PROT_READ = 1;
+
+    /// <summary>
+    /// Makes the method tables read-only, so that <see cref="Release"/> takes them too: 10 MiB less for an idle daemon with its shim.
+    /// </summary>
+    /// <remarks>
+    /// The native compiler puts the tables of all types that have instances in one run of its writable section, sorted, with arrays last.
+    /// Nothing writes them in a program at a fixed address. <c>BudgetTests</c> checks that the run between the two types has no other data.
+    /// </remarks>
+    public static void ProtectMethodTables()
+    {
+        if (RuntimeFeature.IsDynamicCodeSupported)
+            return;
+        var mask = (nuint)Environment.SystemPageSize - 1;
+        var (first, last) = (new IdleDetector(0).GetType().TypeHandle.Value, Array.Empty<byte[]>().GetType().TypeHandle.Value);
+        var (start, end) = (((nuint)first + mask) & ~mask, (nuint)last & ~mask);
+        if (start < end)
+            _ = mprotect(start, end - start, PROT_READ); // a refusal costs memory and nothing else
+    }
 
     /// <summary>
     /// Releases all of them. Pages that are used again come back from the file cache, at the cost of a page fault. Does nothing in a build
@@ -50,4 +69,7 @@ public static partial class ProgramPages
 
     [LibraryImport("libc")]
     private static partial int madvise(nuint address, nuint length, int advice);
+
+    [LibraryImport("libc")]
+    private static partial int mprotect(nuint address, nuint length, int protection);
 }

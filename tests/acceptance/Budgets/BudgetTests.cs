@@ -25,15 +25,18 @@ public sealed class BudgetTests
         Budget.Named("client-bytes").Check(new FileInfo(client).Length);
     }
 
-    /// <summary>The binary has no symbols. The object file from which it was linked has one for the method table of each type.</summary>
     [Fact]
-    public async Task The_binarys_types_are_within_their_budget()
-    {
-        var parts = Path.GetFullPath("../../release.parts/obj/Server", OrchBinary.Path);
-        Assert.SkipUnless(Directory.Exists(parts), "ORCH_BINARY names a program without the compiler's object file");
-        var file = Assert.Single(Directory.GetFiles(parts, "orch.o", SearchOption.AllDirectories));
+    public async Task The_binarys_types_are_within_their_budget() =>
+        Budget.Named("binary-types").Check(Number(await Machine.RunAsync($"sh -c 'nm --no-sort -j {ObjectFile()} | grep -c ^_ZTV'")));
 
-        Budget.Named("binary-types").Check(Number(await Machine.RunAsync($"sh -c 'nm --no-sort -j {file} | grep -c ^_ZTV'")));
+    /// <summary><c>ProgramPages</c> makes this range read-only, so a write to anything in it would end the process.</summary>
+    [Fact]
+    public async Task Only_method_tables_lie_between_the_two_types_that_bound_the_protected_pages()
+    {
+        const string Range = "/_ZTV.*Orchestrator_Linux_IdleDetector$/,/_ZTV[0-9]*__Array<__Array<UInt8>>$/p";
+        var kinds = await Machine.LinesAsync(
+            $"sh -c 'nm -n {ObjectFile()} | grep \" [dD] \" | sed -n \"{Range}\" | cut -c 20-23 | sort -u'");
+        Assert.Equal(["_ZTV"], kinds);
     }
 
     [Fact]
@@ -91,6 +94,14 @@ public sealed class BudgetTests
     }
 
     /// <summary>With the threads and buffers of a host with two CPUs, whatever this machine has.</summary>
+    /// <summary>The binary has no symbols. The object file from which it was linked has one for the method table of each type.</summary>
+    private static string ObjectFile()
+    {
+        var parts = Path.GetFullPath("../../release.parts/obj/Server", OrchBinary.Path);
+        Assert.SkipUnless(Directory.Exists(parts), "ORCH_BINARY names a program without the compiler's object file");
+        return Assert.Single(Directory.GetFiles(parts, "orch.o", SearchOption.AllDirectories));
+    }
+
     private static async Task StartManagerAsync(OrchHost host, string variables = "")
     {
         await host.StopDaemonAsync();
