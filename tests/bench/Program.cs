@@ -22,6 +22,7 @@ return args switch
     ["logs", .. var rest] => await LogBench.RunAsync(rest),
     ["services", .. var rest] => await ServiceStart.RunAsync(rest),
     ["updates", .. var rest] => await ServiceUpdateRun.RunAsync(rest),
+    ["five-hosts", .. var rest] => await FiveHostBench.RunAsync(rest),
     ["traffic", .. var rest] => await UpdateTraffic.RunAsync(rest),
     ["autoscale", .. var rest] => await AutoscaleBench.RunAsync(rest),
     ["repair", .. var rest] => await RepairBench.RunAsync(rest),
@@ -64,6 +65,7 @@ static int Usage()
           exec [ROUNDS]       exec true in a running container, beside Docker (package: docker.io)
           commands [ROUNDS]   service ls, ps, exec and run --rm as whole commands, beside Docker's client and daemon (packages: docker.io iproute2)
           updates [ROUNDS [alone]]   rolling update of 30 replicas under requests, beside Docker Swarm (packages: docker.io iproute2 util-linux)
+          five-hosts [ROUNDS [alone]]  one replica, 30, their update and a scale to 60 on five hosts, beside Docker Swarm (packages: docker.io iproute2 util-linux)
           traffic [UPDATES]   requests that fail while a service is updated on three hosts, by published port, address and name: none may
           autoscale [chart SVG]  three hosts: from zero to the first response, and a tenfold step of the load; or the chart of a load that rises, falls and stops
           repair [FAULTS]     time until a deleted or changed link, route or rule is right again, on three hosts under requests (packages: iproute2 nftables)

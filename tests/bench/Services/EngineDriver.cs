@@ -110,6 +110,19 @@ internal sealed class EngineDriver : IDisposable
         return Stopwatch.GetElapsedTime(started).TotalSeconds;
     }
 
+    /// <summary>Seconds from the update request until that many replicas are observed running.</summary>
+    internal async Task<double> ScaleServiceAsync(string name, int replicas)
+    {
+        var service = await GetAsync($"services/{name}");
+        var spec = service["Spec"]!.DeepClone();
+        spec["Mode"]!["Replicated"]!["Replicas"] = replicas;
+        var started = Stopwatch.GetTimestamp();
+        await SendAsync($"services/{name}/update?version={service["Version"]!["Index"]!.GetValue<ulong>()}", spec);
+        while (await CountAsync(name, "running") < replicas)
+            await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System);
+        return Stopwatch.GetElapsedTime(started).TotalSeconds;
+    }
+
     /// <summary>Waits until the update is over, its monitor period too.</summary>
     internal async Task AwaitUpdateAsync(string name)
     {
