@@ -17,6 +17,7 @@ internal static class NetworkTables
         Name = network.Name,
         Driver = network.Driver,
         Internal = network.Internal,
+        IsIngress = network.Ingress,
         Macvlan = network.Driver == MacvlanOptions.Driver ? MacvlanSettings.From(network.Options) : null,
         Subnets = [.. network.Ipam.Config.Where(c => !string.IsNullOrEmpty(c.Subnet)).Select(c => SubnetOf(c.Subnet!, c.Gateway))],
         Mtu = NetworkMtu.FromOptions(network.Options),

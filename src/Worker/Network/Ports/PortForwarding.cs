@@ -98,6 +98,14 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
         neighbours.Follow(desired);
     }
 
+    internal void FollowPublicAddress()
+    {
+        var (table, key) = (tables[AddressFamily.InterNetwork], kernel.PublicAddress.Key);
+        if (key != table.PublicAddress)
+            kernel.Bridges.Apply(kernel.PublicAddress.Replace(kernel.Names));
+        table.PublicAddress = key;
+    }
+
     /// <summary>Repairs the neighbour entries of linked containers after their interfaces or their bridge have changed.</summary>
     internal void RestoreLinks() => neighbours.Restore(state.WantedLinkedPorts());
 
@@ -184,7 +192,7 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
         }
 
         var table = tables[family];
-        (table.Forwarded, table.Foreign, table.Direct, table.Linked) = (desired, foreign, direct, linked);
+        (table.Forwarded, table.Foreign, table.Direct, table.Linked, table.PublicAddress) = (desired, foreign, direct, linked, "");
     }
 
     private void ApplyDirect(AddressFamily family, RuleTable table)
@@ -244,5 +252,8 @@ internal sealed class PortForwarding(HostState state, HostKernel kernel, Network
         internal ImmutableArray<LinkedPort> Linked { get; set; } = [];
 
         internal ForeignLinks Foreign { get; set; } = ForeignLinks.Routed;
+
+        /// <summary>See <see cref="Bridge.PublicAddress.Key"/>.</summary>
+        internal string PublicAddress { get; set; } = "";
     }
 }

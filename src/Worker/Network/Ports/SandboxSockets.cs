@@ -19,8 +19,11 @@ internal sealed class SandboxSockets : IDisposable
         thread.RunAsync(() => Read(netnsPath, diagnostics => Reachable(SocketDiagnostics.ReadListening(diagnostics), hasOnlyIpv6)) ?? []);
 
     /// <summary>None for a namespace that is gone.</summary>
-    internal Task<ImmutableHashSet<ContainerPort>> LocalOnlyPortsAsync(string netnsPath, bool hasOnlyIpv6) =>
-        thread.RunAsync(() => Read(netnsPath, diagnostics => LocalOnly(SocketDiagnostics.ReadListening(diagnostics), hasOnlyIpv6)) ?? []);
+    /// <param name="hasOnlyIpv6">Null for a container with both families.</param>
+    internal Task<ImmutableHashSet<ContainerPort>> LocalOnlyPortsAsync(string netnsPath, bool? hasOnlyIpv6) =>
+        thread.RunAsync(() => Read(netnsPath, diagnostics => hasOnlyIpv6 is { } isIpv6
+            ? LocalOnly(SocketDiagnostics.ReadListening(diagnostics), isIpv6)
+            : LocalOnlyInEither(SocketDiagnostics.ReadListening(diagnostics))) ?? []);
 
     /// <summary>None for a namespace that is gone.</summary>
     internal Task<ClientActivity> ClientsAsync(string netnsPath) => thread.RunAsync(() => Read<ClientActivity?>(
@@ -40,6 +43,10 @@ internal sealed class SandboxSockets : IDisposable
                 ? s.Address.Equals(IPAddress.IPv6Loopback) || s.Address.MapToIPv4().Equals(IPAddress.Loopback)
                 : !HasFamily(s, hasOnlyIpv6))
             .Select(s => new ContainerPort((PortProtocol)s.Protocol, s.Port))];
+
+    /// <summary>For a container with both families: the ports that the clients of one of them cannot reach.</summary>
+    internal static ImmutableHashSet<ContainerPort> LocalOnlyInEither(IReadOnlyList<BoundSocket> sockets) =>
+        LocalOnly(sockets).Except(Reachable(sockets)).Union(Reachable(sockets).Except(Reachable(sockets, hasOnlyIpv6: true)));
 
     /// <summary>Counts only connections to listening ports: a program's own connections to others may stay open for ever.</summary>
     internal static ClientActivity Clients(IEnumerable<BoundSocket> sockets, IEnumerable<TcpConnection> connections)

@@ -92,7 +92,7 @@ internal sealed class HostSandboxes(
             ns.AddLinkRoutes(beside); // a network has got further ranges since the sandbox was built
         pending.Remove(file.Request.Id);
         state.Sandboxes.Add(file.Request.Id, file);
-        kernel.FastPath.FollowContainers(state.Sandboxes.Values);
+        kernel.FollowContainers(state);
         if (!file.Sandbox.Ports.IsEmpty)
             ports.Apply();
         ports.ApplyLinks();
@@ -127,7 +127,7 @@ internal sealed class HostSandboxes(
         if (file is { Sandbox.Ports.IsEmpty: false })
             ports.Apply();
         ports.ApplyLinks();
-        kernel.FastPath.FollowContainers(state.Sandboxes.Values);
+        kernel.FollowContainers(state);
         addresses.Remove(id);
         Namespaces.Unpin(kernel.NetnsPath(id));
         store.DeleteSandbox(id);

@@ -110,7 +110,7 @@ internal sealed class SandboxConnections(HostState state, HostKernel kernel, Net
     private SandboxFile Store(SandboxFile file)
     {
         state.Sandboxes[file.Request.Id] = file;
-        kernel.FastPath.FollowContainers(state.Sandboxes.Values);
+        kernel.FollowContainers(state);
         ports.Apply(); // published ports lead to the address that has the default route
         ports.ApplyLinks();
         return file;
