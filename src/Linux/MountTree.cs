@@ -31,6 +31,11 @@ public static unsafe partial class MountTree
     private const nint Create = 6;
     private const nint FsCloseOnExec = 1;
 
+    /// <summary>The reason why this kernel cannot give a container with a user namespace its root; null if its version can.</summary>
+    public static string? FindMappedOverlayProblem() => Environment.OSVersion.Version is var kernel && kernel < new Version(5, 19)
+        ? $"overlayfs takes ID-mapped layers from Linux 5.19 on, and this kernel is {kernel.Major}.{kernel.Minor}"
+        : null;
+
     /// <summary>Copies what is mounted at a host path (open_tree(2)).</summary>
     public static SafeFileHandle Copy(string source, bool recursive)
     {

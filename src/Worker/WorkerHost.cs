@@ -142,7 +142,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     public CdiRegistry Cdi { get; }
 
     /// <summary>The proxy's ports on this host.</summary>
-    public ProxyPortAccess ProxyPorts => new(networks.Firewall);
+    public ProxyPortAccess ProxyPorts => new(networks);
 
     /// <summary>The cgroup of the shim, the proxy and all containers.</summary>
     public string InstanceGroup => HostReader.CgroupRoot(options.CgroupParent, InstanceId.FromDataRoot(options.DataRoot));
@@ -194,7 +194,12 @@ public sealed partial class WorkerHost : IAsyncDisposable
         [.. (await plugins.ListAsync(Network.Drivers.NetworkPluginClient.Kind, stop)).Select(plugin => plugin.Name)];
 
     /// <summary>Sets the address and port at which other nodes connect to this one, which the host's firewall has to let pass.</summary>
-    public void UseClusterPort(string address, int port) => networks.Firewall.UseClusterPort(address, port);
+    /// <param name="bound">The host's address that a router translates the advertised one to; null without NAT.</param>
+    public void UseClusterPort(string advertised, string? bound, int port)
+    {
+        networks.Firewall.UseClusterPort(bound ?? advertised, port);
+        networks.PublicAddress.Use(advertised, bound);
+    }
 
     /// <summary>Records whether other nodes cannot connect to this one, as behind NAT.</summary>
     public void SetBehindNat(bool isBehindNat) => networks.WireGuard.SetBehindNat(isBehindNat);

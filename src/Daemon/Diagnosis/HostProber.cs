@@ -47,7 +47,7 @@ public static class HostProber
         var name = "orch-check-" + RandomNumberGenerator.GetHexString(8, lowercase: true);
         var errors = ImmutableSortedDictionary.CreateBuilder<Trial, string?>();
         errors[Trial.Namespaces] = Try(ProcessTrials.CreateNamespaces);
-        errors[Trial.UserNamespaces] = Try(ProcessTrials.CreateUserNamespace);
+        errors[Trial.UserNamespaces] = Try(ProcessTrials.CreateUserNamespace) ?? MountTree.FindMappedOverlayProblem();
         errors[Trial.SystemCalls] = Try(ProcessTrials.MakeSystemCalls);
         errors[Trial.Seccomp] = Try(ProcessTrials.LoadFilter);
         errors[Trial.Cgroups] = Try(() => ProcessTrials.JoinCgroup(layout, name));

@@ -112,6 +112,13 @@ internal static class TraceLegPlan
                 TraceNamePlan.Connect(sender, network.Name));
         }
 
+        if (network.IsIngress)
+        {
+            return Failed(
+                Rule, leg.FromNode, $"the network {network.Name} carries only published ports and routes, and no traffic between tasks",
+                "give both services a network of their own");
+        }
+
         return network.IsIsolated && !leg.Received.IsLinked
             ? Failed(Rule, leg.FromNode, $"the network {network.Name} has enable_icc=false, so its containers cannot reach each other",
                 "connect both to a network without that option")

@@ -201,6 +201,7 @@ public static class NftDump
                 comment = Encoding.UTF8.GetString(value.Slice(2, Math.Min(value[1], value.Length - 2))).TrimEnd('\0');
         }
 
-        return NftRuleReader.Read(expressions, family) with { Handle = handle, Comment = comment };
+        var rule = NftRuleReader.Read(expressions, family);
+        return rule with { Handle = handle, Comment = comment.Length > 0 ? comment : rule.Comment };
     }
 }

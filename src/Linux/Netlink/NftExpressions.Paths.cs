@@ -263,6 +263,21 @@ public readonly partial struct NftExpressions
         Compare(Equal, mac.GetAddressBytes());
     }
 
+    public void SourceMacIsNot(PhysicalAddress mac)
+    {
+        Payload(LinkHeader, MacLength, MacLength, Register);
+        Compare(NotEqual, mac.GetAddressBytes());
+    }
+
+    /// <summary>The frame is an ARP packet whose sender claims another address (RFC 826).</summary>
+    public void ArpSenderIsNot(IPAddress address)
+    {
+        Meta(1, Register);
+        Compare(Equal, [8, 6]);
+        Payload(NetworkHeader, 14, 4, Register);
+        Compare(NotEqual, address.GetAddressBytes());
+    }
+
     /// <summary>The frame carries an IPv4 packet whose source is a key of the map.</summary>
     public void Ipv4SourceIn(string map)
     {
@@ -277,13 +292,13 @@ public readonly partial struct NftExpressions
     {
         Payload(NetworkHeader, 16, 4, Register);
         Lookup(macs, Register);
-        using (Expression("payload"))
-        {
-            batch.AttributeBig32(5, Register);
-            batch.AttributeBig32(2, LinkHeader);
-            batch.AttributeBig32(3, 0);
-            batch.AttributeBig32(4, MacLength);
-        }
+        StoreDestinationMac();
+    }
+
+    public void SetDestinationMac(PhysicalAddress mac)
+    {
+        Immediate(Register, mac.GetAddressBytes());
+        StoreDestinationMac();
     }
 
     /// <summary>Sends the frame out of the link that the map has for its destination MAC.</summary>
@@ -306,6 +321,17 @@ public readonly partial struct NftExpressions
             batch.AttributeBig32(1, SecondWord);
             batch.AttributeBig32(2, Register);
             batch.AttributeBig32(3, (uint)NftFamily.Ipv4);
+        }
+    }
+
+    private void StoreDestinationMac()
+    {
+        using (Expression("payload"))
+        {
+            batch.AttributeBig32(5, Register);
+            batch.AttributeBig32(2, LinkHeader);
+            batch.AttributeBig32(3, 0);
+            batch.AttributeBig32(4, MacLength);
         }
     }
 }

@@ -16,6 +16,7 @@ public enum NftField
 
     /// <summary>The kind of the destination address, RTN_* of <c>linux/rtnetlink.h</c>.</summary>
     DestinationType,
+    SourcePort,
     DestinationPort,
 
     /// <summary>The source port and the destination port in one value.</summary>

@@ -18,7 +18,7 @@ internal sealed class NftRuleReader
     /// <summary>The table has only IPv6 packets, or the rule has selected them.</summary>
     private bool isIpv6;
 
-    /// <summary>Returns the rule without its handle and comment.</summary>
+    /// <summary>Returns the rule without its handle, and without a comment in its user data.</summary>
     internal static NftRuleInfo Read(ReadOnlySpan<byte> expressions, NftFamily family = NftFamily.Ipv4)
     {
         var reader = new NftRuleReader { isIpv6 = family == NftFamily.Ipv6 };
@@ -60,6 +60,11 @@ internal sealed class NftRuleReader
             case "immediate":
                 loaded = (NftField.Other, null, []);
                 break;
+            case "match" when Text(data, 1) == "comment":
+                // iptables-restore writes the comment that iptables-save has printed as a match.
+                var text = NetlinkReader.Find(data, 3);
+                rule = rule with { Comment = NetlinkReader.Text(text.IndexOf((byte)0) is >= 0 and var end ? text[..(end + 1)] : text) };
+                break;
             case "match":
                 conditions.AddRange(XtMatchReader.Read(Text(data, 1), Number(data, 2) ?? 0, NetlinkReader.Find(data, 3)));
                 break;
@@ -98,6 +103,7 @@ internal sealed class NftRuleReader
         ("payload", 1, 12, <= 4) => NftField.SourceAddress,
         ("payload", 1, 16, <= 4) => NftField.DestinationAddress,
         ("payload", 2, 0, 4) => NftField.BothPorts,
+        ("payload", 2, 0, 2) => NftField.SourcePort,
         ("payload", 2, 2, 2) => NftField.DestinationPort,
         _ => NftField.Other,
     };

@@ -7,6 +7,9 @@ public static class RouteLookup
 {
     private const ushort RtaDestination = 1;
 
+    /// <summary>RTM_F_LOOKUP_TABLE. Without it, a reply about IPv4 names the main table whichever has the route.</summary>
+    private const uint ReportsTable = 0x1000;
+
     /// <summary>Null if the namespace has no route, or one that discards packets. A local address has the loopback link.</summary>
     public static RouteInfo? Find(NetlinkSocket route, IPAddress destination)
     {
@@ -29,7 +32,7 @@ public static class RouteLookup
         batch.UInt8(destination.AddressFamily.Bits());
         batch.UInt16(0);
         batch.UInt32(0);
-        batch.UInt32(0);
+        batch.UInt32(ReportsTable);
         batch.Attribute(RtaDestination, destination.GetAddressBytes());
         batch.End();
     }

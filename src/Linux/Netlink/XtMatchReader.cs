@@ -24,7 +24,6 @@ internal static class XtMatchReader
 
     internal static ImmutableArray<NftCondition> Read(string name, uint revision, ReadOnlySpan<byte> info) => (name, revision) switch
     {
-        ("comment", _) => [],
         ("tcp", 0) when info.Length >= 12 => Ports(info, inverted: info[11], hasOptions: info[8] != 0 || info[9] != 0),
         ("udp", 0) when info.Length >= 9 => Ports(info, inverted: info[8], hasOptions: false),
         ("multiport", 1) when info.Length >= 48 && info[0] == 1 => [DestinationPorts(info)],
@@ -42,7 +41,10 @@ internal static class XtMatchReader
     {
         var destination = new NftCondition(NftField.DestinationPort, (inverted & 2) != 0, PortRange(Word(info, 4), Word(info, 6)));
         var hasSource = Word(info, 0) != 0 || Word(info, 2) != ushort.MaxValue;
-        return hasSource || hasOptions ? [destination, NftCondition.Unknown] : [destination];
+        ImmutableArray<NftCondition> ports = hasSource
+            ? [destination, new(NftField.SourcePort, (inverted & 1) != 0, PortRange(Word(info, 0), Word(info, 2)))]
+            : [destination];
+        return hasOptions ? ports.Add(NftCondition.Unknown) : ports;
     }
 
     /// <summary>struct xt_multiport_v1: a port with a flag begins a range, which the next port ends.</summary>

@@ -101,6 +101,8 @@ public sealed record ProbedNetwork(string Id, string Name)
     /// <summary>Its containers cannot reach each other.</summary>
     public bool IsIsolated { get; init; }
 
+    public bool IsIngress { get; init; }
+
     public bool IsEncrypted { get; init; }
 
     /// <summary>The data of TCP connections leave the tunnel out.</summary>

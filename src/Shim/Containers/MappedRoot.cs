@@ -18,12 +18,19 @@ internal static class MappedRoot
     internal static SafeFileHandle Overlay(OverlayRoot root, SafeFileHandle user, OciLinux ids)
     {
         Give(root.Upper, "", ids, new OciUser());
-        return root.ToMount().Detached(root.Merged, layer =>
+        try
         {
-            using var mapped = MountTree.Copy(layer, recursive: false);
-            Map(mapped, user, layer);
-            MountTree.Attach(mapped, layer); // before Linux 6.15, a layer must be attached somewhere
-        });
+            return root.ToMount().Detached(root.Merged, layer =>
+            {
+                using var mapped = MountTree.Copy(layer, recursive: false);
+                Map(mapped, user, layer);
+                MountTree.Attach(mapped, layer); // before Linux 6.15, a layer must be attached somewhere
+            });
+        }
+        catch (LinuxException cannot) when (cannot.Errno == Errno.EINVAL && MountTree.FindMappedOverlayProblem() is { } problem)
+        {
+            throw new RuntimeException($"{problem}: use a newer kernel, or run the container with --userns=host", cannot);
+        }
     }
 
     /// <summary>

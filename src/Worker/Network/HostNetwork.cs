@@ -88,6 +88,11 @@ public sealed record HostNetwork
     /// <summary>Containers cannot reach anything outside the network and cannot be reached from outside.</summary>
     public bool Internal { get; init; }
 
+    /// <summary>
+    /// The cluster's network for published ports and routes. Its containers belong to any stacks, and reach only the host.
+    /// </summary>
+    public bool IsIngress { get; init; }
+
     /// <summary>Null: the uplink's.</summary>
     public int? Mtu { get; init; }
 

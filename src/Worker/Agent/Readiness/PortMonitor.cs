@@ -27,7 +27,7 @@ internal static class PortMonitor
         if ((published.IsEmpty && !isAsked) || await services.Executor.ReadListeningPortsAsync(task, stop) is not { } open)
             return new(null, []);
         var closed = published.Except(open);
-        var mismatch = closed.IsEmpty ? null : new PortMismatch
+        var mismatch = closed.IsEmpty ? await FindIpv4OnlyAsync(services, task, table, stop) : new PortMismatch
         {
             Closed = ReadinessPlan.Names(closed),
             Open = ReadinessPlan.Names(ReadinessPlan.StablePorts(open).Union(published.Intersect(open))),
@@ -87,5 +87,19 @@ internal static class PortMonitor
                 () => !services.Targets.For(service).SequenceEqual(targets) || current().RoutePorts != task.RoutePorts,
                 delay, services.Time, stop);
         }
+    }
+
+    /// <summary>A published port takes IPv6 clients to a task with both families, also if its program listens on 0.0.0.0.</summary>
+    private static async Task<PortMismatch?> FindIpv4OnlyAsync(
+        TaskRunnerServices services, TaskAssignment task, EndpointTable table, CancellationToken stop)
+    {
+        var addresses = task.Task.NetworksAttachments.SelectMany(attachment => attachment.Addresses);
+        if (addresses.DistinctBy(address => address.Contains(':', StringComparison.Ordinal)).Count() < 2)
+            return null;
+        var names = ReadinessPlan.Names(
+            ReadinessPlan.Published(task.Task, table).Intersect(await services.Executor.ReadLocalOnlyPortsAsync(task, stop)));
+
+        // These names equal no port's, so the ports still count as open, also for the managers and clients of older releases.
+        return names.Count == 0 ? null : new() { Open = names, Closed = [.. names.Select(name => $"{name} over IPv6 (listen on [::])")] };
     }
 }

@@ -38,6 +38,8 @@ internal sealed class BridgeKernel(LinkNames names, NetlinkSocket route, Netlink
 
     internal IReadOnlyList<RouteInfo> Routes() => route.List(AddressMessages.DumpRoutes, RouteParsers.Route);
 
+    internal RouteInfo? RouteTo(IPAddress address) => RouteLookup.Find(route, address);
+
     internal IReadOnlyList<AddressInfo> Addresses() => route.List(AddressMessages.DumpAddresses, RouteParsers.Address);
 
     internal IReadOnlyList<RouteInfo> Routes(bool withIpv6) => withIpv6 && NetSysctl.HasIpv6

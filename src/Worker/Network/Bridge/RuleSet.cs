@@ -70,6 +70,7 @@ internal static class RuleSet
         batch.AddBaseChain("input", "filter", NftHook.Input, 0);
         batch.AddChain(DirectAccessRules.Chain);
         batch.AddChain(LinkedPortRules.Chain);
+        batch.AddChain(PublicAddress.Chain);
         WriteLoopback(batch);
         foreach (var chain in (ReadOnlySpan<string>)["prerouting", "output"])
         {
@@ -78,6 +79,7 @@ internal static class RuleSet
                 rule.DestinationIsLocal();
                 rule.ProtocolAndPortVerdict(Ports);
             });
+            batch.AddRule(chain, rule => rule.Jump(PublicAddress.Chain));
         }
 
         foreach (var protocol in (ReadOnlySpan<byte>)[NftExpressions.Tcp, NftExpressions.Udp])

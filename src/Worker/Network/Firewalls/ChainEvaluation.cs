@@ -108,6 +108,9 @@ internal sealed class ChainEvaluation(Firewall firewall, FirstPacket packet, str
 
     private bool? Contains(NftChainInfo chain, NftCondition condition)
     {
+        // Clients and tunnels send from ports above 1023, so a rule for a server's replies, such as NTP's, is not for them.
+        if (condition is { Field: NftField.SourcePort, Set: null, Mask.IsEmpty: true } && condition.Ranges.All(range => range.Last[0] < 4))
+            return false;
         if (Load(condition) is not { } value)
             return null;
         if (condition.Set is null)

@@ -103,6 +103,8 @@ internal sealed partial class HostNetworks : INetworks, IAsyncDisposable
 
     internal FirewallMonitor Firewall { get; }
 
+    internal PublicAddress PublicAddress => kernel.PublicAddress;
+
     internal Tracing.NetworkProber Prober { get; }
 
     /// <summary>Opens the host's networks. <see cref="RecoverAsync"/> then takes over what an earlier daemon left.</summary>
@@ -167,8 +169,11 @@ internal sealed partial class HostNetworks : INetworks, IAsyncDisposable
     public async Task<ImmutableHashSet<ContainerPort>> ListListeningPortsAsync(string sandboxId, CancellationToken stop) =>
         await sockets.ListeningPortsAsync(kernel.NetnsPath(sandboxId), await kernel.Thread.RunAsync(() => state.HasOnlyIpv6(sandboxId)));
 
-    public async Task<ImmutableHashSet<ContainerPort>> ListLocalOnlyPortsAsync(string sandboxId, CancellationToken stop) =>
-        await sockets.LocalOnlyPortsAsync(kernel.NetnsPath(sandboxId), await kernel.Thread.RunAsync(() => state.HasOnlyIpv6(sandboxId)));
+    public async Task<ImmutableHashSet<ContainerPort>> ListLocalOnlyPortsAsync(string sandboxId, CancellationToken stop)
+    {
+        var (hasOnlyIpv6, hasIpv6) = await kernel.Thread.RunAsync(() => (state.HasOnlyIpv6(sandboxId), state.HasIpv6(sandboxId)));
+        return await sockets.LocalOnlyPortsAsync(kernel.NetnsPath(sandboxId), hasIpv6 && !hasOnlyIpv6 ? null : hasOnlyIpv6);
+    }
 
     public Task<ClientActivity> ReadClientsAsync(string sandboxId, CancellationToken stop) =>
         sockets.ClientsAsync(kernel.NetnsPath(sandboxId));

@@ -7,6 +7,7 @@ using Orchestrator.Worker.Network.Bridge;
 using Orchestrator.Worker.Network.FastPath;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.Plan;
+using Orchestrator.Worker.Network.State;
 using Orchestrator.Worker.Network.WireGuard;
 
 namespace Orchestrator.Worker.Network.Kernel;
@@ -29,6 +30,7 @@ internal sealed class HostKernel : IAsyncDisposable
         NetnsFolder = FolderIn(options);
         Bridges = new BridgeKernel(Names, route, netfilter);
         FastPath = new FastPathTable(Names, Bridges, netfilter, options.Conditions, log);
+        Ingress = new IngressFilter(Names, netfilter);
         Backup = new BridgeBackup(Path.Combine(options.ExecRoot, "bridges"), Bridges, Names, route);
         Forwarding = new HostForwarding(Path.Combine(options.ExecRoot, "forwarding"));
         Ipv6Forwarding = new Ipv6Forwarding(Path.Combine(options.ExecRoot, "forwarding6"));
@@ -54,6 +56,11 @@ internal sealed class HostKernel : IAsyncDisposable
     internal BridgeKernel Bridges { get; }
 
     internal FastPathTable FastPath { get; }
+
+    internal IngressFilter Ingress { get; }
+
+    /// <summary>Any thread may use this part.</summary>
+    internal PublicAddress PublicAddress { get; } = new();
 
     internal Tunnels Tunnels { get; }
 
@@ -100,6 +107,13 @@ internal sealed class HostKernel : IAsyncDisposable
             thread.Dispose();
             throw;
         }
+    }
+
+    /// <summary>To be called whenever a container has gained or lost an interface, before it uses a new one.</summary>
+    internal void FollowContainers(HostState state)
+    {
+        Ingress.Follow(state);
+        FastPath.FollowContainers(state.Sandboxes.Values);
     }
 
     /// <summary>The file on which a container's network namespace is mounted.</summary>

@@ -9,7 +9,9 @@ internal sealed record NetworkState(HostNetwork Network, string Bridge, int Brid
 {
     internal string Ranges => string.Join(" and ", Network.Subnets.Select(subnet => subnet.Prefix));
 
-    internal RuledNetwork Rules => new(Bridge, [.. Network.Subnets.Select(subnet => subnet.Prefix)], Network.Internal, Network.Bridge);
+    internal RuledNetwork Rules => new(
+        Bridge, [.. Network.Subnets.Select(subnet => subnet.Prefix)], Network.Internal,
+        Network.IsIngress ? Network.Bridge with { Isolated = true } : Network.Bridge);
 
     /// <summary>Gives an endpoint's addresses back to the pool.</summary>
     internal NetworkState Release(EndpointInfo endpoint) =>

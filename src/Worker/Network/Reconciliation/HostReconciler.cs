@@ -38,6 +38,7 @@ internal sealed class HostReconciler(HostState state, HostKernel kernel, PortFor
             areRulesDamaged = true;
             kernel.Tunnels.InvalidateRules();
             kernel.FastPath.Invalidate();
+            kernel.Ingress.Invalidate();
         }
 
         if (changes != HostChanges.None)
@@ -61,8 +62,11 @@ internal sealed class HostReconciler(HostState state, HostKernel kernel, PortFor
                 report.Run("forwarding", ports.EnableForwarding);
                 report.Run("the host's links", () => links.Reconcile(report));
                 report.Run("the neighbour entries of linked containers", ports.RestoreLinks);
+                report.Run("the routing rules", () => report.Failures.AddRange(ForeignRouting.Find(state, kernel)));
             }
 
+            report.Run("the isolation of the ingress network", () => kernel.Ingress.Reconcile(state));
+            report.Run("the rules of the node's public address", ports.FollowPublicAddress);
             foreach (var network in state.Bridged)
                 report.Run($"a sysctl of bridge {network.Bridge}", () => BridgeKernel.EnsureSettings(network.Bridge));
             foreach (var family in ports.Families)

@@ -113,6 +113,7 @@ internal sealed class LinkReconciler(HostState state, HostKernel kernel)
                 var gateways = state.Gateways(sandbox.Request.Endpoints, sandbox.Sandbox.Endpoints)
                     .Where(gateway => gateway.Equals(endpoint.GatewayOf(gateway.AddressFamily)));
                 sandboxLinks.Configure([sandboxLinks.Plug(sandbox.Request.Id, endpoint, ns)], ns, gateways);
+                kernel.Ingress.Invalidate();
                 return true;
             }
 

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Network.Kernel;
 using Orchestrator.Worker.Network.Overlay;
 
@@ -27,6 +28,9 @@ internal sealed class PathMtuLoop(HostKernel kernel, TimeProvider time, ILogger 
     private readonly long began = time.GetTimestamp();
     private readonly Wakeup wakeup = new();
     private Dictionary<IPAddress, PathSearch> searches = [];
+
+    /// <summary>With WireGuard, by peer: the largest packet that fits into the tunnel by the path of WireGuard's own packets.</summary>
+    private readonly Dictionary<IPAddress, int> outerLimits = [];
     private TunnelTable known = TunnelTable.None;
 
     internal PathMtuReport Report { get; } = new();
@@ -60,7 +64,7 @@ internal sealed class PathMtuLoop(HostKernel kernel, TimeProvider time, ILogger 
             var sent = Now;
             while (!peers.TrueForAll(probe.IsComplete) && Now - sent < ReplyTimeout)
                 await Task.Delay(PollInterval, time, stop);
-            await kernel.Thread.RunAsync(() => peers.ForEach(peer => EndRound(peer, probe.HasReplied(peer))));
+            await kernel.Thread.RunAsync(() => EndRound(peers, probe));
         }
 
         return null;
@@ -80,7 +84,9 @@ internal sealed class PathMtuLoop(HostKernel kernel, TimeProvider time, ILogger 
         if (kernel.Tunnels.LinkMtu(paths) is not { } limit)
             return (null, [], MaxPause);
         searches = SearchesFor(table, paths, limit);
-        Report.Value = searches.Values.Select(search => search.Mtu ?? limit).Append(limit).Min();
+        foreach (var gone in outerLimits.Keys.Where(peer => table.WireGuard is null || !searches.ContainsKey(peer)).ToList())
+            outerLimits.Remove(gone);
+        Report.Value = searches.Values.Select(search => search.Mtu ?? limit).Concat(outerLimits.Values).Append(limit).Min();
         var now = Now;
         var due = searches.Where(search => search.Value.Due <= now).Take(MaxPeersInRound).ToList();
         if (due.Count == 0)
@@ -88,7 +94,12 @@ internal sealed class PathMtuLoop(HostKernel kernel, TimeProvider time, ILogger 
         if (Open(paths) is not { } probe)
             return (null, [], kernel.Tunnels.IsFailing ? MaxPause : RetryDelay);
         foreach (var (peer, search) in due)
+        {
+            if (OuterEndpoint(table, paths, peer) is { } outer)
+                OuterPathProbe.Send(outer);
             probe.Send(local, peer, new(search.Destination, table.Port), search.Next);
+        }
+
         return (probe, [.. due.Select(search => search.Key)], TimeSpan.Zero);
     }
 
@@ -120,6 +131,25 @@ internal sealed class PathMtuLoop(HostKernel kernel, TimeProvider time, ILogger 
             or SocketException { SocketErrorCode: SocketError.AddressNotAvailable })
         {
             return null;
+        }
+    }
+
+    /// <summary>Null without WireGuard, and for a peer that cannot be called.</summary>
+    private static IPEndPoint? OuterEndpoint(TunnelTable table, PeerPathPlan paths, IPAddress peer) =>
+        (table.WireGuard?.Status.Current ?? table.WireGuard?.Status.Next) is { } generation
+        && paths.PathOf(peer) is { WireGuard.CallsOut: false } path
+            ? new(path.Endpoint, generation.Port)
+            : null;
+
+    private void EndRound(List<IPAddress> peers, PathProbe probe)
+    {
+        var table = kernel.Tunnels.Table;
+        var paths = new PeerPathPlan(table);
+        foreach (var peer in peers)
+        {
+            EndRound(peer, probe.HasReplied(peer));
+            if (OuterEndpoint(table, paths, peer) is { } outer && OuterPathProbe.Read(outer) is { } mtu)
+                outerLimits[peer] = Math.Max(mtu - paths.Overhead, NetworkMtu.MinOfPath);
         }
     }
 

@@ -28,6 +28,8 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
     {
         if (state.Networks.TryGetValue(network.Id, out var existing))
         {
+            if (network.IsIngress && !existing.Network.IsIngress)
+                existing = Isolate(existing);
             if (existing.IsWidenedBy(network))
                 return Widen(existing, network);
             var same = existing.Network with { Subnets = network.Subnets, Mtu = network.Mtu } == network
@@ -122,7 +124,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         foreach (var network in file.Networks)
             work.Adopt($"network {network.Name}", () => Adopt(network));
 
-        if (state.Bridges.Count > 0)
+        if (state.Bridged.Any())
         {
             ports.Rebuild(); // a failure here stops the daemon's start: without these rules networks are not separated from each other
             ports.ApplyLinks();
@@ -156,7 +158,7 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
         kernel.Backup.SaveBridge(network);
         var index = kernel.Bridges.EnsureBridge(bridge, network, mtu);
         var pool = state.Networks.TryGetValue(network.Id, out var before) ? before.Pool : new LocalAddressPool(network.Subnets.AsSpan());
-        var first = state.Bridges.Count == 0;
+        var first = !state.Bridged.Any();
         state.Networks[network.Id] = new NetworkState(network, bridge, index, mtu, pool);
         if (first)
         {
@@ -170,6 +172,17 @@ internal sealed class NetworkSetup(HostState state, HostKernel kernel, NetworkSt
 
         kernel.Bridges.AdmitThroughForeignRules(state.NamedBridges, log);
         kernel.Tunnels.Follow(state.Bridges);
+    }
+
+    /// <summary>A release up to 0.11.0 has made the ingress network like any other. Its containers keep running.</summary>
+    private NetworkState Isolate(NetworkState former)
+    {
+        var isolated = state.Networks[former.Network.Id] = former with { Network = former.Network with { IsIngress = true } };
+        ports.FollowNetworks();
+        kernel.FollowContainers(state);
+        kernel.Tunnels.Follow(state.Bridges);
+        Save();
+        return isolated;
     }
 
     private void Adopt(HostNetwork network)

@@ -57,9 +57,9 @@ internal sealed class HostState
     internal ImmutableArray<string> NamedBridges =>
         [.. Networks.Values.Where(network => network.Network.Bridge.Name is not null).Select(network => network.Bridge)];
 
-    /// <summary>The networks' bridges by network ID.</summary>
-    internal IReadOnlyDictionary<string, string> Bridges =>
-        Bridged.ToDictionary(network => network.Network.Id, network => network.Bridge, StringComparer.Ordinal);
+    /// <summary>The bridges that may get a tunnel, by network ID. Clients reach the ingress network by the hosts' own tunnel.</summary>
+    internal IReadOnlyDictionary<string, string> Bridges => Bridged.Where(network => !network.Network.IsIngress)
+        .ToDictionary(network => network.Network.Id, network => network.Bridge, StringComparer.Ordinal);
 
     /// <summary>The networks that have a bridge of orch's own.</summary>
     internal IEnumerable<NetworkState> Bridged => Networks.Values.Where(network => network.Network.HasBridge);
@@ -156,6 +156,9 @@ internal sealed class HostState
     internal bool HasOnlyIpv6(string sandboxId) =>
         Sandboxes.GetValueOrDefault(sandboxId)?.Sandbox.Endpoints is [_, ..] endpoints
         && endpoints.All(one => one is { Address: null, Address6: not null });
+
+    internal bool HasIpv6(string sandboxId) =>
+        Sandboxes.GetValueOrDefault(sandboxId)?.Sandbox.Endpoints.Any(endpoint => endpoint.Address6 is not null) == true;
 
     internal void RemoveNetwork(string id)
     {

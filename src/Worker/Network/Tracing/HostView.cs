@@ -44,6 +44,7 @@ internal sealed record HostView(LinkNames Names, ServiceTable Services, TunnelTa
         {
             IsInternal = network?.Internal == true,
             IsIsolated = network?.Bridge.Isolated == true,
+            IsIngress = network?.IsIngress == true,
             IsEncrypted = Tunnels.Networks.Any(tunnel => tunnel.IsEncrypted && tunnel.NetworkId == endpoint.NetworkId),
             IsRouted = Tunnels.WireGuard is null
                 && Tunnels.Networks.Any(tunnel => tunnel.IsRouted && tunnel.NetworkId == endpoint.NetworkId),

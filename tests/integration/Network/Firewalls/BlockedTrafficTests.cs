@@ -34,6 +34,8 @@ public sealed class BlockedTrafficTests
         ("-p tcp -m multiport --dports 22,2370:2380 -m conntrack --ctstate NEW -j ACCEPT; -p esp -j ACCEPT", "4789/udp"),
         ("-p udp --sport 67 --dport 68 -j ACCEPT; -m addrtype --dst-type BROADCAST -j ACCEPT; -m policy --dir in --pol ipsec -j ACCEPT",
             All),
+        ("-p udp --sport 123 -j ACCEPT", All),
+        ("-p udp --sport 1024:65535 -j ACCEPT", "2377/tcp esp"),
         ("-s 198.51.100.2 -i up0 -m addrtype --dst-type LOCAL -j ACCEPT", ""),
     ];
 

@@ -66,6 +66,12 @@ public sealed class ExemptionTests
         await world.CheckAsync();
         Assert.Equal(handles, world.Run("nft -a list table ip filter 2>/dev/null | grep orch-"));
 
+        // netfilter-persistent saves the rules and loads them again, which gives their comments another form.
+        var rules = world.Run("iptables-nft -S");
+        world.Run("saved=$(iptables-nft-save -t filter); echo \"$saved\" | iptables-nft-restore");
+        await world.CheckAsync();
+        Assert.Equal(rules, world.Run("iptables-nft -S"));
+
         await world.Host.Networks.ApplyTunnelsAsync(new TunnelTable(), TestContext.Current.CancellationToken);
         await world.CheckAsync();
         Assert.DoesNotContain("4790", world.Run("iptables-nft -S"), StringComparison.Ordinal);

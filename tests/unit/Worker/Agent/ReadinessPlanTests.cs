@@ -61,6 +61,17 @@ public sealed class ReadinessPlanTests
         Assert.Equal(reached, SandboxSockets.LocalOnly(sockets, hasOnlyIpv6: true).IsEmpty);
     }
 
+    [Theory]
+    [InlineData("::", true)]
+    [InlineData("0.0.0.0 ::", true)]
+    [InlineData("127.0.0.1 ::", true)]
+    [InlineData("0.0.0.0", false)]
+    [InlineData("0.0.0.0 ::1", false)]
+    public void A_container_with_both_families_has_to_listen_on_both(string addresses, bool reached) => Assert.Equal(
+        reached,
+        SandboxSockets.LocalOnlyInEither([.. addresses.Split(' ').Select(text => new BoundSocket(6, IPAddress.Parse(text), 80, 1, false))])
+            .IsEmpty);
+
     [Fact]
     public void Polls_are_frequent_at_first_and_few_in_ten_seconds()
     {
