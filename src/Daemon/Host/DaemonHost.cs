@@ -276,7 +276,10 @@ public sealed class DaemonHost
     private (SwarmNode Node, ApiRouter Router, UserAuthenticator Users) Map(
         WorkerHost worker, ProxySupervisor proxy, NodeMembership membership, ConditionMonitor monitor, IDispatcher local)
     {
-        var router = new ApiRouter(Release.Version, time, logs.CreateLogger<ApiRouter>()) { Shutdown = shutdown };
+        var recorder = new CallRecorder(() => membership.Manager?.Cluster, time);
+        StartLoop("audit trail", recorder.RunAsync);
+        var audit = new CallAudit(logs.CreateLogger(LogFilter.AuditCategory), time) { Recorded = recorder.Add, Used = recorder.Add };
+        var router = new ApiRouter(Release.Version, time, logs.CreateLogger<ApiRouter>()) { Shutdown = shutdown, Audit = audit };
         var networks = new HostNetworkList(worker.Networks, worker.Containers, options.DataRoot, worker.Unreadable, time)
         {
             Events = worker.Events,
@@ -319,7 +322,7 @@ public sealed class DaemonHost
         new UsageApi(membership, StartSampling(worker, membership), time).Map(router);
         var entries = new NodeEntryApi(worker, time);
         entries.Map(router);
-        var users = new UserAuthenticator(membership.RequireCluster, router.DispatchAsync, time, log);
+        var users = new UserAuthenticator(membership.RequireCluster, router.DispatchAsync, audit, time, log);
         var node = new SwarmNode(
             new()
             {

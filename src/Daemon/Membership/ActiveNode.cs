@@ -117,7 +117,7 @@ internal sealed class ActiveNode : IAsyncDisposable
         DialBackRpc.Map(services.Rpc, (node, token) => DialBack.ConnectsAsync(Manager.Host, Engines.Links, node, token));
         listener = await ClusterListener.StartAsync(listen, Credentials, services, parts.Time, parts.Logs, stop);
         parts.Worker.Images.UseNodes(Managers.ToNode);
-        parts.Worker.UseClusterPort(own.BoundAddr ?? own.Address, listen.Port);
+        parts.Worker.UseClusterPort(own.Address, own.BoundAddr, listen.Port);
         loops.Start("agent",
             token => parts.Worker.RunAgentAsync(
                 Managers.Dispatcher, own.NodeId, Manager.Images, Managers.ToVolumePeerAsync, parts.RouteProxy, token),

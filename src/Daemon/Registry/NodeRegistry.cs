@@ -88,6 +88,7 @@ internal sealed class NodeRegistry(SwarmParts parts, CredentialHolder credential
         {
             Self = credentials.Current.NodeId, Catalog = catalog, Peers = others, Table = () => table,
             Time = parts.Time, Log = parts.Logs.CreateLogger("Orchestrator.Worker.ClusterRegistry"),
+            Audit = parts.Logs.CreateLogger(LogFilter.AuditCategory),
         });
         ApiSocket.Clear(Socket);
         await using var inner = await HttpHost.StartAsync(

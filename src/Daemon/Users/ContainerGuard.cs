@@ -11,8 +11,8 @@ using Orchestrator.Shared.Protocol;
 namespace Orchestrator.Daemon.Users;
 
 /// <summary>
-/// Keeps deployers to the containers of their own tasks. It wraps the routes after <see cref="ApiForwarder"/>, so it decides before a call
-/// is passed on: the other node knows no users, and trusts the manager.
+/// Keeps deployers to the containers of their own tasks, and their builds to their nodes. It wraps the routes after
+/// <see cref="ApiForwarder"/>, so it decides before a call is passed on: the other node knows no users, and trusts the manager.
 /// </summary>
 internal sealed class ContainerGuard(ISwarmNode node)
 {
@@ -25,6 +25,16 @@ internal sealed class ContainerGuard(ISwarmNode node)
         {
             var enters = router.PermissionOf(route.Method, route.Template) != Permission.ReadStack;
             router.Around(route.Method, route.Template, inner => request => ContainerAsync(request, inner, route, enters));
+        }
+
+        foreach (var template in (ReadOnlySpan<string>)["/build", "/orch/build"])
+        {
+            router.Around("POST", template, inner => request =>
+            {
+                if (request.Deployer is { } deployer)
+                    UserAccess.DemandBuild(node.Manager ?? throw new ApiException(503, node.NoManagerReason), deployer.Spec);
+                return inner(request);
+            });
         }
 
         foreach (var route in ApiForwardingRoutes.Execs)

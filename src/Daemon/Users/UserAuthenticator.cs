@@ -15,7 +15,8 @@ namespace Orchestrator.Daemon.Users;
 /// state each time, so a manager that is cut off serves no user whom the others have removed.
 /// </summary>
 /// <param name="requireCluster">Throws a <see cref="ClusterUnavailableException"/> if no manager runs here.</param>
-internal sealed class UserAuthenticator(Func<ICluster> requireCluster, RequestDelegate next, TimeProvider time, ILogger log)
+internal sealed class UserAuthenticator(
+    Func<ICluster> requireCluster, RequestDelegate next, CallAudit audit, TimeProvider time, ILogger log)
 {
     internal static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
@@ -28,7 +29,7 @@ internal sealed class UserAuthenticator(Func<ICluster> requireCluster, RequestDe
     internal Task ServeUserAsync(HttpContext http) =>
         (TakeToken(http) ?? ReadCertificate(http)) is { } credential
             ? ServeAsync(http, credential)
-            : RefuseAsync(http, StatusCodes.Status401Unauthorized,
+            : RefuseAsync(http, CallAudit.Unknown,
                 "this port needs a user's token or certificate: an admin makes them with \"orch user create\"");
 
     /// <summary>Removes the header, because a call may be passed on to a worker with all of its headers.</summary>
@@ -50,6 +51,12 @@ internal sealed class UserAuthenticator(Func<ICluster> requireCluster, RequestDe
         return ErrorResponse.WriteAsync(http, status, message);
     }
 
+    private Task RefuseAsync(HttpContext http, string client, string message)
+    {
+        audit.RecordRefusal(http, client);
+        return RefuseAsync(http, StatusCodes.Status401Unauthorized, message);
+    }
+
     private async Task ServeAsync(HttpContext http, Credential credential)
     {
         ICluster cluster;
@@ -67,15 +74,14 @@ internal sealed class UserAuthenticator(Func<ICluster> requireCluster, RequestDe
         if (user is null)
         {
             var kind = credential.IsToken ? "token" : "certificate";
-            log.UserRefused(http.Connection.RemoteIpAddress?.ToString() ?? "this host", kind);
-            await RefuseAsync(http, StatusCodes.Status401Unauthorized,
+            await RefuseAsync(http, CallAudit.Unknown,
                 $"the {kind} is not that of a user of this cluster: the user was removed, or got new credentials");
             return;
         }
 
         if (FindExpiry(user) is { } expiry)
         {
-            await RefuseAsync(http, StatusCodes.Status401Unauthorized, expiry);
+            await RefuseAsync(http, user.CallerName, expiry);
             return;
         }
 

@@ -8,9 +8,6 @@ internal static partial class UsersLog
     [LoggerMessage(1, LogLevel.Information, "Users are served at {Endpoint}")]
     public static partial void UserPortOpen(this ILogger log, string endpoint);
 
-    [LoggerMessage(2, LogLevel.Warning, "A client at {Address} was refused: its {Credential} is not that of a user")]
-    public static partial void UserRefused(this ILogger log, string address, string credential);
-
     [LoggerMessage(3, LogLevel.Information, "The call of user {User} to {Path} was ended: {Reason}")]
     public static partial void UserDisconnected(this ILogger log, string user, string path, string reason);
 }

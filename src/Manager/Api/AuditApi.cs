@@ -6,7 +6,7 @@ using Orchestrator.Shared.Model.Engine;
 namespace Orchestrator.Manager.Api;
 
 /// <summary>
-/// <c>GET /orch/audit</c>: the changes that clients made to the cluster, in the form of <c>GET /events</c> and with its parameters.
+/// <c>GET /orch/audit</c>: the changes and calls of clients, in the form of <c>GET /events</c> and with its parameters.
 /// </summary>
 internal sealed class AuditApi(ClusterAccess access)
 {
@@ -26,20 +26,22 @@ internal sealed class AuditApi(ClusterAccess access)
             await lines.WriteAsync(message, request.Stop);
     }
 
-    private static EventMessage Message(AuditRecord record) => new()
+    private static EventMessage Message(AuditRecord record)
     {
-        Type = record.Type,
-        Action = record.Action,
-        Scope = "swarm",
-        Time = record.At.ToUnixTimeSeconds(),
-        TimeNano = ApiTimes.UnixNanoseconds(record.At),
-        Actor = new()
+        var attributes = new Dictionary<string, string>(StringComparer.Ordinal)
         {
-            Id = record.Id,
-            Attributes = new Dictionary<string, string>(StringComparer.Ordinal)
-            {
-                ["by"] = record.By, ["name"] = record.Name, ["version"] = record.Index.ToString(CultureInfo.InvariantCulture),
-            },
-        },
-    };
+            ["by"] = record.By, ["name"] = record.Name, ["version"] = record.Index.ToString(CultureInfo.InvariantCulture),
+        };
+        if (record.ClientAddress is { } address)
+            attributes["address"] = address;
+        return new()
+        {
+            Type = record.Type,
+            Action = record.Action,
+            Scope = "swarm",
+            Time = record.At.ToUnixTimeSeconds(),
+            TimeNano = ApiTimes.UnixNanoseconds(record.At),
+            Actor = new() { Id = record.Id, Attributes = attributes },
+        };
+    }
 }

@@ -63,9 +63,10 @@ public sealed class ClusterAccess(ISwarmNode node, TimeProvider time)
     }
 
     /// <summary>Names the request's client in the command: for the audit trail, and for the check of a user's rights.</summary>
-    private static Command Sign(Command command, ApiRequest request) => request.User is { User: var user }
-        ? command with { By = user.CallerName, UserId = user.Id }
-        : command with { By = request.Http.Features.Get<ICallerFeature>()?.Name };
+    private static Command Sign(Command command, ApiRequest request) => command with
+    {
+        By = CallAudit.FindClient(request.Http), ClientAddress = CallAudit.FindAddress(request.Http), UserId = request.User?.User.Id,
+    };
 
     internal static string NewId() => IdText.Cluster(RandomNumberGenerator.GetBytes(17));
 

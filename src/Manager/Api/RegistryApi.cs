@@ -5,6 +5,7 @@ using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Api;
 
@@ -57,6 +58,11 @@ internal sealed class RegistryApi(ClusterAccess access)
 
     private async Task SetAsync(ApiRequest request, RegistrySpec? spec)
     {
+        var state = access.State;
+        var isNew = state.Registry?.Spec is null && state.Repositories.IsEmpty
+            && ClusterCapabilities.StrictRegistry.IsAvailable(state.NodeIndex.Outdated.Values);
+        if (spec is { Strict: null })
+            spec = spec with { Strict = state.Registry?.Spec?.Strict ?? state.Registry?.WasStrict ?? (isNew ? true : null) };
         await access.ProposeAsync(new SetRegistry(spec) { At = access.Now }, request);
         await request.ReplyAsync(204);
     }

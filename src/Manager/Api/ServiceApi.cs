@@ -3,6 +3,7 @@ using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -94,9 +95,9 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         var id = new ServiceId(ClusterAccess.NewId());
         var warnings = Warnings(spec);
         warnings.AddRange(OmittedSettings.WarnOfEnded(access.StateFor(request), spec));
-        spec = OmittedSettings.Merge(access.State, spec, null, warnings);
+        spec = UserConstraints.AddTo(OmittedSettings.Merge(access.State, spec, null, warnings), request.Deployer?.Spec);
         var create = new CreateService(id, spec) { At = access.Now, Registry = Credentials(request, spec, warnings) };
-        await access.ProposeAsync(await new TagResolver(access.State, pin, warnings).ResolveAsync(create, request.Stop), request);
+        await access.ProposeAsync(await CreateResolver(request, warnings).ResolveAsync(create, request.Stop), request);
         warnings.AddRange(RouteWarnings.Find(access.State, [spec.Name]));
         warnings.AddRange(await access.Manager.AwaitImageCopies([spec.Name], request.Stop));
         await request.ReplyAsync(new ServiceCreateReply { Id = id, Warnings = warnings }, 201);
@@ -127,17 +128,21 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         var login = access.State.RegistryLogins.GetValueOrDefault(service.Id);
         var warnings = Warnings(spec);
         spec = OmittedSettings.Merge(access.State, spec, OmittedSettings.AreKnownTo(request) ? null : service.Spec, warnings);
+        spec = UserConstraints.AddTo(spec, request.Deployer?.Spec);
         if (service.AutoscaleStatus is not null && spec.Mode.Replicated != service.Spec.Mode.Replicated
             && AutoscaleOptions.Effective(spec with { Orch = spec.Orch ?? service.Spec.Orch }) is not null)
             warnings.Add($"service {service.Spec.Name} is autoscaled, so the number of replicas in its spec has no effect");
         var credentials = Credentials(request, spec, warnings)
             ?? (isFromPrevious ? login?.PreviousFor(spec.TaskTemplate)?.Credentials : null);
         var update = new UpdateService(service.Id, version, spec, rollback) { At = access.Now, Registry = credentials };
-        await access.ProposeAsync(await new TagResolver(access.State, pin, warnings).ResolveAsync(update, request.Stop), request);
+        await access.ProposeAsync(await CreateResolver(request, warnings).ResolveAsync(update, request.Stop), request);
         warnings.AddRange(RouteWarnings.Find(access.State, [spec.Name]));
         warnings.AddRange(await access.Manager.AwaitImageCopies([service.Spec.Name], request.Stop));
         await request.ReplyAsync(new ServiceUpdateReply { Warnings = rollback ? [] : warnings });
     }
+
+    private TagResolver CreateResolver(ApiRequest request, List<string> warnings) =>
+        new(access.State, pin, warnings) { Deployer = request.Deployer?.Spec };
 
     /// <summary>Names the placement preferences that the cluster accepts and ignores.</summary>
     private static List<string> Warnings(ServiceSpec spec) =>

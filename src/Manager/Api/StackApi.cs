@@ -3,6 +3,7 @@ using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -145,7 +146,8 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
         await access.FreshAsync(request.Stop);
         warnings.AddRange(spec.Networks.SelectMany(n => HostRanges.Warn(access.State, n)));
         List<Node> nodes = [.. access.State.NodeIndex.Outdated.Values];
-        var services = spec.Services.Select(s => OmittedSettings.Merge(access.State, ReadinessLabels.CopyToTemplate(s), null, warnings));
+        var services = spec.Services.Select(s => OmittedSettings.Merge(access.State, ReadinessLabels.CopyToTemplate(s), null, warnings))
+            .Select(s => UserConstraints.AddTo(s, request.Deployer?.Spec));
         spec = spec with { Services = [.. services.Select(s => ServiceCapabilities.RemoveIgnored(s, nodes, warnings))] };
         spec = ImageReusePlan.Plan(access.State, name, spec, warnings);
         spec = ClusterCapabilities.GitCommits.IsAvailable(nodes) ? spec : spec with { Commit = null };
@@ -172,7 +174,8 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
         }
 
         deploy = FixedAddressAdmission.RemoveUnusable(access.State, deploy, warnings);
-        return await new TagResolver(access.State, pin, warnings) { Skipped = request.Queries("unresolved") }
+        return await new TagResolver(
+            access.State, pin, warnings) { Skipped = request.Queries("unresolved"), Deployer = request.Deployer?.Spec }
             .ResolveAsync(deploy, request.Stop);
     }
 

@@ -1,10 +1,13 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Users;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.Api;
 
@@ -19,6 +22,9 @@ internal sealed class TagResolver(ClusterState state, PinImage pin, List<string>
 
     /// <summary>The names of the services whose tags the client wants to be left to the nodes.</summary>
     internal IReadOnlyCollection<string> Skipped { get; init; } = [];
+
+    /// <summary>The caller, if it is a deployer.</summary>
+    internal UserSpec? Deployer { get; init; }
 
     internal async Task<CreateService> ResolveAsync(CreateService command, CancellationToken stop)
     {
@@ -90,11 +96,16 @@ internal sealed class TagResolver(ClusterState state, PinImage pin, List<string>
         }
         else if (resolved is { IsOutdated: true })
             warnings.Add($"{spec.Name}: the registry of {tag} does not respond, so the service gets this manager's copy ({digest})");
+        else if (resolved is null && RefuseUnresolved(tag) is { } refusal)
+            throw new ApiException(403, $"{spec.Name}: {refusal}");
         else if (resolved is null && state.Nodes.Count > 1)
             warnings.Add($"{spec.Name}: neither this manager nor a registry that it can read has {tag}, so nodes may run different images");
         spec = WithDigest(spec, digest);
         return intoName ? spec with { TaskTemplate = spec.TaskTemplate.WithPinnedImage() } : spec;
     }
+
+    private string? RefuseUnresolved(ImageReference tag) => Deployer is null ? null
+        : ImagePolicy.RefuseUnresolved(new(state, Deployer), tag);
 
     private bool IsDigestStored => ApplyRules.Includes(ApplyRules.InForce(state), ClusterCapabilities.ImageDigests);
 
@@ -108,7 +119,10 @@ internal sealed class TagResolver(ClusterState state, PinImage pin, List<string>
 
     /// <summary>Null if the name needs no resolving: it has a digest, is an image's id, or is invalid.</summary>
     private ImageReference? Tag(ServiceSpec spec) =>
-        Parse(spec.TaskTemplate) is { Digest: null, FamiliarRepository: not "sha256" } name && !Skipped.Contains(spec.Name) ? name : null;
+        Parse(spec.TaskTemplate) is { Digest: null, FamiliarRepository: not "sha256" } name
+        && (!Skipped.Contains(spec.Name) || RefuseUnresolved(name) is not null)
+            ? name
+            : null;
 
     private static bool IsSameName(ServiceSpec a, ServiceSpec b) => Parse(a.TaskTemplate) == Parse(b.TaskTemplate);
 

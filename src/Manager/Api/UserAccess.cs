@@ -5,7 +5,6 @@ using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Users;
-using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Api;
 
@@ -35,6 +34,10 @@ public static class UserAccess
             : cached = new(state, user.Spec);
     }
 
+    /// <exception cref="ApiException">403: the deployer's constraints keep its builds from this manager.</exception>
+    public static void DemandBuild(RunningManager manager, UserSpec user) =>
+        ApiUser.Demand(UserConstraints.RefuseBuild(user, manager.Cluster.Current.Nodes.GetValueOrDefault(manager.Self)));
+
     /// <summary>Whether the caller may get data about the service with this name; null: about no service.</summary>
     public static bool MaySee(ApiRequest request, ClusterState state, string? service) => request.Deployer is not { } deployer
         || (state.ServiceIndex.Named(service ?? "") is { } found && deployer.Spec.Owns(found.Spec.Labels));
@@ -51,15 +54,10 @@ public static class UserAccess
         return TaskText.Name(task);
     }
 
-    /// <summary>
-    /// Checks that a deployer may have all that a program in a container of the template can use. The settings of volumes are not part of
-    /// that: the node makes backups outside of the container, with secrets that it does not mount. To change them still needs a grant.
-    /// </summary>
-    /// <exception cref="ApiException">403: the container has more rights than the deployer.</exception>
+    /// <exception cref="ApiException">403: a container of the template has more rights than the deployer.</exception>
     internal static void DemandEntry(ClusterState state, UserSpec user, Service service, TaskSpec template, string subject)
     {
-        var entered = service with { Spec = service.Spec with { TaskTemplate = VolumeMounts.WithoutSettings(template) } };
-        if (new ServicePolicy(new(state, user), state, entered).CheckAccess().ToList() is [_, ..] problems)
+        if (ServicePolicy.CheckEntry(new(state, user), service, template).ToList() is [_, ..] problems)
             throw new ApiException(403, $"{subject} has more rights than user {user.Name}: {string.Join("; ", problems)}");
     }
 }

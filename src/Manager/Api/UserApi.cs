@@ -16,10 +16,11 @@ internal sealed class UserApi(ClusterAccess access)
         router.Map("GET", "/orch/whoami", Permission.Basic, request => request.ReplyAsync(
             request.User?.Spec ?? new() { Name = request.Http.Features.Get<ICallerFeature>()?.Name ?? "", Role = UserRole.Admin }));
         var routes = new ClusterRoutes(router, access);
+        routes.Map("GET", "/orch/whoami/registry-token", Permission.Build, ShowRegistryTokenAsync);
         routes.Map("GET", "/orch/users", Permission.Admin, request => request.ReplyAsync<IReadOnlyList<ClusterUser>>(
-            [.. access.State.Users.Values.Select(stored => stored.User).OrderBy(user => user.Spec.Name, StringComparer.Ordinal)]));
+            [.. access.State.Users.Values.Select(Show).OrderBy(user => user.Spec.Name, StringComparer.Ordinal)]));
         routes.Map("POST", "/orch/users/create", Permission.Admin, CreateAsync);
-        routes.Map("GET", "/orch/users/{name}", Permission.Admin, request => request.ReplyAsync(Find(request).User));
+        routes.Map("GET", "/orch/users/{name}", Permission.Admin, request => request.ReplyAsync(Show(Find(request))));
         routes.Map("POST", "/orch/users/{name}/update", Permission.Admin, UpdateAsync);
         routes.Map("POST", "/orch/users/{name}/rotate", Permission.Admin, RotateAsync);
         routes.Map("DELETE", "/orch/users/{name}", Permission.Admin, RemoveAsync);
@@ -29,6 +30,7 @@ internal sealed class UserApi(ClusterAccess access)
     {
         Stacks = [.. spec.Stacks.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)],
         Grants = [.. spec.Grants.Select(UserGrants.Normalize).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)],
+        Constraints = spec.Constraints is [_, ..] constraints ? [.. constraints.Distinct(StringComparer.Ordinal)] : null,
     };
 
     private static void Require(IReadOnlyList<Problem> problems)
@@ -40,6 +42,16 @@ internal sealed class UserApi(ClusterAccess access)
     /// <summary>Only for a new user: an update of one that has expired keeps its time.</summary>
     private Problem[] CheckExpiry(UserSpec spec) =>
         spec.ExpiresAt <= access.Now ? [new("ExpiresAt", $"it has passed: this manager's time is {access.Now.UtcDateTime:u}")] : [];
+
+    private ClusterUser Show(StoredUser stored) => stored.User with { LastUse = access.State.UserUses.GetValueOrDefault(stored.User.Id) };
+
+    private Task ShowRegistryTokenAsync(ApiRequest request)
+    {
+        var state = access.State;
+        var user = state.Users.GetValueOrDefault(request.User?.User.Id ?? "")
+            ?? throw new ApiException(400, "this client is no user: create a token with \"orch registry token create\"");
+        return request.ReplyAsync(new RegistryTokenReply { Id = user.User.CallerName, Token = UserRegistryTokens.Derive(state, user) });
+    }
 
     private StoredUser Find(ApiRequest request)
     {
@@ -61,9 +73,11 @@ internal sealed class UserApi(ClusterAccess access)
 
     private async Task UpdateAsync(ApiRequest request)
     {
-        var (id, version, spec) = (Find(request).User.Id, request.Number("version"), Normalize(await request.StrictBodyAsync<UserSpec>()));
+        var (user, version, sent) = (Find(request).User, request.Number("version"), await request.StrictBodyAsync<UserSpec>());
+        var spec = Normalize(
+            sent is { Constraints: null, Role: UserRole.Deployer } ? sent with { Constraints = user.Spec.Constraints } : sent);
         Require(UserValidation.Check(spec));
-        await access.ProposeAsync(new UpdateUser(id, version, spec) { At = access.Now }, request);
+        await access.ProposeAsync(new UpdateUser(user.Id, version, spec) { At = access.Now }, request);
         await request.ReplyAsync(204);
     }
 

@@ -1,6 +1,7 @@
 using Orchestrator.Manager.Dispatch.Endpoints;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
@@ -31,9 +32,10 @@ internal sealed class RegistryNodes(NodeDirectory directory)
         var now = node is null || !ClusterCapabilities.RegistryServer.IsSupportedBy(node) ? null : new RegistryNode
         {
             Id = id, Hosts = RegistryHosts.For(node), Address = WireGuardNodes.DialAddress(node) ?? "",
-            Up = node.Status.State == NodeState.Ready,
+            Up = node.Status.State == NodeState.Ready, IsManager = RegistryRights.IsTrusted(node),
         };
-        if ((before?.Address, before?.Up) == (now?.Address, now?.Up) && (before?.Hosts ?? []).SequenceEqual(now?.Hosts ?? []))
+        if ((before?.Address, before?.Up, before?.IsManager) == (now?.Address, now?.Up, now?.IsManager)
+            && (before?.Hosts ?? []).SequenceEqual(now?.Hosts ?? []))
             return;
         (Current, hasChanged) = (Current.SetOrRemove(id, now), true);
     }

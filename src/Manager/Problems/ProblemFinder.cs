@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Problems;
@@ -71,6 +72,10 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
             .. NodeProblems.List(state, managers(), unknown),
             .. FindSharedPassword(state) is { } sharer
                 ? [ProblemTypes.BackupPasswordShared.On(new(ProblemSubject.Cluster, "", "backups"), ("user", sharer))]
+                : Array.Empty<ClusterProblem>(),
+            .. state.Registry?.Spec is { Strict: null } && state.Nodes.Count > state.NodeIndex.Managers.Count
+                && ClusterCapabilities.StrictRegistry.IsAvailable(state.NodeIndex.Outdated.Values)
+                ? [ProblemTypes.RegistryNotStrict.On(new(ProblemSubject.Cluster, "", "registry"))]
                 : Array.Empty<ClusterProblem>(),
             .. volumes.Evaluate(state.Volumes, onChangedNodes, volume => VolumeProblems.List(state, volume, now)),
             .. deploys.Evaluate(state.Deploys, [], DeployProblems.List),

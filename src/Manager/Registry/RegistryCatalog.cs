@@ -3,7 +3,9 @@ using System.Security.Cryptography;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
@@ -36,10 +38,10 @@ internal sealed class RegistryCatalog(ICluster cluster, TimeProvider time) : IRe
     public async Task<NameReply> NamesAsync(NameQuery query, CancellationToken stop) => NamesPlan.Page(await NewestAsync(stop), query);
 
     public Task<ManifestChange> PutAsync(ManifestPut put, CancellationToken stop) =>
-        ChangeAsync(new PutManifest(put.Repository, put.Manifest) { At = time.GetUtcNow(), Tags = put.Tags, By = put.By }, stop);
+        ChangeAsync(put, new PutManifest(put.Repository, put.Manifest) { At = time.GetUtcNow(), Tags = put.Tags }, stop);
 
     public Task<ManifestChange> RemoveAsync(ManifestRemove remove, CancellationToken stop) =>
-        ChangeAsync(new RemoveManifest(remove.Repository, remove.Reference) { At = time.GetUtcNow(), By = remove.By }, stop);
+        ChangeAsync(remove, new RemoveManifest(remove.Repository, remove.Reference) { At = time.GetUtcNow() }, stop);
 
     public async Task<ContentReply> ContentAsync(ContentQuery query, CancellationToken stop)
     {
@@ -74,11 +76,18 @@ internal sealed class RegistryCatalog(ICluster cluster, TimeProvider time) : IRe
         }
     }
 
-    private async Task<ManifestChange> ChangeAsync(Command command, CancellationToken stop)
+    private async Task<ManifestChange> ChangeAsync(ManifestRequest request, Command command, CancellationToken stop)
     {
+        var state = await FreshAsync(stop);
+        var rights = RegistryRights.Check(state, request, command.At);
+        if (rights.Refusal is not null)
+            return new() { Refusal = rights.Refusal, IsDenied = true };
+        var address = AddressText.TryRead(request.Address, out var client) ? client.ToString()
+            : request.Caller is { } node ? state.Nodes.GetValueOrDefault(node)?.Status.Addr
+            : null;
         try
         {
-            var outcome = await cluster.ProposeAsync(command, stop);
+            var outcome = await cluster.ProposeAsync(command with { By = rights.By, ClientAddress = address }, stop);
             return new() { Refusal = outcome.Refusal?.Message, NotFound = outcome.Refusal?.Kind == RefusalKind.NotFound };
         }
         catch (ClusterUnavailableException without)

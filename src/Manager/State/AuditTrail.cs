@@ -1,28 +1,65 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tables;
 
 namespace Orchestrator.Manager.State;
 
-/// <summary>A change that a client made to one object. It has the object's name and never its content.</summary>
+/// <summary>A client's change of one object, or its call. It has the object's name and never its content.</summary>
 /// <param name="Index">The index of the log entry, which became the object's version.</param>
 /// <param name="At">The time on the clock of the manager that took the request.</param>
 /// <param name="By">The client, as <see cref="Command.By"/>.</param>
 /// <param name="Type">The kind of the object, such as <c>service</c>.</param>
-/// <param name="Action"><c>create</c>, <c>update</c> or <c>remove</c>.</param>
-public sealed record AuditRecord(ulong Index, DateTimeOffset At, string By, string Type, string Action, string Id, string Name);
+/// <param name="Action">Such as <c>create</c>, <c>update</c>, <c>remove</c> or <c>exec</c>.</param>
+internal sealed record AuditRecord(ulong Index, DateTimeOffset At, string By, string Type, string Action, string Id, string Name)
+{
+    /// <inheritdoc cref="Command.ClientAddress"/>
+    public string? ClientAddress { get; init; }
+}
 
 /// <summary>A client's action that changes no watched object, for the audit trail. See <see cref="AuditRecord"/>.</summary>
 internal sealed record ClientAction(string Type, string Action, string Id, string Name);
 
-/// <summary>The newest changes by clients, oldest first.</summary>
-public sealed record AuditTrail(ImmutableQueue<AuditRecord> Records, int Count)
+/// <summary>
+/// The newest records of each client. A full trail drops the oldest record of the client that has the most, so a client that fills the
+/// trail loses its own records and not those of others.
+/// </summary>
+internal sealed record AuditTrail
 {
     /// <summary>The number of records that are kept: a snapshot has to contain them.</summary>
-    internal const int Capacity = 1000;
+    internal const int Capacity = 5000;
 
-    internal static AuditTrail Empty { get; } = new([], 0);
+    /// <summary>Managers of releases up to 0.11.0 keep this many, and drop the oldest of all.</summary>
+    private const int ReleasedCapacity = 1000;
 
-    internal AuditTrail Add(AuditRecord record) => Count < Capacity
-        ? new(Records.Enqueue(record), Count + 1)
-        : new(Records.Dequeue().Enqueue(record), Count);
+    internal static AuditTrail Empty { get; } = new();
+
+    /// <summary>Oldest first.</summary>
+    internal IEnumerable<AuditRecord> Records =>
+        Clients.Values.SelectMany(client => client.Entries).OrderBy(entry => entry.Number).Select(entry => entry.Record);
+
+    private BTreeMap<string, ClientRecords> Clients { get; init; } = BTreeMap<string, ClientRecords>.Empty;
+
+    private int Count { get; init; }
+
+    private long Added { get; init; }
+
+    /// <param name="isFair">False under the rules of older releases.</param>
+    internal AuditTrail Add(AuditRecord record, bool isFair = true)
+    {
+        var own = Clients.GetValueOrDefault(record.By) ?? new(record.By, [], 0);
+        var (clients, count) = (Clients.SetItem(own.By, new(own.By, own.Entries.Enqueue(new(Added, record)), own.Count + 1)), Count + 1);
+        for (; count > (isFair ? Capacity : ReleasedCapacity); count--)
+        {
+            var loser = clients.Values.Aggregate((a, b) => isFair && a.Count != b.Count
+                ? a.Count > b.Count ? a : b
+                : a.Entries.Peek().Number < b.Entries.Peek().Number ? a : b);
+            clients = clients.SetOrRemove(loser.By, loser.Count == 1 ? null : new(loser.By, loser.Entries.Dequeue(), loser.Count - 1));
+        }
+
+        return new() { Clients = clients, Count = count, Added = Added + 1 };
+    }
+
+    private sealed record Entry(long Number, AuditRecord Record);
+
+    private sealed record ClientRecords(string By, ImmutableQueue<Entry> Entries, int Count);
 }

@@ -7,6 +7,7 @@ using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State;
@@ -139,6 +140,12 @@ public sealed record ClusterState
     /// <summary>The images whose locations the cluster keeps, by name.</summary>
     internal BTreeMap<string, ReplicatedImage> Images { get; init; } = BTreeMap<string, ReplicatedImage>.Empty;
 
+    /// <summary>Read them with <see cref="Ownership.Find"/>.</summary>
+    internal BTreeMap<string, Ownership> Owners { get; init; } = BTreeMap<string, Ownership>.Empty;
+
+    /// <summary>Whether <see cref="Owners"/> is complete and counts. It does not while a manager runs an older release.</summary>
+    internal bool HasOwners { get; init; }
+
     /// <summary>Holds at most one: <see cref="Rebalance"/>.</summary>
     internal BTreeMap<int, RebalanceRun> Rebalances { get; init; } = BTreeMap<int, RebalanceRun>.Empty;
 
@@ -191,6 +198,9 @@ public sealed record ClusterState
     /// <summary>By id.</summary>
     internal BTreeMap<string, StoredUser> Users { get; init; } = BTreeMap<string, StoredUser>.Empty;
 
+    /// <summary>By the user's id. They are apart from the users, whose changes reach every node's registry.</summary>
+    internal BTreeMap<string, UserUse> UserUses { get; init; } = BTreeMap<string, UserUse>.Empty;
+
     /// <summary>Holds at most one: <see cref="UserAuthority"/>.</summary>
     internal BTreeMap<string, UserAuthority> UserAuthorities { get; init; } = BTreeMap<string, UserAuthority>.Empty;
 
@@ -212,8 +222,7 @@ public sealed record ClusterState
     /// <summary>The outcomes of the newest commands that carried a request id.</summary>
     public IdempotencyCache Requests { get; init; } = IdempotencyCache.Empty;
 
-    /// <summary>The newest changes by clients.</summary>
-    public AuditTrail Audit { get; init; } = AuditTrail.Empty;
+    internal AuditTrail Audit { get; init; } = AuditTrail.Empty;
 
     /// <summary>Passes over all nodes.</summary>
     public IEnumerable<Node> NodesWithProxy => Rules.ProxyNodes.List(this);

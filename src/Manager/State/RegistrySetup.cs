@@ -7,6 +7,9 @@ namespace Orchestrator.Manager.State;
 /// <param name="Spec">Null: the registry is off.</param>
 public sealed record RegistrySetup(RegistrySpec? Spec)
 {
+    /// <summary>While the registry is off: its last <see cref="RegistrySpec.Strict"/>.</summary>
+    public bool? WasStrict { get; init; }
+
     /// <summary>In ordinal order of their ids.</summary>
     public IReadOnlyList<RegistryToken> Tokens { get; init => field = value ?? []; } = [];
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State;
@@ -11,6 +12,9 @@ internal sealed record ReplicatedImage(string Name)
 {
     /// <summary>It was built or loaded in the cluster, so the nodes' copies are the only ones.</summary>
     public bool IsLocal { get; init; }
+
+    /// <summary>A manager has built it. It then belongs to the stacks that deploy it, unlike an image that was loaded.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsBuilt { get; init; }
 
     /// <summary>The image's ID on the manager that built or loaded it. A copy from a worker can be verified by it.</summary>
     public string? ImageId { get; init; }

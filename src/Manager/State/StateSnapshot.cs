@@ -9,6 +9,7 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Alerts;
+using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State;
@@ -47,6 +48,8 @@ internal sealed record SnapshotRecord
     public ProblemRecord? ProblemRecord { get; init; }
     public Notification? Notification { get; init; }
     public ReplicatedImage? ReplicatedImage { get; init; }
+    public Ownership? Ownership { get; init; }
+    public UserUse? UserUse { get; init; }
     public StoredUser? User { get; init; }
     public UserAuthority? UserAuthority { get; init; }
     public StoredTask? Task { get; init; }
@@ -60,7 +63,7 @@ internal sealed record SnapshotRecord
 }
 
 /// <summary>The header of a state snapshot: its format and its log index.</summary>
-internal sealed record SnapshotHeader(int Format, ulong Index, ulong? PolicyIndex = null);
+internal sealed record SnapshotHeader(int Format, ulong Index, ulong? PolicyIndex = null, bool? HasOwners = null);
 
 /// <summary>A task in a state snapshot, which refers to its spec by digest so that equal specs are stored once.</summary>
 /// <param name="Task">The task with an empty spec.</param>
@@ -78,7 +81,7 @@ internal static class StateSnapshot
 
     internal static IEnumerable<byte[]> Lines(ClusterState state)
     {
-        yield return Line(new() { Header = new(Format, state.Index, state.PolicyIndex) });
+        yield return Line(new() { Header = new(Format, state.Index, state.PolicyIndex, state.HasOwners ? true : null) });
         if (state.Swarm is { } swarm)
             yield return Line(new() { Swarm = swarm });
         if (state.Security is { } security)
@@ -148,7 +151,7 @@ internal static class StateSnapshot
             {
                 if (header.Format != Format)
                     throw new JsonException($"the snapshot has format {header.Format}, this version reads {Format}");
-                state = new() { Index = header.Index, PolicyIndex = header.PolicyIndex };
+                state = new() { Index = header.Index, PolicyIndex = header.PolicyIndex, HasOwners = header.HasOwners == true };
                 return;
             }
 

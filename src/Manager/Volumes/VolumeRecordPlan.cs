@@ -18,8 +18,8 @@ internal static class VolumeRecordPlan
         group.Volumes.Aggregate(VolumeDecision.Nothing, (earlier, volume) => earlier.OrElse(() => Plan(group.State, volume, now)));
 
     /// <summary>
-    /// The settings are those of the first user whose spec has any. A volume that no spec mounts keeps its last ones, without schedules:
-    /// its data no longer changes, and the secrets may go with its stack.
+    /// The settings are those of the first user whose spec has any. A volume that no spec of its owner mounts keeps its last ones, without
+    /// schedules: the secrets may go with its stack. Only an admin can give it settings in another stack.
     /// </summary>
     internal static OwnedVolume WithSettings(ClusterState state, OwnedVolume volume)
     {
@@ -28,7 +28,9 @@ internal static class VolumeRecordPlan
                        where service is { PendingDelete: false }
                        from mounted in SlotVolumes.For(service, service.Spec.TaskTemplate, user.Slot)
                        where mounted.Name == volume.Name
-                       select SlotVolumes.Options(service, user.Slot, mounted.Mount) ?? new()).ToList();
+                       let own = SlotVolumes.Options(service, user.Slot, mounted.Mount) ?? new()
+                       where own.Labels.Keys.Any(VolumeLabels.IsPolicy) || !HasOtherOwner(state, volume, service)
+                       select own).ToList();
         if (offered.Count == 0)
             return volume.Policy.Backup is { } kept
                 ? volume with { Policy = volume.Policy with { Backup = kept with { Schedule = null, Verify = null } } } : volume;
@@ -37,6 +39,10 @@ internal static class VolumeRecordPlan
         var isRestoring = volume is { Origin.Kind: VolumeOriginKind.Restore, IsActive: false, Restore: null };
         return volume with { Options = options, Policy = isRestoring ? policy with { Backup = volume.Policy.Backup } : policy };
     }
+
+    private static bool HasOtherOwner(ClusterState state, OwnedVolume volume, Service service) =>
+        StackNames.FromLabels(service.Spec.Labels) is { } stack && StackNames.HasDeployer(state, stack)
+        && Ownership.Find(state, Ownership.Volume, volume.Name).Exists(owner => owner.Stack != stack);
 
     private static VolumeDecision Plan(ClusterState state, OwnedVolume volume, DateTimeOffset now)
     {

@@ -6,6 +6,9 @@ namespace Orchestrator.Shared.Hosting;
 /// <summary>The minimum level that the loggers of a process write. It can change while they are in use.</summary>
 public sealed class LogFilter(LogLevel min) : IOptionsMonitor<LoggerFilterOptions>
 {
+    /// <summary>Its lines are written at every level of the log.</summary>
+    public const string AuditCategory = "Orchestrator.Audit";
+
     private volatile LoggerFilterOptions current = Options(min);
     private Action<LoggerFilterOptions, string?> changed = (_, _) => { };
 
@@ -31,6 +34,7 @@ public sealed class LogFilter(LogLevel min) : IOptionsMonitor<LoggerFilterOption
     {
         var options = new LoggerFilterOptions { MinLevel = min };
         options.Rules.Add(new LoggerFilterRule(null, "Microsoft", min > LogLevel.Warning ? min : LogLevel.Warning, null));
+        options.Rules.Add(new LoggerFilterRule(null, AuditCategory, LogLevel.Information, null));
         return options;
     }
 }

@@ -30,6 +30,9 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
     /// </summary>
     public CancellationToken? Shutdown { get; init; }
 
+    /// <summary>A <see cref="Part"/> has none: the manager that passes a call on has recorded it.</summary>
+    public CallAudit? Audit { get; init; }
+
     public void Map(string method, string template, Permission permission, ApiHandler handler) =>
         routes.Add(new ApiRoute(method, template.Split('/', StringSplitOptions.RemoveEmptyEntries), permission, handler));
 
@@ -77,9 +80,16 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
         headers["Ostype"] = "linux";
         headers.Server = server;
         log.Begins(id, http.Request.Method, http.Request.Path, http.Request.QueryString);
+        await ServeAsync(http, () => RespondAsync(http));
+        Requests.Add(http.Response.StatusCode);
+        log.Ends(id, http.Request.Method, http.Request.Path, http.Response.StatusCode, time.GetElapsedTime(began).TotalMilliseconds);
+    }
+
+    private async Task ServeAsync(HttpContext http, Func<Task> respond)
+    {
         try
         {
-            await RespondAsync(http);
+            await respond();
         }
         catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
         {
@@ -89,9 +99,6 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
         {
             await FailAsync(http, failure);
         }
-
-        Requests.Add(http.Response.StatusCode);
-        log.Ends(id, http.Request.Method, http.Request.Path, http.Response.StatusCode, time.GetElapsedTime(began).TotalMilliseconds);
     }
 
     private int IndexOf(string method, string template)
@@ -138,9 +145,14 @@ public sealed class ApiRouter(string serverVersion, TimeProvider time, ILogger<A
             {
                 Stop = !route.IsCancellable && Shutdown is { } shutdown ? shutdown : http.RequestAborted,
             };
-            request.User?.Admit(route);
-            await route.Handler(request);
+            await (Audit?.RunAsync(request, route, () => ServeAsync(http, HandleAsync)) ?? HandleAsync());
             return;
+
+            Task HandleAsync()
+            {
+                request.User?.Admit(route);
+                return route.Handler(request);
+            }
         }
 
         throw new ApiException(404, others.Count > 0

@@ -19,4 +19,13 @@ internal static partial class HttpLog
 
     [LoggerMessage(5, LogLevel.Warning, "{Method} {Path} failed after its client had disconnected: {Reason}")]
     public static partial void FailedWithoutClient(this ILogger log, string method, PathString path, string reason);
+
+    [LoggerMessage(6, LogLevel.Information, "{Client} at {Address}: {Request}: status {Status}")]
+    public static partial void CallEnded(this ILogger log, string client, string address, string request, int status);
+
+    [LoggerMessage(7, LogLevel.Information, "{Client} at {Address}: {Request}: in progress")]
+    public static partial void CallContinues(this ILogger log, string client, string address, string request);
+
+    [LoggerMessage(8, LogLevel.Warning, "{Client} at {Address}: {Request}: refused")]
+    public static partial void CallRefused(this ILogger log, string client, string address, string request);
 }

@@ -21,6 +21,12 @@ public sealed record RegistrySpec
     /// <summary>A host name at which the proxies serve the registry; null: it has no route.</summary>
     public string? Route { get; init; }
 
+    /// <summary>
+    /// A push through a worker needs a token, which the managers check, and no node takes a user's token for the cluster as a password.
+    /// Null: a cluster of an older release has not chosen, and is not strict. Absent in an update: unchanged.
+    /// </summary>
+    public bool? Strict { get; init; }
+
     /// <summary>Other registries whose images this one fetches when somebody asks for them, and keeps.</summary>
     public IReadOnlyList<RegistryMirror> Mirrors { get; init => field = value ?? []; } = [];
 }
@@ -68,6 +74,11 @@ public sealed record RegistryToken
 
     /// <summary>SHA-256 of the secret, hex. API responses do not contain it.</summary>
     public string Hash { get => field ?? ""; init; } = "";
+
+    public bool Allows(RegistryAccess access, string repository) => Access >= access
+        && (Repositories.Length == 0 || Repositories == repository
+            || (Repositories.EndsWith("/*", StringComparison.Ordinal)
+            && repository.StartsWith(Repositories[..^1], StringComparison.Ordinal)));
 
     /// <summary>Without the hash.</summary>
     public override string ToString() => $"token {Id}";

@@ -21,6 +21,9 @@ public sealed record HeldImage(string Name, string Id)
     /// <summary>The node has neither pulled nor pushed it by this digest: it was built or loaded there.</summary>
     public bool IsLocal { get; init; }
 
+    /// <summary>orch's builder has made it.</summary>
+    public bool IsBuilt { get; init; }
+
     /// <summary>The name is that of an index, and the node has only its own platform's image.</summary>
     public bool IsPartial { get; init; }
 }

@@ -14,6 +14,9 @@ public sealed record RegistryTable
 
     /// <summary>With the hashes of their secrets.</summary>
     public IReadOnlyList<RegistryToken> Tokens { get; init => field = value ?? []; } = [];
+
+    /// <summary>Whether the managers take the node's word for a change of a name.</summary>
+    public bool Trusts(RegistryNode? node) => Spec?.Strict != true || node?.IsManager == true;
 }
 
 /// <summary>A node that takes part in the cluster's registry.</summary>
@@ -28,6 +31,8 @@ public sealed record RegistryNode
     public string Address { get => field ?? ""; init; } = "";
 
     public bool Up { get; init; }
+
+    public bool IsManager { get; init; }
 }
 
 /// <summary>Asks for a manifest by tag or digest, or for the manifests about one.</summary>
@@ -48,27 +53,39 @@ public sealed record ManifestReply
     public IReadOnlyList<RegistryManifest> Manifests { get; init => field = value ?? []; } = [];
 }
 
-/// <summary>A node's request to the managers to add a pushed manifest to a repository of the cluster's registry, and tag it.</summary>
-public sealed record ManifestPut
+/// <summary>A node's request to the managers to change a repository of the cluster's registry.</summary>
+public abstract record ManifestRequest
 {
     public required string Repository { get; init; }
-    public required RegistryManifest Manifest { get; init; }
-    public IReadOnlyList<string> Tags { get; init => field = value ?? []; } = [];
 
-    /// <summary>The user's name, for the audit trail; null for a node or a token.</summary>
+    /// <summary>The user's name, for the audit trail of an older manager. A worker's word is not taken for it.</summary>
     public string? By { get; init; }
+
+    /// <summary>The secret of the client's token; null for the node's own engine.</summary>
+    public string? Secret { get; init; }
+
+    /// <summary>The client's IP address.</summary>
+    public string? Address { get; init; }
+
+    /// <summary>The calling node, which the server sets from the connection. Null: the manager's own node.</summary>
+    [JsonIgnore] public NodeId? Caller { get; init; }
+
+    /// <summary>Without the secret.</summary>
+    public sealed override string ToString() => $"change of {Repository}";
 }
 
-/// <summary>A node's request to the managers to delete a tag or manifest from the cluster's registry.</summary>
-public sealed record ManifestRemove
+/// <summary>Adds a pushed manifest, and tags it.</summary>
+public sealed record ManifestPut : ManifestRequest
 {
-    public required string Repository { get; init; }
+    public required RegistryManifest Manifest { get; init; }
+    public IReadOnlyList<string> Tags { get; init => field = value ?? []; } = [];
+}
 
+/// <summary>Deletes a tag or a manifest.</summary>
+public sealed record ManifestRemove : ManifestRequest
+{
     /// <summary>A tag or a digest.</summary>
     public required string Reference { get; init; }
-
-    /// <inheritdoc cref="ManifestPut.By"/>
-    public string? By { get; init; }
 }
 
 /// <summary>The response to a change of a manifest or tag.</summary>
@@ -79,6 +96,9 @@ public sealed record ManifestChange
 
     /// <summary>The manifest or tag is not there.</summary>
     public bool NotFound { get; init; }
+
+    /// <summary>The client or the node lacks the right.</summary>
+    public bool IsDenied { get; init; }
 }
 
 /// <summary>Asks for the sizes of a repository's content.</summary>

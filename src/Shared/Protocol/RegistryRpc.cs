@@ -50,8 +50,9 @@ public static class RegistryRpc
         .MapUnary(Find, RpcAccess.Node, (request, call) => Require(current).FindAsync(request, call.Stop))
         .MapUnary(Blobs, RpcAccess.Node, (request, call) => Require(current).BlobsAsync(request, call.Stop))
         .MapUnary(Names, RpcAccess.Node, (request, call) => Require(current).NamesAsync(request, call.Stop))
-        .MapUnary(Put, RpcAccess.Node, (request, call) => Require(current).PutAsync(request, call.Stop))
-        .MapUnary(Remove, RpcAccess.Node, (request, call) => Require(current).RemoveAsync(request, call.Stop))
+        .MapUnary(Put, RpcAccess.Node, (request, call) => Require(current).PutAsync(request with { Caller = call.Peer!.NodeId }, call.Stop))
+        .MapUnary(
+            Remove, RpcAccess.Node, (request, call) => Require(current).RemoveAsync(request with { Caller = call.Peer!.NodeId }, call.Stop))
         .MapUnary(Content, RpcAccess.Node, (request, call) => Require(current).ContentAsync(request, call.Stop))
         .MapUnary(Certify, RpcAccess.Node, (request, call) => Require(current).CertifyAsync(request, call.Peer!, call.Stop));
 

@@ -1,8 +1,11 @@
 using System.Security.Cryptography;
 using System.Text;
+using Microsoft.AspNetCore.Http;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Users;
+using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Worker.ClusterRegistry;
 
@@ -23,6 +26,9 @@ internal readonly record struct RegistryCaller(RegistryToken? Token)
     /// <summary>The user's name in the audit trail; null for other callers.</summary>
     internal string? User => OfUser is null ? null : Token!.Id;
 
+    /// <summary>The caller in the daemon's log.</summary>
+    internal string Name => User ?? (Token is null ? "this node's engine" : $"registry-token:{Token.Id}");
+
     internal bool IsGuest => this == Guest;
 
     internal static RegistryCaller ForToken(RegistryToken token, IReadOnlyList<RegistryToken> all) => new(token)
@@ -34,10 +40,14 @@ internal readonly record struct RegistryCaller(RegistryToken? Token)
     internal static RegistryCaller ForRepository(string repository) => new(new RegistryToken { Id = "guest", Repositories = repository });
 
     internal bool May(RegistryAccess access, string repository) =>
-        Token is null || (OfUser ?? [Token]).Any(token => token.Access >= access
-            && (token.Repositories.Length == 0 || token.Repositories == repository
-                || (token.Repositories.EndsWith("/*", StringComparison.Ordinal)
-                    && repository.StartsWith(token.Repositories[..^1], StringComparison.Ordinal))));
+        Token is null || (OfUser ?? [Token]).Any(token => token.Allows(access, repository));
+
+    /// <summary>Names the caller in a request to the managers, who check its token again.</summary>
+    internal T Sign<T>(T request, HttpContext http) where T : ManifestRequest => request with
+    {
+        By = User, Secret = Token is null ? null : AccessPlan.Secret(http.Request.Headers.Authorization),
+        Address = http.Connection.RemoteIpAddress is null ? null : CallAudit.FindAddress(http),
+    };
 
     /// <summary>Whether it may read every repository, and so all content.</summary>
     internal bool CanReadAll => Token is null or { Repositories: "" };

@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.ClusterRegistry;
@@ -58,13 +60,13 @@ internal sealed class ManifestHandler(ReplicaStore content, PendingBlobs fresh, 
             if ((await copies.SpreadAsync([own, .. manifest.Blobs], stop)).Shortage is { } shortage)
                 throw RegistryFault.Unavailable(shortage);
             var change = await parts.Catalog.PutAsync(
-                new() { Repository = repository, Manifest = manifest, Tags = tags, By = caller.User }, stop);
+                caller.Sign(new ManifestPut { Repository = repository, Manifest = manifest, Tags = tags }, http), stop);
             if (change.Refusal is { } refusal)
-                throw RegistryFault.Invalid("MANIFEST_INVALID", refusal);
+                throw change.IsDenied ? RegistryFault.Denied(refusal) : RegistryFault.Invalid("MANIFEST_INVALID", refusal);
         }
 
-        parts.Log.Pushed(
-            $"{repository}{(tags.Length > 0 ? ":" + string.Join(',', tags) : "")}", digest, caller.Token?.ToString() ?? "a node");
+        parts.Audit.Pushed(
+            caller.Name, CallAudit.FindAddress(http), $"{repository}{(tags.Length > 0 ? ":" + string.Join(',', tags) : "")}", digest);
         if (manifest.Subject is { } subject)
             http.Response.Headers["OCI-Subject"] = subject;
         if (reference.Contains(':') && tags.Length > 0)
@@ -85,12 +87,12 @@ internal sealed class ManifestHandler(ReplicaStore content, PendingBlobs fresh, 
         }
 
         var change = await parts.Catalog.RemoveAsync(
-            new() { Repository = repository, Reference = reference, By = caller.User }, http.RequestAborted);
+            caller.Sign(new ManifestRemove { Repository = repository, Reference = reference }, http), http.RequestAborted);
         if (change.NotFound)
             throw RegistryFault.NotFound("MANIFEST_UNKNOWN", change.Refusal!);
         if (change.Refusal is { } refusal)
-            throw new RegistryFault(StatusCodes.Status409Conflict, "DENIED", refusal);
-        parts.Log.Removed(caller.Token?.ToString() ?? "a node", $"{repository} {reference}");
+            throw change.IsDenied ? RegistryFault.Denied(refusal) : new(StatusCodes.Status409Conflict, "DENIED", refusal);
+        parts.Audit.Removed(caller.Name, CallAudit.FindAddress(http), $"{repository} {reference}");
         http.Response.StatusCode = StatusCodes.Status202Accepted;
     }
 

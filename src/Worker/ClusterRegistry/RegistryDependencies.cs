@@ -36,4 +36,7 @@ public sealed record RegistryDependencies
 
     public required TimeProvider Time { get; init; }
     public required ILogger Log { get; init; }
+
+    /// <summary>Gets the pushes, the deletions and the refusals.</summary>
+    public ILogger Audit { get => field ?? Log; init; }
 }

@@ -1,8 +1,11 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Users;
+using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.ClusterRegistry.Mirrors;
 using Orchestrator.Worker.Images;
@@ -73,34 +76,32 @@ public sealed class RegistryServer : IDisposable
     }
 
     /// <summary>Handles a client's request.</summary>
-    /// <param name="isNode">The caller is this node's engine, which needs no token.</param>
-    public Task HandleAsync(HttpContext http, bool isNode) => RespondAsync(http, async () =>
+    /// <param name="isNode">The caller is this node's engine. It needs a token only to push on a node that is not trusted.</param>
+    public async Task HandleAsync(HttpContext http, bool isNode)
     {
-        http.Response.Headers[RegistryResponseWriter.VersionHeader] = RegistryResponseWriter.Version;
-        if (parts.Table() is not { Spec: not null } table)
-            throw RegistryFault.Unavailable("the cluster's registry is off: switch it on with \"orch registry enable\"");
-        var path = http.Request.Path.Value ?? "";
-        var takesGuests = table.Spec.Mirrors.Count > 0;
-        var proof = http.Request.Headers.Authorization.ToString();
-        RegistryCaller? caller = isNode ? RegistryCaller.Node
-            : AccessPlan.Find(proof, table.Tokens, parts.Time.GetUtcNow()) is { } token ? RegistryCaller.ForToken(token, table.Tokens)
-            : takesGuests && (path == TokenPath ? proof.Length == 0 : AccessPlan.Secret(proof) == AccessPlan.GuestToken)
-                ? RegistryCaller.Guest
-            : null;
-        if (caller is null)
+        RegistryCaller? caller = null;
+        await RespondAsync(http, async () =>
         {
-            http.Response.Headers.WWWAuthenticate = Challenge(http.Request.Host, path, takesGuests);
-            throw new RegistryFault(StatusCodes.Status401Unauthorized, "UNAUTHORIZED",
-                "log in with a token from \"orch registry token create\" as the password, or with that of a deployer or an admin");
-        }
+            http.Response.Headers[RegistryResponseWriter.VersionHeader] = RegistryResponseWriter.Version;
+            if (parts.Table() is not { Spec: not null } table)
+                throw RegistryFault.Unavailable("the cluster's registry is off: switch it on with \"orch registry enable\"");
+            caller = Authenticate(http, table, isNode);
+            if (http.Request.Path.Value == TokenPath)
+            {
+                var secret = AccessPlan.Secret(http.Request.Headers.Authorization) ?? AccessPlan.GuestToken;
+                await http.JsonAsync(new TokenReply { Token = secret }, RegistryJson.Default.TokenReply);
+                return;
+            }
 
-        if (path == TokenPath)
-            await http.JsonAsync(
-                new TokenReply { Token = AccessPlan.Secret(proof) ?? AccessPlan.GuestToken }, RegistryJson.Default.TokenReply);
-        else
-            await CallAsync(
-                http, RegistryRoute.Parse(path), caller.Value, isNode ? http.Request.Host.Value : http.Request.Query["ns"].ToString());
-    });
+            var registry = isNode ? http.Request.Host.Value : http.Request.Query["ns"].ToString();
+            await CallAsync(http, RegistryRoute.Parse(http.Request.Path.Value ?? ""), caller.Value, registry);
+        });
+
+        // Every client asks without credentials first.
+        if (http.Response.StatusCode is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden
+            && http.Request.Headers.Authorization.Count > 0)
+            parts.Audit.Refused(caller?.Name ?? CallAudit.Unknown, CallAudit.FindAddress(http), http.Request.Method, http.Request.Path);
+    }
 
     /// <summary>Handles a request from another node's registry.</summary>
     /// <param name="status">Describes this node.</param>
@@ -123,6 +124,25 @@ public sealed class RegistryServer : IDisposable
         const string Password = "Basic realm=\"the cluster's registry\"";
         var token = $"Bearer realm=\"https://{host}{TokenPath}\",service=\"{host}\"";
         return path == TokenPath ? Password : takesGuests ? token : (string[])[Password, token];
+    }
+
+    /// <exception cref="RegistryFault">401: the call lacks a valid token.</exception>
+    private RegistryCaller Authenticate(HttpContext http, RegistryTable table, bool isNode)
+    {
+        if (isNode && (http.Request.Method is "GET" or "HEAD" || table.Trusts(table.Nodes.FirstOrDefault(node => node.Id == parts.Self))))
+            return RegistryCaller.Node;
+        var (path, proof) = (http.Request.Path.Value ?? "", http.Request.Headers.Authorization.ToString());
+        if (AccessPlan.Find(proof, table.Tokens, parts.Time.GetUtcNow()) is { } token)
+            return RegistryCaller.ForToken(token, table.Tokens);
+        var takesGuests = !isNode && table.Spec!.Mirrors.Count > 0;
+        if (takesGuests && (path == TokenPath ? proof.Length == 0 : AccessPlan.Secret(proof) == AccessPlan.GuestToken))
+            return RegistryCaller.Guest;
+        http.Response.Headers.WWWAuthenticate = Challenge(http.Request.Host, isNode ? TokenPath : path, takesGuests);
+        var reason = AccessPlan.Secret(proof)?.StartsWith(UserToken.Prefix, StringComparison.Ordinal) == true && table.Spec!.Strict == true
+            ? "a user's token opens the whole cluster, so the registry does not take it: "
+            : isNode ? "this node is a worker, so a push needs a token: " : "";
+        throw new RegistryFault(StatusCodes.Status401Unauthorized, "UNAUTHORIZED",
+            $"{reason}log in with a token from \"orch registry token create\" or \"orch user registry-token\" as the password");
     }
 
     /// <param name="registry">The registry that the caller would ask if this one were no mirror of it.</param>

@@ -75,8 +75,10 @@ public sealed class NodeImages(
     }
 
     /// <summary>orch's builder names its steps in the image's history, and stores layers as no registry sends them.</summary>
-    private static bool IsBuilt(StoredImage image) => (image.Document.History ?? []).Any(step => step.Step is not null)
-        || image.Layers.Any(layer => layer.MediaType is MediaTypes.Layer or MediaTypes.DockerLayer);
+    private static bool IsBuilt(StoredImage image) =>
+        HasBuildSteps(image) || image.Layers.Any(layer => layer.MediaType is MediaTypes.Layer or MediaTypes.DockerLayer);
+
+    private static bool HasBuildSteps(StoredImage image) => (image.Document.History ?? []).Any(step => step.Step is not null);
 
     private HeldImage? Describe(string image)
     {
@@ -88,6 +90,6 @@ public sealed class NodeImages(
             : store.Registries.IsPulledTag(image);
         if (!isPulled)
             store.Content.Deployed.MarkUsed(stored.Id); // managers ask only about the images that services name
-        return new(image, stored.Id) { IsLocal = !isPulled, IsPartial = IsPartial(store, stored, name) };
+        return new(image, stored.Id) { IsLocal = !isPulled, IsBuilt = HasBuildSteps(stored), IsPartial = IsPartial(store, stored, name) };
     }
 }

@@ -28,14 +28,16 @@ internal static class HostedRegistryCommands
         var copies = Flags.Integer("--copies", $"Number of nodes that keep each image (default {RegistrySpec.DefaultCopies})");
         var names = Flags.List("--name", "Further name or address at which clients reach the nodes, for the nodes' certificates", "host");
         var route = Flags.Text("--route", "Host name at which the proxies serve the registry with their certificate, or none", "host");
+        var strict = Flags.Switch(
+            "--strict", "Demand a token for a push on a worker, and refuse users' tokens for the cluster (default for a new registry)");
         return new Command("enable", "Switch the registry on, or change its settings")
-            .WithAction(shell, [port, copies, names, route], async (call, stop) =>
+            .WithAction(shell, [port, copies, names, route, strict], async (call, stop) =>
         {
             var now = (await call.Client.GetAsync<RegistryStatus>(Route, stop)).Spec ?? new();
             var spec = now with
             {
                 Port = call.Get(port) ?? now.Port, Copies = call.Get(copies) ?? now.Copies,
-                Names = call.Has(names) ? call.Get(names)! : now.Names,
+                Names = call.Has(names) ? call.Get(names)! : now.Names, Strict = call.Has(strict) ? call.Get(strict) : null,
                 Route = call.Get(route) is not { } host ? now.Route
                     : host == "none" ? null
                     : HostNames.Normalize(host, out var problem) ?? throw new CommandException($"{route.Name}: {problem}"),
@@ -45,7 +47,7 @@ internal static class HostedRegistryCommands
             await call.Client.SendAsync(HttpMethod.Put, Route, spec, stop);
             var nodes = await OpenedAsync(call, spec.Port, stop);
             await call.Shell.Out.WriteLineAsync(string.Create(
-                CultureInfo.InvariantCulture, $"The registry is on. From any node: docker push {ShellQuoting.Quote(nodes.FirstOrDefault(n => n.Open)?.Hostname ?? "NODE")}:{spec.Port}/NAME"));
+                CultureInfo.InvariantCulture, $"The registry is on. From any manager: docker push {ShellQuoting.Quote(nodes.FirstOrDefault(n => n.Open)?.Hostname ?? "NODE")}:{spec.Port}/NAME"));
             if (spec.Route is not null && (await call.Client.RoutesAsync(stop)).FirstOrDefault(r => r.Route.Host == spec.Route) is { } own)
                 await call.Shell.Out.WriteLineAsync($"Its route is {own.Url}. See: orch route ls");
             await WarnAsync(call, nodes);

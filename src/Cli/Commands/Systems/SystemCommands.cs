@@ -141,7 +141,7 @@ internal static class SystemCommands
         var since = Flags.Text("--since", "Show all events created since timestamp");
         var until = Flags.Text("--until", "Stream events until this timestamp");
         var audit = Flags.Switch(
-            "--audit", "Show the audit trail: the cluster's changes with their users (default: the newest 1000)");
+            "--audit", "Show the audit trail: changes, execs, copies and refusals, with user and address");
         return new Command("events", "Get real time events from the server")
             .WithAction(shell, [filter, format, since, until, audit], async (call, stop) =>
         {

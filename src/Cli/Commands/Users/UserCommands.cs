@@ -15,8 +15,8 @@ internal static class UserCommands
 
     internal static Command Create(Shell shell) => Flags.Group(
         "user", "Manage the users of the cluster and their roles", UserCredentialCommands.Create(shell),
-        InspectCommand.For(shell, "user", "users"), List(shell), Remove(shell), UserCredentialCommands.Rotate(shell), Update(shell),
-        WhoAmI(shell));
+        InspectCommand.For(shell, "user", "users"), List(shell), UserCredentialCommands.RegistryToken(shell), Remove(shell),
+        UserCredentialCommands.Rotate(shell), Update(shell), WhoAmI(shell));
 
     internal static Option<string?> RoleFlag() =>
         Flags.Text("--role", "viewer (reads, without secrets and variables), deployer (of its stacks) or admin", "role");
@@ -81,8 +81,13 @@ internal static class UserCommands
         var removeStacks = Flags.List("--stack-rm", "Remove a stack", "stack");
         var addGrants = Flags.List("--grant-add", UserCredentialCommands.GrantWords, "grant");
         var removeGrants = Flags.List("--grant-rm", "Remove a grant. Services that have used it keep running", "grant");
-        return new Command("update", "Change a user's role, stacks, grants or expiry, and end its open connections")
-            .WithAction(shell, [role, expiry, addStacks, removeStacks, addGrants, removeGrants, name], async (call, stop) =>
+        var addConstraints = Flags.List("--constraint-add", UserCredentialCommands.ConstraintWords, "constraint");
+        var removeConstraints =
+            Flags.List("--constraint-rm", "Remove a constraint. Services keep it until their next deploy", "constraint");
+        return new Command("update", "Change a user's role, stacks, grants, constraints or expiry, and end its open connections")
+            .WithAction(
+            shell, [role, expiry, addStacks, removeStacks, addGrants, removeGrants, addConstraints, removeConstraints, name],
+            async (call, stop) =>
         {
             var wanted = ReadRole(call, role);
             var path = $"{Route}/{EngineClient.Name(call.Get(name))}";
@@ -95,6 +100,10 @@ internal static class UserCommands
                 ExpiresAt = ReadExpiry(call, expiry, old.ExpiresAt),
                 Stacks = Edit("stack", isDeployer ? old.Stacks : [], call.Get(removeStacks) ?? [], call.Get(addStacks)),
                 Grants = Edit("grant", isDeployer ? old.Grants : [], revoked, call.Get(addGrants)),
+                Constraints = isDeployer && !call.Has(addConstraints) && !call.Has(removeConstraints) ? old.Constraints
+                    : isDeployer || call.Has(addConstraints)
+                        ? Edit("constraint", old.Constraints ?? [], call.Get(removeConstraints) ?? [], call.Get(addConstraints))
+                        : null,
             };
             await call.Client.SendAsync(
                 HttpMethod.Post, FormattableString.Invariant($"{path}/update?version={user.Version.Index}"), spec, stop);
@@ -122,6 +131,7 @@ internal static class UserCommands
                     new("Role", "ROLE", user => user.Role.ToWireName()),
                     new("Stacks", "STACKS", user => string.Join(", ", user.Stacks)),
                     new("Grants", "GRANTS", user => string.Join(", ", user.Grants)),
+                    new("Constraints", "CONSTRAINTS", user => string.Join(", ", user.Constraints ?? [])),
                     new("ExpiresAt", "EXPIRES", user => DescribeExpiry(user, call.Now)),
                 ],
                 ["Name", "Role", "Stacks", "Grants", "ExpiresAt"]);
@@ -137,11 +147,13 @@ internal static class UserCommands
             new("Role", "ROLE", user => user.Spec.Role.ToWireName()),
             new("Stacks", "STACKS", user => string.Join(", ", user.Spec.Stacks)),
             new("Grants", "GRANTS", user => string.Join(", ", user.Spec.Grants)),
+            new("Constraints", "CONSTRAINTS", user => string.Join(", ", user.Spec.Constraints ?? [])),
+            new("LastUse", "LAST USE", user => user.LastUse is { } use ? $"{Humanized.Ago(use.At, now)} from {use.Address}" : ""),
             new("CreatedAt", "CREATED", user => Humanized.Ago(user.CreatedAt, now)),
             new("ExpiresAt", "EXPIRES", user => DescribeExpiry(user.Spec, now))
             {
                 Severity = user => user.Spec.ExpiresAt <= now ? Severity.Bad : Severity.Plain,
             },
         ],
-        ["Name", "Role", "Stacks", "Grants", "CreatedAt", "ExpiresAt"]);
+        ["Name", "Role", "Stacks", "Grants", "CreatedAt", "ExpiresAt", "LastUse"]);
 }

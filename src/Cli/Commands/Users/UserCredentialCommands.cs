@@ -4,24 +4,27 @@ using System.Text.Json.Nodes;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Client.Contexts;
 using Orchestrator.Cli.Commands.Contexts;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Cli.Commands.Users;
 
-/// <summary><c>orch user create</c> and <c>rotate</c>: they print a token, and can write a file for <c>docker context import</c>.</summary>
+/// <summary>The commands that print a user's token. <c>create</c> and <c>rotate</c> can write a file for <c>docker context</c>.</summary>
 internal static class UserCredentialCommands
 {
     internal const string GrantWords = "Allow a deployer more than its own objects, as in network:proxy, bind-ro:/etc/localtime or port:25";
+
+    internal const string ConstraintWords = "Keep a deployer's tasks and builds on the nodes that meet this, as in node.labels.pool==apps";
 
     internal static Command Create(Shell shell)
     {
         var (role, hosts, output, name) = (UserCommands.RoleFlag(), Hosts(), Output(), Flags.One("NAME"));
         var stacks = Flags.List("--stack", "A stack of a deployer. It need not exist yet", "stack");
         var grants = Flags.List("--grant", GrantWords, "grant");
-        var expiry = UserCommands.ExpiryFlag();
+        var (constraints, expiry) = (Flags.List("--constraint", ConstraintWords, "constraint"), UserCommands.ExpiryFlag());
         return new Command("create", "Create a user and print its token. It is shown only once")
-            .WithAction(shell, [role, stacks, grants, expiry, hosts, output, name], (call, stop) =>
+            .WithAction(shell, [role, stacks, grants, constraints, expiry, hosts, output, name], (call, stop) =>
         {
             var spec = new UserSpec
             {
@@ -29,6 +32,7 @@ internal static class UserCredentialCommands
                 Role = UserCommands.ReadRole(call, role) ?? throw new CommandException("--role is required: viewer, deployer or admin"),
                 Stacks = call.Get(stacks) ?? [],
                 Grants = call.Get(grants) ?? [],
+                Constraints = call.Has(constraints) ? call.Get(constraints) : null,
                 ExpiresAt = UserCommands.ReadExpiry(call, expiry, null),
             };
             var request = new UserRequest { Spec = spec, Hosts = call.Get(hosts) ?? [] };
@@ -44,6 +48,14 @@ internal static class UserCredentialCommands
                 call, call.Get(name), $"{UserCommands.Route}/{EngineClient.Name(call.Get(name))}/rotate",
                 new() { Hosts = call.Get(hosts) ?? [] }, call.Get(output), stop));
     }
+
+    internal static Command RegistryToken(Shell shell) =>
+        new Command("registry-token", "Print this user's password for the cluster's registry. It opens nothing else")
+            .WithAction(shell, [], async (call, stop) =>
+        {
+            await shell.Out.WriteLineAsync((await call.Client.GetAsync<RegistryTokenReply>("/orch/whoami/registry-token", stop)).Token);
+            return 0;
+        });
 
     private static Option<string[]> Hosts() =>
         Flags.List("--address", "A name or an IP address at which the user reaches a manager (default: the managers' own)", "host");

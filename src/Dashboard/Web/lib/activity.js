@@ -29,10 +29,15 @@ export function followActivity({ signal }, limit) {
 /** The manager is too old for histories, the service has just been removed, or the role may not read it. */
 const withoutHistory = failure => [403, 404].includes(failure.status) ? [] : Promise.reject(failure);
 
+/** An exec, a copy, a build or a refusal changes nothing of the cluster. */
+const isCall = ({ Type, Action }) => ['api', 'container', 'image'].includes(Type) || ['forward', 'copy-from'].includes(Action);
+
 async function readTrail(signal) {
     const changes = new Map();
     for await (const event of lines(await open('GET', '/api/orch/audit', { signal }))) {
         const { by, name, version: index } = event.Actor.Attributes;
+        if (isCall(event))
+            continue;
         if (!changes.has(index))
             changes.set(index, { index: Number(index), at: Math.floor(event.timeNano / 1e6), by, records: [] });
         const { records } = changes.get(index);

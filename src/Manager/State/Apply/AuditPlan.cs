@@ -8,39 +8,58 @@ namespace Orchestrator.Manager.State.Apply;
 /// <summary>Records which client changed which object. Tasks are left out: the cluster itself creates and ends them.</summary>
 internal static class AuditPlan
 {
+    /// <summary>More objects of one type than this become one record, so that the size of a deploy costs no history.</summary>
+    private const int MaxOfType = 20;
+
     internal static ClusterState Record(ClusterState state, Command command, IEnumerable<ObjectChange> changes)
     {
         if (command.By is not { Length: > 0 } by || !ApplyRules.Includes(command.Rules, ClusterCapabilities.AuditTrail))
             return state;
-        var trail = state.Audit;
+        var isCurrent = ApplyRules.Includes(command.Rules, ClusterCapabilities.CallAudit);
         var verb = command switch { RunJob => "run", CancelRun => "cancel", _ => null };
-        foreach (var change in changes)
-        {
-            if (Describe(change) is var (type, action, id, name))
-                trail = trail.Add(new(state.Index, command.At, by, type, verb ?? action, id, name));
-        }
-
+        var actions = changes.Select(Describe).OfType<ClientAction>().Select(one => one with { Action = verb ?? one.Action }).ToList();
+        if (isCurrent && actions.Count > MaxOfType)
+            actions = [.. actions.GroupBy(one => $"{one.Type} {one.Action}", StringComparer.Ordinal).SelectMany(same => Merge([.. same]))];
+        if (isCurrent && Describe(command) is { } own)
+            actions.Add(own);
+        var trail = state.Audit;
+        foreach (var (type, action, id, name) in actions)
+            trail = trail.Add(new(state.Index, command.At, by, type, action, id,
+                name) { ClientAddress = isCurrent ? command.ClientAddress : null }, isCurrent);
         return state with { Audit = trail };
     }
 
-    private static (string Type, string Action, string Id, string Name)? Describe(ObjectChange change) =>
-        (change.After ?? change.Before) switch
+    private static List<ClientAction> Merge(List<ClientAction> same) => same.Count <= MaxOfType
+        ? same
+        : [same[0] with { Id = "", Name = FormattableString.Invariant($"{same[0].Name} and {same.Count - 1} more") }];
+
+    /// <summary>The commands whose own entry may change no watched object.</summary>
+    private static ClientAction? Describe(Command command) => command switch
+    {
+        DeployStack deploy => new("stack", "deploy", deploy.Name, deploy.Name),
+        RestoreStack restore => new("stack", "rollback", restore.Name, restore.Name),
+        PutManifest put => new(
+            "registry-image", "push", put.Manifest.Digest, put.Tags.Count > 0 ? $"{put.Repository}:{put.Tags[0]}" : put.Repository),
+        _ => null,
+    };
+
+    private static ClientAction? Describe(ObjectChange change) => (change.After ?? change.Before) switch
     {
         // A removed service stays until its tasks have ended.
         Service { PendingDelete: true } s when change is { Before: Service { PendingDelete: true } } => null,
-        Service { PendingDelete: true } s => ("service", "remove", s.Id.Value, s.Spec.Name),
-        Service s => ("service", Action(change), s.Id.Value, s.Spec.Name),
-        Node n => ("node", Action(change), n.Id.Value, n.Description?.Hostname ?? ""),
-        Network n => ("network", Action(change), n.Id.Value, n.Name),
-        StoredClusterVolume v => ("volume", v.PendingDelete ? "remove" : Action(change), v.Id, v.Name),
-        StoredPayload p => (p.Noun, Action(change), p.Id, p.Content.Name),
-        RegistryChange a => (a.Type, Action(change), a.Id, a.Name),
-        RebalanceRun r => ("swarm", change.Before is RebalanceRun { IsActive: true } ? "rebalance-cancel" : "rebalance", r.Id, ""),
-        VolumeAction v => ("volume", v.Action, v.Name, v.Name),
-        ClientAction a => (a.Type, a.Action, a.Id, a.Name),
-        ClusterUser u => ("user", Action(change), u.Id, u.Spec.Name),
-        ProblemRecord r => ("problem", r.IsAcknowledged ? "ack" : "silence", r.Key, r.Problem?.Subject ?? ""),
-        Swarm s => ("swarm", Action(change), s.Id, s.Spec.Name),
+        Service { PendingDelete: true } s => new("service", "remove", s.Id.Value, s.Spec.Name),
+        Service s => new("service", Action(change), s.Id.Value, s.Spec.Name),
+        Node n => new("node", Action(change), n.Id.Value, n.Description?.Hostname ?? ""),
+        Network n => new("network", Action(change), n.Id.Value, n.Name),
+        StoredClusterVolume v => new("volume", v.PendingDelete ? "remove" : Action(change), v.Id, v.Name),
+        StoredPayload p => new(p.Noun, Action(change), p.Id, p.Content.Name),
+        RegistryChange a => new(a.Type, Action(change), a.Id, a.Name),
+        RebalanceRun r => new("swarm", change.Before is RebalanceRun { IsActive: true } ? "rebalance-cancel" : "rebalance", r.Id, ""),
+        VolumeAction v => new("volume", v.Action, v.Name, v.Name),
+        ClientAction a => a,
+        ClusterUser u => new("user", Action(change), u.Id, u.Spec.Name),
+        ProblemRecord r => new("problem", r.IsAcknowledged ? "ack" : "silence", r.Key, r.Problem?.Subject ?? ""),
+        Swarm s => new("swarm", Action(change), s.Id, s.Spec.Name),
         _ => null,
     };
 

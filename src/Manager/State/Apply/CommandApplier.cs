@@ -24,7 +24,7 @@ internal static class CommandApplier
 {
     /// <param name="step">Applies the command; by default <see cref="Step"/>.</param>
     internal static Applied Run(ClusterState state, ulong index, Command command, ApplyStep? step = null) =>
-        RightsFence.Advance(state, command, RunOnce(state, index, command, step));
+        RightsFence.Advance(state, command, RunOnce(OwnershipSteps.Migrate(state, index, command), index, command, step));
 
     private static Applied RunOnce(ClusterState state, ulong index, Command command, ApplyStep? step)
     {
@@ -78,7 +78,11 @@ internal static class CommandApplier
         UserSteps.RefuseDenied(draft, state, command);
         var refused = draft.Refused is not null;
         if (!refused)
+        {
             HistorySteps.Record(draft, state, command);
+            OwnershipSteps.Record(draft, state, command);
+        }
+
         ImmutableArray<ObjectChange> changes = refused ? [] : [.. draft.Changes()];
         var outcome = new Outcome(index, draft.Refused is { } why ? new(why, [.. draft.Problems]) : null, refused ? null : stack);
         return new(Remember(refused ? state with { Index = index } : AuditPlan.Record(draft.Finish(), command, changes), command, outcome),
@@ -196,6 +200,7 @@ internal static class CommandApplier
             case MarkProblems mark: AlertSteps.Mark(draft, mark); break;
             case ConfirmNotification confirm: AlertSteps.Confirm(draft, confirm); break;
             case RecordImages record: ImageSteps.Record(draft, record); break;
+            case RecordCalls record: AuditSteps.Record(draft, record); break;
             case AddPart add: PartSteps.Add(draft, add.Part); break;
             case ApplyParts: PartSteps.RefuseIncomplete(draft); break; // Run has not found its parts
             case DiscardParts: PartSteps.Discard(draft); break;

@@ -34,6 +34,8 @@ internal sealed class Draft(ClusterState start, ulong index, Command command)
     /// <summary>Setting it records no change: watchers must not see the tokens.</summary>
     internal RegistrySetup? Registry { get => state.Registry; set => state = state with { Registry = value }; }
 
+    internal AuditTrail Audit { get => state.Audit; set => state = state with { Audit = value }; }
+
     internal ImmutableSortedDictionary<string, Repository> Repositories
     {
         get => state.Repositories;

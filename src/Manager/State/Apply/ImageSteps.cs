@@ -9,12 +9,18 @@ internal static class ImageSteps
 {
     internal static void Record(Draft draft, RecordImages command)
     {
+        var built = new HashSet<string>(StringComparer.Ordinal);
         foreach (var seen in command.Observations)
         {
-            if (Merge(draft.State, seen) is { } changed)
-                draft.Put(StoredKinds.Images, changed);
+            if (Merge(draft.State, seen) is not { } changed)
+                continue;
+            if (changed.IsBuilt && draft.State.Images.GetValueOrDefault(changed.Name)?.IsBuilt != true)
+                built.Add(changed.Name);
+            draft.Put(StoredKinds.Images, changed);
         }
 
+        if (built.Count > 0)
+            OwnershipSteps.ClaimImages(draft, built);
         foreach (var name in command.Released.Where(name => draft.State.Images.ContainsKey(name)))
             draft.Remove(StoredKinds.Images, name);
     }
@@ -26,7 +32,9 @@ internal static class ImageSteps
         var isManager = state.NodeIndex.Managers.ContainsKey(seen.Node);
         // Nothing could verify a worker's image of a mere tag, so it is not spread.
         var isOrigin = seen.Held is { IsLocal: true } && (isManager || seen.Image.Contains('@', StringComparison.Ordinal));
-        var next = old with { IsLocal = old.IsLocal || isOrigin, ImageId = old.ImageId ?? (isOrigin && isManager ? seen.Held!.Id : null) };
+        var next = old with { IsLocal = old.IsLocal || isOrigin };
+        if (isOrigin && isManager)
+            next = next with { ImageId = old.ImageId ?? seen.Held!.Id, IsBuilt = old.IsBuilt || seen.Held!.IsBuilt };
         var holds = seen.Held is { } held && !(held.IsPartial && next.IsLocal);
         if (holds != old.Holders.Contains(seen.Node))
             next = next with { Holders = holds ? [.. old.Holders, seen.Node] : [.. old.Holders.Where(node => node != seen.Node)] };

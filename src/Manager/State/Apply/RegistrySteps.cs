@@ -31,7 +31,9 @@ internal static class RegistrySteps
             return;
         draft.RecordChange(new RegistryChange("registry", "registry", ""),
             command.Spec is null ? ChangeKind.Removed : draft.Registry?.Spec is null ? ChangeKind.Created : ChangeKind.Updated);
-        draft.Registry = (draft.Registry ?? new(null)) with { Spec = command.Spec };
+        var setup = draft.Registry ?? new(null);
+        draft.Registry =
+            setup with { Spec = command.Spec, WasStrict = command.Spec is null ? setup.Spec?.Strict ?? setup.WasStrict : null };
     }
 
     internal static void Create(Draft draft, CreateRegistryToken command)

@@ -3,7 +3,6 @@ using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Users;
-using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Apply;
 
@@ -19,7 +18,7 @@ internal static class RightsFence
 
     /// <summary>Null if the command may be applied.</summary>
     internal static Refusal? Check(ClusterState state, Command command) =>
-        command.IsDryRun || !IsInForce(command.Rules) || !NeedsVerdict(state, command) ? null
+        command.IsDryRun || !IsInForce(command.Rules) || (command.Verdict is null && !NeedsVerdict(state, command)) ? null
         : command.Verdict is { } verdict && verdict.Index >= state.PolicyIndex ? verdict.Refusal
         : Outdated;
 
@@ -30,7 +29,8 @@ internal static class RightsFence
     {
         var after = applied.State;
         var index = after.Users.Count == 0 || !IsInForce(command.Rules) ? null
-            : applied.Outcome.Refusal is null && (command is not LeaderCommand || ChangesPolicyInput(before, after)) ? after.Index
+            : applied.Outcome.Refusal is null && (command is not (LeaderCommand or RecordCalls) || ChangesPolicyInput(before, after))
+                ? after.Index
             : (ulong?)(after.PolicyIndex ?? after.Index);
         return index == after.PolicyIndex ? applied : applied with { State = after with { PolicyIndex = index } };
     }
@@ -39,11 +39,9 @@ internal static class RightsFence
     private static bool ChangesPolicyInput(ClusterState before, ClusterState after) =>
         after.Services.ChangesSince(before.Services)
             .Any(c => c.Before?.SpecVersion != c.After?.SpecVersion || !Ports(c.Before).SequenceEqual(Ports(c.After)))
-        || after.Volumes.ChangesSince(before.Volumes).Any(c => Stack(c.Before) != Stack(c.After))
+        || after.Owners != before.Owners || after.HasOwners != before.HasOwners
         || after.Nodes.ChangesSince(before.Nodes)
             .Any(c => c.Before?.Status.Addr != c.After?.Status.Addr || c.Before?.ManagerStatus?.Addr != c.After?.ManagerStatus?.Addr);
 
     private static IEnumerable<PortConfig> Ports(Service? service) => service is null ? [] : ServiceEndpoints.HeldPorts(service);
-
-    private static string? Stack(OwnedVolume? volume) => volume?.Options?.Labels.GetValueOrDefault(StackSpec.NamespaceLabel);
 }

@@ -24,6 +24,12 @@ internal static class UserSteps
     /// <param name="before">The state before the entry.</param>
     internal static void RefuseDenied(Draft draft, ClusterState before, Command command)
     {
+        if (command.IsDryRun && !RightsFence.NeedsVerdict(before, command) && ReferencePolicy.Concerns(before, command))
+        {
+            foreach (var refusal in ReferencePolicy.Check(before, draft.State))
+                draft.Refuse(RefusalKind.Conflict, refusal);
+        }
+
         if (command.UserId is null)
             return;
         if (before.Users.GetValueOrDefault(command.UserId)?.User.Spec is not { } user)
@@ -61,6 +67,7 @@ internal static class UserSteps
     private static void Remove(Draft draft, StoredUser stored)
     {
         draft.Remove(StoredKinds.Users, stored.User.Id);
+        draft.Remove(StoredKinds.UserUses, stored.User.Id);
         draft.RecordChange(stored.User, null);
         if (draft.State is { Users.Count: 0, UserAuthority: { } authority })
             draft.Remove(StoredKinds.UserAuthorities, authority.Id);

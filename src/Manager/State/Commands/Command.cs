@@ -77,6 +77,7 @@ namespace Orchestrator.Manager.State.Commands;
 [JsonDerivedType(typeof(MarkProblems), "problems-mark")]
 [JsonDerivedType(typeof(ConfirmNotification), "notification-confirm")]
 [JsonDerivedType(typeof(RecordImages), "images-record")]
+[JsonDerivedType(typeof(RecordCalls), "calls-record")]
 [JsonDerivedType(typeof(AddPart), "part-add")]
 [JsonDerivedType(typeof(ApplyParts), "parts-apply")]
 [JsonDerivedType(typeof(DiscardParts), "parts-discard")]
@@ -121,10 +122,13 @@ public abstract record Command
     /// </summary>
     public string? By { get; init; }
 
+    /// <summary>The client's IP address, or <c>local</c> for a unix socket.</summary>
+    public string? ClientAddress { get; init; }
+
     /// <summary>The user whose request it is. Null: the command needs no check.</summary>
     public string? UserId { get; init; }
 
-    /// <summary>The result of the leader's check of rights. Only commands of users who are not admins have one.</summary>
+    /// <summary>The result of the leader's check of rights. The commands of users who are not admins need one.</summary>
     public RightsVerdict? Verdict { get; init; }
 
     /// <summary>It is not an entry of the log, so the outcome may differ between releases.</summary>

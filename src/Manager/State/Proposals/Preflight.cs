@@ -52,6 +52,9 @@ internal static class Preflight
                 [.. ClusterCapabilities.StackVariables.Check(state.NodeIndex.Outdated.Values), .. env.Change.Check(env.Stack)],
             SetMaintenance => ClusterCapabilities.Maintenance.Check(state.NodeIndex.Outdated.Values),
             SetPrivateCa => ClusterCapabilities.SiteCertificates.Check(state.NodeIndex.Outdated.Values),
+            CreateUser { Spec.Constraints: not null } or UpdateUser { Spec.Constraints: not null } =>
+                ClusterCapabilities.UserConstraints.Check(state.NodeIndex.Outdated.Values, "Constraints"),
+            RecordCalls => ClusterCapabilities.CallAudit.Check(state.NodeIndex.Outdated.Values),
             UserCommand => ClusterCapabilities.Users.Check(state.NodeIndex.Outdated.Values),
             CreateSecret create => PayloadValidation.Check(create.Spec),
             RemoveStack => ClusterCapabilities.StackRemoval.Check(state.NodeIndex.Outdated.Values),
@@ -65,8 +68,12 @@ internal static class Preflight
                 .. ClusterCapabilities.PayloadVersions.Check(state.NodeIndex.Outdated.Values),
                 .. PayloadValidation.Check(replace.ToPayload().Content),
             ],
-            SetRegistry { Spec: { } spec } =>
-                Registry(state, [.. RegistryValidation.Check(spec), .. NeedsRoutes(state, spec.Route, "Route")]),
+            SetRegistry { Spec: { } spec } => Registry(state,
+            [
+                .. RegistryValidation.Check(spec), .. NeedsRoutes(state, spec.Route, "Route"),
+                .. spec.Strict is null || spec.Strict == state.Registry?.Spec?.Strict ? []
+                    : ClusterCapabilities.StrictRegistry.Check(state.NodeIndex.Outdated.Values, "Strict"),
+            ]),
             CreateRegistryToken create => Registry(state, RegistryValidation.Check(create.Token)),
             SetRegistry or RemoveRegistryToken or PutManifest or RemoveManifest => Registry(state, []),
             _ => [],

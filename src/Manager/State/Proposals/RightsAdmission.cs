@@ -1,11 +1,12 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Manager.State.Proposals;
 
-/// <summary>Writes clients' commands on the leader, each with a <see cref="RightsVerdict"/> if its user needs one.</summary>
+/// <summary>Writes clients' commands on the leader, each with a <see cref="RightsVerdict"/> if a policy concerns it.</summary>
 /// <remarks>
 /// <see cref="RightsFence"/> makes this safe. The lock only ensures progress: other clients wait, so the second attempt follows none of
 /// their entries.
@@ -23,7 +24,7 @@ internal sealed class RightsAdmission(
         using (await order.AcquireAsync(stop))
         {
             // The object may hold more than its JSON, and another manager's JSON more than the object. The entry must be what was judged.
-            if (RightsFence.NeedsVerdict(current(), command))
+            if (RightsFence.NeedsVerdict(current(), command) || ReferencePolicy.Concerns(current(), command))
                 return await JudgeAndWriteAsync(EntryCodec.ReadCommand(EntryCodec.Write(default, command)), stop);
         }
 

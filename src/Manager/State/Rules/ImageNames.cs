@@ -25,6 +25,15 @@ internal static class ImageNames
             .Select(spec => spec?.TaskTemplate));
     }
 
+    /// <summary>
+    /// The images of every service, of the versions that a rollback can bring back, and of every task that runs by an older spec.
+    /// Nodes delete the built images that are not among these, so every stored object that names an image has to be read here.
+    /// </summary>
+    internal static IEnumerable<string> ListAll(ClusterState state) => state.Services.Values.SelectMany(service => For(state, service))
+        .Union(
+            state.StackHistories.Keys.Union(state.Deploys.Keys, StringComparer.Ordinal).SelectMany(stack => ForStack(state, stack)),
+            StringComparer.Ordinal);
+
     /// <summary>The versions with which the volume's users may go on after a failover.</summary>
     internal static IEnumerable<(string Image, Service Service, TaskSpec Template)> For(ClusterState state, OwnedVolume volume) =>
         from id in volume.Users.Select(user => user.ServiceId).Distinct()

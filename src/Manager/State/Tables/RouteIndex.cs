@@ -66,6 +66,9 @@ internal sealed record RouteIndex
     /// <summary>The services that define one of Traefik's middlewares.</summary>
     internal IEnumerable<ServiceId> Defining(string middleware) => Middlewares.Defining(middleware);
 
+    /// <summary>The services whose routers name a middleware that they do not define.</summary>
+    internal IEnumerable<ServiceId> UsingMiddleware(string name) => Middlewares.UsersOf(name).Select(service => service.Id);
+
     /// <summary>The routes in a service's spec, with the middlewares of other services. A service that is being removed has none.</summary>
     internal EffectiveRoutes Read(Service? service) => service is { PendingDelete: false }
         ? RouteLabels.Effective(service.Spec, Config, Config.TraefikLabels ? Middlewares.Find : null, !HasOlderManager)

@@ -5,6 +5,7 @@ using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Alerts;
+using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Tables;
@@ -195,11 +196,24 @@ internal static class StoredKinds
         ToRecord = i => new() { ReplicatedImage = i }, FromRecord = record => record.ReplicatedImage, Part = StateParts.Images,
     };
 
+    internal static readonly StoredKind<string, Ownership> Owners = new()
+    {
+        Key = o => o.Key, Get = state => state.Owners, Set = (state, table) => state with { Owners = table },
+        ToRecord = o => new() { Ownership = o }, FromRecord = record => record.Ownership,
+    };
+
+    internal static readonly StoredKind<string, UserUse> UserUses = new()
+    {
+        Key = u => u.UserId, Get = state => state.UserUses, Set = (state, table) => state with { UserUses = table },
+        ToRecord = u => new() { UserUse = u }, FromRecord = record => record.UserUse,
+    };
+
     /// <summary>In the order of a snapshot.</summary>
     internal static readonly ImmutableArray<StoredKind> All =
     [
         Revocations, Nodes, Networks, LeavingNetworks, Attachments, Secrets, Configs, Services, RegistryLogins, CommandParts,
         RetiredPayloads, ServiceHistories, StackHistories, Volumes, ClusterVolumes, SiteCertificates, AcmeAccounts, PrivateCas, Rebalances,
-        Users, UserAuthorities, Alerts, Notifications, Images, ProblemRecords, OneOffPermits, StackEnvs, Deploys, Maintenances,
+        Users, UserAuthorities, Alerts, Notifications, Images, ProblemRecords, OneOffPermits, StackEnvs, Deploys, Maintenances, Owners,
+        UserUses,
     ];
 }

@@ -35,5 +35,5 @@ internal static class BackupRights
         Owns(state, user, volume) ? null : $"volume {volume} is not part of a stack of user {user.Name}";
 
     private static bool Owns(ClusterState state, UserSpec user, string volume) =>
-        state.Volumes.GetValueOrDefault(volume)?.Options is { } options && user.Owns(options.Labels);
+        state.Volumes.ContainsKey(volume) && new DeployerScope(state, user).OwnsVolume(volume) == true;
 }

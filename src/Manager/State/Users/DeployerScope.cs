@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Users;
 
@@ -14,30 +15,21 @@ internal sealed class DeployerScope(ClusterState state, UserSpec user)
     internal bool IsInApply { get; init; }
 
     /// <summary>Passes over all services, so it is made only for a change that names a volume or an image.</summary>
-    internal UsedNames Used => field ??= new(state, user);
+    internal UsedNames Used => field ??= new(this);
 
     internal bool OwnsService(ServiceId id) => state.Services.GetValueOrDefault(id) is { } service && user.Owns(service.Spec.Labels);
 
-    /// <summary>
-    /// The stack that a name such as <c>shop_web</c> belongs to; null if none. Of the stacks <c>shop</c> and <c>shop_eu</c>, the longer one
-    /// has <c>shop_eu_web</c>.
-    /// </summary>
-    internal string? StackOf(string name)
-    {
-        for (var end = name.LastIndexOf('_'); end > 0; end = name.LastIndexOf('_', end - 1))
-        {
-            if (IsStack(name[..end]))
-                return name[..end];
-        }
-
-        return null;
-    }
+    internal string? StackOf(string name) => StackNames.FromName(state, name, user.Stacks);
 
     internal bool OwnsName(string name) => StackOf(name) is { } stack && user.HasStack(stack);
 
-    /// <summary>Whether a stack of this name has services or a history, or is reserved for a deployer.</summary>
-    internal bool IsStack(string name) => user.HasStack(name) || state.StackHistories.ContainsKey(name)
-        || state.ServiceIndex.InStack(name).Any() || state.Users.Values.Any(other => other.User.Spec.HasStack(name));
+    /// <summary>Whether the volume has an owner, and that is one of the user's stacks. Null if it has none.</summary>
+    /// <param name="name">The result of <see cref="NameTemplates.Expand"/>.</param>
+    internal bool? OwnsVolume(string name) => state.HasOwners
+        ? Ownership.Find(state, Ownership.Volume, name) is [_, ..] owners ? owners.TrueForAll(owner => user.HasStack(owner.Stack)) : null
+        : state.Volumes.GetValueOrDefault(name)?.Options is { } options && StackNames.FromLabels(options.Labels) is { } creator
+            ? user.HasStack(creator)
+            : null;
 
     internal Problem Foreign(string subject) => new("", $"{subject} is not part of a stack of user {user.Name}");
 

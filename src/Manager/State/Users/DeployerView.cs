@@ -31,7 +31,8 @@ internal static class DeployerView
         Copy(StoredKinds.Secrets, state.Secrets.Values.Where(IsVisible));
         Copy(StoredKinds.Configs, state.Configs.Values.Where(IsVisible));
         Copy(StoredKinds.RetiredPayloads, state.RetiredPayloads.Values.Where(retired => IsVisible(retired.Payload)));
-        Copy(StoredKinds.Volumes, state.Volumes.Values.Where(volume => volume.Options is { } options && user.Owns(options.Labels)));
+        var scope = new DeployerScope(state, user);
+        Copy(StoredKinds.Volumes, state.Volumes.Values.Where(volume => scope.OwnsVolume(volume.Name) == true));
         return view;
 
         bool IsVisible(StoredPayload payload) =>

@@ -7,7 +7,7 @@ namespace Orchestrator.Manager.State.Users;
 
 /// <summary>
 /// Decides which images a deployer may use and name. A stack has the names <c>STACK_…</c> on the hosts, and the repositories <c>STACK</c>
-/// and <c>STACK/…</c> in the cluster's registry. Nodes pull from both without a login, so the name is all that protects an image.
+/// and <c>STACK/…</c> in the cluster's registry, and the built images that it has deployed. Nodes pull all of these without a login.
 /// </summary>
 internal static class ImagePolicy
 {
@@ -30,12 +30,40 @@ internal static class ImagePolicy
     }
 
     /// <summary>The reason why the deployer may not build, tag or push an image under this name; null if it may.</summary>
-    internal static string? RefuseName(DeployerScope scope, string reference) =>
-        !ImageReference.TryParse(reference, out var image, out var problem) ? problem
-        : IsOwn(scope, image!) && !scope.Used.IsForeignImage(image!) ? null
+    internal static string? RefuseName(DeployerScope scope, string reference)
+    {
+        if (!ImageReference.TryParse(reference, out var image, out var problem))
+            return problem;
+        var (name, grant) = (image!.FamiliarRepository, $"{UserGrants.Build}:{image.FamiliarRepository}");
+        if (!IsOwn(scope, image) || scope.Used.IsForeignImage(image) || HasOtherOwner(scope, image))
+            return UserGrants.Refuse(
+                scope.User, $"the name {name} is not one of the user's, such as {scope.User.Stacks[0]}_app, and", grant);
+        return RefuseReplacing(scope, Identify(scope, image), name, grant);
+    }
+
+    /// <summary>As <see cref="RefuseName"/>, for a repository that the deployer's token at the cluster's registry allows.</summary>
+    internal static string? RefusePush(DeployerScope scope, string repository)
+    {
+        var isGranted = scope.User.Grants.Any(grant => UserRegistryTokens.ReadGrant(scope.State.Registry?.Spec, grant) is { } right
+            && right.Allows(RegistryAccess.Push, repository));
+        var grant = FormattableString.Invariant($"{UserGrants.Build}:localhost:{scope.State.Registry?.Spec?.Port}/{repository}");
+        return isGranted ? null : RefuseReplacing(scope, $"/{repository}", repository, grant);
+    }
+
+    /// <summary>
+    /// The reason why the deployer may not deploy a name that nobody has resolved; null if it may. Another stack could build an image of
+    /// that name later, and the deployer's tasks would then get it.
+    /// </summary>
+    internal static string? RefuseUnresolved(DeployerScope scope, ImageReference image) =>
+        image.Domain != RegistryNames.Hub || IsOwn(scope, image) || IsGranted(scope, image) ? null
+        : RefuseUse(scope, image.FamiliarRepository) is { } refusal ? refusal
         : UserGrants.Refuse(
-            scope.User, $"the name {image!.FamiliarRepository} is not one of the user's, such as {scope.User.Stacks[0]}_app, and",
-            $"{UserGrants.Build}:{image.FamiliarRepository}");
+            scope.User, $"neither this manager nor Docker Hub has the image {image.Familiar}, and such a name without a digest",
+                Grant(image));
+
+    /// <summary>The repository, equal for all host names of the cluster's registry.</summary>
+    internal static string Identify(DeployerScope scope, ImageReference image) =>
+        MayBeClusterRegistry(scope.State.Registry?.Spec, image.Domain) ? $"/{image.Path}" : image.Repository;
 
     /// <summary>Whether nodes may take the domain for the cluster's registry. They know more of their own names than the state.</summary>
     internal static bool MayBeClusterRegistry(RegistrySpec? registry, string domain)
@@ -46,6 +74,18 @@ internal static class ImagePolicy
         var port = colon >= 0 && int.TryParse(domain.AsSpan(colon + 1), CultureInfo.InvariantCulture, out var number) ? number : (int?)null;
         return ((port ?? 443) == registry.Port && domain != RegistryNames.Hub)
             || string.Equals(port is null ? domain : domain[..colon], registry.Route, StringComparison.OrdinalIgnoreCase);
+    }
+
+    /// <summary>
+    /// A service runs the deployer's program after its next update, so the deployer must be allowed to enter that service.
+    /// </summary>
+    private static string? RefuseReplacing(DeployerScope scope, string repository, string name, string grant)
+    {
+        if (scope.Used.ListRunning(repository).FirstOrDefault(service => !ServicePolicy.MayEnter(scope, service)) is not { } other)
+            return null;
+        var subject = scope.User.Owns(other.Spec.Labels) ? $"service {other.Spec.Name}, which has more rights than the user,"
+            : "another stack";
+        return UserGrants.Refuse(scope.User, $"{subject} runs {name}, so that name", grant);
     }
 
     private static string Grant(ImageReference image) => $"{UserGrants.Image}:{image.FamiliarRepository}";
@@ -59,8 +99,14 @@ internal static class ImagePolicy
         ? scope.OwnsName(image.FamiliarRepository)
         : MayBeClusterRegistry(scope.State.Registry?.Spec, image.Domain) && scope.User.HasStack(image.Path.Split('/')[0]);
 
+    private static bool HasOtherOwner(DeployerScope scope, ImageReference image) =>
+        Ownership.Find(scope.State, Ownership.Image, image.FamiliarRepository) is [_, ..] owners
+        && !owners.Exists(owner => scope.User.HasStack(owner.Stack));
+
     private static bool IsForeign(DeployerScope scope, ImageReference image)
     {
+        if (HasOtherOwner(scope, image))
+            return true;
         if (IsPlainName(image))
         {
             return scope.StackOf(image.FamiliarRepository) is { } stack

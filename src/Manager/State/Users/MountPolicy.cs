@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Model.Volumes;
@@ -32,17 +33,15 @@ internal static class MountPolicy
     {
         if (mount.Source is not { Length: > 0 } source)
             return null;
-        var name = UsedNames.Expand(source, service.Name);
+        var name = NameTemplates.Expand(source, service.Name);
         if (name.Contains("{{", StringComparison.Ordinal))
             return $"the name of volume {source} could be any: use only placeholders such as {{{{.Service.Name}}}} and {{{{.Task.Slot}}}}";
-
-        // The record of a volume outlives the services of its stack.
-        var creator = scope.State.Volumes.GetValueOrDefault(name)?.Options?.Labels.GetValueOrDefault(StackSpec.NamespaceLabel);
-        var isOwn = creator is null ? scope.OwnsName(name) && !scope.Used.IsForeignVolume(name) : scope.User.HasStack(creator);
-        return isOwn
-            ? null
-            : UserGrants.Refuse(
-                scope.User, $"volume {source} is not one of the user's stacks, and", $"{UserGrants.Volume}:{source}");
+        if (scope.OwnsVolume(name) ?? (scope.OwnsName(name) && !scope.Used.IsForeignVolume(name)))
+            return null;
+        var settings = scope.IsInApply ? [] : VolumeMounts.Labels(mount).Keys.Where(VolumeLabels.IsPolicy).ToList();
+        return UserGrants.Refuse(scope.User, $"volume {source} is not one of the user's stacks, and", $"{UserGrants.Volume}:{source}")
+            ?? (settings.Count == 0 ? null
+                : $"volume {source} is not one of the user's stacks. A grant allows mounting it, but not setting {string.Join(", ", settings)}");
     }
 
     private static IEnumerable<string?> RefuseOptions(DeployerScope scope, ClusterState after, VolumeOptions options)

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
@@ -34,14 +35,29 @@ internal static class RoutePolicy
                 ? scope.User.Owns(server.Labels) ? null : RefuseServer(scope, server.Name)
                 : scope.OwnsName(auth.Service) ? null : RefuseServer(scope, auth.Service)));
 
-        // A middleware may hold password hashes, or a header with a token that the proxy would send to the deployer's task.
-        refusals.AddRange(found.SharedMiddlewares.Where(name => scope.State.RouteIndex.Defining(name).Any(id => !scope.OwnsService(id)))
-            .Select(name => UserGrants.Refuse(scope.User, $"the middleware {name} of another stack", UserGrants.Traefik)));
+        refusals.AddRange(found.SharedMiddlewares.Select(name => RefuseMiddleware(scope, name)));
         refusals.AddRange(found.FileMiddlewares
             .Select(name => UserGrants.Refuse(scope.User, $"the middleware {name} of the cluster", $"{UserGrants.Middleware}:{name}")));
         if (!after.RouteIndex.Config.TraefikLabels && TraefikLabels.AreUsedBy(service.Spec))
             refusals.Add(UserGrants.Refuse(scope.User, "a label for Traefik, which can claim any host,", UserGrants.Traefik));
         return refusals.OfType<string>().Distinct(StringComparer.Ordinal).Select(refusal => new Problem(Where, refusal));
+    }
+
+    /// <summary>
+    /// A middleware may hold password hashes, or a header with a token that the proxy would send to the deployer's task. One that another
+    /// stack has dropped stays that stack's, because a rollback can bring it back.
+    /// </summary>
+    internal static string? RefuseMiddleware(DeployerScope scope, string name)
+    {
+        var defining = scope.State.RouteIndex.Defining(name).ToList();
+        var isForeign = defining.Count > 0
+            ? !defining.TrueForAll(scope.OwnsService)
+            : Ownership.Find(scope.State, Ownership.Middleware, name)
+                .Exists(owner =>
+                !scope.User.HasStack(owner.Stack) && (owner.Stack == "" || StackNames.HasServices(scope.State, owner.Stack)));
+        return !isForeign || UserGrants.Allow(scope.User, UserGrants.Traefik) ? null : UserGrants.Refuse(
+            scope.User, $"the middleware {name} of another stack",
+                scope.IsInApply ? UserGrants.Traefik : $"{UserGrants.Middleware}:{name}");
     }
 
     /// <summary>A service that defines a middleware changes the routes of all services that use one of that name.</summary>

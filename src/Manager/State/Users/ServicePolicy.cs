@@ -3,6 +3,7 @@ using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Users;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Users;
 
@@ -44,7 +45,20 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
         .. At($"{Container}.Secrets", Spec.Secrets.Select(used => RefuseUse(scope, after.FindPayload(used.SecretId)))),
         .. At($"{Container}.Configs", Spec.Configs.Select(used => RefuseUse(scope, after.FindPayload(used.ConfigId)))),
         .. At(Networks, service.Spec.TaskTemplate.Networks.Select(RefuseNetwork)),
+        .. At("TaskTemplate.Placement.Constraints", UserConstraints.ListMissing(scope.User, service.Spec.TaskTemplate)
+            .Select(missing => $"the tasks of user {scope.User.Name} need the constraint {missing}, which its next deploy adds")),
     ];
+
+    /// <summary>
+    /// The problems of all that a program in a container of the template can use. The settings of volumes are not part of that: the node
+    /// makes backups outside of the container, with secrets that it does not mount. To change them still needs a grant.
+    /// </summary>
+    internal static IEnumerable<Problem> CheckEntry(DeployerScope scope, Service service, TaskSpec template) => new ServicePolicy(
+        scope, scope.State, service with { Spec = service.Spec with { TaskTemplate = VolumeMounts.WithoutSettings(template) } })
+        .CheckAccess();
+
+    internal static bool MayEnter(DeployerScope scope, Service service) =>
+        scope.User.Owns(service.Spec.Labels) && !CheckEntry(scope, service, service.Spec.TaskTemplate).Any();
 
     /// <param name="payload">Null: it does not exist, which Apply refuses by itself.</param>
     internal static string? RefuseUse(DeployerScope scope, StoredPayload? payload) =>
@@ -95,7 +109,7 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
         string[] names = Spec.Hostname is { Length: > 0 } hostname ? [.. attachment.Aliases, hostname] : [.. attachment.Aliases];
         foreach (var written in names)
         {
-            var alias = UsedNames.Expand(written, service.Spec.Name);
+            var alias = NameTemplates.Expand(written, service.Spec.Name);
             var isOwn = scope.OwnsName(alias) || ($"{own}_{alias}" == service.Spec.Name && scope.StackOf(alias) is null);
             if (taken.Contains(alias) || (isGranted && (!isOwn || alias.AsSpan().ContainsAny('.', '{'))))
             {

@@ -37,6 +37,9 @@ internal static class UserPolicy
             .. changes.SelectMany(change => CheckChange(scope, after, change)
                 .Select(problem => stack is null ? problem : problem with { Where = $"{Locate(change)}.{problem.Where}".Trim('.') })),
             .. RoutePolicy.CheckOthers(scope, after),
+            .. command is RunJob run && !scope.IsInApply && before.Services.GetValueOrDefault(run.Id) is { } job
+                ? ServicePolicy.CheckEntry(scope, job, job.Spec.TaskTemplate)
+                : [],
         ];
     }
 

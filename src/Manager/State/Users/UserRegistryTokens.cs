@@ -1,11 +1,14 @@
+using System.Security.Cryptography;
+using System.Text;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.State.Users;
 
 /// <summary>
-/// The users' rights at the cluster's registry, as the tokens that nodes check. A user has one for each repository or folder, all with the
-/// same hash. A viewer has none, because an image holds files and variables.
+/// The users' rights at the cluster's registry, as the tokens that nodes check. A user has one for each repository or folder. A viewer has
+/// none, because an image holds files and variables.
 /// </summary>
 internal static class UserRegistryTokens
 {
@@ -13,28 +16,31 @@ internal static class UserRegistryTokens
     internal static IEnumerable<RegistryToken> List(ClusterState state, bool knowsExpiry = true) =>
         from stored in state.Users.Values
         where knowsExpiry || stored.User.Spec.ExpiresAt is null
+        from hash in Hashes(state, stored)
         from right in Rights(state.Registry?.Spec, stored.User.Spec)
-        select new RegistryToken
-        {
-            Id = stored.User.CallerName, Hash = stored.Login.TokenHash, Access = right.Access, Repositories = right.Repositories,
-            ExpiresAt = stored.User.Spec.ExpiresAt,
-        };
+        select right with { Id = stored.User.CallerName, Hash = hash, ExpiresAt = stored.User.Spec.ExpiresAt };
 
-    private static IEnumerable<(RegistryAccess Access, string Repositories)> Rights(RegistrySpec? registry, UserSpec user)
-    {
-        if (user.Role == UserRole.Admin)
-            yield return (RegistryAccess.Push, "");
-        foreach (var stack in user.Stacks)
-        {
-            yield return (RegistryAccess.Push, $"{stack}/*");
-            yield return (RegistryAccess.Push, stack);
-        }
+    /// <summary>The right that a grant gives at the cluster's registry; null for any other grant.</summary>
+    internal static RegistryToken? ReadGrant(RegistrySpec? registry, string grant) =>
+        grant.Split(':', 2) is [(UserGrants.Image or UserGrants.Build) and var kind, var name]
+        && name.Split('/', 2) is [var domain, [_, ..] path] && ImagePolicy.MayBeClusterRegistry(registry, domain)
+            ? new() { Access = kind == UserGrants.Build ? RegistryAccess.Push : RegistryAccess.Pull,
+            Repositories = path == "*" ? "" : path }
+            : null;
 
-        foreach (var grant in user.Grants)
-        {
-            if (grant.Split(':', 2) is [(UserGrants.Image or UserGrants.Build) and var kind, var name]
-                && name.Split('/', 2) is [var domain, [_, ..] path] && ImagePolicy.MayBeClusterRegistry(registry, domain))
-                yield return (kind == UserGrants.Build ? RegistryAccess.Push : RegistryAccess.Pull, path == "*" ? "" : path);
-        }
-    }
+    /// <summary>
+    /// The user's password at the registry, which workers get to see. It changes with the user's token and does not lead to that token.
+    /// The key is one that only managers have, because workers may know the token's hash.
+    /// </summary>
+    internal static string Derive(ClusterState state, StoredUser user) => RegistryTokens.Write(HMACSHA256.HashData(
+        Encoding.UTF8.GetBytes(state.UserAuthority!.Key), Encoding.UTF8.GetBytes($"registry {user.Login.TokenHash}")).AsSpan(0, 24));
+
+    private static string[] Hashes(ClusterState state, StoredUser user) => state.Registry?.Spec?.Strict == true
+        ? [RegistryTokens.Hash(Derive(state, user))]
+        : [RegistryTokens.Hash(Derive(state, user)), user.Login.TokenHash];
+
+    private static IEnumerable<RegistryToken> Rights(RegistrySpec? registry, UserSpec user) =>
+        (user.Role == UserRole.Admin ? [""] : user.Stacks.SelectMany(stack => (string[])[$"{stack}/*", stack]))
+            .Select(repositories => new RegistryToken { Access = RegistryAccess.Push, Repositories = repositories })
+            .Concat(user.Grants.Select(grant => ReadGrant(registry, grant)).OfType<RegistryToken>());
 }

@@ -38,12 +38,15 @@ public static class Confidential
         {
             "Env" when isList => (_, value) => ((IReadOnlyList<string>)value).Select(HideVariable).ToList(),
             "Options" when owner == typeof(Network) || owner == typeof(NetworkCreateRequest) => null,
-            "Options" or "Config" or "DriverOpts" or "RequestHeaders" when isMap => (_, value) => HideValues(value, _ => true),
+            "Options" or "Config" or "DriverOpts" or "RequestHeaders" or "ResponseHeaders" when isMap =>
+                (_, value) => HideValues(value, _ => true),
             "Labels" when isMap => (_, value) => HideValues(value, IsLabel),
             "Attributes" when isMap => (_, value) => HideValues(value, name => ErrorAttributes.Contains(name) || IsLabel(name)),
             "Data" when property.PropertyType == typeof(byte[]) => (_, _) => null,
             "JoinTokens" => (_, _) => null,
             "Users" when owner == typeof(BasicAuthConfig) => (_, value) => ((IReadOnlyList<string>)value).Select(_ => Hidden).ToList(),
+            "Conditions" when owner == typeof(HttpRoute) => (_, value) => ((IReadOnlyList<RouteCondition>)value)
+                .Select(one => one.Subject == ConditionSubject.Header ? one with { Values = [Hidden], Pattern = null } : one).ToList(),
             "To" when owner == typeof(VolumeBackupPolicy) => (_, _) => Hidden,
             "Url" when owner == typeof(WebhookReceiver) => (_, _) => Hidden,
             "Before" or "After" when owner == typeof(ChangedSetting) =>

@@ -33,6 +33,15 @@ public static partial class ProblemTypes
         Remedies = "secrets",
     });
 
+    public static ProblemType RegistryNotStrict { get; } = Add(new(
+        Warning, "the cluster's registry trusts the workers",
+        "root on a worker can replace any image in the registry, and sees the token of a user who logs in there")
+    {
+        Advice = "give pushes on workers a login, and let users log in with the output of \"orch user registry-token\". To keep the "
+            + "registry as it is, use --strict=false",
+        Command = "orch registry enable --strict",
+    });
+
     public static ProblemType TooManyProblems { get; } = Add(new(
         Critical, "the cluster has {count} problems", "only {limit} of them get an alert")
     {

@@ -197,6 +197,29 @@ public static partial class ClusterCapabilities
         StoredProperties = ["StackMaintenance", "(kind=stack-maintenance-set)"],
     });
 
+    /// <summary>The cluster records the stacks that volumes, built images and middlewares belong to.</summary>
+    public static ClusterCapability Ownership { get; } = Add(new("the owner of a name", Release12, Managers)
+    {
+        StoredProperties = ["Ownership", "Header.HasOwners"],
+    });
+
+    /// <summary>The audit trail has addresses, calls that change no object, and refusals. No client pushes another's records out.</summary>
+    public static ClusterCapability CallAudit { get; } = Add(new("the audit of calls", Release12, Managers)
+    {
+        StoredProperties = ["(kind=calls-record)", "ClientAddress", "UserUse", "User.User.LastUse"],
+    });
+
+    public static ClusterCapability UserConstraints { get; } = Add(new("a user's placement constraint", Release12, Managers)
+    {
+        StoredProperties = ["Spec.Constraints"],
+    });
+
+    /// <summary>An older worker passes no token on to the managers, so they would refuse every push that it takes.</summary>
+    public static ClusterCapability StrictRegistry { get; } = Add(new("a strict registry", Release12, AllNodes)
+    {
+        StoredProperties = ["Spec.Strict", "Registry.WasStrict"],
+    });
+
     private static ClusterCapability Add(ClusterCapability capability)
     {
         entries ??= [];

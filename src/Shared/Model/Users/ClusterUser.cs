@@ -15,8 +15,15 @@ public sealed record ClusterUser
     public DateTimeOffset UpdatedAt { get; init; }
     public required UserSpec Spec { get; init; }
 
+    /// <summary>Filled in for API responses. Null: the user has made no call since the managers began to record that.</summary>
+    public UserUse? LastUse { get; init; }
+
     [JsonIgnore] public string CallerName => CallerPrefix + Spec.Name;
 }
+
+/// <summary>A user's latest call, exact to a minute.</summary>
+/// <param name="Address">The client's IP address, or <c>local</c> for a unix socket.</param>
+public sealed record UserUse([property: JsonPropertyName("UserID")] string UserId, DateTimeOffset At, string Address);
 
 /// <summary>A user's name and rights.</summary>
 public sealed record UserSpec
@@ -29,6 +36,9 @@ public sealed record UserSpec
 
     /// <summary>The exceptions that an admin has made for a deployer: see <see cref="UserGrants"/>.</summary>
     public IReadOnlyList<string> Grants { get; init => field = value ?? []; } = [];
+
+    /// <summary>The placement constraints of all tasks and builds of a deployer. Absent in an update: unchanged.</summary>
+    public IReadOnlyList<string>? Constraints { get; init; }
 
     /// <summary>From this time on, the user's credentials are refused. Null: never.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Shared.Model.Validation;
@@ -19,6 +20,14 @@ public static class UserValidation
             problems.Add(new("Stacks", "only a deployer has stacks: viewers and admins see all of them"));
         if (spec is { Role: not UserRole.Deployer, Grants.Count: > 0 })
             problems.Add(new("Grants", "only a deployer has grants"));
+        if (spec is { Role: not UserRole.Deployer, Constraints.Count: > 0 })
+            problems.Add(new("Constraints", "only a deployer has constraints"));
+        foreach (var constraint in spec.Constraints ?? [])
+        {
+            if (PlacementConstraint.Parse(constraint, out var problem) is null)
+                problems.Add(new("Constraints", problem));
+        }
+
         problems.AddRange(spec.Stacks.Where(stack => !IsName(stack, "._-"))
             .Select(stack => new Problem("Stacks", $"'{stack}' is not a stack's name: use letters, digits, '.', '_' and '-'")));
         problems.AddRange(spec.Grants.Select(UserGrants.Check).OfType<string>().Select(problem => new Problem("Grants", problem)));

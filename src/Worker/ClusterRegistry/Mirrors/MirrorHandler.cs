@@ -40,8 +40,11 @@ internal sealed class MirrorHandler(
     {
         if (await TryKeptAsync(http, what, route))
             return;
-        var nodes = (parts.Table()?.Nodes ?? []).Where(n => n.Up || n.Id == parts.Self).ToDictionary(n => n.Id);
-        foreach (var node in BlobReplicationPlan.Rank(what.Local, nodes.Keys))
+
+        // A node that fetches a repository decides what its tags mean. Any node may still fetch for its own clients.
+        var table = parts.Table() ?? new();
+        var nodes = table.Nodes.Where(n => (n.Up || n.Id == parts.Self) && table.Trusts(n)).ToDictionary(n => n.Id);
+        foreach (var node in BlobReplicationPlan.Rank(what.Local, nodes.Keys).Append(parts.Self))
         {
             if (node == parts.Self)
             {

@@ -1,0 +1,37 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Users;
+
+namespace Orchestrator.Manager.State.Users;
+
+/// <summary>
+/// Keeps a deployer on the nodes that an admin has chosen. The API adds the user's constraints to each of its specs, so the scheduler
+/// knows no users, and the policy refuses a spec that lacks them, as after a rollback.
+/// </summary>
+internal static class UserConstraints
+{
+    internal static List<string> ListMissing(UserSpec user, TaskSpec task) =>
+    [
+        .. (user.Constraints ?? []).Where(needed =>
+            !(task.Placement?.Constraints ?? [])
+                .Any(text => PlacementConstraint.Parse(text, out _) == PlacementConstraint.Parse(needed, out _))),
+    ];
+
+    /// <param name="user">Null for a client that is no deployer.</param>
+    internal static ServiceSpec AddTo(ServiceSpec spec, UserSpec? user)
+    {
+        if (user is null || ListMissing(user, spec.TaskTemplate) is not [_, ..] missing)
+            return spec;
+        var placement = spec.TaskTemplate.Placement ?? new();
+        return spec with { TaskTemplate =
+            spec.TaskTemplate with { Placement = placement with { Constraints = [.. placement.Constraints, .. missing] } } };
+    }
+
+    /// <summary>The reason why the deployer may not build on the node; null if it may.</summary>
+    internal static string? RefuseBuild(UserSpec user, Node? node) =>
+        (user.Constraints ?? [])
+            .FirstOrDefault(text => node is null || PlacementConstraint.Parse(text, out _)?.Holds(node) != true) is { } unmet
+            ? $"a build runs on the manager that takes it, and {node?.Description?.Hostname} does not meet the constraint {unmet} of user "
+                + $"{user.Name}: connect to a manager that does, or build the image elsewhere and push it to a registry"
+            : null;
+}
