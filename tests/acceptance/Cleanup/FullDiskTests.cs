@@ -71,7 +71,7 @@ public sealed class FullDiskTests
     /// <summary>A service needs "idle" and "rollback", no registry has "deleted" and "unpushed", and "first" was used last.</summary>
     private static async Task CreateImagesAsync(CommandRunner manager, CommandRunner node, CommandRunner builder)
     {
-        await manager.RunAsync("registry enable");
+        await manager.RunAsync("registry enable --strict=false");
         await manager.EventuallyAsync("registry status", "host3");
         foreach (var name in new[] { "rollback", "idle", "deleted", "first", "second", "third" })
         {

@@ -52,7 +52,7 @@ public sealed class ProviderTests
         await orch.RunAsync("service update --constraint-rm node.hostname==host2 --constraint-add node.hostname==host3 site_notes");
         await orch.EventuallyAsync("service logs site_notes", "was on host1 host2 host3");
 
-        await orch.RunAsync("registry enable --copies 1");
+        await orch.RunAsync("registry enable --copies 1 --strict=false");
         await lab.Orch("host2").RunAsync($"commit {task.Id} host2:5000/pushed:1");
         await lab.Orch("host2").EventuallyAsync("push host2:5000/pushed:1");
         await orch.RunAsync("service create --name pushed --mode global --init --entrypoint sleep host2:5000/pushed:1 1d");

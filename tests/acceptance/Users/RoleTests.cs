@@ -11,13 +11,23 @@ public sealed class RoleTests
         await using var lab = await LabCluster.UpAsync(2, "--managers", "2");
         var users = await UserClients.CreateAsync(lab, work);
 
+        await NoRouteShowsAnotherStackAsync(users);
         await DeployerWorksAsync(users);
         await HostsAreRefusedAsync(users);
         await OtherStackIsRefusedAsync(users);
         await ViewerSeesNoValuesAsync(users);
         await DashboardKeepsTheRoleAsync(users);
-        await users.Admin.ShowsAsync("events --audit", "user:ci");
+        await users.Admin.ShowsAsync("events --audit", @"container exec shop_web\.1 \(address=[0-9.]+, by=user:ci");
+        await users.Admin.ShowsAsync("user ls", "ago from [0-9.]+");
         await RemovalEndsAllAccessAsync(users);
+    }
+
+    private static async Task NoRouteShowsAnotherStackAsync(UserClients users)
+    {
+        var (deployer, viewer) = (await users.ReadEverythingAsync(users.DeployerToken), await users.ReadEverythingAsync(users.ViewerToken));
+        Assert.Contains("banker", viewer, StringComparison.Ordinal);
+        Assert.DoesNotMatch("hunter2|aHVudGVyM", viewer);
+        Assert.DoesNotMatch(@"hunter2|aHVudGVyM|banker|bank\.example", deployer);
     }
 
     private static async Task DeployerWorksAsync(UserClients users)
@@ -32,7 +42,8 @@ public sealed class RoleTests
         await docker.ShowsAsync("build -t shop_app app", "shop_app");
         await orch.RunAsync($"build -t {users.Registry}/shop/app:1 app");
         await orch.ShowsAsync($"push {users.Registry}/shop/app:1", "digest");
-        Assert.Equal("202", await users.UploadAsync(users.DeployerToken, "shop/app"));
+        Assert.Equal("202", await users.UploadAsync(await orch.RunAsync("user registry-token"), "shop/app"));
+        Assert.Equal("401", await users.UploadAsync(users.DeployerToken, "shop/app"));
     }
 
     private static async Task HostsAreRefusedAsync(UserClients users)
@@ -85,7 +96,7 @@ public sealed class RoleTests
             "route:bank.example", "deploy: {labels: {orch.routes: 'http://bank.example/login', orch.routes.port: '80'}}");
         await users.BuildRefusedAsync("image:bank_app", "COPY --from=bank_app /built /x");
         await users.BuildRefusedAsync("build:bank_app", "", "-t bank_app");
-        Assert.Equal("403", await users.UploadAsync(users.DeployerToken, "bank/app"));
+        Assert.Equal("403", await users.UploadAsync(await orch.RunAsync("user registry-token"), "bank/app"));
     }
 
     private static async Task ViewerSeesNoValuesAsync(UserClients users)

@@ -28,6 +28,7 @@ internal sealed record UserClients(CommandRunner Outside, CommandRunner Admin, s
         await admin.RunAsync("registry enable");
         await admin.RunAsync("build -q -t bank_app app");
         await admin.RunAsync("stack deploy -c stack.yml bank");
+        await admin.RunAsync("service update -q --label-add owner=banker --container-label-add owner=banker bank_web");
         await admin.RunAsync("service update -d --label-add orch.routes=http://bank.example --label-add orch.routes.port=80 bank_web");
         await outside.RunAsync("docker context import cluster ci.dockercontext");
         return new(outside, admin, deployer, viewer);
@@ -39,6 +40,24 @@ internal sealed record UserClients(CommandRunner Outside, CommandRunner Admin, s
 
     internal Task BuildRefusedAsync(string reason, string instruction, string flags = "") =>
         Docker.WithInput($"FROM busybox\n{instruction}\n").RefusedAsync($"build -t shop_bad {flags} -", reason);
+
+    /// <summary>The responses to every route of the API that reads, with the names of the stack bank as its arguments.</summary>
+    internal Task<string> ReadEverythingAsync(string token)
+    {
+        var routes = Directory.EnumerateFiles(Checkout.At("docs"), "permissions.md", SearchOption.AllDirectories).SelectMany(File.ReadLines)
+            .Where(line => line.StartsWith("| `GET /", StringComparison.Ordinal)).Select(line => line.Split('`')[1][4..].Split('/'))
+            .ToList();
+        Assert.NotEmpty(routes);
+        var urls =
+            from route in routes
+            from name in (string[])["bank", "bank_web", "bank_web.1", "bank_data", "bank_key", "bank_conf", "bank_app"]
+            let path = string.Join('/', route.Select(part => part.StartsWith('{') ? name : part))
+            select $"url = https://{token.Split('@')[^1].Split('+')[0]}{path}?stdout=1&since=1&path=/run/secrets/key\n";
+
+        // The streams end at the time limit, which is then curl's exit code.
+        return Outside.WithInput(string.Concat(urls.Distinct(StringComparer.Ordinal)))
+            .RunAsync($"sh -c 'curl -sk -m 3 --parallel -H \"Authorization: Bearer {token}\" -K - || true'");
+    }
 
     /// <summary>The registry's status for the start of an upload.</summary>
     internal Task<string> UploadAsync(string token, string repository) => Outside.RunAsync(

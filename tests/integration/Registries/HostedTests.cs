@@ -10,7 +10,8 @@ public sealed class HostedTests
         var (name, archive) = ($"{world[1].Address}:5000/team/app:1", Path.Combine(world[0].Root, "app.tar"));
         await File.WriteAllBytesAsync(archive, TestImages.Busybox(name));
         (await world[1].OrchAsync("load", "-i", archive)).Succeeded();
-        Assert.Contains("docker push", (await world[0].OrchAsync("registry", "enable")).Succeeded().Output, StringComparison.Ordinal);
+        var enabled = (await world[0].OrchAsync("registry", "enable", "--strict=false")).Succeeded();
+        Assert.Contains("docker push", enabled.Output, StringComparison.Ordinal);
         (await world[1].OrchAsync("push", name)).Succeeded(); // a worker, which asks the manager for the names
 
         var (several, context) = ($"{world[1].Address}:5000/team/several:1",

@@ -74,6 +74,7 @@ internal static class ResponseList
         ["GET /orch/users/{name}"] = typeof(ClusterUser),
         ["POST /orch/users/{name}/rotate"] = typeof(UserCredentials),
         ["GET /orch/whoami"] = typeof(UserSpec),
+        ["GET /orch/whoami/registry-token"] = typeof(RegistryTokenReply),
         ["GET /orch/volumes"] = typeof(IReadOnlyList<VolumeOverview>),
         ["GET /orch/volumes/{name}"] = typeof(VolumeOverview),
         ["POST /orch/volumes/{name}/move"] = typeof(VolumeOverview),

@@ -40,13 +40,36 @@ public sealed class AuditTests
     }
 
     [Fact]
-    public async Task The_trail_is_bounded_and_survives_a_snapshot()
+    public async Task A_client_that_fills_the_trail_loses_only_its_own_records_also_after_a_snapshot()
     {
-        var trail = Enumerable.Range(1, AuditTrail.Capacity + 5)
-            .Aggregate(AuditTrail.Empty, (t, i) => t.Add(new((ulong)i, scene.Now, "root", "service", "update", "s", "web")));
-        Assert.Equal((AuditTrail.Capacity, 6UL), (trail.Records.Count(), trail.Records.Peek().Index));
-        var state = scene.State with { Audit = trail };
-        using var snapshot = new MemoryStream([.. StateSnapshot.Lines(state).SelectMany(line => line)]);
-        Assert.Equal(trail.Records, (await StateSnapshot.ReadAsync(snapshot, TestContext.Current.CancellationToken)).Audit.Records);
+        var trail = Fill(AuditTrail.Empty.Add(Record(0, "root")), AuditTrail.Capacity + 5, isFair: true);
+        Assert.Equal(
+            (AuditTrail.Capacity, "root", 7UL), (trail.Records.Count(), trail.Records.First().By, trail.Records.ElementAt(1).Index));
+        using var snapshot = new MemoryStream([.. StateSnapshot.Lines(scene.State with { Audit = trail }).SelectMany(line => line)]);
+        var read = (await StateSnapshot.ReadAsync(snapshot, TestContext.Current.CancellationToken)).Audit;
+        Assert.Equal(Fill(trail, 3, isFair: true).Records, Fill(read, 3, isFair: true).Records);
     }
+
+    [Fact]
+    public void Under_older_rules_the_trail_keeps_the_newest_thousand_as_those_managers_do()
+    {
+        var records = Fill(AuditTrail.Empty.Add(Record(0, "root")), 1005, isFair: false).Records.ToList();
+        Assert.Equal((1000, 6UL), (records.Count, records[0].Index));
+    }
+
+    [Fact]
+    public void A_deploy_of_many_objects_takes_few_records_and_has_the_clients_address()
+    {
+        var labels = new Dictionary<string, string>(StringComparer.Ordinal) { [StackSpec.NamespaceLabel] = "shop" };
+        List<string> names = [.. Enumerable.Range(100, 100).Select(number => FormattableString.Invariant($"c{number}"))];
+        var spec = new StackSpec { Configs = [.. names.Select(name => new ConfigSpec { Name = name, Data = [1], Labels = labels })] };
+        scene.Do(By(new DeployStack("shop", spec, [], []) { At = scene.Now, ConfigIds = names, ClientAddress = "192.0.2.7" }));
+        Assert.Equal(["CN=alice: config create c100 and 99 more", "CN=alice: stack deploy shop"], Trail);
+        Assert.All(scene.State.Audit.Records, record => Assert.Equal("192.0.2.7", record.ClientAddress));
+    }
+
+    private AuditRecord Record(int index, string client) => new((ulong)index, scene.Now, client, "service", "update", "s", "web");
+
+    private AuditTrail Fill(AuditTrail trail, int count, bool isFair) =>
+        Enumerable.Range(1, count).Aggregate(trail, (rest, index) => rest.Add(Record(index, "user:ci"), isFair));
 }

@@ -113,7 +113,7 @@ public sealed class UserApiTests
         string user, RegistryAccess access, string repository, bool isAllowed)
     {
         var tokens = UserRegistryTokens.List((await UserScene.CreateAsync("image:node1:5000/base/*")).State).ToList();
-        var token = tokens.Find(known => known.Hash == $"token of {user}");
+        var token = tokens.Find(known => known.Id == $"user:{user}");
         Assert.Equal(isAllowed, token is not null && RegistryCaller.ForToken(token, tokens).May(access, repository));
     }
 

@@ -6,6 +6,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Users;
 using Orchestrator.Tests.Unit.Manager.Api;
 using Orchestrator.Tests.Unit.Shared.Http;
@@ -22,6 +23,8 @@ internal sealed class UserScene
     internal const string Shop = "'com.docker.stack.namespace':'shop'";
     internal const string Bank = "'com.docker.stack.namespace':'bank'";
 
+    private const string WebDigest = "sha256:ffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff";
+
     private static readonly UserAuthority Authority = UserIssuer.CreateAuthority(TimeProvider.System.GetUtcNow());
 
     private readonly RightsAdmission rights;
@@ -30,6 +33,7 @@ internal sealed class UserScene
     {
         rights = new(() => State, (command, _, _) => Task.FromResult(Write(command)), null);
         Node.Apply = Propose;
+        Node.Pin = (image, _, _) => Task.FromResult(image.Split(':')[0] is "web" or "auth" ? new ResolvedTag(WebDigest) : null);
     }
 
     internal Scene Scene { get; } = new();

@@ -34,7 +34,8 @@ public sealed class ViewerTests
             + "'Labels':{'traefik.http.middlewares.a.basicauth.users':'ann:hunter2'},"
             + "'Mounts':[{'Type':'volume','Source':'data','Target':'/x',"
             + "'VolumeOptions':{'DriverConfig':{'Options':{'o':'password=hunter2'}}}}]",
-            service: "'Orch':{'Routes':[{'Host':'shop.example','Port':80,'RequestHeaders':{'X-Key':'hunter2'}}]}")));
+            service: "'Orch':{'Routes':[{'Host':'shop.example','Port':80,'RequestHeaders':{'X-Key':'hunter2'},"
+                + "'Conditions':[{'Subject':'header','Name':'X-Origin','Values':['hunter2']}]}]}")));
         scene.Run();
 
         Assert.True(HasPassword((await scene.AdminAsync("GET", path)).Text));
