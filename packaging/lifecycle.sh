@@ -105,6 +105,7 @@ print_next_steps() { # MANUAL-DIRECTORY
     [ "$(readlink /run/docker.sock)" = orch/orch.sock ] ||
         step "docker -H unix:///run/orch/orch.sock ps" "Docker's client reaches orch at this address"
     # Minimal systems install no documentation.
-    [ ! -e "$1/README.md" ] || printf 'Tutorial: %s/docs/tutorial.md\nManual:   %s/README.md\nExamples: %s/examples\n' "$1" "$1" "$1"
+    [ ! -e "$1/README.md" ] ||
+        printf 'Start:    %s/docs/guide/quick-start.md\nManual:   %s/README.md\nExamples: %s/examples\n' "$1" "$1" "$1"
     echo
 }

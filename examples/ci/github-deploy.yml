@@ -1,12 +1,12 @@
 # A workflow for GitHub Actions that deploys stack.yml at every push to main. Copy it to .github/workflows in the application's repository.
 # Images with "build" are built by the cluster, so the workflow needs neither Docker nor a registry.
 #
-# Create a user that may deploy only this stack, and open port 2378 of the managers (docs/users.md):
+# Create a user that may deploy only this stack, and open port 2378 of the managers (docs/reference/users.md):
 #
 #     orch user create ci --role deployer --stack shop --address orch.shop.example
 #
 # In the repository's settings, save the printed token as the secret ORCH_TOKEN, and the URL of your release of the client
-# (docs/releases.md) as the variable ORCH_RELEASE. The token names the managers and their key, so no context has to be imported.
+# (docs/reference/releases.md) as the variable ORCH_RELEASE. The token names the managers and their key, so no context has to be imported.
 name: deploy
 
 on:

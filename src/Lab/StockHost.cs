@@ -26,7 +26,7 @@ public sealed record StockHost(int AllRpFilter, int DefaultRpFilter)
     /// <summary>Ubuntu, RHEL and Debian 13.</summary>
     private static readonly ImmutableArray<StockHost> Distributions = [new(2, 2), new(0, 1), new(0, 2)];
 
-    /// <summary>The ports that docs/networking.md tells an operator to open.</summary>
+    /// <summary>The ports that docs/reference/networking.md tells an operator to open.</summary>
     private static readonly ImmutableArray<(byte Protocol, int Port)> DocumentedPorts =
     [
         (NftExpressions.Tcp, 2376), (NftExpressions.Tcp, 2377), (NftExpressions.Tcp, 2378), (NftExpressions.Udp, 4789),

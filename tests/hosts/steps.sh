@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154,SC2016
 # An administrator's steps, and the checks that the parts of the proof share. Sourced by scripts/prove-hosts. debian12 is the manager.
 
-# The ports of the table in docs/networking.md. ESP has no port.
+# The ports of the table in docs/reference/networking.md. ESP has no port.
 cluster_ports=(2377/tcp 4789/udp 51820/udp 51821/udp)
 
 # both FUNCTION [ARGUMENT…]: calls it for both guests at the same time, with the guest first.

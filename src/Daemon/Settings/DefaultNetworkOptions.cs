@@ -62,7 +62,7 @@ public sealed record DefaultNetworkOptions
         new("--allow-direct-routing", "allow-direct-routing", SettingKind.Switch,
             "Let other machines reach the published ports of local networks at the containers' own addresses",
             (o, v) => o with { DefaultNetwork = o.DefaultNetwork with { AllowsDirectRouting = v[0] == "true" } }),
-        new("--bridge", "bridge", SettingKind.Text, "Bridge of the default network; an existing one keeps its address",
+        new("--bridge", "bridge", SettingKind.Text, "Bridge of the default network; an existing bridge keeps its address",
             (o, v) => o with { DefaultBridge = o.DefaultBridge with { Name = v[0].Length > 0 ? v[0] : null } })
         {
             Alias = "-b", HelpName = "name",

@@ -17,9 +17,9 @@ internal sealed class ImportFlags
         Flags.List("--node", "The Docker daemon of a Swarm's node (default: its address, with the scheme of --from)", "HOST=DOCKER_HOST");
 
     internal Option<string[]> Map { get; } =
-        Flags.List("--map", "The node that takes a Docker host's place (default: that with its hostname or address)", "HOST=NODE");
+        Flags.List("--map", "The node that takes a Docker host's place (default: the node with that hostname or address)", "HOST=NODE");
 
-    internal Option<bool> Logins { get; } = Flags.Switch("--with-registry-auth", "Give the services your registry logins");
+    internal Option<bool> Logins { get; } = Flags.Switch("--with-registry-auth", "Give the services your registry credentials");
 
     internal Option<bool> DryRun { get; } = Flags.Switch("--dry-run", "Show the plan, and change nothing");
 

@@ -1,20 +1,18 @@
-using System.Text.RegularExpressions;
-
 namespace Orchestrator.Tests.Acceptance.Manual;
 
-/// <summary>Runs the commands of the README and of the tutorial as they are written, and checks what the pages promise.</summary>
-public sealed partial class PageTests
+/// <summary>Runs the commands of the README and of the guide as they are written, and checks what the pages promise.</summary>
+public sealed class PageTests
 {
     [Fact]
     public async Task The_readme_gives_a_site_with_HTTPS_a_standby_copy_and_a_demo_that_leaves_nothing()
     {
         using var work = new ScratchFolder();
-        await using var lab = await LabCluster.UpAsync(3, "--subnet", ReaderLab.Subnet);
+        await using var lab = await LabCluster.UpAsync(3, "--subnet", ReaderLab.Subnet, "--apart", "--no-firewall");
         var reader = new ReaderLab(lab, work);
         await reader.PrepareAsync("nginx:1", "postgres:17");
         await reader.Workstation.RunAsync("sh -c 'mkdir lib && mount --bind lib /var/lib'"); // a data root cannot be on an overlay
 
-        Assert.Matches("GET .* -> Hello", await reader.FollowAsync("README.md", $"ORCH_HOST=unix://{lab.Socket("host1")}"));
+        Assert.Matches("GET .* -> Hello", await reader.FollowAsync("README.md", "clone", await reader.MakeReleaseAsync()));
 
         await lab.Orch().EventuallyAsync("service ls --format {{.Replicas}}", "^1/1\n3/3$");
         await reader.Workstation.EventuallyAsync("curl -fsS https://shop.example/", "^Welcome to nginx");
@@ -24,25 +22,24 @@ public sealed partial class PageTests
     }
 
     [Fact]
-    public async Task The_tutorial_leads_from_an_empty_server_to_a_site_that_is_backed_up_and_monitored()
+    public async Task The_guide_leads_from_an_empty_server_to_a_site_that_survives_the_loss_of_all_servers()
     {
         using var work = new ScratchFolder();
-        await using var lab = await LabCluster.UpAsync(3, "--subnet", ReaderLab.Subnet, "--apart", "--no-firewall");
+        await using var lab = await LabCluster.UpAsync(4, "--subnet", ReaderLab.Subnet, "--apart", "--no-firewall");
         var reader = new ReaderLab(lab, work);
         await reader.PrepareAsync("postgres:17", "python:3.13-slim");
+        var (release, workstation) = (await reader.MakeReleaseAsync(), reader.Workstation);
 
-        var printed = await reader.FollowAsync("docs/tutorial.md", await reader.MakeReleaseAsync());
+        await reader.FollowAsync("docs/guide/quick-start.md", "/var/root", release);
+        string[] pages = ["web-app", "three-servers", "https", "databases", "backups", "deploys", "team", "servers", "troubleshooting"];
+        foreach (var page in pages)
+            await reader.FollowAsync($"docs/guide/{page}.md", "/var/root/shop", release);
 
-        Assert.Matches("(?ms)^It works.$.*^The servers share a private network.$", printed);
-        // Each visit is counted, through the move and the restore. The third is that of report.sh.
-        Assert.Equal(
-            ["Hello 1", "Welcome 2", "Welcome 4", "Welcome 5"], Visit().Matches(printed).Select(visit => visit.Result("${word} ${count}")));
-        var workstation = reader.Workstation;
-        foreach (var host in lab.Hosts)
-            await workstation.EventuallyAsync($"curl -fsS --connect-to ::{host}: https://shop.example/", "^Welcome");
+        foreach (var host in lab.Hosts.Take(3))
+            await workstation.EventuallyAsync($"curl -fsS --connect-to ::{host}: https://shop.example/", "^Hello, visitor ([89]|..+)\\.");
         await workstation.ShowsAsync("orch setup root@node1.shop.example root@node3.shop.example", "^Nothing to change");
         await workstation.RefusedAsync("curl -sS --max-time 2 node1.shop.example:2377", "timed out|Timeout");
-        foreach (var (folder, password, host) in new[] { ("backups", "backup", "db_data"), ("swarm-backups", "swarm", "@swarm") })
+        foreach (var (folder, password, host) in new[] { ("backups", "backup", "shop_data"), ("swarm-backups", "swarm", "@swarm") })
         {
             await workstation.ShowsAsync(
                 $"sh -c 'restic --no-lock -r /home/shop/{folder} -p ~/cluster/{password}_password snapshots --json "
@@ -50,16 +47,11 @@ public sealed partial class PageTests
                 $"^{host}$");
         }
 
-        await workstation.ShowsAsync("sh -c 'ORCH_TOKEN=$(cat ~/cluster/ci_token) orch service ls --format {{.Name}}'", "^shop_web$");
-
+        await workstation.RefusedAsync("sh -c 'ORCH_TOKEN=$(cat ~/cluster/ci_token) orch service logs staging_web'", "staging_web");
         var pings = await File.ReadAllTextAsync(work.At("pings.log"));
         Assert.Matches("/alerts .*\"test\":true", pings);
-        Assert.Matches("/ping/KEY/fail .*broken", pings);
-        File.Delete(work.At("pings.log"));
-        await reader.Login("host2").RunAsync("sh -c 'find /etc/crontab /etc/cron.d -type f ! -name orch-report -delete && cron'");
-        await workstation.EventuallyAsync("cat pings.log", "/ping/KEY .*Nothing needs a person");
-    }
+        Assert.Matches("/ping/KEY", pings);
 
-    [GeneratedRegex(@"^(?<word>Hello|Welcome) from .* Visit (?<count>\d+)\.$", RegexOptions.Multiline)]
-    private static partial Regex Visit();
+        await reader.FollowAsync("docs/guide/recovery.md", "/var/root/shop", release);
+    }
 }

@@ -1,8 +1,8 @@
 namespace Orchestrator.Tests.Acceptance.Manual;
 
 /// <summary>
-/// Gives a lab the tutorial's names and addresses. apt, ssh, ufw, cron and restic are the real programs, on hosts that have their own
-/// /etc, /usr and /var. The switch is the workstation, and also Debian's mirror, the storage and the monitoring service.
+/// Gives a lab the guide's names and addresses. apt, ssh, ufw, cron and restic are the real programs, on hosts that have their own
+/// /etc, /usr and /var. The switch is the workstation, and also Debian's mirror, the storage, the Git server and the monitor.
 /// </summary>
 /// <remarks>
 /// Unlike a reader's: <c>./orch</c> compiles nothing, and <c>./test</c> does nothing. The lab starts the daemons, and
@@ -52,19 +52,14 @@ internal sealed class ReaderLab(LabCluster lab, ScratchFolder work)
         return $"ORCH_RELEASE={work.At("release")}";
     }
 
-    /// <summary>Runs a page's commands on the workstation, and returns what they print.</summary>
-    internal async Task<string> FollowAsync(string page, params string[] variables)
-    {
-        await File.WriteAllTextAsync(work.At("page.sh"), PageScript.From(await File.ReadAllTextAsync(Checkout.At(page))).Replace(
+    /// <summary>Runs a page's commands in a directory of the workstation, and returns what they print.</summary>
+    internal Task<string> FollowAsync(string page, string directory, string variable) => PageScript.FollowAsync(
+        Workstation.With($"env -C {directory} {variable}"), page, work,
+        script => script.Replace(
             "--acme-directory letsencrypt", $"--acme-directory https://acme.example:14000/dir --acme-ca {authority.ServerCertificate}",
             StringComparison.Ordinal));
-        string[] command = [.. Workstation.Prefix, "env", "-C", "clone", .. variables, "sh", "-c", "bash ../page.sh 2>&1"];
-        var ran = await Shell.RunAsync(command[0], command[1..], limit: TimeSpan.FromMinutes(15));
-        Assert.True(ran.ExitCode == 0, $"{page} ended with {ran.ExitCode}:\n{string.Join('\n', ran.Output.Split('\n').TakeLast(30))}");
-        return ran.Output;
-    }
 
-    /// <summary>The reader's clone and key, and a mirror with the packages of the tutorial that this machine lacks.</summary>
+    /// <summary>The reader's clone and key, and a mirror with the packages of the guide that this machine lacks.</summary>
     private Task<string> MakeFilesAsync() => CommandRunner.Machine.WithInput($$"""
         cd {{work.Path}}
         chmod 755 .

@@ -1,6 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Setup;
 
-/// <summary>The tutorial's test has the real ssh, apt and ufw, and a private network. Here the servers are at three providers.</summary>
+/// <summary>The guide's test has the real ssh, apt and ufw, and a private network. Here the servers are at three providers.</summary>
 public sealed class SetupTests
 {
     [Fact]

@@ -13,6 +13,8 @@ namespace Orchestrator.Tests.Unit.Architecture;
 /// </summary>
 public sealed partial class DocumentTests
 {
+    private const string Index = "docs/README.md";
+
     private static readonly DocumentPage[] Written = [.. DocumentPage.All.Where(page => !page.IsGenerated)];
 
     [Fact]
@@ -59,10 +61,53 @@ public sealed partial class DocumentTests
 
     /// <summary>The page of a single command is listed by the index of commands.</summary>
     [Fact]
-    public void The_readme_lists_every_page() => Assert.Empty(
-        DocumentPage.All.Skip(1).Select(page => page.Name)
+    public void The_index_lists_every_page() => Assert.Empty(
+        DocumentPage.All.Select(page => page.Name)
+            .Where(name => name.StartsWith("docs/", StringComparison.Ordinal) && name != Index)
             .Where(name => !name.StartsWith("docs/reference/commands/", StringComparison.Ordinal))
-            .Except(Link().Matches(DocumentPage.All[0].Text).Select(link => link.Groups["file"].Value), StringComparer.Ordinal));
+            .Except(
+                Link().Matches(File.ReadAllText(Checkout.At(Index))).Select(link => $"docs/{link.Groups["file"].Value}"),
+                StringComparer.Ordinal));
+
+    [Fact]
+    public void The_readme_is_short()
+    {
+        var readme = DocumentPage.All[0].Text;
+        Assert.InRange(readme.Count(c => c == '\n'), 1, 80);
+        Assert.InRange(Link().Count(readme), 1, 12);
+    }
+
+    [Fact]
+    public void The_guide_is_short() => Assert.InRange(
+        DocumentPage.All.Where(page => page.IsGuide).SelectMany(page => page.Text.Split(' ', '\n')).Count(word => word.Length > 0),
+        1, 20_000);
+
+    /// <summary>The acceptance tests run <c>sh</c> blocks, save named files, and look for the lines of <c>text</c> blocks.</summary>
+    [Fact]
+    public void The_guide_has_only_blocks_that_its_test_uses() => AssertNone(
+        from page in DocumentPage.All
+        where page.IsGuide
+        from block in page.Blocks
+        where block.Text.Length == 0 || (block.Language is not ("sh" or "text") && !FileName().IsMatch(block.Text))
+        select $"{page.Name}: no test uses the block after '{block.Introduction}'");
+
+    [Fact]
+    public void Every_page_of_the_guide_is_named_by_an_acceptance_test()
+    {
+        var tests = string.Concat(Directory.GetFiles(Checkout.At("tests/acceptance/Manual"), "*Tests.cs").Select(File.ReadAllText));
+        Assert.All(
+            DocumentPage.All.Where(page => page.IsGuide),
+            page => Assert.Matches($"[\"/]{Path.GetFileNameWithoutExtension(page.Name)}[\".]", tests));
+    }
+
+    [Fact]
+    public void The_guide_and_the_reference_name_no_earlier_version() => AssertNone(
+        from page in Written
+        where !page.IsForDevelopers && page.Name != "docs/upgrade.md"
+        from mention in VersionMention().Matches(page.Text)
+        let version = Version.Parse(mention.Groups["version"].Value)
+        where version < Version.Parse(Release.Version) && ReleasedLists.Versions("commands").Contains(version)
+        select $"{page.Name}: '{mention.Value}' belongs in docs/upgrade.md");
 
     [Fact]
     public void Only_pages_for_developers_name_the_sources() => AssertNone(
@@ -146,9 +191,12 @@ public sealed partial class DocumentTests
     [GeneratedRegex(@"\]\((?<file>[^)#\s:]*)(#(?<heading>[^)\s]+))?\)", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Link();
 
-    [GeneratedRegex(@"(?<![\w./-])(?<page>docs/(design/|reference/)?[a-z-]+\.md)(#(?<heading>[a-z0-9-]+))?",
+    [GeneratedRegex(@"(?<![\w./-])(?<page>docs/(design/|guide/|reference/)?[a-z-]+\.md)(#(?<heading>[a-z0-9-]+))?",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex PageMention();
+
+    [GeneratedRegex(@"\A# [A-Za-z.]+\n", RegexOptions.CultureInvariant)]
+    private static partial Regex FileName();
 
     /// <summary>A user who builds a program has to name its project.</summary>
     [GeneratedRegex(@"(?<!dotnet publish )\bsrc/[A-Z][\w./-]*", RegexOptions.CultureInvariant)]

@@ -138,7 +138,7 @@ public sealed partial class LimitTableTests
     [Fact]
     public void Every_number_of_the_table_is_that_of_its_constant()
     {
-        var table = File.ReadLines(Checkout.At("docs/limits.md")).SkipWhile(line => !line.StartsWith('|'))
+        var table = File.ReadLines(Checkout.At("docs/reference/limits.md")).SkipWhile(line => !line.StartsWith('|'))
             .TakeWhile(line => line.StartsWith('|')).Skip(2)
             .Select(line => line.Split('|', StringSplitOptions.TrimEntries)).ToList();
         Assert.Equal(Rows.Length, table.Count);

@@ -2,13 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace Orchestrator.Tests.Unit.Architecture;
 
-/// <summary>The table in docs/security.md promises only what a test checks.</summary>
+/// <summary>The table in docs/design/threat-model.md promises only what a test checks.</summary>
 public sealed partial class ThreatModelTests
 {
     [Fact]
     public void Every_row_of_the_threat_model_names_tests_that_exist()
     {
-        var rows = File.ReadLines(Checkout.At("docs/security.md")).SkipWhile(line => line != "| who | may | may not | tests |").Skip(2)
+        var rows = File.ReadLines(Checkout.At("docs/design/threat-model.md"))
+            .SkipWhile(line => line != "| who | may | may not | tests |").Skip(2)
             .TakeWhile(line => line.StartsWith('|')).Select(line => line.Split('|')).ToList();
         var files = Directory.EnumerateFiles(Checkout.At("tests"), "*Tests.cs", SearchOption.AllDirectories)
             .ToLookup(Path.GetFileNameWithoutExtension, StringComparer.Ordinal);

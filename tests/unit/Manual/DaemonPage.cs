@@ -13,7 +13,7 @@ internal static class DaemonPage
         return Markdown.Title("daemon.json") + """
             The keys of `/etc/orch/daemon.json`, each with the flag of `orch daemon` that sets the same. A flag wins over the file. A dot
             leads into an inner object: `proxies.no-proxy` is `{"proxies": {"no-proxy": "…"}}`. The keys marked under *reload* take effect
-            with `systemctl reload orch`, and the others with a restart. [Operations](../operations.md#configure-a-daemon) has the steps.
+            with `systemctl reload orch`, and the others with a restart. [Operations](operations.md#configure-a-daemon) has the steps.
 
 
             """

@@ -20,7 +20,9 @@ internal sealed partial record DocumentPage(string Name, string Text)
     internal bool IsForDevelopers =>
         Name is "ARCHITECTURE.md" or "CONTRIBUTING.md" || Name.StartsWith("docs/design/", StringComparison.Ordinal);
 
-    internal bool IsGenerated => Name.StartsWith("docs/reference/", StringComparison.Ordinal);
+    internal bool IsGenerated => Text.Contains("<!-- Generated from the code.", StringComparison.Ordinal);
+
+    internal bool IsGuide => Name.StartsWith("docs/guide/", StringComparison.Ordinal);
 
     internal IEnumerable<FencedBlock> Blocks => Fence().Matches(Text).Select(block => new FencedBlock(
         block.Groups["language"].Value, block.Groups["text"].Value, Text[..block.Index].TrimEnd().Split("\n\n")[^1]));

@@ -20,10 +20,10 @@ internal static partial class ProblemPage
             : type.Code.StartsWith("Task", StringComparison.Ordinal) ? "Tasks"
             : "The cluster, nodes, services and routes");
         return Markdown.Title("Problems")
-            + "These are the codes that [`orch problems`](../problems.md) shows. Words in capitals stand for arguments, and ERROR for\n"
-            + "the text of a node or a program. A problem of tasks is critical while no task of its service serves. A past problem ends\n"
+            + "These are the codes that [`orch problems`](alerts.md) shows. Words in capitals stand for arguments, and ERROR for\n"
+            + "the text of a node or a program. A problem of tasks is critical while its service gets no traffic. A past problem ends\n"
             + "when it is acknowledged, and an event is a past problem that is announced once.\n"
-            + "[Monitoring](../monitoring.md#conditions) says when a node raises each condition.\n\n"
+            + "[Monitoring](monitoring.md#conditions) says when a node raises each condition.\n\n"
             + string.Concat(groups.OrderBy(group => group.Key, StringComparer.Ordinal).Select(
                 group => $"## {group.Key}\n\n"
                     + Markdown.Table(["code", "severity", "summary", "message", "advice", "command"], group.Select(Row))));

@@ -50,7 +50,7 @@ internal static partial class HistoryCommand
 
     /// <summary>The flag <c>--to</c> of the rollback commands.</summary>
     internal static Option<string?> ToFlag(string noun) =>
-        Flags.Text("--to", $"Version to go back to, from \"orch {noun} history\" (default: the previous one)", "uint");
+        Flags.Text("--to", $"Version to go back to, from \"orch {noun} history\" (default: the previous version)", "uint");
 
     private static string Action(HistoryEntry entry) => entry.Cause.ToWireName().Replace('_', ' ')
         + (entry.RestoredNumber is { } number ? FormattableString.Invariant($" to {number}") : "");

@@ -102,8 +102,8 @@ internal static class ProblemCommands
     private static Command Silence(Shell shell)
     {
         var (code, subject) = (new Argument<string>("CODE"), new Argument<string?>("SUBJECT") { Arity = ArgumentArity.ZeroOrOne });
-        var period = Flags.Text("--for", "Length of the silence, such as 2h; 0 ends it");
-        return new Command("silence", "Keep a problem of one subject, or of all, out of alerts and lists for a time")
+        var period = Flags.Text("--for", "Length of the silence, such as 2h; 0 ends the silence");
+        return new Command("silence", "Keep a problem of one subject, or of all subjects, out of alerts and lists for a time")
             .WithAction(shell, [code, subject, period], (call, stop) =>
         {
             var length = GoDuration.Parse(call.Get(period) ?? throw new CommandException("--for is required: a duration such as 2h"))

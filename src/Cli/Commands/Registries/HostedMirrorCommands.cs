@@ -17,7 +17,7 @@ internal static class HostedMirrorCommands
     private static Command Add(Shell shell)
     {
         var address = Flags.Text("--address", "Ask here instead of at the registry's own address", "http(s)://host[:port]");
-        var registry = new Argument<string>("REGISTRY") { Description = "As images name it, such as docker.io or registry.example:5000" };
+        var registry = new Argument<string>("REGISTRY") { Description = "Registry to mirror, such as docker.io or registry.example:5000" };
         return new Command("add", "Mirror a registry. Every node then gets its images through the cluster")
             .WithAction(shell, [address, registry], async (call, stop) =>
         {

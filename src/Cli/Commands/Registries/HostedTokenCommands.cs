@@ -17,7 +17,7 @@ internal static class HostedTokenCommands
     {
         var push = Flags.Switch("--push", "Also allow to push and delete");
         var repositories = Flags.Text("--repository", "Allow only this repository, or a folder such as team/*", "name");
-        var note = new Argument<string?>("NAME") { Arity = ArgumentArity.ZeroOrOne, Description = "A note about its use" };
+        var note = new Argument<string?>("NAME") { Arity = ArgumentArity.ZeroOrOne, Description = "A note about the token's use" };
         return new Command("create", "Create a token and print it. It is shown only once")
             .WithAction(shell, [push, repositories, note], async (call, stop) =>
         {

@@ -21,7 +21,7 @@ internal sealed class RouteFlags
     internal static RouteFlags ForCreate() => new(Flags.List("--route", $"Serve a host name by HTTPS ({Syntax})", "route"), null);
 
     internal static RouteFlags ForUpdate() => new(
-        Flags.List("--route-add", $"Add a route, or replace the one of its host and path ({Syntax})", "route"),
+        Flags.List("--route-add", $"Add a route, or replace the route with the same host and path ({Syntax})", "route"),
         Flags.List("--route-rm", "Remove a route by its host and path", "route"));
 
     /// <summary>An extension without routes removes the old ones; none at all would keep them.</summary>

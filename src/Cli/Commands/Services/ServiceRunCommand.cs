@@ -18,7 +18,7 @@ internal static class ServiceRunCommand
     {
         var detach = Flags.Switch("--detach", "Print the run's number and exit instead of waiting for its result", "-d");
         var quiet = Flags.Quiet("Suppress the run's output");
-        var cancel = Flags.Switch("--cancel", "End the job's run in progress instead of starting one; the run counts as failed");
+        var cancel = Flags.Switch("--cancel", "End the job's run in progress instead of starting a run; the run counts as failed");
         var name = Flags.One("SERVICE");
         var oneOff = new OneOffCommand();
         return new Command("run", "Run a job now, or a command like a service's task")

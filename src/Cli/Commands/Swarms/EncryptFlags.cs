@@ -21,7 +21,7 @@ internal sealed class EncryptFlags
     };
 
     private readonly Option<string?> port = Flags.Text(
-        "--encrypt-port", "UDP port of WireGuard, which also uses the next one (default 51820)", "uint");
+        "--encrypt-port", "UDP port of WireGuard, which also uses the next port (default 51820)", "uint");
 
     private readonly Option<string?> expiry = Flags.Text(
         "--encrypt-key-expiry", "Age at which the nodes' WireGuard keys are rotated (ns|us|ms|s|m|h) (default 720h)", "duration");

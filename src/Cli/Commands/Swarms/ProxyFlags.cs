@@ -15,13 +15,13 @@ internal sealed class ProxyFlags
         "--acme-directory", $"Order the routes' certificates here, and accept the terms of service (URL, letsencrypt, letsencrypt-staging, {Off})", "url");
     private readonly Option<string?> email = Flags.Text("--acme-email", $"Contact for the certificate authority, or {Off}", "address");
     private readonly Option<string?> roots = Flags.Text(
-        "--acme-ca", $"Root certificates in PEM for the authority's own HTTPS ({Off}: the host's)", "file");
+        "--acme-ca", $"Root certificates in PEM for the CA's own HTTPS ({Off}: the host's)", "file");
     private readonly Option<string?> hook = Flags.Text(
         "--acme-dns-hook", $"Program in the managers' folder of hooks that sets DNS records, or {Off}", "name");
     private readonly Option<string?> provider = Flags.Text(
         "--acme-dns", $"Set DNS records at this provider, by its name in lexicon (such as cloudflare), or {Off}", "provider");
     private readonly Option<string?> login = Flags.Text(
-        "--acme-dns-env", $"Secret with the provider's login, as lines LEXICON_NAME=VALUE, or {Off}", "secret");
+        "--acme-dns-env", $"Secret with the provider's credentials, as lines LEXICON_NAME=VALUE, or {Off}", "secret");
     private readonly Option<string?> binding = Flags.Text(
         "--acme-eab", $"External account binding: the key identifier, and the secret with the HMAC key; or {Off}", "kid:secret");
     private readonly Option<int?> httpPort = Flags.Integer("--proxy-http-port", "Port of the routes for HTTP (default 80)", "port");

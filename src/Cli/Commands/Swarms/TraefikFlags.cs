@@ -11,7 +11,7 @@ namespace Orchestrator.Cli.Commands.Swarms;
 internal sealed class TraefikFlags
 {
     private readonly Option<string[]> files = Flags.List(
-        "--traefik-config", "Take middlewares and entry points from Traefik's YAML files, in place of the earlier ones, or none", "file");
+        "--traefik-config", "Take middlewares and entry points from Traefik's YAML files, replacing the present options, or none", "file");
     private readonly Option<string[]> options = Flags.List(
         "--traefik-option", "Set one option of Traefik's configuration, as its flag spells it", "key=value");
 

@@ -14,7 +14,7 @@ internal static class VolumeBackupCommand
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the backup to end", "-d");
         var init = Flags.Switch("--init", "Go on without the snapshots of a repository that has vanished, and create it again");
         var name = Flags.One("VOLUME");
-        return new Command("backup", "Back up a volume now, with the other volumes of its tasks. No period removes these snapshots")
+        return new Command("backup", "Back up a volume now, with the other volumes of its tasks. The snapshots do not expire")
             .WithAction(shell, [detach, init, name], async (call, stop) =>
         {
             var path = EngineClient.Query($"{VolumeQueries.PathOf(call.Get(name))}/backup", ("init", call.Get(init) ? "1" : null));

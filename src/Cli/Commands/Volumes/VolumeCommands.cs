@@ -36,7 +36,7 @@ internal static class VolumeCommands
     {
         var (filter, format, quiet) = (Flags.Filter(), Flags.Format(), Flags.Quiet("Only display volume names"));
         var cluster = Flags.Switch("--cluster", "Display only cluster volumes, and use cluster volume list formatting");
-        var owned = Flags.Switch("--owned", "List the volumes that belong to slots, on all nodes (on a manager)");
+        var owned = Flags.Switch("--owned", "List the volumes that belong to replicas, on all nodes (on a manager)");
         var all = Flags.Switch("--all", "List the volumes and copies of all nodes, and measure them (on a manager)", "-a");
         return new Command("ls", "List volumes").Also("list")
             .WithAction(shell, [filter, format, quiet, all, owned, cluster], async (call, stop) =>

@@ -18,7 +18,7 @@ internal static class VolumeMoveCommand
         var rate = Flags.Text("--rate", "Limit the copy while the tasks still run, in bytes per second (such as 20m)", "bytes");
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the move to end", "-d");
         var (name, node) = (Flags.One("VOLUME"), Flags.One("NODE"));
-        return new Command("move", "Move a volume and its tasks to another node; naming its own node cancels a move").WithAction(
+        return new Command("move", "Move a volume and its tasks to another node; naming its present node cancels a move").WithAction(
             shell, [rate, detach, name, node], async (call, stop) =>
         {
             var limit = FlagValues.Parse(call, rate, ByteSizes.Parse) ?? 0;

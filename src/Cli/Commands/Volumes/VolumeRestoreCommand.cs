@@ -11,7 +11,7 @@ internal static class VolumeRestoreCommand
     {
         var repository = new RepositoryFlags("Restore on this node (default: the volume's node, unless that is lost)");
         var of = Flags.Text("--of", "Restore a backup of this other volume, such as production's into staging", "volume");
-        var only = Flags.Switch("--only", "Leave the other volumes of its tasks as they are");
+        var only = Flags.Switch("--only", "Restore only this volume, and not the other volumes of its tasks");
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the restore to end", "-d");
         var name = Flags.One("VOLUME");
         var wanted = new Argument<string?>("SNAPSHOT") { Arity = ArgumentArity.ZeroOrOne };

@@ -22,7 +22,7 @@ export const activate = node => act(`${nodeName(node.ID)} takes tasks again`,
 
 export const drain = node => ask({
     title: `Drain ${nodeName(node.ID)}?`, action: 'Drain', done: `${nodeName(node.ID)} is drained`,
-    text: 'Its tasks move to other nodes that have the capacity, and it gets no new ones until you activate it.',
+    text: 'The tasks move to other nodes that have room. This node gets no new tasks until you activate it.',
     fields: () => prediction({ drain: node.ID }),
     same: `orch node update --availability drain ${quote(nodeName(node.ID))}`,
     run: () => update(node, () => ({ Availability: 'drain' })),
@@ -74,6 +74,6 @@ async function demote(node) {
 
 export const backUpCluster = () => ask({
     title: 'Back up the cluster now?',
-    text: 'Its services, secrets and settings are saved in its repository. Volumes have their own backups.',
+    text: 'The cluster’s services, secrets and settings are saved. Volumes have their own backups.',
     action: 'Back up', same: 'orch swarm backup', done: 'The cluster is backed up', run: () => post('/orch/swarm/snapshots'),
 });

@@ -14,7 +14,7 @@ export const acknowledge = problem => act('The problem is acknowledged',
 
 export const silence = problem => ask({
     title: `Silence this problem of ${problem.Subject}?`, action: 'Silence', done: 'The problem is silenced',
-    text: 'It stays in the list, but counts as none and sends no alerts.',
+    text: 'The problem stays in the list, but is not counted and sends no alerts.',
     fields: () => h('label', 'For',
         h('select', { name: 'hours' }, periodsInHours.map(hours => h('option', { value: String(hours) }, span(hours * 3600))))),
     same: ({ hours }) => `orch problems silence --for ${quote(hours)}h ${quote(problem.Code)} ${quote(problem.Subject)}`,

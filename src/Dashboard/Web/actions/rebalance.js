@@ -24,14 +24,14 @@ export async function rebalance() {
     }
     ask({
         title: `Move ${count(moves.length, 'task')}?`, action: 'Rebalance', isWide: true,
-        text: 'Each new task serves before the old one stops, and only a few move at a time.',
+        text: 'Each new task gets traffic before the old task stops, and only a few move at a time.',
         fields: () => [
             moveTable('preview', moves.slice(0, maxMoves), false),
             moves.length > maxMoves && h('p.soft', `and ${count(moves.length - maxMoves, 'more move')}`),
             stays.slice(0, maxStays).map(stay => h('p.soft', h('b', stay.ServiceName), ` stays: ${stay.Reason}`)),
             stays.length > maxStays && h('p.soft', `and ${count(stays.length - maxStays, 'more service')}`),
         ],
-        note: preview.IsPartial && 'These are the most moves of one run. Rebalance again afterwards.',
+        note: preview.IsPartial && 'One run cannot make more moves than these. Rebalance again afterwards.',
         same: 'orch rebalance', done: 'The tasks are moving',
         run: () => post('/orch/rebalance', { Digest: preview.Digest }),
     });

@@ -7,7 +7,7 @@ import { h } from '../lib/view.js';
 import { ask } from '../parts/dialog.js';
 import { changeList, settingList } from '../parts/difference.js';
 
-const outdated = name => new Error(`${name} has changed since this difference was made. Close this, and look at the new one.`);
+const outdated = name => new Error(`${name} has changed since this difference was made. Close this dialog, and look at the new difference.`);
 
 /** To the service's previous spec, which skips versions that never proved themselves. */
 export function rollBack(service) {
@@ -15,7 +15,7 @@ export function rollBack(service) {
     const settings = changes(service.Spec, service.PreviousSpec);
     ask({
         title: `Roll back ${name}?`, action: 'Roll back', isWide: true,
-        text: settings.length > 0 ? 'It returns to its previous version:' : 'Its previous version has the same settings.',
+        text: settings.length > 0 ? 'The service returns to its previous version:' : 'The previous version has the same settings.',
         fields: () => settingList(settings),
         same: `orch service rollback ${quote(name)}`, done: `${name} returns to its previous version`,
         run: async () => {

@@ -38,7 +38,7 @@ export function scale(service) {
 }
 
 export const setImage = service => askToUpdate(service, {
-    title: `Change the image of ${service.Spec.Name}`, text: 'Its tasks are replaced as its update settings say.',
+    title: `Change the image of ${service.Spec.Name}`, text: 'The tasks are replaced as the update settings say.',
     fields: () => field('Image', 'image', image(service.Spec.TaskTemplate.ContainerSpec?.Image), { required: true }),
     flags: values => ['--image', values.image.trim()],
     change: (spec, values) => spec.TaskTemplate.ContainerSpec.Image = values.image.trim(),
@@ -46,7 +46,7 @@ export const setImage = service => askToUpdate(service, {
 
 /** A forced update starts no run of a job that has a schedule. */
 export const restart = service => service.ScheduleStatus ? runNow(service) : askToUpdate(service, {
-    title: `Restart ${service.Spec.Name}?`, text: 'Each task is replaced by a new one, as the update settings say.', action: 'Restart',
+    title: `Restart ${service.Spec.Name}?`, text: 'Each task is replaced by a new task, as the update settings say.', action: 'Restart',
     note: null, done: `${service.Spec.Name} restarts`, flags: () => ['--force'],
     change: spec => spec.TaskTemplate.ForceUpdate = (spec.TaskTemplate.ForceUpdate ?? 0) + 1,
 });
@@ -59,12 +59,12 @@ export const resume = control('resume', 'goes on');
 export const promote = control('promote', 'goes on to all replicas');
 
 export const runNow = ({ ID: id, Spec: { Name: name } }) => ask({
-    title: `Run ${name} now?`, text: 'It runs once, beside any schedule that it has.', action: 'Run',
+    title: `Run ${name} now?`, text: 'The job runs once now. Its schedule does not change.', action: 'Run',
     same: `orch service run ${quote(name)}`, done: `A run of ${name} is queued`, run: () => post(`/orch/services/${id}/run`),
 });
 
 export const removeService = ({ ID: id, Spec: { Name: name } }) => ask({
-    title: `Remove ${name}?`, text: 'Its tasks stop, and their logs are deleted. Volumes stay.', action: 'Remove', name,
+    title: `Remove ${name}?`, text: 'The service’s tasks stop, and their logs are deleted. Volumes stay.', action: 'Remove', name,
     same: `orch service rm ${quote(name)}`, done: `${name} is removed`,
     run: async () => {
         await remove(`/services/${id}`);

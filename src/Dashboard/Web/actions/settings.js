@@ -64,7 +64,8 @@ export const setVariable = service => askToUpdate(service, {
 export const testText = ([kind, ...words] = []) => kind === 'CMD' ? joinWords(words) : words.join(' ');
 
 export const setHealthCheck = service => askToUpdate(service, {
-    title: `Change the health check of ${service.Spec.Name}`, text: 'A shell in the container runs it. An empty field turns the check off.',
+    title: `Change the health check of ${service.Spec.Name}`,
+    text: 'A shell in the container runs the command. An empty field turns the check off.',
     fields: () => field('Command', 'test', testText(service.Spec.TaskTemplate.ContainerSpec.Healthcheck?.Test)),
     flags: ({ test }) => test.trim() ? ['--health-cmd', test] : ['--no-healthcheck'],
     change: ({ TaskTemplate: { ContainerSpec: container } }, { test }) =>

@@ -44,7 +44,7 @@ export function restore({ Volume: { Name: name }, Group: group }, snapshot) {
         .filter(volume => group?.includes(volume.Name) && volume.Policy?.Backup && !volume.Policy.Backup.Dump).map(volume => volume.Name);
     ask({
         title: `Restore ${name}?`, name, action: 'Restore', done: `${name} is being restored`,
-        text: `After the download its tasks stop, and start again with the data of ${source}. They will not see later writes.`
+        text: `After the download, the tasks stop, and start again with the data of ${source}. They will not see later writes.`
             + (others.length > 0 ? ` The same goes for ${others.join(', ')}.` : ''),
         same: snapshot ? `orch volume restore ${quote(name)} ${quote(snapshot.ID.slice(0, 8))}` : `orch volume restore ${quote(name)}`,
         run: async () => {
@@ -57,6 +57,6 @@ export function restore({ Volume: { Name: name }, Group: group }, snapshot) {
 export const abandon = ({ Volume: { Name: name } }) => ask({
     title: `Abandon the data of ${name}?`, name, action: 'Abandon', same: `orch volume abandon ${quote(name)}`,
     done: `${name} is abandoned`,
-    text: 'Its tasks go on without the data that they cannot reach. If its node is lost, they start on an empty volume.',
+    text: 'The tasks go on without the data that they cannot reach. If the volume’s node is lost, they start on an empty volume.',
     run: () => request(name, 'abandon'),
 });

@@ -27,7 +27,7 @@ export function open(view) {
     view.show(() => {
         const node = live.nodes.get(view.params.id);
         if (!node)
-            return waiting() ?? head({ parents, title: 'This node does not exist', about: 'It may have left the cluster.' });
+            return waiting() ?? head({ parents, title: 'This node does not exist', about: 'The node may have left the cluster.' });
         const slots = slotsByNode().get(node.ID) ?? [];
         const { Spec: spec, Status: status } = node;
         const labels = Object.entries(spec.Labels ?? {});

@@ -51,7 +51,7 @@ function certificate(rows) {
 // Headers are shown without their values, which may be credentials.
 const options = ({ Route: route, Backends: backends = [] }) =>
     card(`Path ${route.Path ?? '/'}${route.Match === 'exact' ? ' (exact)' : ''}`, null, facts([
-    ['Redirects to', route.Redirect], ['Port', !route.Redirect && (route.Port ?? 'The one that the program opens')],
+    ['Redirects to', route.Redirect], ['Port', !route.Redirect && (route.Port ?? 'The port that the program opens')],
     ['Backends', backends.slice(0, 20).join(', ')], ['Allowed clients', route.Allow?.join(', ') ?? 'All'],
     ['Basic authentication', route.BasicAuth && (route.BasicAuth.Secret ? `Users of the secret ${route.BasicAuth.Secret}` : 'On')],
     ['Rate limit', route.RateLimit && `${route.RateLimit.Requests} requests in ${span(route.RateLimit.Period / 1e9)}`],

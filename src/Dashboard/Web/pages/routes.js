@@ -18,7 +18,7 @@ export function open(view) {
             head({ title, about: 'Requests count from the start of the proxies. An error is a status of 500 or more.' }),
             errorNote(error),
             problemList(problemsOf(problems(), 'route')),
-            value !== undefined && routeTable(rows, traffic, 'No service has a route. This gives one a name with HTTPS:'),
+            value !== undefined && routeTable(rows, traffic, 'No service has a route. This gives a service a name with HTTPS:'),
             value?.length === 0 && command('orch service update --route-add shop.localhost SERVICE'),
         ];
     });

@@ -135,7 +135,7 @@ function network(service, networkName) {
                 address.Addr && [' or ', h('code', address.Addr.split('/')[0])], '.'],
         ]),
     ];
-    return rows.length > 0 ? facts(rows) : h('p.empty', 'It publishes no port, and is on no network with other services.');
+    return rows.length > 0 ? facts(rows) : h('p.empty', 'This service publishes no port, and shares no network with other services.');
 }
 
 const taskTone = task => hasFailed(task) ? 'fails' : isRunning(task) ? 'runs' : hasEnded(task) ? 'ended' : 'starts';
@@ -146,4 +146,4 @@ const history = service => table('history', live.tasksOf(service.ID), [
     { name: 'Node', by: task => nodeName(task.NodeID), show: task => task.NodeID && nodeLink(task.NodeID) },
     { name: 'State', by: task => task.Status.State, show: task => tag({ word: capitalized(task.Status.State), tone: taskTone(task) }) },
     { name: 'Error', show: task => task.Status.Err },
-], { key: task => task.ID, label: `Tasks of ${service.Spec.Name}`, empty: 'It has had no tasks yet.' });
+], { key: task => task.ID, label: `Tasks of ${service.Spec.Name}`, empty: 'This service has had no tasks yet.' });

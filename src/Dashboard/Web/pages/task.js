@@ -29,7 +29,7 @@ export function open(view) {
         const task = live.tasks.get(id);
         if (!task)
             return waiting() ?? head({
-                title: 'This task is gone', about: 'Its service was removed, or it has left the history of its service.',
+                title: 'This task is gone', about: 'The task’s service was removed, or no longer lists this task.',
             });
         const [{ Status: status }, service, spec] = [task, live.services.get(task.ServiceID), full.value?.Spec];
         const current = service && slotsOf(service).map(slot => slot.task)
@@ -49,7 +49,7 @@ export function open(view) {
             }),
             status.Err && h('p.problem', status.Err),
             task.Relief?.Reason && h('p.note', capitalized(task.Relief.Reason)),
-            next && h('p.away', 'Another task has its slot: ',
+            next && h('p.away', 'Another task has replaced it: ',
                 h('a', { href: taskPath(next.ID) }, `${taskName(next)}, which is ${next.Status.State}`)),
             status.ContainerStatus?.ContainerID
                 ? parts({ isRunning: isRunning(task), mayEnter: mayChange(service), history }) : h('p.empty', 'It has no container yet.'),
@@ -58,7 +58,7 @@ export function open(view) {
 }
 
 const replace = task => ask({
-    title: `Replace ${taskName(task)}?`, text: 'Its program is killed, and the service starts another task for it.', action: 'Replace',
+    title: `Replace ${taskName(task)}?`, text: 'The program is killed, and the service starts a new task.', action: 'Replace',
     same: `orch kill ${quote(short(task.ID))}`, done: `${taskName(task)} was stopped`,
     run: () => post(`/containers/${task.ID}/kill`),
 });

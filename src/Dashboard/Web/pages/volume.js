@@ -36,7 +36,7 @@ export function open(view) {
         return [
             head({
                 parents: [['Volumes', '/volumes']], title: name,
-                about: !row && rows.length > 0 && 'This volume belongs to no slot of a service, so it does not move and has no backups.',
+                about: !row && rows.length > 0 && 'This volume belongs to no replica of a service, so it does not move and has no backups.',
                 actions: row && mayAdminister()
                     ? [hasBackups && button('Back up now', () => backUp(row)), hasBackups && button('Verify now', () => verify(row)),
                         button('Move', () => move(row))] : [],
@@ -63,7 +63,7 @@ function data(row, disks) {
 
 function backups(row) {
     const policy = row.Volume.Policy?.Backup;
-    return card('Backups', null, !policy ? h('p.empty', 'It has no backups. Set x-orch.backup for this volume in its stack file.') : facts([
+    return card('Backups', null, !policy ? h('p.empty', 'This volume has no backups. Set x-orch.backup for it in its stack file.') : facts([
         ['Last backup', lastBackup(row)], ['Last verified', lastVerified(row)], ['Repository', h('code', policy.To)],
         ['Schedule (UTC)', policy.Schedule ? h('code', policy.Schedule) : 'Only on request'],
         ['Verified (UTC)', policy.Verify ? h('code', policy.Verify) : 'Only on request'],

@@ -61,6 +61,6 @@ function serviceOf({ Name: name, ID: id, Running: running }, deploy, stack) {
         .filter(([tasks]) => tasks > 0).map(([tasks, version]) => `${count(tasks, 'task')} of version ${version}`);
     return [
         live.services.has(id) ? serviceLink(name, shortName(name, stack)) : shortName(name, stack),
-        running && !running.IsJob && h('span.soft', ` (${versions.join(', ') || 'no task serves'})`),
+        running && !running.IsJob && h('span.soft', ` (${versions.join(', ') || 'no task gets traffic'})`),
     ];
 }

@@ -37,7 +37,7 @@ export function settings(service, { revealed, networkName }) {
                     : h('p.empty', 'No variables are set.'))),
         h('div.rows',
             card('Health', edit('Change health check', setHealthCheck), facts([
-                ['Health check', check(container.Healthcheck) ?? 'That of the image, if it has one'],
+                ['Health check', check(container.Healthcheck) ?? 'The image’s own check, if there is any'],
                 ['Readiness check', check(container.Orch?.Readiness)],
             ])),
             card('Resources', edit('Change resources', setResources), facts([

@@ -40,7 +40,7 @@ export const worstNodes = ({ Verdict: verdict, Nodes: nodes = [] }) => count(nod
 function summary(survey) {
     const [{ Verdict: verdict, Unchecked: unchecked }, worst] = [survey, worstNodes(survey)];
     const text = verdict === 'fails' ? `The cluster depends on ${worst}.`
-        : verdict === 'degraded' ? `Every service outlasts the loss of a node. For ${worst}, tasks or data would then be missing.`
+        : verdict === 'degraded' ? `Every service survives the loss of a node. For ${worst}, tasks or data would then be missing.`
         : `The cluster survives the loss of any one ${unchecked > 0 ? `of ${worst}` : 'node'}.`;
-    return unchecked > 0 ? `${text} The time did not suffice to check ${count(unchecked, 'other node')}.` : text;
+    return unchecked > 0 ? `${text} There was no time to check ${count(unchecked, 'other node')}.` : text;
 }

@@ -45,7 +45,7 @@ public static partial class RouteKeys
     private static Key[] MiddlewareKeys() =>
     [
         Key.Create("challenge", Choice("auto", "http", "dns", "wildcard"), r => (int)r.Challenge,
-            (r, v) => r with { Challenge = (ChallengeChoice)(v ?? 0) }, "[the proof](../certificates.md#dns-challenges) for a certificate"),
+            (r, v) => r with { Challenge = (ChallengeChoice)(v ?? 0) }, "[the proof](certificates.md#dns-challenges) for a certificate"),
         Key.Create("timeout", Timeout, r => r.Timeout, (r, v) => r with { Timeout = v },
             "the silence after which a request ends, or `none`; `2m` by default"),
         Key.Create("compress", Flag, r => r.Compress, (r, v) => r with { Compress = v == true }, "compress text with Brotli or gzip"),
@@ -70,7 +70,7 @@ public static partial class RouteKeys
 
     private static Key[] ForwardAuthKeys() =>
     [
-        Key.TextOrMapping("forward_auth", "the service that [admits or refuses](../routes.md#single-sign-on) each request")
+        Key.TextOrMapping("forward_auth", "the service that [admits or refuses](routes.md#single-sign-on) each request")
             with { IfEmpty = IfOpen },
         Key.Create("forward_auth.service", Text, r => r.ForwardAuth?.Service, (r, v) => With(r, Auth(r) with { Service = v! }),
             "a service of the file, or the full name of another one") with { IsRequired = true, IfEmpty = IfOpen },

@@ -32,9 +32,9 @@ public static partial class RouteKeys
     public static SettingTable<HttpRoute> Table { get; } = new(
     [
         Key.Create("host", Host, r => r.Host, (r, v) => r with { Host = v! },
-            "a name, or a wildcard such as `*.shop.example`. [Routes](../routes.md#options) has the details of all keys."),
+            "a name, or a wildcard such as `*.shop.example`. [Routes](routes.md#options) has the details of all keys."),
         Key.Create("path", Text, r => r.Path, (r, v) => r with { Path = RouteOptions.NormalizePath(v!, r.Match) },
-            "only this path and those below it"),
+            "only this path and the paths below it"),
         Key.Create("match", Choice("segments", "prefix", "exact"), r => (int)r.Match, (r, v) => r with { Match = (PathMatch)(v ?? 0) },
             "the comparison of paths; `segments` by default"),
         .. ConditionKeys(),
@@ -45,7 +45,7 @@ public static partial class RouteKeys
         Key.Create("tls", Choice("true", "false", "optional") with { Shape = SettingShape.Word }, r => (int)r.Schemes,
             (r, v) => r with { Schemes = (RouteSchemes)(v ?? 0) }, "`true` by default"),
         Key.Create("certificate", Text, r => r.Certificate, (r, v) => r with { Certificate = v },
-            "the secret with [your own certificate](../certificates.md#your-own-certificate)") with { NamesSecret = true },
+            "the secret with [your own certificate](certificates.md#your-own-certificate)") with { NamesSecret = true },
         Key.Create("key", Text, r => r.Key, (r, v) => r with { Key = v }, "the secret with its key") with { NamesSecret = true },
         Key.Create("redirect", Text, r => r.Redirect, (r, v) => r with { Redirect = HostNames.Normalize(v!) ?? v },
             "the host name, path or URL to which requests are redirected"),

@@ -28,7 +28,7 @@ public static class AutoscaleOptions
 
     public static ServiceSetting<AutoscaleConfig> Table { get; } = new(
     [
-        Key.Mapping("autoscale", "[the replicas follow the load](../autoscaling.md)"),
+        Key.Mapping("autoscale", "[the replicas follow the load](autoscaling.md)"),
         Key.Create("autoscale.min", SettingSyntax.Count(0), c => Saturate(c.Min), (c, v) => c with { Min = (ulong?)v },
             "the least number of replicas; 1 by default. With 0, a routed service stops while it has no requests."),
         Key.Create("autoscale.max", SettingSyntax.Count(1, (int)ServiceSpecValidation.MaxTasks) with { Parse = ParsePositive },

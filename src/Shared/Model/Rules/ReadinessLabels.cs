@@ -17,7 +17,7 @@ public static class ReadinessLabels
 
     public static ServiceSetting<HealthConfig> Table { get; } = new(
     [
-        Key.Mapping("readiness", "a check that [takes traffic away](../stateful-services.md#readiness) and kills nothing"),
+        Key.Mapping("readiness", "a check that [takes traffic away](stateful-services.md#readiness) and kills nothing"),
         Key.Create("readiness.test", Test, null, (c, v) => c with { Test = v! },
             "the command that must succeed for a task to get traffic") with { IsRequired = true, Flag = "readiness-cmd" },
         Key.Create("readiness.interval", Time, null, (c, v) => c with { Interval = v ?? default },

@@ -34,27 +34,27 @@ public static class VolumeKeys
             (p, v) => p with { Data = (VolumeDataMode?)v },
             "`follow`: the data moves with its task. `local`: a task may start elsewhere without it. The default is the cluster's."),
         Key.Create("copies", SettingSyntax.Count(0, MaxCopies), null, (p, v) => p with { Copies = v ?? 0 },
-            "the number of [standby copies](../volumes.md#standby-copies) on other nodes"),
+            "the number of [standby copies](volumes.md#standby-copies) on other nodes"),
         Key.Create("every", Every, null, (p, v) => p with { Every = v ?? default }, "the time between two standby copies; `1m` by default"),
 
         // The policy of release 0.11.0 lacks these two, so FailoverPolicy reads their labels.
-        Key.Create("failover", Failover, null, (p, _) => p, "`manual`, or the [bound on an automatic failover](../volumes.md#failover)"),
+        Key.Create("failover", Failover, null, (p, _) => p, "`manual`, or the [bound on an automatic failover](volumes.md#failover)"),
         Key.Create("failover.max_age", SettingSyntax.Duration("a duration, such as 10m or 2h", _ => true), null, (p, _) => p,
             "the age of the oldest copy that takes over by itself; three times `every` and 30 s by default"),
 
         // BackupPolicyValidation checks these values, also for restores and for the swarm's own backups.
-        Key.Mapping("backup", "[backups with restic](../backups.md)"),
+        Key.Mapping("backup", "[backups with restic](backups.md)"),
         Backup("to", Text, (b, v) => b with { To = v }, "the repository: `/DIRECTORY`, `sftp:USER@HOST:/PATH` or `s3:https://HOST/BUCKET`"),
         Backup("schedule", Text, (b, v) => b with { Schedule = v }, "five cron fields in UTC, or a name such as `@daily`"),
         Backup("password", Text, (b, v) => b with { Password = v }, "the top-level secret with the repository's password")
             with { NamesSecret = true },
-        Backup("env", Text, (b, v) => b with { Env = v }, "the top-level secret with the login at the storage, as lines `NAME=VALUE`")
+        Backup("env", Text, (b, v) => b with { Env = v }, "the top-level secret with the storage's credentials, as lines `NAME=VALUE`")
             with { NamesSecret = true },
         .. Hook("before", "a command that runs in a task before the backup, such as a checkpoint",
             (b, v) => b with { Before = v }, (b, v) => b with { BeforeService = v }),
-        .. Hook("dump", "a command whose [output is saved](../backups.md#save-a-dump) in place of the files",
+        .. Hook("dump", "a command whose [output is saved](backups.md#save-a-dump) in place of the files",
             (b, v) => b with { Dump = v }, (b, v) => b with { DumpService = v }),
-        Backup("verify", Text, (b, v) => b with { Verify = v }, "the schedule of [test restores](../backups.md#verify-the-backups)"),
+        Backup("verify", Text, (b, v) => b with { Verify = v }, "the schedule of [test restores](backups.md#verify-the-backups)"),
         Key.Mapping("backup.keep", "the snapshots that stay; without it, all do") with { IsOpen = true, Set = WithKept },
         Keep("last", "the number of newest scheduled snapshots"),
         Keep("hourly", "the number of hours whose last snapshot stays"),
@@ -62,7 +62,7 @@ public static class VolumeKeys
         Keep("weekly", "the same for weeks"),
         Keep("monthly", "the same for months"),
         Keep("yearly", "the same for years"),
-        Keep(VolumeBackupPolicy.Requested, "the number of newest snapshots that were made on request; without it, all of those stay"),
+        Keep(VolumeBackupPolicy.Requested, "the number of newest snapshots that were made on request; without it, all such snapshots stay"),
     ]);
 
     private static Key Backup(

@@ -1,4 +1,4 @@
-"""The tutorial's monitoring service. It writes the path and the body of each request as a line of WORK/pings.log."""
+"""The guide's monitoring service. It writes the path and the body of each request as a line of WORK/pings.log."""
 import http.server
 import ssl
 import sys

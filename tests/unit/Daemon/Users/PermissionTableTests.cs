@@ -8,7 +8,7 @@ namespace Orchestrator.Tests.Unit.Daemon.Users;
 
 public sealed class PermissionTableTests
 {
-    private const string Page = "docs/permissions.md";
+    private const string Page = "docs/reference/permissions.md";
     private const string Head = "| route | permission | viewer | deployer | admin |\n| --- | --- | --- | --- | --- |\n";
 
     /// <summary>Each cell is the router's response to a call of that role. <c>ORCH_REFERENCE=write</c> writes the table.</summary>
