@@ -7,7 +7,7 @@ import { h } from '../lib/view.js';
 import { ask } from '../parts/dialog.js';
 import { changeList, settingList } from '../parts/difference.js';
 
-const outdated = name => new Error(`${name} has changed since this difference was made. Close this dialog, and look at the new difference.`);
+const outdated = name => new Error(`${name} has changed since this difference was made. Close the dialog, and try again.`);
 
 /** To the service's previous spec, which skips versions that never proved themselves. */
 export function rollBack(service) {
