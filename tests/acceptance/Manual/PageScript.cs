@@ -65,9 +65,9 @@ internal static partial class PageScript
         RegexOptions.Multiline | RegexOptions.Singleline | RegexOptions.ExplicitCapture)]
     private static partial Regex Part();
 
-    /// <summary>Words with a digit, ids, the words of durations, and the marks of the leader and of the client's node.</summary>
+    /// <summary>Words with a digit, ids, durations, parentheses, and the marks of the leader and of the client's node.</summary>
     [GeneratedRegex(
-        @"\S*\d\S*|\b([a-f]{8}|[a-z]{12}|[a-z]{25}|Less than|About|an?|(second|minute)s?|Leader|Reachable)\b|\*",
+        @"\S*\d\S*|\b([a-f]{8}|[a-z]{12}|[a-z]{25}|[Ll]ess than|[Aa]bout|an?|(second|minute)s?|Leader|Reachable)\b|[*()]",
         RegexOptions.ExplicitCapture)]
     private static partial Regex Varying();
 }
