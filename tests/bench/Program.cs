@@ -65,7 +65,7 @@ static int Usage()
           exec [ROUNDS]       exec true in a running container, beside Docker (package: docker.io)
           commands [ROUNDS]   service ls, ps, exec and run --rm as whole commands, beside Docker's client and daemon (packages: docker.io iproute2)
           updates [ROUNDS [alone]]   rolling update of 30 replicas under requests, beside Docker Swarm (packages: docker.io iproute2 util-linux)
-          five-hosts [ROUNDS [alone]]  one replica, 30, their update and a scale to 60 on five hosts, beside Docker Swarm (packages: docker.io iproute2 util-linux)
+          five-hosts [ROUNDS [alone]]  create, update and scale on five hosts, beside Docker Swarm (packages: docker.io iproute2)
           traffic [UPDATES]   requests that fail while a service is updated on three hosts, by published port, address and name: none may
           autoscale [chart SVG]  three hosts: from zero to the first response, and a tenfold step of the load; or the chart of a load that rises, falls and stops
           repair [FAULTS]     time until a deleted or changed link, route or rule is right again, on three hosts under requests (packages: iproute2 nftables)

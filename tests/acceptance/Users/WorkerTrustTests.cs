@@ -19,7 +19,8 @@ public sealed class WorkerTrustTests
         var orch = lab.Orch("host1");
         (string Name, string Host, int Port)[] services = [("client", "host1", 8080), ("near", "host1", 8081), ("far", "host2", 8082)];
         await Task.WhenAll(services.Select(one => orch.RunAsync(
-            $"service create -q --init --name {one.Name} --hostname {one.Name} -p {one.Port}:80 --constraint node.hostname=={one.Host} {Server}")));
+            $"service create -q --init --name {one.Name} --hostname {one.Name} -p {one.Port}:80 "
+            + $"--constraint node.hostname=={one.Host} {Server}")));
         var client = orch.With("exec client.1 timeout 2 wget -qO-");
         await Task.WhenAll(services.Select(async one =>
         {

@@ -81,7 +81,8 @@ internal static class FiveHostBench
                     ? "ip link add lan0 type bridge"
                     : $"ip link add port{index} up master lan0 type veth peer name lan0 netns {host.Pid}");
                 await BenchProgram.RunAsync(host.Pid, $"ip address add {address}/24 dev lan0 && ip link set lan0 up");
-                var token = index == 0 ? "" : await HostPair.RunAsync(first, $"swarm join-token --quiet {(index < 3 ? "manager" : "worker")}");
+                var role = index < 3 ? "manager" : "worker";
+                var token = index == 0 ? "" : await HostPair.RunAsync(first, $"swarm join-token --quiet {role}");
                 await HostPair.RunAsync(host, index == 0
                     ? $"swarm init --advertise-addr {address}"
                     : $"swarm join --advertise-addr {address} --token {token} 198.51.100.1:2377");

@@ -46,8 +46,9 @@ internal static class HostedRegistryCommands
                 await call.Client.RequireRoutesAsync(stop);
             await call.Client.SendAsync(HttpMethod.Put, Route, spec, stop);
             var nodes = await OpenedAsync(call, spec.Port, stop);
+            var firstHost = ShellQuoting.Quote(nodes.FirstOrDefault(n => n.Open)?.Hostname ?? "NODE");
             await call.Shell.Out.WriteLineAsync(string.Create(
-                CultureInfo.InvariantCulture, $"The registry is on. From any manager: docker push {ShellQuoting.Quote(nodes.FirstOrDefault(n => n.Open)?.Hostname ?? "NODE")}:{spec.Port}/NAME"));
+                CultureInfo.InvariantCulture, $"The registry is on. From any manager: docker push {firstHost}:{spec.Port}/NAME"));
             if (spec.Route is not null && (await call.Client.RoutesAsync(stop)).FirstOrDefault(r => r.Route.Host == spec.Route) is { } own)
                 await call.Shell.Out.WriteLineAsync($"Its route is {own.Url}. See: orch route ls");
             await WarnAsync(call, nodes);

@@ -41,7 +41,8 @@ internal static class MountPolicy
         var settings = scope.IsInApply ? [] : VolumeMounts.Labels(mount).Keys.Where(VolumeLabels.IsPolicy).ToList();
         return UserGrants.Refuse(scope.User, $"volume {source} is not one of the user's stacks, and", $"{UserGrants.Volume}:{source}")
             ?? (settings.Count == 0 ? null
-                : $"volume {source} is not one of the user's stacks. A grant allows mounting it, but not setting {string.Join(", ", settings)}");
+                : $"volume {source} is not one of the user's stacks. "
+                    + $"A grant allows mounting it, but not setting {string.Join(", ", settings)}");
     }
 
     private static IEnumerable<string?> RefuseOptions(DeployerScope scope, ClusterState after, VolumeOptions options)

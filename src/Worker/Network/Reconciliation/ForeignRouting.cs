@@ -42,7 +42,8 @@ internal static class ForeignRouting
     }
 
     private static string Command(IPNetwork range) =>
-        $"ip {(range.BaseAddress.AddressFamily == AddressFamily.InterNetworkV6 ? "-6 " : "")}rule add priority {Priority} to {range} lookup main";
+        $"ip {(range.BaseAddress.AddressFamily == AddressFamily.InterNetworkV6 ? "-6 " : "")}"
+        + $"rule add priority {Priority} to {range} lookup main";
 
     /// <summary>A host does not know the subnet of a network on which it has no container, so it takes the usual size.</summary>
     private static IPNetwork RangeWith(HostState state, IPAddress address)
