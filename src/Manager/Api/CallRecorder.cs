@@ -52,8 +52,11 @@ public sealed class CallRecorder(Func<ICluster?> cluster, TimeProvider time)
     {
         RecordCalls command;
         lock (guard)
-            (command, calls, uses) =
-                (new() { At = time.GetUtcNow(), Calls = calls, Uses = [.. uses.Values] }, [], new(StringComparer.Ordinal));
+        {
+            command = new() { At = time.GetUtcNow(), Calls = calls, Uses = [.. uses.Values] };
+            (calls, uses) = ([], new(StringComparer.Ordinal));
+        }
+
         if (command.Calls.Count + command.Uses.Count == 0 || cluster() is not { } target
             || !ClusterCapabilities.CallAudit.IsAvailable(target.Current.NodeIndex.Outdated.Values))
             return;

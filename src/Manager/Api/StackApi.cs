@@ -174,9 +174,11 @@ internal sealed class StackApi(ClusterAccess access, IHostNetworks host, PinImag
         }
 
         deploy = FixedAddressAdmission.RemoveUnusable(access.State, deploy, warnings);
-        return await new TagResolver(
-            access.State, pin, warnings) { Skipped = request.Queries("unresolved"), Deployer = request.Deployer?.Spec }
-            .ResolveAsync(deploy, request.Stop);
+        var tags = new TagResolver(access.State, pin, warnings)
+        {
+            Skipped = request.Queries("unresolved"), Deployer = request.Deployer?.Spec,
+        };
+        return await tags.ResolveAsync(deploy, request.Stop);
     }
 
     /// <summary>Gives each service the credentials for its own image's registry and no others.</summary>

@@ -68,10 +68,12 @@ public sealed class CallAudit(ILogger log, TimeProvider time)
             Write((call ?? Describe()) with { Status = http.Response.StatusCode });
 
         AuditedCall Describe() => this.Describe(
-            http, FindClient(http) ?? Unknown, $"{route.Method} /{string.Join('/', route.Template)}",
-            Array.Find(route.Template,
-                part => part[0] == '{') is { } name ? request.Argument(name.Trim('{', '}', '*')) : request.Query("t") ?? "");
+            http, FindClient(http) ?? Unknown, $"{route.Method} /{string.Join('/', route.Template)}", FindSubject(request, route));
     }
+
+    private static string FindSubject(ApiRequest request, ApiRoute route) => Array.Find(route.Template, part => part[0] == '{') is { } name
+        ? request.Argument(name.Trim('{', '}', '*'))
+        : request.Query("t") ?? "";
 
     /// <summary>Of the calls that only read, those that return files count.</summary>
     private static bool IsRecorded(ApiRoute route) => route.Template is not ["exec", ..] && !Unrecorded.Contains(route.Template[^1])

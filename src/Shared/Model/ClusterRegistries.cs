@@ -78,7 +78,7 @@ public sealed record RegistryToken
     public bool Allows(RegistryAccess access, string repository) => Access >= access
         && (Repositories.Length == 0 || Repositories == repository
             || (Repositories.EndsWith("/*", StringComparison.Ordinal)
-            && repository.StartsWith(Repositories[..^1], StringComparison.Ordinal)));
+                && repository.StartsWith(Repositories[..^1], StringComparison.Ordinal)));
 
     /// <summary>Without the hash.</summary>
     public override string ToString() => $"token {Id}";

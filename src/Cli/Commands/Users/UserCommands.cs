@@ -81,7 +81,7 @@ internal static class UserCommands
         var removeStacks = Flags.List("--stack-rm", "Remove a stack", "stack");
         var addGrants = Flags.List("--grant-add", UserCredentialCommands.GrantWords, "grant");
         var removeGrants = Flags.List("--grant-rm", "Remove a grant. Services that have used it keep running", "grant");
-        var addConstraints = Flags.List("--constraint-add", UserCredentialCommands.ConstraintWords, "constraint");
+        var addConstraints = Flags.List("--constraint-add", UserCredentialCommands.ConstraintHelp, "constraint");
         var removeConstraints =
             Flags.List("--constraint-rm", "Remove a constraint. Services keep it until their next deploy", "constraint");
         return new Command("update", "Change a user's role, stacks, grants, constraints or expiry, and end its open connections")

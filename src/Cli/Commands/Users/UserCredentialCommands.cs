@@ -15,14 +15,14 @@ internal static class UserCredentialCommands
 {
     internal const string GrantWords = "Allow a deployer more than its own objects, as in network:proxy, bind-ro:/etc/localtime or port:25";
 
-    internal const string ConstraintWords = "Keep a deployer's tasks and builds on the nodes that meet this, as in node.labels.pool==apps";
+    internal const string ConstraintHelp = "Keep a deployer's tasks and builds on the nodes that meet this, as in node.labels.pool==apps";
 
     internal static Command Create(Shell shell)
     {
         var (role, hosts, output, name) = (UserCommands.RoleFlag(), Hosts(), Output(), Flags.One("NAME"));
         var stacks = Flags.List("--stack", "A stack of a deployer. It need not exist yet", "stack");
         var grants = Flags.List("--grant", GrantWords, "grant");
-        var (constraints, expiry) = (Flags.List("--constraint", ConstraintWords, "constraint"), UserCommands.ExpiryFlag());
+        var (constraints, expiry) = (Flags.List("--constraint", ConstraintHelp, "constraint"), UserCommands.ExpiryFlag());
         return new Command("create", "Create a user and print its token. It is shown only once")
             .WithAction(shell, [role, stacks, grants, constraints, expiry, hosts, output, name], (call, stop) =>
         {

@@ -22,10 +22,9 @@ internal static class AuditPlan
             actions = [.. actions.GroupBy(one => $"{one.Type} {one.Action}", StringComparer.Ordinal).SelectMany(same => Merge([.. same]))];
         if (isCurrent && Describe(command) is { } own)
             actions.Add(own);
-        var trail = state.Audit;
+        var (trail, address) = (state.Audit, isCurrent ? command.ClientAddress : null);
         foreach (var (type, action, id, name) in actions)
-            trail = trail.Add(new(state.Index, command.At, by, type, action, id,
-                name) { ClientAddress = isCurrent ? command.ClientAddress : null }, isCurrent);
+            trail = trail.Add(new(state.Index, command.At, by, type, action, id, name) { ClientAddress = address }, isCurrent);
         return state with { Audit = trail };
     }
 

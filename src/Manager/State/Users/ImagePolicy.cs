@@ -59,7 +59,7 @@ internal static class ImagePolicy
         : RefuseUse(scope, image.FamiliarRepository) is { } refusal ? refusal
         : UserGrants.Refuse(
             scope.User, $"neither this manager nor Docker Hub has the image {image.Familiar}, and such a name without a digest",
-                Grant(image));
+            Grant(image));
 
     /// <summary>The repository, equal for all host names of the cluster's registry.</summary>
     internal static string Identify(DeployerScope scope, ImageReference image) =>

@@ -52,12 +52,11 @@ internal static class RoutePolicy
         var defining = scope.State.RouteIndex.Defining(name).ToList();
         var isForeign = defining.Count > 0
             ? !defining.TrueForAll(scope.OwnsService)
-            : Ownership.Find(scope.State, Ownership.Middleware, name)
-                .Exists(owner =>
+            : Ownership.Find(scope.State, Ownership.Middleware, name).Exists(owner =>
                 !scope.User.HasStack(owner.Stack) && (owner.Stack == "" || StackNames.HasServices(scope.State, owner.Stack)));
-        return !isForeign || UserGrants.Allow(scope.User, UserGrants.Traefik) ? null : UserGrants.Refuse(
-            scope.User, $"the middleware {name} of another stack",
-                scope.IsInApply ? UserGrants.Traefik : $"{UserGrants.Middleware}:{name}");
+        var grant = scope.IsInApply ? UserGrants.Traefik : $"{UserGrants.Middleware}:{name}";
+        return !isForeign || UserGrants.Allow(scope.User, UserGrants.Traefik) ? null
+            : UserGrants.Refuse(scope.User, $"the middleware {name} of another stack", grant);
     }
 
     /// <summary>A service that defines a middleware changes the routes of all services that use one of that name.</summary>

@@ -24,8 +24,10 @@ internal static class UserRegistryTokens
     internal static RegistryToken? ReadGrant(RegistrySpec? registry, string grant) =>
         grant.Split(':', 2) is [(UserGrants.Image or UserGrants.Build) and var kind, var name]
         && name.Split('/', 2) is [var domain, [_, ..] path] && ImagePolicy.MayBeClusterRegistry(registry, domain)
-            ? new() { Access = kind == UserGrants.Build ? RegistryAccess.Push : RegistryAccess.Pull,
-            Repositories = path == "*" ? "" : path }
+            ? new()
+            {
+                Access = kind == UserGrants.Build ? RegistryAccess.Push : RegistryAccess.Pull, Repositories = path == "*" ? "" : path,
+            }
             : null;
 
     /// <summary>

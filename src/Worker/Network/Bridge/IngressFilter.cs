@@ -32,9 +32,8 @@ internal sealed class IngressFilter(LinkNames names, NetlinkSocket netfilter)
            from file in state.Sandboxes.Values
            from endpoint in file.Sandbox.Endpoints
            where endpoint.NetworkId == network.Network.Id
-           select new Entry(
-               names.Veth(file.Request.Id, endpoint.Index), endpoint.Mac, endpoint.Address,
-                   LinkNames.Mac(network.Network.Subnets[0].Gateway)),
+           let gateway = LinkNames.Mac(network.Network.Subnets[0].Gateway)
+           select new Entry(names.Veth(file.Request.Id, endpoint.Index), endpoint.Mac, endpoint.Address, gateway),
     ]);
 
     /// <exception cref="NetworkException">The kernel refuses the rules.</exception>

@@ -5,9 +5,9 @@ using Orchestrator.Worker.Network.Plan;
 namespace Orchestrator.Worker.Network.Bridge;
 
 /// <summary>
-/// The advertised address that a router translates to one of this host. Many routers do not turn a packet round that comes from behind
-/// them (hairpinning, RFC 4787), so the host does it for its own processes and containers. It takes only its published ports and those of
-/// its proxy: the router may send other ports to other machines. Any thread may set the parts.
+/// The advertised address that a router translates to one of this host. Many routers lack hairpinning (RFC 4787), so the host
+/// translates the address for its own processes and containers. It takes only its published ports and those of its proxy: the
+/// router may send other ports to other machines. Any thread may set the parts.
 /// </summary>
 internal sealed class PublicAddress
 {
