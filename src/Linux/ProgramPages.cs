@@ -22,14 +22,21 @@ public static partial class ProgramPages
     /// </remarks>
     public static void ProtectMethodTables()
     {
-        if (RuntimeFeature.IsDynamicCodeSupported)
-            return;
         var mask = (nuint)Environment.SystemPageSize - 1;
         var (first, last) = (new IdleDetector(0).GetType().TypeHandle.Value, Array.Empty<byte[]>().GetType().TypeHandle.Value);
         var (start, end) = (((nuint)first + mask) & ~mask, (nuint)last & ~mask);
-        if (start < end)
+        if (IsInFile(File.ReadLines("/proc/self/maps"), Environment.ProcessPath ?? "", start, end))
             _ = mprotect(start, end - start, PROT_READ); // a refusal costs memory and nothing else
     }
+
+    /// <summary>
+    /// Whether the range lies in one mapping of the program's file. A development build has its tables in the runtime's heaps, although it
+    /// reports that it has no dynamic code.
+    /// </summary>
+    /// <param name="maps">As in proc_pid_maps(5).</param>
+    public static bool IsInFile(IEnumerable<string> maps, string program, nuint start, nuint end) => start < end && maps.Any(line =>
+        line.Split(' ', 6, StringSplitOptions.RemoveEmptyEntries) is [var range, _, _, _, _, var file] && file.Trim() == program
+        && Range(range) is var (from, to) && from <= start && end <= to);
 
     /// <summary>
     /// Releases all of them. Pages that are used again come back from the file cache, at the cost of a page fault. Does nothing in a build

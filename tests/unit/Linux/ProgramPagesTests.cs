@@ -24,4 +24,13 @@ public sealed class ProgramPagesTests
     [Fact]
     public void Only_read_only_pages_that_were_never_written_are_released() =>
         Assert.Equal([(0x404000u, 0x1cd6000u), (0x1cd6000u, 0x2ff6000u)], ProgramPages.Clean(Smaps.Split('\n'), "/opt/my orch"));
+
+    [Theory]
+    [InlineData(0x3000000, 0x4000000, true)]
+    [InlineData(0x4000000, 0x3000000, false)]
+    [InlineData(0x3000000, 0x5000000, false)]
+    [InlineData(0x7f0000000000, 0x7f0000001000, false)]
+    [InlineData(0x7f0000002000, 0x7f0000003000, false)]
+    public void Only_pages_of_the_programs_file_are_protected(long start, long end, bool isInFile) =>
+        Assert.Equal(isInFile, ProgramPages.IsInFile(Smaps.Split('\n'), "/opt/my orch", (nuint)start, (nuint)end));
 }
