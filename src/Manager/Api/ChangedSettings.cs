@@ -2,6 +2,7 @@ using System.Text.Json;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Manager.Api;
@@ -63,10 +64,10 @@ internal static class ChangedSettings
         var values = new OrderedDictionary<string, Value>(StringComparer.Ordinal);
         using var json = JsonDocument.Parse(ModelJson.Write(rest));
         Add(values, "", json.RootElement);
-        foreach (var route in spec.Orch?.Routes ?? [])
+        foreach (var routes in (spec.Orch?.Routes ?? []).GroupBy(SettingName, StringComparer.Ordinal))
         {
-            var name = $"Routes.{RouteClaim.From(route)}{(route.Match == PathMatch.Exact ? " (exact)" : "")}";
-            values[name] = new(string.Join(',', RouteText.Options(route).Select(option => $"{option.Key}={option.Value}")));
+            values[routes.Key] = new(string.Join(
+                "; ", routes.Select(route => string.Join(',', RouteText.Options(route).Select(option => $"{option.Key}={option.Value}")))));
         }
 
         foreach (var (key, value) in container.Labels)
@@ -81,6 +82,11 @@ internal static class ChangedSettings
             values[$"Configs.{uses.Key}"] = new(string.Concat(uses), IsShown: false);
         return values;
     }
+
+    /// <summary>Viewers read the names of settings, so routes that differ only in a header's value share a name.</summary>
+    private static string SettingName(HttpRoute route) =>
+        $"Routes.{RouteClaim.From(route with { Conditions = Confidential.Redact(route.Conditions) })}"
+        + (route.Match == PathMatch.Exact ? " (exact)" : "");
 
     private static void Add(OrderedDictionary<string, Value> values, string path, JsonElement parent)
     {

@@ -29,7 +29,7 @@ public sealed class PeerImageTests
         Assert.True((await Images(world, 1, At(world, 0)).FetchAsync(new(image), Stop)).IsPartial);
         await world.Members[1].Store.Store.PruneAsync(new() { All = true, Needed = [image] }, Stop);
         Assert.True((await Images(world, 2, At(world, 1)).FetchAsync(new(image), Stop)).IsPartial);
-        Assert.Equal(new(image, id), await Images(world, 2).FetchAsync(new(image) { From = At(world, 1, 0) }, Stop));
+        Assert.Equal(new(image, id) { IsBuilt = true }, await Images(world, 2).FetchAsync(new(image) { From = At(world, 1, 0) }, Stop));
     }
 
     [Fact]

@@ -45,8 +45,7 @@ public static class Confidential
             "Data" when property.PropertyType == typeof(byte[]) => (_, _) => null,
             "JoinTokens" => (_, _) => null,
             "Users" when owner == typeof(BasicAuthConfig) => (_, value) => ((IReadOnlyList<string>)value).Select(_ => Hidden).ToList(),
-            "Conditions" when owner == typeof(HttpRoute) => (_, value) => ((IReadOnlyList<RouteCondition>)value)
-                .Select(one => one.Subject == ConditionSubject.Header ? one with { Values = [Hidden], Pattern = null } : one).ToList(),
+            "Conditions" when owner == typeof(HttpRoute) => (_, value) => Redact((IReadOnlyList<RouteCondition>)value),
             "To" when owner == typeof(VolumeBackupPolicy) => (_, _) => Hidden,
             "Url" when owner == typeof(WebhookReceiver) => (_, _) => Hidden,
             "Before" or "After" when owner == typeof(ChangedSetting) =>
@@ -98,6 +97,10 @@ public static class Confidential
     {
         Subject = condition.Type == ConditionTypes.PortConflict ? condition.Subject : "", Message = $"{condition.Type}: {Hidden}",
     };
+
+    /// <summary>A header's value may be the key by which a route knows its CDN.</summary>
+    public static IReadOnlyList<RouteCondition> Redact(IReadOnlyList<RouteCondition> conditions) =>
+        [.. conditions.Select(one => one.Subject == ConditionSubject.Header ? one with { Values = [Hidden], Pattern = null } : one)];
 
     /// <summary>For Docker's client, the status's message repeats those of the conditions.</summary>
     public static Node Redact(Node node)

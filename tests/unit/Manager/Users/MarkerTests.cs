@@ -36,7 +36,9 @@ public sealed partial class MarkerTests
         NetworkAttachmentConfig.Target Placement.Constraints Platform.Architecture Platform.OS PortConfig.HostIp PortConfig.Name
         PortConfig.Protocol PortConfig.PublishMode Privileges.UserNamespace ReferenceFile.GID ReferenceFile.Name ReferenceFile.UID
         RewriteRule.Pattern RewriteRule.To RouteCondition.Name RouteCondition.Pattern RouteCondition.Values SeLinuxContext.Level
-        SeLinuxContext.Role SeLinuxContext.Type SeLinuxContext.Us
+        SeLinuxContext.Role SeLinuxContext.Type SeLinuxContext.User SeccompOptions.Mode SecretReference.SecretID SecretReference.SecretName
+        ServiceDependency.Service SpreadOver.SpreadDescriptor TaskSpec.ImageDigest TaskSpec.Runtime TmpfsOptions.Options Ulimit.Name
+        UpdateConfig.FailureAction UpdateConfig.Order VolumeOptions.Labels VolumeOptions.Subpath
         """;
 
     [Fact]
@@ -47,9 +49,8 @@ public sealed partial class MarkerTests
         "", string.Join(' ', (await FindMarkersAsync("eve")).Except(Public.Split([' ', '\n']), StringComparer.Ordinal)));
 
     [Fact]
-    public async Task An_admin_meets_the_markers_that_the_others_do_not() =>
-        Assert.Subset(await FindMarkersAsync(null),
-            new SortedSet<string>(["ContainerSpec.Env", "HttpRoute.ResponseHeaders"], StringComparer.Ordinal));
+    public async Task An_admin_meets_the_markers_that_the_others_do_not() => Assert.Subset(
+        await FindMarkersAsync(null), new SortedSet<string>(["ContainerSpec.Env", "HttpRoute.ResponseHeaders"], StringComparer.Ordinal));
 
     private static async Task<SortedSet<string>> FindMarkersAsync(string? user)
     {
@@ -62,13 +63,12 @@ public sealed partial class MarkerTests
             Name = bank.Spec.Name, Labels = bank.Spec.Labels, Mode = bank.Spec.Mode,
         };
         var (task, history) = (state.Tasks.OfService(bank.Id).First(), ServiceHistory.Read(state, bank));
+        var marked = history.Newest with { Spec = spec, Stamp = history.Newest.Stamp with { Number = 2 } };
         state = scene.Node.Current = state with
         {
             Services = state.Services.SetItem(bank.Id, bank with { Spec = spec, PreviousSpec = spec }),
             Tasks = state.Tasks.SetItems([task with { Spec = spec.TaskTemplate }]),
-            ServiceHistories = state.ServiceHistories.SetItem(
-                bank.Id, history with { Revisions =
-                    [history.Newest, history.Newest with { Spec = spec, Stamp = history.Newest.Stamp with { Number = 2 } }] }),
+            ServiceHistories = state.ServiceHistories.SetItem(bank.Id, history with { Revisions = [history.Newest, marked] }),
         };
         scene.Node.Apply = null;
         scene.Node.Changes.Writer.Complete();
