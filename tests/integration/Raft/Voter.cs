@@ -65,6 +65,10 @@ internal sealed class Voter : IAsyncDisposable
             Local = () => new PeerIdentity(new NodeId("voter"), NodeRole.Manager, "cluster"),
         };
         voter.network.Map(server);
+
+        // A child that another test is just starting holds the former listener until its exec.
+        for (var tries = 0; tries < 100 && !FreePorts.IsFree(ports[id]); tries++)
+            await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System);
         voter.host = await RpcHost.StartAsync(server, ports[id]);
         var restored = await voter.Node.RestoreAsync(default);
         voter.RestoresAtStart = voter.Machine.Restores;

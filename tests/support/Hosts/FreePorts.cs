@@ -20,17 +20,23 @@ internal static class FreePorts
         while (true)
         {
             var port = First + (int)((uint)Interlocked.Increment(ref turn) % Count);
-            // It does not listen: a child that another test is just starting would keep the port until its exec.
-            using var probe = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-            try
-            {
-                probe.Bind(new IPEndPoint(IPAddress.Loopback, port));
+            if (IsFree(port))
                 return port;
-            }
-            catch (SocketException)
-            {
-                // Another program listens there.
-            }
+        }
+    }
+
+    /// <summary>It does not listen: a child that another test is just starting would keep the port until its exec.</summary>
+    internal static bool IsFree(int port)
+    {
+        using var probe = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            probe.Bind(new IPEndPoint(IPAddress.Loopback, port));
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false; // another program listens there
         }
     }
 }
