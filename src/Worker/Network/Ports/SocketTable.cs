@@ -41,6 +41,7 @@ internal sealed class SocketTable
             || (address.Equals(IPAddress.Any) && wanted.AddressFamily == AddressFamily.InterNetwork);
     }
 
+    /// <summary>Of a parent and its children that share the socket, it finds the parent, whose pid need not be the lowest.</summary>
     private static (string Process, int Pid)? FindProcess(uint inode)
     {
         var link = $"socket:[{inode}]";
@@ -50,7 +51,7 @@ internal sealed class SocketTable
                 continue;
             try
             {
-                if (Directory.EnumerateFiles(directory + "/fd").Any(fd => new FileInfo(fd).LinkTarget == link))
+                if (HasFile(directory, link) && !ParentHasFile(directory, link))
                     return (File.ReadAllText(directory + "/comm").Trim(), pid);
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -60,5 +61,22 @@ internal sealed class SocketTable
         }
 
         return null;
+    }
+
+    private static bool HasFile(string process, string link) =>
+        Directory.EnumerateFiles(process + "/fd").Any(fd => new FileInfo(fd).LinkTarget == link);
+
+    private static bool ParentHasFile(string process, string link)
+    {
+        const string Field = "PPid:";
+        var parent = File.ReadLines(process + "/status").FirstOrDefault(line => line.StartsWith(Field, StringComparison.Ordinal));
+        try
+        {
+            return parent is not null && HasFile($"/proc/{parent[Field.Length..].Trim()}", link);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false; // the parent has ended, is in another pid namespace, or may not be read
+        }
     }
 }
