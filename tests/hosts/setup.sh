@@ -23,14 +23,14 @@ prove_one_server() {
     claim "setup is killed while the ports are opened" setup_killed adds_rule 14 "${servers[@]:1}"
     claim "setup is killed after the first join" setup_killed after 'is ready as' "${servers[@]:1}"
     require "the same command completes the cluster" laptop orch setup --yes "${servers[@]:1}" || return 0
-    prove_cluster
+    prove_three_managers
 }
 
 prove_three_servers() {
     lan_create
     require "three empty servers accept ssh" first_day_prepare 12 13 14 || return 0
     prove_first_day "${servers[@]}" || return 0
-    prove_cluster
+    prove_three_managers
 }
 
 prove_first_day() { # SERVER…
@@ -41,7 +41,7 @@ prove_first_day() { # SERVER…
     claim "a repeat changes nothing" prints '^Nothing to change' laptop "${setup[@]}"
 }
 
-prove_cluster() {
+prove_three_managers() {
     local guest
     claim "all three nodes are managers" prints '^3$' laptop orch info --format '{{.Swarm.Managers}}'
     claim "the application runs on all" laptop orch service scale shop_web=3
