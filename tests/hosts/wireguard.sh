@@ -52,6 +52,7 @@ rotates_keys() {
 # The client asks debian12, so all that debian13 sends of the response is between the nodes.
 # AppArmor lets tcpdump read only files with the suffix .pcap.
 captured() {
+    on 13 rm -f /tmp/capture.pcap || return # tcpdump may not overwrite its former file (fs.protected_regular)
     while_asking "ask 12 13" on 13 sh -c 'timeout 15 tcpdump -i "$(cd /sys/class/net; echo en*)" -U -w /tmp/capture.pcap udp; true' &&
         prints UDP on 13 tcpdump -qnr /tmp/capture.pcap && prints "^$1\$" on 13 sh -c 'grep -ac hello /tmp/capture.pcap; true'
 }
