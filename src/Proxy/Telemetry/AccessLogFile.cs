@@ -7,7 +7,7 @@ namespace Orchestrator.Proxy.Telemetry;
 
 /// <summary>
 /// Appends the requests to <c>access.log</c>, in batches and in the thread pool, so that no request waits for the disk. Each batch opens
-/// the file anew, so logrotate may move the file, and the old and the new proxy can both append during a handover.
+/// the file again. So logrotate may move the file, and two proxies may append to it during a handover.
 /// </summary>
 internal sealed class AccessLogFile : IDisposable
 {
