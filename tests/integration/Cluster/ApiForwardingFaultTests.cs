@@ -178,9 +178,10 @@ public sealed class ApiForwardingFaultTests
         await lab.CrashDaemonsAsync("host1");
         await Shell.EventuallyAsync("the code from a manager that knew nothing of it", () => lab.GetAsync("host1", $"/exec/{id}/json"),
             j => j.TryGetProperty("ExitCode", out var code) && code.GetInt32() == 0);
-        Assert.Contains("No such exec",
-            (await lab.GetAsync("host1", $"/exec/{new string('0', 64)}/json")).GetProperty("message").GetString(),
-            StringComparison.Ordinal);
+
+        // Until the two managers have a leader again, neither knows that it has asked all nodes.
+        await Shell.EventuallyAsync("the refusal of an unknown exec", () => lab.GetAsync("host1", $"/exec/{new string('0', 64)}/json"),
+            j => j.GetProperty("message").GetString()!.Contains("No such exec", StringComparison.Ordinal));
     }
 
     private static string Certificate(LabCluster lab, string host) =>
