@@ -83,15 +83,17 @@ public static unsafe partial class CurrentProcess
         return getrlimit(resource, limit) == 0 ? limit[1] : throw LinuxException.Last($"getrlimit {resource}");
     }
 
+    /// <summary>Creates an empty file in memory.</summary>
+    public static SafeFileHandle MemoryFile(string name) => memfd_create(name, MemFdCloseOnExec | MemFdAllowSealing) is >= 0 and var fd
+        ? new(fd, ownsHandle: true)
+        : throw LinuxException.Last($"memfd_create {name}");
+
     /// <summary>Creates an executable file in memory that can no longer be changed.</summary>
     public static SafeFileHandle SealedFile(string name, ReadOnlySpan<byte> content)
     {
-        var fd = memfd_create(name, MemFdCloseOnExec | MemFdAllowSealing);
-        if (fd < 0)
-            throw LinuxException.Last($"memfd_create {name}");
-        var file = new SafeFileHandle(fd, ownsHandle: true);
+        var file = MemoryFile(name);
         RandomAccess.Write(file, content, 0);
-        if (fcntl(fd, AddSeals, SealsAll) == -1)
+        if (fcntl((int)file.DangerousGetHandle(), AddSeals, SealsAll) == -1)
             throw LinuxException.Last($"seal {name}");
         return file;
     }

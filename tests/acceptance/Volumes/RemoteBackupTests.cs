@@ -46,11 +46,8 @@ public sealed class RemoteBackupTests
         await ExecAsync(host, await DeployAsync(host, $"to: '{server.Repository}', env: keys", "keys"), "echo precious >/data/row");
         await OrchAsync(host, "volume", "backup", Volume);
 
-        // On a busy machine, restic can end before it has passed on the message of ssh.
         string[] list = ["volume", "snapshots", Volume, "--from", server.Repository, "--password", "backup_password", "--env", "wrong"];
-        var refused = await Shell.EventuallyAsync(
-            "ssh's message", () => FailAsync(host, list), text => !text.Contains("file already closed", StringComparison.Ordinal));
-        Assert.Contains($"{server.Repository} {refusal}", refused, StringComparison.Ordinal);
+        Assert.Contains($"{server.Repository} {refusal}", await FailAsync(host, list), StringComparison.Ordinal);
 
         await server.StopAsync();
         var away = $"{server.Repository} does not respond";

@@ -55,7 +55,8 @@ public sealed class ResticClient(ResticHost host, BackupAccess access, string? c
         restic.Environment["RESTIC_CACHE_DIR"] = cache ?? host.Folder(temporaryCache);
         foreach (var (variable, value) in login.Variables)
             restic.Environment[variable] = value;
-        return await ResticProcess.RunAsync(restic, host.StallTimeout * (call.Folder is null ? 1 : 10), call.IsHeldUp, host.Time, stop);
+        var exit = await ResticProcess.RunAsync(restic, host.StallTimeout * (call.Folder is null ? 1 : 10), call.IsHeldUp, host.Time, stop);
+        return login.TakeSshErrors() is { Length: > 0 } ssh ? exit with { Errors = $"{ssh}\n{exit.Errors}" } : exit;
     }
 
     /// <summary>Runs a command that locks the repository. Other volumes may use it, and a crash may have left a lock behind.</summary>

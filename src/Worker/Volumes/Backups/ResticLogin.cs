@@ -12,8 +12,11 @@ namespace Orchestrator.Worker.Volumes.Backups;
 /// </summary>
 internal sealed class ResticLogin : IDisposable
 {
+    private const int MaxSshLogBytes = 4096;
+
     private readonly List<SafeFileHandle> files = [];
     private readonly string[] secrets;
+    private SafeFileHandle? sshLog;
 
     /// <exception cref="ResticException">The repository's name or a secret is invalid.</exception>
     internal ResticLogin(BackupAccess access)
@@ -42,6 +45,20 @@ internal sealed class ResticLogin : IDisposable
     internal string Redact(string text) =>
         secrets.Where(secret => secret.Length >= 4).Aggregate(text, (rest, secret) => rest.Replace(secret, "***", StringComparison.Ordinal));
 
+    /// <summary>
+    /// Returns what ssh has reported since the last call. It writes to a file, because restic may end before it has passed on the reason
+    /// for a refused login.
+    /// </summary>
+    internal string TakeSshErrors()
+    {
+        if (sshLog is null)
+            return "";
+        var text = new byte[MaxSshLogBytes];
+        var length = RandomAccess.Read(sshLog, text, 0);
+        RandomAccess.SetLength(sshLog, 0);
+        return Encoding.UTF8.GetString(text, 0, length);
+    }
+
     public void Dispose() => files.ForEach(file => file.Dispose());
 
     /// <summary>restic splits the command at spaces. The repository's validation allows none in the user and the host.</summary>
@@ -54,7 +71,8 @@ internal sealed class ResticLogin : IDisposable
             "GlobalKnownHostsFile=/dev/null", "StrictHostKeyChecking=yes", "UpdateHostKeys=no", "IdentitiesOnly=yes", "BatchMode=yes",
             "ConnectTimeout=20", "ServerAliveInterval=15",
         ];
-        return $"ssh -F /dev/null -o {string.Join(" -o ", options)} -l {user} -p {port} {host} -s sftp";
+        files.Add(sshLog = CurrentProcess.MemoryFile("ssh-log"));
+        return $"ssh -F /dev/null -E {PathOf(sshLog)} -o {string.Join(" -o ", options)} -l {user} -p {port} {host} -s sftp";
     }
 
     private string Share(string text) => Share(Encoding.UTF8.GetBytes(text.Trim() + "\n"));
@@ -64,6 +82,8 @@ internal sealed class ResticLogin : IDisposable
         var file = CurrentProcess.SealedFile("restic-secret", content);
         files.Add(file);
         File.SetUnixFileMode(file, UnixFileMode.UserRead); // ssh refuses a key that others may read
-        return $"/proc/{Environment.ProcessId}/fd/{file.DangerousGetHandle()}";
+        return PathOf(file);
     }
+
+    private static string PathOf(SafeFileHandle file) => $"/proc/{Environment.ProcessId}/fd/{file.DangerousGetHandle()}";
 }
