@@ -6,7 +6,7 @@ build_journal() {
     # shellcheck source=scripts/build.sh
     . "$root/scripts/build.sh"
     local made="$root/build/journal" log="$root/build/journal.log" stamp
-    stamp=$(digest src/Journal src/Manager src/Shared)
+    stamp=$(digest src/Generator src/Journal src/Manager src/Shared)
     [ "$(cat "$made/stamp" 2>/dev/null || true)" != "$stamp" ] || return 0
     command -v dotnet >/dev/null || { say "the .NET 10 SDK is needed to build orch-journal: no 'dotnet' on PATH"; exit 1; }
     say "building orch-journal…"

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Files;
 
@@ -20,7 +21,5 @@ public sealed record PathStat
     [JsonPropertyName("linkTarget")] public required string LinkTarget { get; init; }
 }
 
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
-[JsonSerializable(typeof(PathStat))]
-[JsonSerializable(typeof(IReadOnlyList<PathStat>))]
-public sealed partial class PathStatJson : JsonSerializerContext;
+[JsonTypes(typeof(PathStat), typeof(IReadOnlyList<PathStat>))]
+public static partial class PathStatJson;

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shim.Containers;
 
@@ -16,7 +15,7 @@ internal sealed class ShimControlService(string version, LocalRuntime runtime, C
         {
             case ControlOperations.Hello:
                 var about = new ShimIdentity(version, Environment.ProcessId, ShimIdentity.CurrentProtocol, ShimIdentity.ThisBuild);
-                await reply(JsonSerializer.SerializeToUtf8Bytes(about, ShimJson.Default.ShimIdentity));
+                await reply(ShimJson.ShimIdentity.Write(about));
                 break;
             case ControlOperations.Shutdown when runtime.Running > 0:
                 throw new ShimException($"The shim cannot stop while {runtime.Running} containers are running.");
@@ -24,7 +23,7 @@ internal sealed class ShimControlService(string version, LocalRuntime runtime, C
                 await stop.CancelAsync();
                 break;
             case ControlOperations.Become:
-                var program = JsonSerializer.Deserialize(request.Span, ShimJson.Default.ShimProgram) ?? throw new ShimException(
+                var program = ShimJson.ShimProgram.Read(request.Span) ?? throw new ShimException(
                     "The request is null.");
                 throw new ShimException((await runtime.BecomeAsync(program.Arguments, program.Environment)).Message);
             default:

@@ -187,7 +187,7 @@ internal sealed class ClusterWatch(
                 return null;
             }
 
-            var changes = lines.Current.Deserialize(ModelJson.TypeInfo<WatchedChanges>());
+            var changes = ModelJson.Type<WatchedChanges>().Read(lines.Current);
             Next = lines.MoveNextAsync().AsTask();
             return changes;
         }

@@ -13,7 +13,7 @@ internal static class EscapedJson
         var buffer = new ArrayBufferWriter<byte>();
         using (var writer = new Utf8JsonWriter(buffer))
             Write(writer, json);
-        return JsonSerializer.Deserialize(buffer.WrittenSpan, ModelJson.TypeInfo<T>())
+        return ModelJson.Type<T>().Read(buffer.WrittenSpan)
             ?? throw new InvalidDataException($"the daemon returned null instead of a {typeof(T).Name}");
     }
 

@@ -4,6 +4,7 @@ using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Daemon.Identity;
@@ -88,7 +89,7 @@ public sealed class NodeIdentityFile(string dataRoot)
             return null;
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllBytes(FilePath), NodeIdentityJson.Default.NodeIdentity)
+            return NodeIdentityJson.NodeIdentity.Read(File.ReadAllBytes(FilePath))
                 is { ClusterId: not null, Address: not null, NodeId.Value.Length: > 0 } identity
                     ? identity
                     : throw new JsonException("NodeId, ClusterId or Address is missing");
@@ -102,7 +103,7 @@ public sealed class NodeIdentityFile(string dataRoot)
     internal void Write(NodeIdentity identity)
     {
         System.IO.Directory.CreateDirectory(Directory);
-        AtomicFile.Replace(FilePath, JsonSerializer.SerializeToUtf8Bytes(identity, NodeIdentityJson.Default.NodeIdentity));
+        AtomicFile.Replace(FilePath, NodeIdentityJson.NodeIdentity.Write(identity));
         FileOps.SyncDirectory(Directory); // a manager's number must not be lost once other managers know it
     }
 
@@ -116,6 +117,5 @@ public sealed class NodeIdentityFile(string dataRoot)
     }
 }
 
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, WriteIndented = true)]
-[JsonSerializable(typeof(NodeIdentity))]
-internal sealed partial class NodeIdentityJson : JsonSerializerContext;
+[JsonTypes(typeof(NodeIdentity), Options = JsonOptions.Indent)]
+internal static partial class NodeIdentityJson;

@@ -40,7 +40,7 @@ internal static class VolumeAssignments
     /// <summary>Of the status, nodes need only the active epoch: the source of a move is kept for a time after it.</summary>
     private static bool IsSameForNodes(OwnedVolume? before, OwnedVolume? after) => before is not null && after is not null
         && before.Status.ActiveEpoch == after.Status.ActiveEpoch
-        && StateJson.Same(before with { Status = after.Status, Revision = after.Revision }, after, StateJson.Volume);
+        && StateJson.Same(before with { Status = after.Status, Revision = after.Revision }, after, StateJson.OwnedVolume);
 
     private static VolumeAssignment ForPrimary(ClusterState state, OwnedVolume volume) => new()
     {

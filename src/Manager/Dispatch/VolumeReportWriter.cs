@@ -23,7 +23,8 @@ internal sealed class VolumeReportWriter(Cluster cluster, Func<RpcException> not
            let volume = VolumeReports.FindRecord(state, report)
            where volume is not null
            let limited = VolumeReports.Limit(volume, ForAllManagers(state, report))
-           where VolumeReports.Merge(state, volume, node, limited) is not { } merged || !StateJson.Same(volume, merged, StateJson.Volume)
+           where VolumeReports.Merge(state, volume, node, limited) is not { } merged
+               || !StateJson.Same(volume, merged, StateJson.OwnedVolume)
            select new NodeVolumeReport(node, limited),
     ];
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Manager.Gossip;
@@ -13,14 +14,14 @@ internal static class GossipMethods
     internal static readonly RpcMethod<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> Frames =
         new(RpcKind.Duplex, "orch.presence.v1.Presence", "Frames", BytesCodec.Instance, BytesCodec.Instance);
 
-    internal static byte[] Write(GossipHello hello) => JsonSerializer.SerializeToUtf8Bytes(hello, GossipJson.Default.GossipHello);
+    internal static byte[] Write(GossipHello hello) => GossipJson.GossipHello.Write(hello);
 
     /// <exception cref="RpcException">The message is not valid.</exception>
     internal static GossipHello Read(ReadOnlyMemory<byte> message)
     {
         try
         {
-            return JsonSerializer.Deserialize(message.Span, GossipJson.Default.GossipHello) ?? throw new JsonException("it is empty");
+            return GossipJson.GossipHello.Read(message.Span) ?? throw new JsonException("it is empty");
         }
         catch (JsonException unreadable)
         {
@@ -47,6 +48,5 @@ internal sealed record GossipHello
     public bool? Sees { get; init; }
 }
 
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
-[JsonSerializable(typeof(GossipHello))]
-internal sealed partial class GossipJson : JsonSerializerContext;
+[JsonTypes(typeof(GossipHello))]
+internal static partial class GossipJson;

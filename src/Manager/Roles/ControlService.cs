@@ -31,7 +31,7 @@ internal sealed class ControlService(Cluster cluster, IManagers managers, NodeId
         if (command is LeaderCommand or InitSwarm or ForceNewCluster || command.RequestId is not { Length: > 0 })
             throw new RpcException(RpcStatus.PermissionDenied, $"the command {command.GetType().Name} cannot be sent by another manager");
         var outcome = await LedAsync(() => cluster.ProposeAsLeaderAsync(request.Command, command, stop));
-        return new() { Outcome = JsonSerializer.SerializeToUtf8Bytes(outcome, StateJson.Outcome) };
+        return new() { Outcome = StateJson.Outcome.Write(outcome) };
     }
 
     public async Task<AdmitReply> AdmitAsync(AdmitRequest request, CancellationToken stop)

@@ -120,7 +120,7 @@ internal static class StateSnapshot
         using var reader = new StreamReader(source, Encoding.UTF8, leaveOpen: true);
         var loading = new Loader();
         while (await reader.ReadLineAsync(stop) is { } line)
-            loading.Take(JsonSerializer.Deserialize(line, StateJson.Record) ?? throw new JsonException("an empty snapshot record"), line);
+            loading.Take(StateJson.SnapshotRecord.Read(line) ?? throw new JsonException("an empty snapshot record"), line);
         return loading.Finish();
     }
 
@@ -134,9 +134,9 @@ internal static class StateSnapshot
     }
 
     private static string Digest(TaskSpec spec) =>
-        Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(spec, StateJson.TaskSpec)));
+        Convert.ToHexStringLower(SHA256.HashData(StateJson.TaskSpec.Write(spec)));
 
-    private static byte[] Line(SnapshotRecord record) => [.. JsonSerializer.SerializeToUtf8Bytes(record, StateJson.Record), (byte)'\n'];
+    private static byte[] Line(SnapshotRecord record) => [.. StateJson.SnapshotRecord.Write(record), (byte)'\n'];
 
     private sealed class Loader
     {

@@ -55,7 +55,7 @@ internal static class VolumeRecordPlan
             FormerCopies = [.. volume.FormerCopies.Where(c => state.Nodes.ContainsKey(c.Node)).Select(c => KeepIfUncovered(state, c))],
         });
         edited = keptAt <= now ? VolumeEdits.KeepSources(edited) : edited;
-        return StateJson.Same(volume, edited, StateJson.Volume) ? VolumeDecision.WaitFor(VolumeWaits.None, keptAt) : new([edited]);
+        return StateJson.Same(volume, edited, StateJson.OwnedVolume) ? VolumeDecision.WaitFor(VolumeWaits.None, keptAt) : new([edited]);
     }
 
     /// <summary>The former primary is gone before it has kept its data, so the replica may be the last copy of that.</summary>

@@ -1,9 +1,8 @@
 using System.Buffers;
 using System.Text.Json;
-using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Json.Contracts;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
 
@@ -61,22 +60,15 @@ internal sealed record ControlReply
     public IReadOnlyList<ServiceId> Held { get; init => field = value ?? []; } = [];
 }
 
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
-[JsonSerializable(typeof(ControlRequest))]
-[JsonSerializable(typeof(ControlReply))]
-internal sealed partial class ControlJsonContext : JsonSerializerContext;
-
 /// <summary>The JSON of the control socket and of the table's files.</summary>
-internal static class ControlJson
+[JsonTypes(typeof(ControlRequest), typeof(ControlReply), typeof(ProxyChanges))]
+internal static partial class ControlJson
 {
-    private static readonly JsonSerializerOptions Options = ModelJson.For(new ControlJsonContext());
-
-    /// <summary>The serializer's own buffers are the shared pool's, which would keep several times a large table's size.</summary>
+    /// <summary>Not with buffers of the shared pool, which would keep several times a large table's size.</summary>
     internal static byte[] Write<T>(T value)
     {
         var buffer = new ArrayBufferWriter<byte>();
-        using (var writer = new Utf8JsonWriter(buffer))
-            JsonSerializer.Serialize(writer, value, Contract<T>());
+        Type<T>().Write(value, buffer);
         return buffer.WrittenSpan.ToArray();
     }
 
@@ -85,7 +77,7 @@ internal static class ControlJson
     {
         try
         {
-            return JsonSerializer.Deserialize(utf8, Contract<T>()) ?? throw new JsonException("the value is null");
+            return Type<T>().Read(utf8) ?? throw new JsonException("the value is null");
         }
         catch (JsonException invalid)
         {
@@ -93,5 +85,7 @@ internal static class ControlJson
         }
     }
 
-    private static JsonTypeInfo<T> Contract<T>() => (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T));
+    private static JsonType<T> Type<T>() => new(ModelJson.Context, FindContract(ModelJson.Context, typeof(T))!);
+
+    private static partial JsonContract? FindContract(JsonContext context, Type type);
 }

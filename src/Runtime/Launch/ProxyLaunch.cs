@@ -34,7 +34,7 @@ public sealed record ProxyLaunch(IReadOnlyList<string> Arguments, IReadOnlyList<
     /// <summary>Null if the node runs no proxy.</summary>
     /// <exception cref="JsonException">The file is damaged.</exception>
     public static ProxyLaunch? Read(string execRoot) => KernelFile.ReadOrNull(Path.Combine(execRoot, FileName)) is { } text
-        ? JsonSerializer.Deserialize(text, ShimJson.Default.ProxyLaunch)
+        ? ShimJson.ProxyLaunch.Read(text)
         : null;
 
     public static void Delete(string execRoot) => File.Delete(Path.Combine(execRoot, FileName));
@@ -44,8 +44,7 @@ public sealed record ProxyLaunch(IReadOnlyList<string> Arguments, IReadOnlyList<
     /// <summary>Records the process as the one that has to run.</summary>
     public void Save(string execRoot, int pid) => AtomicFile.Replace(
         Path.Combine(execRoot, FileName),
-        JsonSerializer.SerializeToUtf8Bytes(
-            this with { Pid = pid, StartTime = ProcessStat.Read(pid)?.StartTime ?? 0 }, ShimJson.Default.ProxyLaunch),
+        ShimJson.ProxyLaunch.Write(this with { Pid = pid, StartTime = ProcessStat.Read(pid)?.StartTime ?? 0 }),
         AtomicFile.OwnerOnly);
 
     /// <summary>Kills every process of the proxy, also one that has never responded.</summary>

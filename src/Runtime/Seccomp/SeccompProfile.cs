@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using Orchestrator.Runtime.Spec;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Runtime.Seccomp;
 
@@ -32,7 +32,7 @@ public sealed record SeccompProfile
     /// <exception cref="JsonException">The file is not a profile.</exception>
     public static SeccompProfile Parse(ReadOnlySpan<byte> json)
     {
-        var profile = JsonSerializer.Deserialize(json, SeccompJson.Default.SeccompProfile) ?? throw new JsonException(
+        var profile = SeccompJson.SeccompProfile.Read(json) ?? throw new JsonException(
             "the seccomp profile is null");
         if (!profile.ArchMap.IsEmpty && !profile.Architectures.IsEmpty)
             throw new JsonException("both 'architectures' and 'archMap' are given: use either 'architectures' or 'archMap'");
@@ -60,7 +60,9 @@ public sealed record SeccompProfile
     {
         using var stream = typeof(SeccompProfile).Assembly.GetManifestResourceStream("Seccomp/default.json")
             ?? throw new InvalidOperationException("The default seccomp profile is not in the assembly.");
-        return JsonSerializer.Deserialize(stream, SeccompJson.Default.SeccompProfile)!;
+        var json = new byte[stream.Length];
+        stream.ReadExactly(json);
+        return SeccompJson.SeccompProfile.Read(json)!;
     }
 }
 
@@ -130,8 +132,5 @@ public sealed record SeccompCondition
 }
 
 /// <remarks>Go ignores letter case in names, and existing profiles rely on it.</remarks>
-[JsonSourceGenerationOptions(
-    GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    PropertyNameCaseInsensitive = true)]
-[JsonSerializable(typeof(SeccompProfile))]
-public sealed partial class SeccompJson : JsonSerializerContext;
+[JsonTypes(typeof(SeccompProfile), Options = JsonOptions.CamelCase | JsonOptions.IgnoreCase)]
+public static partial class SeccompJson;

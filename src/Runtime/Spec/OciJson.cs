@@ -1,4 +1,4 @@
-using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Runtime.Spec;
 
@@ -6,11 +6,5 @@ namespace Orchestrator.Runtime.Spec;
 /// Source-generated JSON of the runtime specification (camelCase; absent members instead of null). The generated code passes null or zero
 /// to every init accessor whose property is absent, so the records restore their defaults in the accessor.
 /// </summary>
-[JsonSourceGenerationOptions(
-    GenerationMode = JsonSourceGenerationMode.Metadata,
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
-[JsonSerializable(typeof(OciSpec))]
-[JsonSerializable(typeof(OciProcess))]
-[JsonSerializable(typeof(OciResources))]
-public sealed partial class OciJson : JsonSerializerContext;
+[JsonTypes(typeof(OciSpec), typeof(OciProcess), typeof(OciResources), Options = JsonOptions.CamelCase | JsonOptions.OmitNull)]
+public static partial class OciJson;

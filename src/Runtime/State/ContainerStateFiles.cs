@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Linux;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Runtime.State;
 
@@ -24,26 +24,26 @@ public sealed class ContainerStateFiles(string directory)
     /// <summary>While the shim keeps the container frozen for a volume: whether its user has paused it too. Else null.</summary>
     public bool? WasPausedWhenSuspended => File.Exists(SuspendedPath) ? new FileInfo(SuspendedPath).Length > 0 : null;
 
-    public LaunchRecord? Launch => Read(LaunchPath, StateFileJson.Default.LaunchRecord);
+    public LaunchRecord? Launch => Read(LaunchPath, StateFileJson.LaunchRecord);
 
-    public StartedRecord? Started => Read(StartedPath, StateFileJson.Default.StartedRecord);
+    public StartedRecord? Started => Read(StartedPath, StateFileJson.StartedRecord);
 
-    public ContainerExit? Exit => Read(ExitPath, StateFileJson.Default.ContainerExit);
+    public ContainerExit? Exit => Read(ExitPath, StateFileJson.ContainerExit);
 
     /// <summary>Written before anything is created for the container.</summary>
     public void Write(LaunchRecord entry) =>
-        File.WriteAllBytes(LaunchPath, JsonSerializer.SerializeToUtf8Bytes(entry, StateFileJson.Default.LaunchRecord));
+        File.WriteAllBytes(LaunchPath, StateFileJson.LaunchRecord.Write(entry));
 
     /// <summary>
     /// Written when the container's program has been executed. From now on the next shim takes the container over; before that it removes
     /// it as a leftover.
     /// </summary>
     public void Write(StartedRecord entry) =>
-        File.WriteAllBytes(StartedPath, JsonSerializer.SerializeToUtf8Bytes(entry, StateFileJson.Default.StartedRecord));
+        File.WriteAllBytes(StartedPath, StateFileJson.StartedRecord.Write(entry));
 
     /// <summary>Written when the container's status has been collected, because the kernel reports it only once.</summary>
     public void Write(ContainerExit exit) =>
-        File.WriteAllBytes(ExitPath, JsonSerializer.SerializeToUtf8Bytes(exit, StateFileJson.Default.ContainerExit));
+        File.WriteAllBytes(ExitPath, StateFileJson.ContainerExit.Write(exit));
 
     /// <summary>Written before the shim freezes the container for a volume. Unlike the other files, it changes and is deleted.</summary>
     public void WriteSuspended(bool isPaused) => File.WriteAllText(SuspendedPath, isPaused ? "paused" : "");
@@ -59,11 +59,11 @@ public sealed class ContainerStateFiles(string directory)
         Directory.Delete(directory, recursive: true);
     }
 
-    private static T? Read<T>(string path, JsonTypeInfo<T> type) where T : class
+    private static T? Read<T>(string path, JsonType<T> type) where T : class
     {
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllBytes(path), type);
+            return type.Read(File.ReadAllBytes(path));
         }
         catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException or JsonException)
         {
@@ -106,10 +106,6 @@ public sealed record LaunchRecord
 /// <param name="StartedAt">The start time that the runtime reported.</param>
 public sealed record StartedRecord(int Pid, ulong StartTime, DateTimeOffset StartedAt);
 
-[JsonSourceGenerationOptions(
-    GenerationMode = JsonSourceGenerationMode.Metadata, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
-[JsonSerializable(typeof(LaunchRecord))]
-[JsonSerializable(typeof(StartedRecord))]
-[JsonSerializable(typeof(ContainerExit))]
-[JsonSerializable(typeof(ImmutableArray<string>))]
-public sealed partial class StateFileJson : JsonSerializerContext;
+[JsonTypes(
+    typeof(LaunchRecord), typeof(StartedRecord), typeof(ContainerExit), typeof(ImmutableArray<string>), Options = JsonOptions.OmitNull)]
+public static partial class StateFileJson;

@@ -1,5 +1,5 @@
-using System.Text.Json.Serialization;
 using Orchestrator.Runtime.Spec;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Runtime.Wire;
 
@@ -66,16 +66,7 @@ public sealed record ExecSignalRequest(string Id, string ExecId, int Number);
 /// <summary>Sent with the files that the launch asked for, in this order: terminal, or input, output, error.</summary>
 public sealed record ExecStarted(int Pid);
 
-[JsonSourceGenerationOptions(
-    GenerationMode = JsonSourceGenerationMode.Metadata,
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
-[JsonSerializable(typeof(LaunchRequest))]
-[JsonSerializable(typeof(SignalRequest))]
-[JsonSerializable(typeof(ExecRequest))]
-[JsonSerializable(typeof(StdioSessionRequest))]
-[JsonSerializable(typeof(ResizeRequest))]
-[JsonSerializable(typeof(ExecSignalRequest))]
-[JsonSerializable(typeof(UpdateRequest))]
-[JsonSerializable(typeof(RuntimeReply))]
-public sealed partial class RuntimeJson : JsonSerializerContext;
+[JsonTypes(
+    typeof(LaunchRequest), typeof(SignalRequest), typeof(ExecRequest), typeof(StdioSessionRequest), typeof(ResizeRequest),
+    typeof(ExecSignalRequest), typeof(UpdateRequest), typeof(RuntimeReply), Options = JsonOptions.CamelCase | JsonOptions.OmitNull)]
+public static partial class RuntimeJson;

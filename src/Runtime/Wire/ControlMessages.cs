@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Runtime.Wire;
 
@@ -26,8 +26,5 @@ public sealed record ShimIdentity(string Version, int Pid, int Protocol, string 
 /// <summary>The program that replaces the shim in its process: its path and arguments, and its environment.</summary>
 public sealed record ShimProgram(ImmutableArray<string> Arguments, ImmutableArray<string> Environment);
 
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
-[JsonSerializable(typeof(ShimIdentity))]
-[JsonSerializable(typeof(ShimProgram))]
-[JsonSerializable(typeof(Launch.ProxyLaunch))]
-public sealed partial class ShimJson : JsonSerializerContext;
+[JsonTypes(typeof(ShimIdentity), typeof(ShimProgram), typeof(Launch.ProxyLaunch))]
+public static partial class ShimJson;

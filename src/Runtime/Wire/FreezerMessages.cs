@@ -1,4 +1,4 @@
-using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Runtime.Wire;
 
@@ -35,9 +35,5 @@ public sealed record ContainerLease(string Volume, string Term, IReadOnlyList<st
     public IReadOnlyList<string> Containers { get; init => field = value ?? []; } = Containers ?? [];
 }
 
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
-[JsonSerializable(typeof(FreezeRequest))]
-[JsonSerializable(typeof(FreezeReply))]
-[JsonSerializable(typeof(ContainerLease))]
-[JsonSerializable(typeof(ContainerLease[]))]
-public sealed partial class FreezerJson : JsonSerializerContext;
+[JsonTypes(typeof(FreezeRequest), typeof(FreezeReply), typeof(ContainerLease), typeof(ContainerLease[]))]
+public static partial class FreezerJson;

@@ -1,15 +1,15 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using Orchestrator.Cli.Commands;
 using Orchestrator.Linux;
 using Orchestrator.Server.Import.Plans;
 using Orchestrator.Server.Import.Sources;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Server.Import;
 
 /// <summary>The step of an import. Each is stored before its first action, and decides which side has the data.</summary>
-[JsonConverter(typeof(JsonStringEnumConverter<ImportPhase>))]
+[JsonNames]
 internal enum ImportPhase
 {
     /// <summary>Docker runs everything. This cluster may have networks, secrets, configs, labels and parts of copies.</summary>
@@ -101,7 +101,7 @@ internal sealed class ImportRecordFile : IDisposable
     {
         try
         {
-            return File.Exists(Location) ? JsonSerializer.Deserialize(File.ReadAllBytes(Location), ImportJson.Default.ImportRecord) : null;
+            return File.Exists(Location) ? ImportJson.ImportRecord.Read(File.ReadAllBytes(Location)) : null;
         }
         catch (JsonException e)
         {
@@ -111,7 +111,7 @@ internal sealed class ImportRecordFile : IDisposable
 
     internal void Write(ImportRecord record)
     {
-        AtomicFile.Replace(Location, JsonSerializer.SerializeToUtf8Bytes(record, ImportJson.Default.ImportRecord), AtomicFile.OwnerOnly);
+        AtomicFile.Replace(Location, ImportJson.ImportRecord.Write(record), AtomicFile.OwnerOnly);
         FileOps.SyncDirectory(Path.GetDirectoryName(Location)!);
     }
 
@@ -120,6 +120,5 @@ internal sealed class ImportRecordFile : IDisposable
     public void Dispose() => held.Dispose();
 }
 
-[JsonSourceGenerationOptions(WriteIndented = true, GenerationMode = JsonSourceGenerationMode.Metadata)]
-[JsonSerializable(typeof(ImportRecord))]
-internal sealed partial class ImportJson : JsonSerializerContext;
+[JsonTypes(typeof(ImportRecord), Options = JsonOptions.Indent)]
+internal static partial class ImportJson;

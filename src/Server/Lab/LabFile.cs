@@ -77,7 +77,7 @@ internal sealed class LabFile : IDisposable
             return null;
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllBytes(paths.StateFile), LabJson.Default.LabState)?.In(Boot());
+            return LabJson.LabState.Read(File.ReadAllBytes(paths.StateFile))?.In(Boot());
         }
         catch (JsonException e)
         {
@@ -98,7 +98,7 @@ internal sealed class LabFile : IDisposable
         lock (guard)
         {
             Directory.CreateDirectory(paths.Folder);
-            AtomicFile.Replace(paths.StateFile, JsonSerializer.SerializeToUtf8Bytes(state, LabJson.Default.LabState));
+            AtomicFile.Replace(paths.StateFile, LabJson.LabState.Write(state));
             Current = state;
         }
     }

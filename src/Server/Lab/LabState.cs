@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.Json.Serialization;
 using Orchestrator.Cli.Commands;
 using Orchestrator.Lab;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Server.Lab;
 
@@ -100,6 +101,5 @@ internal enum LabNat
 /// namespaces after the holder has ended.</param>
 internal sealed record LabHolder(ProcessIdentity Process, ImmutableArray<string> Namespaces);
 
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, WriteIndented = true)]
-[JsonSerializable(typeof(LabState))]
-internal sealed partial class LabJson : JsonSerializerContext;
+[JsonTypes(typeof(LabState), Options = JsonOptions.Indent)]
+internal static partial class LabJson;

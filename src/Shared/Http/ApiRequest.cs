@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
@@ -9,6 +8,7 @@ using Orchestrator.Shared.Http.Json;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Json.Contracts;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Shared.Http;
@@ -150,7 +150,7 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
         return json is null ? null : Read<T>(json.RootElement, (body, type) => UnknownProperties.FindLacking(body, type));
     }
 
-    private async Task<T> BodyAsync<T>(Func<JsonElement, JsonTypeInfo, IReadOnlyList<Problem>> find)
+    private async Task<T> BodyAsync<T>(Func<JsonElement, JsonContract, IReadOnlyList<Problem>> find)
     {
         using var json = await ParseAsync(NameOf<T>()) ?? JsonDocument.Parse("{}");
         return Read<T>(json.RootElement, find);
@@ -270,15 +270,15 @@ public sealed class ApiRequest(HttpContext http, IReadOnlyDictionary<string, str
     /// <summary>A body's type in messages. The only generic bodies are lists.</summary>
     private static string NameOf<T>() => typeof(T).IsGenericType ? "list" : typeof(T).Name;
 
-    private static T Read<T>(JsonElement body, Func<JsonElement, JsonTypeInfo, IReadOnlyList<Problem>> find)
+    private static T Read<T>(JsonElement body, Func<JsonElement, JsonContract, IReadOnlyList<Problem>> find)
     {
-        var type = ModelJson.TypeInfo<T>();
+        var type = ModelJson.Contract(typeof(T));
         var problems = find(body, type);
         if (problems.Count > 0)
             throw new ApiException(400, string.Join("; ", problems), problems);
         try
         {
-            return NullItemNormalizer.Fill(body, type).Deserialize(type)!; // null only for null, which is no body
+            return ModelJson.Type<T>().Read(NullItemNormalizer.Fill(body, type))!; // null only for null, which is no body
         }
         catch (JsonException e)
         {

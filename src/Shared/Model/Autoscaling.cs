@@ -27,10 +27,10 @@ public sealed record AutoscaleConfig
     public int? Requests { get; init; }
 
     /// <summary>The time for which the load must need fewer replicas before the count falls.</summary>
-    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan? Cooldown { get; init; }
+    [JsonAs(typeof(NanosecondsContract))] public TimeSpan? Cooldown { get; init; }
 
     /// <summary>The time after a task begins to serve in which its CPU and memory cannot raise the count.</summary>
-    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan? Warmup { get; init; }
+    [JsonAs(typeof(NanosecondsContract))] public TimeSpan? Warmup { get; init; }
 
     /// <summary>Whether the nodes have to sample the service's tasks.</summary>
     [JsonIgnore] public bool MeasuresTasks => this is not { Cpu: null, Memory: null, MemoryBytes: null };

@@ -45,7 +45,7 @@ public sealed record RegistryMirror
 }
 
 /// <summary>The permissions of a token.</summary>
-[JsonConverter(typeof(StrictEnumConverter<RegistryAccess>))]
+[JsonNames]
 public enum RegistryAccess
 {
     [JsonStringEnumMemberName("pull")] Pull,

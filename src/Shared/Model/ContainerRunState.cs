@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Json;
 namespace Orchestrator.Shared.Model;
 
 /// <summary>The run state of a container in the Engine API.</summary>
-[JsonConverter(typeof(StrictEnumConverter<ContainerRunState>))]
+[JsonNames]
 public enum ContainerRunState
 {
     [JsonStringEnumMemberName("created")] Created,

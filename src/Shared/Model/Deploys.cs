@@ -88,7 +88,7 @@ public sealed record DeployFailure(string Message)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsConfidential { get; init; }
 }
 
-[JsonConverter(typeof(StrictEnumConverter<DeployState>))]
+[JsonNames]
 public enum DeployState
 {
     /// <summary>Starts the services that a migration needs.</summary>
@@ -102,7 +102,7 @@ public enum DeployState
 }
 
 /// <summary>A deploy's reaction to the failure of one of its services.</summary>
-[JsonConverter(typeof(StrictEnumConverter<DeployFailureAction>))]
+[JsonNames]
 public enum DeployFailureAction
 {
     /// <summary>The deploy has failed, and each service follows its own <c>failure_action</c>.</summary>
@@ -124,7 +124,7 @@ public sealed record MigrationStatus
     public MigrationHold? Hold { get; init; }
 }
 
-[JsonConverter(typeof(StrictEnumConverter<MigrationHold>))]
+[JsonNames]
 public enum MigrationHold
 {
     /// <summary>The spec has had its run: a rollback has brought the spec back, or only its secrets have changed.</summary>

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Json;
 namespace Orchestrator.Shared.Model;
 
 /// <summary>The health status of a container. <c>None</c> means that it has no health check.</summary>
-[JsonConverter(typeof(StrictEnumConverter<HealthStatus>))]
+[JsonNames]
 public enum HealthStatus
 {
     [JsonStringEnumMemberName("starting")] Starting,

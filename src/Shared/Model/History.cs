@@ -25,7 +25,7 @@ public sealed record HistoryEntry
 }
 
 /// <summary>The kind of change that made a version of a service or a stack.</summary>
-[JsonConverter(typeof(StrictEnumConverter<RevisionCause>))]
+[JsonNames]
 public enum RevisionCause
 {
     [JsonStringEnumMemberName("create")] Create,

@@ -1,5 +1,6 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Json.Contracts;
 
 namespace Orchestrator.Shared.Model;
 
@@ -14,7 +15,7 @@ public interface IIdentifier<TSelf> where TSelf : struct, IIdentifier<TSelf>
 }
 
 /// <summary>Identifies a service: 25 characters of base 36, as Swarm's.</summary>
-[JsonConverter(typeof(IdConverter<ServiceId>))]
+[JsonAs(typeof(IdContract<ServiceId>))]
 public readonly record struct ServiceId(string Value) : IIdentifier<ServiceId>, IComparable<ServiceId>
 {
     public static ServiceId From(string value) => new(value);
@@ -23,7 +24,7 @@ public readonly record struct ServiceId(string Value) : IIdentifier<ServiceId>, 
 }
 
 /// <summary>Identifies a task: 25 characters of base 36, as Swarm's.</summary>
-[JsonConverter(typeof(IdConverter<TaskId>))]
+[JsonAs(typeof(IdContract<TaskId>))]
 public readonly record struct TaskId(string Value) : IIdentifier<TaskId>, IComparable<TaskId>
 {
     public static TaskId From(string value) => new(value);
@@ -32,7 +33,7 @@ public readonly record struct TaskId(string Value) : IIdentifier<TaskId>, ICompa
 }
 
 /// <summary>Identifies a node of the cluster: 25 characters of base 36, as Swarm's.</summary>
-[JsonConverter(typeof(IdConverter<NodeId>))]
+[JsonAs(typeof(IdContract<NodeId>))]
 public readonly record struct NodeId(string Value) : IIdentifier<NodeId>, IComparable<NodeId>
 {
     public static NodeId From(string value) => new(value);
@@ -41,7 +42,7 @@ public readonly record struct NodeId(string Value) : IIdentifier<NodeId>, ICompa
 }
 
 /// <summary>Identifies a network: 25 characters of base 36 in a cluster, 64 hex digits on one host.</summary>
-[JsonConverter(typeof(IdConverter<NetworkId>))]
+[JsonAs(typeof(IdContract<NetworkId>))]
 public readonly record struct NetworkId(string Value) : IIdentifier<NetworkId>, IComparable<NetworkId>
 {
     public static NetworkId From(string value) => new(value);
@@ -50,17 +51,14 @@ public readonly record struct NetworkId(string Value) : IIdentifier<NetworkId>, 
 }
 
 /// <summary>Reads and writes an identifier as a JSON string, as a value and as a property name.</summary>
-public sealed class IdConverter<T> : JsonConverter<T> where T : struct, IIdentifier<T>
+public sealed class IdContract<T>() : JsonContract(typeof(T)) where T : struct, IIdentifier<T>
 {
-    public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        T.From(reader.GetString() ?? "");
+    public override object Zero { get; } = default(T);
 
-    public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>
-        writer.WriteStringValue(value.Value ?? "");
+    public override object ParseKey(string name) => T.From(name);
 
-    public override T ReadAsPropertyName(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        T.From(reader.GetString() ?? "");
+    protected override object ReadValue(ref Utf8JsonReader reader) =>
+        T.From(reader.TokenType == JsonTokenType.Null ? "" : ReadString(ref reader));
 
-    public override void WriteAsPropertyName(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>
-        writer.WritePropertyName(value.Value ?? "");
+    protected override void WriteValue(Utf8JsonWriter writer, object value) => writer.WriteStringValue(((T)value).Value ?? "");
 }

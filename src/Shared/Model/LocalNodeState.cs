@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Json;
 namespace Orchestrator.Shared.Model;
 
 /// <summary>The local node state: whether the daemon's host is a member of a cluster.</summary>
-[JsonConverter(typeof(StrictEnumConverter<LocalNodeState>))]
+[JsonNames]
 public enum LocalNodeState
 {
     [JsonStringEnumMemberName("inactive")] Inactive,

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Json;
 namespace Orchestrator.Shared.Model;
 
 /// <summary>The result of a trace or of a check of the nodes' network.</summary>
-[JsonConverter(typeof(StrictEnumConverter<TraceVerdict>))]
+[JsonNames]
 public enum TraceVerdict
 {
     /// <summary>No fault was found, but no reply has confirmed the path. UDP servers often send none.</summary>
@@ -18,7 +18,7 @@ public enum TraceVerdict
     [JsonStringEnumMemberName("fails")] Fails,
 }
 
-[JsonConverter(typeof(StrictEnumConverter<TraceHopKind>))]
+[JsonNames]
 public enum TraceHopKind
 {
     [JsonStringEnumMemberName("name")] Name,
@@ -41,7 +41,7 @@ public enum TraceHopKind
     [JsonStringEnumMemberName("connection")] Connection,
 }
 
-[JsonConverter(typeof(StrictEnumConverter<TraceStatus>))]
+[JsonNames]
 public enum TraceStatus
 {
     /// <summary>Not examined.</summary>

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model.Json;
 namespace Orchestrator.Shared.Model;
 
 /// <summary>A node's function in the cluster: a worker only runs tasks, and a manager also takes part in Raft.</summary>
-[JsonConverter(typeof(StrictEnumConverter<NodeRole>))]
+[JsonNames]
 public enum NodeRole
 {
     [JsonStringEnumMemberName("worker")] Worker,
@@ -13,7 +13,7 @@ public enum NodeRole
 }
 
 /// <summary>The operator's setting for whether a node takes new tasks, only keeps its tasks, or has them moved away.</summary>
-[JsonConverter(typeof(StrictEnumConverter<NodeAvailability>))]
+[JsonNames]
 public enum NodeAvailability
 {
     [JsonStringEnumMemberName("active")] Active,
@@ -22,7 +22,7 @@ public enum NodeAvailability
 }
 
 /// <summary>A node's liveness, as the leader judges it from the node's session and heartbeats.</summary>
-[JsonConverter(typeof(StrictEnumConverter<NodeState>))]
+[JsonNames]
 public enum NodeState
 {
     [JsonStringEnumMemberName("unknown")] Unknown,
@@ -32,7 +32,7 @@ public enum NodeState
 }
 
 /// <summary>A manager's connectivity as a Raft member, shown in its <c>ManagerStatus</c>.</summary>
-[JsonConverter(typeof(StrictEnumConverter<Reachability>))]
+[JsonNames]
 public enum Reachability
 {
     [JsonStringEnumMemberName("unknown")] Unknown,
@@ -41,7 +41,7 @@ public enum Reachability
 }
 
 /// <summary>A manager's state in the gossip between the managers.</summary>
-[JsonConverter(typeof(StrictEnumConverter<MemberState>))]
+[JsonNames]
 public enum MemberState
 {
     [JsonStringEnumMemberName("reachable")] Reachable,

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Json;
 namespace Orchestrator.Shared.Model;
 
 /// <summary>The part of a node that is being stopped on purpose.</summary>
-[JsonConverter(typeof(StrictEnumConverter<StopStage>))]
+[JsonNames]
 public enum StopStage
 {
     [JsonStringEnumMemberName("none")] None,

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Json;
 namespace Orchestrator.Shared.Model;
 
 /// <summary>The swarm's setting for whether the leader moves tasks by itself after a node has joined or returned.</summary>
-[JsonConverter(typeof(StrictEnumConverter<RebalanceMode>))]
+[JsonNames]
 public enum RebalanceMode
 {
     [JsonStringEnumMemberName("off")] Off,
@@ -12,7 +12,7 @@ public enum RebalanceMode
 }
 
 /// <summary>The stage of a <see cref="RebalanceMove"/>.</summary>
-[JsonConverter(typeof(StrictEnumConverter<RebalanceMoveState>))]
+[JsonNames]
 public enum RebalanceMoveState
 {
     [JsonStringEnumMemberName("waiting")] Waiting,

@@ -17,11 +17,11 @@ public sealed record JobSchedule
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public RunOverlap Overlap { get; init; }
 
     /// <summary>A run that cannot start within this time after its scheduled one is missed. Zero: it starts however late.</summary>
-    [JsonConverter(typeof(NanosecondsConverter)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    [JsonAs(typeof(NanosecondsContract)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public TimeSpan Deadline { get; init; }
 
     /// <summary>A run that takes longer is stopped. Zero: no limit.</summary>
-    [JsonConverter(typeof(NanosecondsConverter)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    [JsonAs(typeof(NanosecondsContract)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public TimeSpan Timeout { get; init; }
 
     /// <summary>The number of runs that are kept with their logs; null: <see cref="DefaultHistory"/>.</summary>
@@ -29,7 +29,7 @@ public sealed record JobSchedule
 }
 
 /// <summary>The rule for a run that is due while the previous one has not ended.</summary>
-[JsonConverter(typeof(StrictEnumConverter<RunOverlap>))]
+[JsonNames]
 public enum RunOverlap
 {
     /// <summary>The new run is left out.</summary>
@@ -113,7 +113,7 @@ public sealed record JobRun
 }
 
 /// <summary>The stage or the result of a <see cref="JobRun"/>.</summary>
-[JsonConverter(typeof(StrictEnumConverter<RunState>))]
+[JsonNames]
 public enum RunState
 {
     /// <summary>It starts when the tasks of the previous run have ended.</summary>

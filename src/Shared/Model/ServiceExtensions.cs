@@ -45,7 +45,7 @@ public sealed record CanaryConfig
     public ulong Replicas { get; init; }
 
     /// <summary>The time after which the update goes on by itself. Zero: it waits for <c>service promote</c>.</summary>
-    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan For { get; init; }
+    [JsonAs(typeof(NanosecondsContract))] public TimeSpan For { get; init; }
 
     /// <summary>The canary's share of the requests to the service's routes, in percent. Null: every task gets the same share.</summary>
     public int? Weight { get; init; }
@@ -67,7 +67,7 @@ public sealed record ServiceDependency
 }
 
 /// <summary>The state that a service's dependency must be in before the service's tasks start.</summary>
-[JsonConverter(typeof(StrictEnumConverter<DependencyCondition>))]
+[JsonNames]
 public enum DependencyCondition
 {
     /// <summary>One of its containers has been started.</summary>

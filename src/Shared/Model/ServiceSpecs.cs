@@ -60,9 +60,9 @@ public sealed record UpdateConfig
     public static readonly TimeSpan DefaultMonitor = TimeSpan.FromSeconds(5);
 
     public ulong Parallelism { get; init; }
-    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan Delay { get; init; }
+    [JsonAs(typeof(NanosecondsContract))] public TimeSpan Delay { get; init; }
     public string? FailureAction { get; init; }
-    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan Monitor { get; init; }
+    [JsonAs(typeof(NanosecondsContract))] public TimeSpan Monitor { get; init; }
     public double MaxFailureRatio { get; init; }
     public string? Order { get; init; }
 }

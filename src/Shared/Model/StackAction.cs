@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Json;
 namespace Orchestrator.Shared.Model;
 
 /// <summary>The action that a deploy or a removal takes on one object of a stack.</summary>
-[JsonConverter(typeof(StrictEnumConverter<StackAction>))]
+[JsonNames]
 public enum StackAction
 {
     [JsonStringEnumMemberName("created")] Created,

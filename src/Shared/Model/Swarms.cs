@@ -98,7 +98,7 @@ public sealed record SwarmEncryptionOptions
 public sealed record SwarmCaOptions
 {
     /// <summary>The validity period of a node's certificate.</summary>
-    [JsonConverter(typeof(NanosecondsConverter))]
+    [JsonAs(typeof(NanosecondsContract))]
     public TimeSpan NodeCertExpiry { get => field == TimeSpan.Zero ? TimeSpan.FromDays(90) : field; init; }
 
     /// <summary>Refused when not empty: the cluster only uses its own CA.</summary>
@@ -152,14 +152,14 @@ public sealed record SwarmRaftOptions
 /// <summary>The <c>Dispatcher</c> of the swarm's spec: the period of heartbeats, and the timeout after which a node is lost.</summary>
 public sealed record SwarmDispatcherOptions
 {
-    [JsonConverter(typeof(NanosecondsConverter))]
+    [JsonAs(typeof(NanosecondsContract))]
     public TimeSpan HeartbeatPeriod { get => field == TimeSpan.Zero ? TimeSpan.FromSeconds(1) : field; init; }
 
     /// <summary>
     /// The time from a node's last heartbeat until its tasks are replaced. Not in Docker's API: an update without it keeps the present
     /// value. Null in the store: the default.
     /// </summary>
-    [JsonConverter(typeof(NanosecondsConverter))]
+    [JsonAs(typeof(NanosecondsContract))]
     public TimeSpan? NodeLostAfter { get; init; }
 
     /// <summary>With the value that is in force when the operator chose none.</summary>

@@ -51,7 +51,7 @@ public sealed record ContainerSpec
     public bool ReadOnly { get; init; }
     public IReadOnlyList<Mount> Mounts { get; init => field = value ?? []; } = [];
     public string? StopSignal { get; init; }
-    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan? StopGracePeriod { get; init; }
+    [JsonAs(typeof(NanosecondsContract))] public TimeSpan? StopGracePeriod { get; init; }
     public HealthConfig? Healthcheck { get; init; }
     /// <summary>Extra lines of /etc/hosts, each <c>IP hostname [alias…]</c> or <c>host-gateway hostname [alias…]</c>.</summary>
     public IReadOnlyList<string> Hosts { get; init => field = value ?? []; } = [];
@@ -170,11 +170,11 @@ public sealed record TmpfsOptions
 public sealed record HealthConfig
 {
     public IReadOnlyList<string> Test { get; init => field = value ?? []; } = [];
-    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan Interval { get; init; }
-    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan Timeout { get; init; }
+    [JsonAs(typeof(NanosecondsContract))] public TimeSpan Interval { get; init; }
+    [JsonAs(typeof(NanosecondsContract))] public TimeSpan Timeout { get; init; }
     public int Retries { get; init; }
-    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan StartPeriod { get; init; }
-    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan StartInterval { get; init; }
+    [JsonAs(typeof(NanosecondsContract))] public TimeSpan StartPeriod { get; init; }
+    [JsonAs(typeof(NanosecondsContract))] public TimeSpan StartInterval { get; init; }
 }
 
 /// <summary>The name servers, search domains and resolver options of a task's container.</summary>
@@ -258,7 +258,7 @@ public sealed record DiscreteGenericResource
 }
 
 /// <summary>The outcomes of a task after which its restart policy replaces it.</summary>
-[JsonConverter(typeof(StrictEnumConverter<RestartCondition>))]
+[JsonNames]
 public enum RestartCondition
 {
     [JsonStringEnumMemberName("any")] Any,
@@ -271,11 +271,11 @@ public sealed record RestartPolicy
 {
     public RestartCondition Condition { get; init; } = RestartCondition.Any;
     /// <summary>Between restart attempts; absent means 5 s.</summary>
-    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan? Delay { get; init; }
+    [JsonAs(typeof(NanosecondsContract))] public TimeSpan? Delay { get; init; }
     /// <summary>0 means no limit.</summary>
     public ulong? MaxAttempts { get; init; }
     /// <summary>Attempts are counted in this window; 0 means since the beginning.</summary>
-    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan? Window { get; init; }
+    [JsonAs(typeof(NanosecondsContract))] public TimeSpan? Window { get; init; }
 }
 
 /// <summary>The part of a task's spec that restricts and ranks the nodes that the scheduler may choose.</summary>

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model.Json;
 namespace Orchestrator.Shared.Model;
 
 /// <summary>The stage of a task's lifecycle. A task's observed state only moves forward.</summary>
-[JsonConverter(typeof(StrictEnumConverter<TaskState>))]
+[JsonNames]
 public enum TaskState
 {
     [JsonStringEnumMemberName("new")] New = 0,
@@ -166,7 +166,7 @@ public sealed record ServiceTaskStatus
     /// The time from the task's first report as running to this report, by its node's clock. Zero if it never ran, or if a manager of an
     /// older release stored the report.
     /// </summary>
-    [JsonConverter(typeof(NanosecondsConverter)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    [JsonAs(typeof(NanosecondsContract)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public TimeSpan RanFor { get; init; }
     /// <summary>Whether the container has been started and its <c>post_start</c> hooks have not ended yet.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool RunsHooks { get; init; }

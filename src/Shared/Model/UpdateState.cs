@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Json;
 namespace Orchestrator.Shared.Model;
 
 /// <summary>The state of a service's update or rollback.</summary>
-[JsonConverter(typeof(StrictEnumConverter<UpdateState>))]
+[JsonNames]
 public enum UpdateState
 {
     [JsonStringEnumMemberName("updating")] Updating,

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Json;
 namespace Orchestrator.Shared.Model;
 
 /// <summary>The severity of a finding, and of a report: that of its worst finding.</summary>
-[JsonConverter(typeof(StrictEnumConverter<WhatIfVerdict>))]
+[JsonNames]
 public enum WhatIfVerdict
 {
     /// <summary>All tasks run again without an operator, perhaps after an interruption.</summary>
@@ -18,7 +18,7 @@ public enum WhatIfVerdict
 }
 
 /// <summary>The predicted outcome for one slot.</summary>
-[JsonConverter(typeof(StrictEnumConverter<WhatIfTaskOutcome>))]
+[JsonNames]
 public enum WhatIfTaskOutcome
 {
     /// <summary>The slot has no running task afterwards, and waits for a node or for its data.</summary>
@@ -29,7 +29,7 @@ public enum WhatIfTaskOutcome
 }
 
 /// <summary>The predicted outcome for one volume.</summary>
-[JsonConverter(typeof(StrictEnumConverter<WhatIfVolumeOutcome>))]
+[JsonNames]
 public enum WhatIfVolumeOutcome
 {
     /// <summary>It is copied to another node with all its writes.</summary>

@@ -14,7 +14,7 @@ public sealed record WireGuardConfig
     public int Port { get => field == 0 ? DefaultPort : field; init; }
 
     /// <summary>The age at which the nodes' keys are rotated.</summary>
-    [JsonConverter(typeof(NanosecondsConverter))]
+    [JsonAs(typeof(NanosecondsContract))]
     public TimeSpan KeyExpiry { get => field == TimeSpan.Zero ? TimeSpan.FromDays(30) : field; init; }
 
     /// <summary>Another number rotates the keys.</summary>
@@ -22,7 +22,7 @@ public sealed record WireGuardConfig
 }
 
 /// <summary>The stages of a change from one path to the next. Each begins when all nodes have finished the last.</summary>
-[JsonConverter(typeof(StrictEnumConverter<WireGuardStage>))]
+[JsonNames]
 public enum WireGuardStage
 {
     /// <summary>Nodes use and accept only the current path.</summary>

@@ -12,10 +12,10 @@ public static class ArchivedLogsRpc
     /// <summary>On the wire, this attribute of each record names the task: <c>ID SLOT ITERATION</c>.</summary>
     private const string TaskAttribute = "com.docker.swarm.task";
 
-    private static readonly JsonCodec<ArchiveQuery> Query = new(ModelJson.TypeInfo<ArchiveQuery>());
+    private static readonly JsonCodec<ArchiveQuery> Query = new(ModelJson.Type<ArchiveQuery>());
 
     private static readonly RpcMethod<ArchiveQuery, ArchiveSummary> Describe = new(
-        RpcKind.Unary, "orch.ArchivedLogs", "Describe", Query, new JsonCodec<ArchiveSummary>(ModelJson.TypeInfo<ArchiveSummary>()));
+        RpcKind.Unary, "orch.ArchivedLogs", "Describe", Query, new JsonCodec<ArchiveSummary>(ModelJson.Type<ArchiveSummary>()));
 
     private static readonly RpcMethod<ArchiveQuery, IReadOnlyList<LogRecord>> Read = new(
         RpcKind.ServerStreaming, "orch.ArchivedLogs", "Read", Query, LogRecordsCodec.Instance) { MaxMessageBytes = 64 << 20 };

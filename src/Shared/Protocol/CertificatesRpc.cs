@@ -39,8 +39,8 @@ public static class CertificatesRpc
     public static ICertificates Client(RpcChannel channel) => new Caller(channel);
 
     private static RpcMethod<TRequest, TReply> Method<TRequest, TReply>(string name) => new(
-        RpcKind.Unary, Service, name, new JsonCodec<TRequest>(ModelJson.TypeInfo<TRequest>()),
-        new JsonCodec<TReply>(ModelJson.TypeInfo<TReply>()))
+        RpcKind.Unary, Service, name, new JsonCodec<TRequest>(ModelJson.Type<TRequest>()),
+        new JsonCodec<TReply>(ModelJson.Type<TReply>()))
     {
         MaxMessageBytes = 1 << 20,
     };

@@ -31,7 +31,7 @@ public static class ControlRpc
     /// <summary>The client.</summary>
     public static IControl Client(RpcChannel channel) => new Caller(channel);
 
-    private static JsonCodec<T> Codec<T>() => new(ModelJson.TypeInfo<T>());
+    private static JsonCodec<T> Codec<T>() => new(ModelJson.Type<T>());
 
     private static IControl Require(Func<RpcServerCall, IControl?> current, RpcServerCall call) =>
         current(call) ?? throw new RpcException(RpcStatus.Unavailable, "this node is not a manager");

@@ -18,8 +18,8 @@ public sealed record DialBackReply([property: JsonPropertyName("CallsOut")] bool
 public static class DialBackRpc
 {
     private static readonly RpcMethod<DialBackRequest, DialBackReply> Check = new(
-        RpcKind.Unary, "orch.DialBack", "Check", new JsonCodec<DialBackRequest>(ModelJson.TypeInfo<DialBackRequest>()),
-        new JsonCodec<DialBackReply>(ModelJson.TypeInfo<DialBackReply>()));
+        RpcKind.Unary, "orch.DialBack", "Check", new JsonCodec<DialBackRequest>(ModelJson.Type<DialBackRequest>()),
+        new JsonCodec<DialBackReply>(ModelJson.Type<DialBackReply>()));
 
     private static readonly RpcCallOptions Short = new() { Timeout = TimeSpan.FromSeconds(15) };
 

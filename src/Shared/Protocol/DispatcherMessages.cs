@@ -86,7 +86,7 @@ public sealed record Assignments : IWritesEmpty
     /// </summary>
     public bool? NeedsConfirmation { get; init; }
     /// <summary>In the session's first message: see <see cref="HeartbeatReply.Spread"/>.</summary>
-    [JsonConverter(typeof(NanosecondsConverter)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    [JsonAs(typeof(NanosecondsContract)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public TimeSpan Spread { get; init; }
     /// <summary>
     /// All managers of the cluster; null: unchanged. The node stores them, so that it finds another manager when this one is gone.
@@ -253,13 +253,13 @@ public sealed record HeartbeatRequest : IWritesEmpty
 public sealed record HeartbeatReply
 {
     /// <summary>The time until the next heartbeat is due.</summary>
-    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan Period { get; init; }
+    [JsonAs(typeof(NanosecondsContract))] public TimeSpan Period { get; init; }
 
     /// <summary>
     /// No leader gives this node's volumes to a standby before this time has passed since the heartbeat was sent. Null from leaders before
     /// release 0.11.0, which never do.
     /// </summary>
-    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan? VolumeLease { get; init; }
+    [JsonAs(typeof(NanosecondsContract))] public TimeSpan? VolumeLease { get; init; }
 
     /// <summary>The leader's clock. Releases before 0.11.0 do not send it.</summary>
     public DateTimeOffset? Time { get; init; }
@@ -271,7 +271,7 @@ public sealed record HeartbeatReply
     /// The time over which the nodes of a large cluster spread what all of them would do at once: the search for a new leader, and their
     /// first heartbeats. Their timeouts grow with it. Zero in a small cluster.
     /// </summary>
-    [JsonConverter(typeof(NanosecondsConverter)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    [JsonAs(typeof(NanosecondsContract)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public TimeSpan Spread { get; init; }
 }
 

@@ -64,7 +64,7 @@ public static class DispatcherRpc
     /// <summary>The client.</summary>
     public static IDispatcher Client(RpcChannel channel) => new Caller(channel);
 
-    private static JsonCodec<T> Codec<T>() => new(ModelJson.TypeInfo<T>());
+    private static JsonCodec<T> Codec<T>() => new(ModelJson.Type<T>());
 
     private static IDispatcher Require(Func<IDispatcher?> current, NodeId node, RpcServerCall call)
     {

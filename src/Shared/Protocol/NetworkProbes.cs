@@ -117,7 +117,7 @@ public sealed record ProbedNetwork(string Id, string Name)
     public IReadOnlyList<string> Addresses { get; init => field = value ?? []; } = [];
 }
 
-[JsonConverter(typeof(StrictEnumConverter<LookupOutcome>))]
+[JsonNames]
 public enum LookupOutcome
 {
     [JsonStringEnumMemberName("no-response")] NoResponse,
@@ -216,7 +216,7 @@ public sealed record ReceivedFlow
 
 public sealed record ProbedSocket(string Protocol, string Address, int Port, bool IsIpv6Only = false);
 
-[JsonConverter(typeof(StrictEnumConverter<AttemptOutcome>))]
+[JsonNames]
 public enum AttemptOutcome
 {
     [JsonStringEnumMemberName("timed-out")] TimedOut,

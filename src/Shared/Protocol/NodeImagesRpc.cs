@@ -37,8 +37,8 @@ public static class NodeImagesRpc
     public static LocateImage Locator(RpcChannel channel) => (query, stop) => channel.CallAsync(Locate, query, Query, stop);
 
     private static RpcMethod<TRequest, TReply> Unary<TRequest, TReply>(string name) where TRequest : class where TReply : class => new(
-        RpcKind.Unary, "orch.NodeImages", name, new JsonCodec<TRequest>(ModelJson.TypeInfo<TRequest>()),
-        new JsonCodec<TReply>(ModelJson.TypeInfo<TReply>()));
+        RpcKind.Unary, "orch.NodeImages", name, new JsonCodec<TRequest>(ModelJson.Type<TRequest>()),
+        new JsonCodec<TReply>(ModelJson.Type<TReply>()));
 
     private sealed class Caller(Func<RpcChannel> open, RpcChannel? kept) : INodeImages
     {

@@ -6,7 +6,7 @@ using Orchestrator.Shared.Rpc;
 namespace Orchestrator.Shared.Protocol;
 
 /// <summary>An act that takes data of one node away from the cluster.</summary>
-[JsonConverter(typeof(StrictEnumConverter<DataAct>))]
+[JsonNames]
 public enum DataAct
 {
     [JsonStringEnumMemberName("leave")] Leave,
@@ -42,8 +42,8 @@ public delegate Task<OnlyCopyList> OnlyCopiesCall(OnlyCopyQuery query, Cancellat
 public static class OnlyCopiesRpc
 {
     private static readonly RpcMethod<OnlyCopyQuery, OnlyCopyList> Find = new(
-        RpcKind.Unary, "orch.OnlyCopies", "Find", new JsonCodec<OnlyCopyQuery>(ModelJson.TypeInfo<OnlyCopyQuery>()),
-        new JsonCodec<OnlyCopyList>(ModelJson.TypeInfo<OnlyCopyList>()));
+        RpcKind.Unary, "orch.OnlyCopies", "Find", new JsonCodec<OnlyCopyQuery>(ModelJson.Type<OnlyCopyQuery>()),
+        new JsonCodec<OnlyCopyList>(ModelJson.Type<OnlyCopyList>()));
 
     private static readonly RpcCallOptions Short = new() { Timeout = TimeSpan.FromSeconds(8) };
 

@@ -60,8 +60,8 @@ public static class RegistryRpc
     public static IRegistryCatalog Client(RpcChannel channel) => new Caller(channel);
 
     private static RpcMethod<TRequest, TReply> Method<TRequest, TReply>(string name) => new(
-        RpcKind.Unary, Service, name, new JsonCodec<TRequest>(ModelJson.TypeInfo<TRequest>()),
-        new JsonCodec<TReply>(ModelJson.TypeInfo<TReply>()))
+        RpcKind.Unary, Service, name, new JsonCodec<TRequest>(ModelJson.Type<TRequest>()),
+        new JsonCodec<TReply>(ModelJson.Type<TReply>()))
     {
         MaxMessageBytes = 64 << 20, // the list of all content
     };

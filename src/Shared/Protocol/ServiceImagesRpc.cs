@@ -26,8 +26,8 @@ public delegate Task<ServiceImagesReply> ServiceImagesCall(CancellationToken sto
 public static class ServiceImagesRpc
 {
     private static readonly RpcMethod<ServiceImagesQuery, ServiceImagesReply> List = new(
-        RpcKind.Unary, "orch.ServiceImages", "List", new JsonCodec<ServiceImagesQuery>(ModelJson.TypeInfo<ServiceImagesQuery>()),
-        new JsonCodec<ServiceImagesReply>(ModelJson.TypeInfo<ServiceImagesReply>())) { MaxMessageBytes = 64 << 20 };
+        RpcKind.Unary, "orch.ServiceImages", "List", new JsonCodec<ServiceImagesQuery>(ModelJson.Type<ServiceImagesQuery>()),
+        new JsonCodec<ServiceImagesReply>(ModelJson.Type<ServiceImagesReply>())) { MaxMessageBytes = 64 << 20 };
 
     private static readonly RpcCallOptions Short = new() { Timeout = TimeSpan.FromSeconds(15) };
 

@@ -25,7 +25,7 @@ public static class TaskLogsRpc
     private const int FlushThreshold = 64 << 10;
 
     private static readonly RpcMethod<TaskLogsRequest, IReadOnlyList<LogRecord>> Read = new(
-        RpcKind.ServerStreaming, "orch.TaskLogs", "Read", new JsonCodec<TaskLogsRequest>(ModelJson.TypeInfo<TaskLogsRequest>()),
+        RpcKind.ServerStreaming, "orch.TaskLogs", "Read", new JsonCodec<TaskLogsRequest>(ModelJson.Type<TaskLogsRequest>()),
         LogRecordsCodec.Instance)
         {
             MaxMessageBytes = 64 << 20,

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Grpc.Core;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Shared.Rpc;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Shared.Rpc;
 
@@ -16,23 +16,13 @@ public abstract class RpcCodec<T>
     public abstract T Read(ReadOnlySequence<byte> bytes);
 }
 
-/// <summary>Writes JSON by a source-generated type.</summary>
-public sealed class JsonCodec<T>(JsonTypeInfo<T> type) : RpcCodec<T>
+/// <summary>Writes a message as JSON.</summary>
+public sealed class JsonCodec<T>(JsonType<T> type) : RpcCodec<T>
 {
-    public override void Write(T value, IBufferWriter<byte> target)
-    {
-        using var writer = new Utf8JsonWriter(target);
-        JsonSerializer.Serialize(writer, value, type);
-    }
+    public override void Write(T value, IBufferWriter<byte> target) => type.Write(value, target);
 
-    public override T Read(ReadOnlySequence<byte> bytes)
-    {
-        var reader = new Utf8JsonReader(bytes);
-        var value = JsonSerializer.Deserialize(ref reader, type) ?? throw new JsonException("the message is null");
-        if (reader.Read())
-            throw new JsonException("there is more data after the message");
-        return value;
-    }
+    public override T Read(ReadOnlySequence<byte> bytes) =>
+        type.Read(bytes.IsSingleSegment ? bytes.FirstSpan : bytes.ToArray()) ?? throw new JsonException("the message is null");
 }
 
 /// <summary>Passes bytes on unchanged.</summary>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
@@ -27,7 +26,7 @@ internal sealed class ContainerHooks(string bundle, LaunchRequest request, Enter
         var path = Path.Combine(bundle, ConfigName);
         if (!File.Exists(path))
             return;
-        var spec = JsonSerializer.Deserialize(File.ReadAllBytes(path), OciJson.Default.OciSpec)!;
+        var spec = OciJson.OciSpec.Read(File.ReadAllBytes(path))!;
         RunEach("poststop", spec.Hooks!.Poststop, State(bundle, spec, OciStatus.Stopped, 0), warn);
     }
 
@@ -37,7 +36,7 @@ internal sealed class ContainerHooks(string bundle, LaunchRequest request, Enter
     {
         var config = request.Spec with { Root = (request.Spec.Root ?? new()) with { Path = request.Root.Merged } };
         var path = Path.Combine(bundle, ConfigName);
-        File.WriteAllBytes(path + ".new", JsonSerializer.SerializeToUtf8Bytes(config, OciJson.Default.OciSpec));
+        File.WriteAllBytes(path + ".new", OciJson.OciSpec.Write(config));
         File.Move(path + ".new", path);
         using var pipes = new OpenFiles();
         var ((progress, reporter), (waiter, gate)) = (KernelFile.Pipe(), KernelFile.Pipe());

@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Wire;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Shim.Containers;
 
@@ -28,17 +27,17 @@ internal sealed class FreezerService(ContainerTable containers, LeaseTable lease
         {
             case FreezerOperations.Freeze:
                 await FreezeAsync(
-                    Read(request, FreezerJson.Default.FreezeRequest),
-                    result => reply(JsonSerializer.SerializeToUtf8Bytes(result, FreezerJson.Default.FreezeReply)), stop);
+                    Read(request, FreezerJson.FreezeRequest),
+                    result => reply(FreezerJson.FreezeReply.Write(result)), stop);
                 break;
             case FreezerOperations.Thaw:
-                if (!freezes.TryRemove(Read(request, FreezerJson.Default.FreezeRequest).Id, out var thaw))
+                if (!freezes.TryRemove(Read(request, FreezerJson.FreezeRequest).Id, out var thaw))
                     throw new ShimException("the containers were thawed early: the freeze took too long, or the connection was lost");
                 thaw.SetResult();
                 break;
             case FreezerOperations.Lease:
-                var inForce = leases.Set(Read(request, FreezerJson.Default.ContainerLease));
-                await reply(JsonSerializer.SerializeToUtf8Bytes(inForce, FreezerJson.Default.ContainerLease));
+                var inForce = leases.Set(Read(request, FreezerJson.ContainerLease));
+                await reply(FreezerJson.ContainerLease.Write(inForce));
                 break;
             default:
                 throw new ShimException($"The freezer has no operation '{operation}'.");
@@ -107,6 +106,6 @@ internal sealed class FreezerService(ContainerTable containers, LeaseTable lease
         }
     }
 
-    private static T Read<T>(ReadOnlyMemory<byte> request, JsonTypeInfo<T> type) =>
-        JsonSerializer.Deserialize(request.Span, type) ?? throw new ShimException("The request is null.");
+    private static T Read<T>(ReadOnlyMemory<byte> request, JsonType<T> type) =>
+        type.Read(request.Span) ?? throw new ShimException("The request is null.");
 }

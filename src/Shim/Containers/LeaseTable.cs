@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Wire;
@@ -133,7 +132,7 @@ internal sealed class LeaseTable(string directory, ContainerTable containers, Lo
 
     private void Load()
     {
-        foreach (var lease in JsonSerializer.Deserialize(File.ReadAllBytes(FilePath), FreezerJson.Default.ContainerLeaseArray) ?? [])
+        foreach (var lease in FreezerJson.ContainerLeaseArray.Read(File.ReadAllBytes(FilePath)) ?? [])
             leases[lease.Volume] = lease;
     }
 
@@ -143,6 +142,6 @@ internal sealed class LeaseTable(string directory, ContainerTable containers, Lo
         if (all.Length == 0)
             File.Delete(FilePath);
         else
-            AtomicFile.ReplaceUnsynced(FilePath, JsonSerializer.SerializeToUtf8Bytes(all, FreezerJson.Default.ContainerLeaseArray));
+            AtomicFile.ReplaceUnsynced(FilePath, FreezerJson.ContainerLeaseArray.Write(all));
     }
 }

@@ -1,9 +1,8 @@
 using System.Collections.Immutable;
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Wire;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Shim.Containers;
 
@@ -27,16 +26,16 @@ internal sealed partial class RuntimeService(LocalRuntime runtime) : IShimServic
             switch (operation)
             {
                 case ContainerOperations.Start:
-                    var started = await runtime.StartAsync(Read(request, RuntimeJson.Default.LaunchRequest), stop);
+                    var started = await runtime.StartAsync(Read(request, RuntimeJson.LaunchRequest), stop);
                     await RespondAsync(new RuntimeReply { Started = started });
                     break;
                 case ContainerOperations.Signal:
-                    var signal = Read(request, RuntimeJson.Default.SignalRequest);
+                    var signal = Read(request, RuntimeJson.SignalRequest);
                     await runtime.SignalAsync(signal.Id, signal.Number, stop);
                     await RespondAsync(new RuntimeReply());
                     break;
                 case ContainerOperations.Delete:
-                    await runtime.DeleteAsync(Read(request, RuntimeJson.Default.SignalRequest).Id, stop);
+                    await runtime.DeleteAsync(Read(request, RuntimeJson.SignalRequest).Id, stop);
                     await RespondAsync(new RuntimeReply());
                     break;
                 case ContainerOperations.List:
@@ -47,41 +46,41 @@ internal sealed partial class RuntimeService(LocalRuntime runtime) : IShimServic
                         await RespondAsync(new RuntimeReply { Exit = exit });
                     break;
                 case ContainerOperations.Exec:
-                    await ExecAsync(Read(request, RuntimeJson.Default.ExecRequest), (result, files) => reply(Message(result, files)), stop);
+                    await ExecAsync(Read(request, RuntimeJson.ExecRequest), (result, files) => reply(Message(result, files)), stop);
                     break;
                 case ContainerOperations.Attach:
                     await AttachAsync(
-                        Read(request, RuntimeJson.Default.SignalRequest).Id, (result, files) => reply(Message(result, files)), stop);
+                        Read(request, RuntimeJson.SignalRequest).Id, (result, files) => reply(Message(result, files)), stop);
                     break;
                 case ContainerOperations.HoldInput:
                     await HoldInputAsync(
-                        Read(request, RuntimeJson.Default.SignalRequest).Id, (result, files) => reply(Message(result, files)), stop);
+                        Read(request, RuntimeJson.SignalRequest).Id, (result, files) => reply(Message(result, files)), stop);
                     break;
                 case ContainerOperations.MarkInputFinal:
-                    var final = Read(request, RuntimeJson.Default.StdioSessionRequest);
+                    var final = Read(request, RuntimeJson.StdioSessionRequest);
                     await runtime.Sessions.MarkInputFinalAsync(final.Id, final.Session);
                     await RespondAsync(new RuntimeReply());
                     break;
                 case ContainerOperations.Resize:
-                    var size = Read(request, RuntimeJson.Default.ResizeRequest);
+                    var size = Read(request, RuntimeJson.ResizeRequest);
                     await runtime.ResizeAsync(size.Id, size.Rows, size.Columns, stop);
                     await RespondAsync(new RuntimeReply());
                     break;
                 case ContainerOperations.SignalExec:
-                    var kill = Read(request, RuntimeJson.Default.ExecSignalRequest);
+                    var kill = Read(request, RuntimeJson.ExecSignalRequest);
                     runtime.Execs.Signal(kill.Id, kill.ExecId, kill.Number);
                     await RespondAsync(new RuntimeReply());
                     break;
                 case ContainerOperations.Pause:
-                    await runtime.PauseAsync(Read(request, RuntimeJson.Default.SignalRequest).Id, stop);
+                    await runtime.PauseAsync(Read(request, RuntimeJson.SignalRequest).Id, stop);
                     await RespondAsync(new RuntimeReply());
                     break;
                 case ContainerOperations.Resume:
-                    await runtime.ResumeAsync(Read(request, RuntimeJson.Default.SignalRequest).Id, stop);
+                    await runtime.ResumeAsync(Read(request, RuntimeJson.SignalRequest).Id, stop);
                     await RespondAsync(new RuntimeReply());
                     break;
                 case ContainerOperations.Update:
-                    var update = Read(request, RuntimeJson.Default.UpdateRequest);
+                    var update = Read(request, RuntimeJson.UpdateRequest);
                     await RespondAsync(new RuntimeReply { Warnings = await runtime.UpdateAsync(update.Id, update.Resources, stop) });
                     break;
                 case ContainerOperations.OutOfMemory:
@@ -92,14 +91,14 @@ internal sealed partial class RuntimeService(LocalRuntime runtime) : IShimServic
                     await RespondAsync(
                         new RuntimeReply
                         {
-                            Usage = await runtime.ReadUsageAsync(Read(request, RuntimeJson.Default.SignalRequest).Id, stop),
+                            Usage = await runtime.ReadUsageAsync(Read(request, RuntimeJson.SignalRequest).Id, stop),
                         });
                     break;
                 case ContainerOperations.Processes:
                     await RespondAsync(
                         new RuntimeReply
                         {
-                            Processes = await runtime.ListProcessesAsync(Read(request, RuntimeJson.Default.SignalRequest).Id, stop),
+                            Processes = await runtime.ListProcessesAsync(Read(request, RuntimeJson.SignalRequest).Id, stop),
                         });
                     break;
                 default:
@@ -134,8 +133,8 @@ internal sealed partial class RuntimeService(LocalRuntime runtime) : IShimServic
     }
 
     private static ShimMessage Message(RuntimeReply result, ImmutableArray<SafeFileHandle> files) =>
-        new(JsonSerializer.SerializeToUtf8Bytes(result, RuntimeJson.Default.RuntimeReply), files);
+        new(RuntimeJson.RuntimeReply.Write(result), files);
 
-    private static T Read<T>(ReadOnlyMemory<byte> request, JsonTypeInfo<T> type) =>
-        JsonSerializer.Deserialize(request.Span, type) ?? throw new ShimException("The request is null.");
+    private static T Read<T>(ReadOnlyMemory<byte> request, JsonType<T> type) =>
+        type.Read(request.Span) ?? throw new ShimException("The request is null.");
 }

@@ -1,13 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shim.Ports;
 
 namespace Orchestrator.Shim.Dns;
@@ -46,28 +45,28 @@ internal sealed class DnsShimService : IShimService, IAsyncDisposable
         switch (operation)
         {
             case "listen":
-                var port = await ListenAsync(Read(request, NetworkWireJson.Default.DnsListen));
-                await reply(JsonSerializer.SerializeToUtf8Bytes(new DnsListening(port), NetworkWireJson.Default.DnsListening));
+                var port = await ListenAsync(Read(request, NetworkWireJson.DnsListen));
+                await reply(NetworkWireJson.DnsListening.Write(new DnsListening(port)));
                 break;
             case "change":
-                var changed = Read(request, NetworkWireJson.Default.DnsListen);
+                var changed = Read(request, NetworkWireJson.DnsListen);
                 if (resolvers.TryGetValue(changed.SandboxId, out var resolver))
                     resolver.Change(changed);
                 else
                     await ListenAsync(changed);
                 break;
             case "table":
-                index = new NameIndex(Read(request, NetworkWireJson.Default.DnsTable));
+                index = new NameIndex(Read(request, NetworkWireJson.DnsTable));
                 break;
             case "changes":
-                index = index.After(Read(request, NetworkWireJson.Default.DnsChanges))
+                index = index.After(Read(request, NetworkWireJson.DnsChanges))
                     ?? throw new ShimException("names: the changes belong to another table");
                 break;
             case "forget":
-                await ForgetAsync(Read(request, NetworkWireJson.Default.DnsForget).SandboxId);
+                await ForgetAsync(Read(request, NetworkWireJson.DnsForget).SandboxId);
                 break;
             case "sync":
-                await SyncAsync(Read(request, NetworkWireJson.Default.DnsSync));
+                await SyncAsync(Read(request, NetworkWireJson.DnsSync));
                 break;
             default:
                 throw new ShimException($"names: unknown operation '{operation}'");
@@ -167,6 +166,6 @@ internal sealed class DnsShimService : IShimService, IAsyncDisposable
         }
     }
 
-    private static T Read<T>(ReadOnlyMemory<byte> request, JsonTypeInfo<T> type)
-        => JsonSerializer.Deserialize(request.Span, type) ?? throw new ShimException("names: empty request");
+    private static T Read<T>(ReadOnlyMemory<byte> request, JsonType<T> type)
+        => type.Read(request.Span) ?? throw new ShimException("names: empty request");
 }

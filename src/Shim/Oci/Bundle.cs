@@ -42,7 +42,7 @@ internal sealed record Bundle(string Folder, string Root, OciSpec Spec)
         {
             using var document = JsonDocument.Parse(text);
             problems = [.. ConfigCheck.Problems(document.RootElement)];
-            spec = document.Deserialize(OciJson.Default.OciSpec) ?? throw new RuntimeException("config.json is null");
+            spec = OciJson.OciSpec.Read(document.RootElement) ?? throw new RuntimeException("config.json is null");
             if (!document.RootElement.TryGetProperty("ociVersion", out _))
                 problems.Add("config.json: ociVersion is missing");
         }

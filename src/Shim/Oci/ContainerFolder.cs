@@ -39,14 +39,14 @@ internal sealed class ContainerFolder
 
     /// <summary>Another command sees the old state or the new one, never a part.</summary>
     internal void Save(SavedContainer container) =>
-        AtomicFile.ReplaceUnsynced(StatePath, JsonSerializer.SerializeToUtf8Bytes(container, SavedJson.Default.SavedContainer));
+        AtomicFile.ReplaceUnsynced(StatePath, SavedJson.SavedContainer.Write(container));
 
     /// <summary>Null when there is no such container.</summary>
     internal SavedContainer? Find()
     {
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllBytes(StatePath), SavedJson.Default.SavedContainer);
+            return SavedJson.SavedContainer.Read(File.ReadAllBytes(StatePath));
         }
         catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
         {

@@ -1,7 +1,6 @@
 using System.Collections;
 using System.Collections.Immutable;
 using System.Text;
-using System.Text.Json;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
@@ -66,7 +65,7 @@ internal static class HookRunner
         var (input, output) = (UnnamedFile.Create(Temporary), UnnamedFile.Create(Temporary));
         files.Own(OciHookPlan.Input, input);
         files.Own(OciHookPlan.Output, output);
-        RandomAccess.Write(input, JsonSerializer.SerializeToUtf8Bytes(state, SavedJson.Default.ContainerState), 0);
+        RandomAccess.Write(input, SavedJson.ContainerState.Write(state), 0);
         LaunchedProcess process;
         try
         {

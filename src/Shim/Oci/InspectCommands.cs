@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Json;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Cgroups;
@@ -19,7 +18,7 @@ internal sealed class InspectCommands(RuntimeArguments call, string root, RuncLo
     internal int State()
     {
         var (container, _, status) = Open();
-        output.WriteLine(JsonSerializer.Serialize(ContainerState.From(container, status), SavedJson.Default.ContainerState));
+        output.WriteLine(SavedJson.ContainerState.WriteText(ContainerState.From(container, status)));
         return 0;
     }
 
@@ -32,7 +31,7 @@ internal sealed class InspectCommands(RuntimeArguments call, string root, RuncLo
         if (call.Has("quiet"))
             Write(states.Select(s => s.Id));
         else if (IsJson())
-            output.WriteLine(JsonSerializer.Serialize(states, LineJson.Default.IReadOnlyListContainerState));
+            output.WriteLine(LineJson.IReadOnlyListContainerState.WriteText(states));
         else
             Write(Table([["ID", "PID", "STATUS", "BUNDLE", "CREATED", "OWNER"],
                 .. states.Select(s => (string[])[s.Id, $"{s.Pid}", s.Status.ToWireName(), s.Bundle, $"{s.Created:O}", s.Owner!])]));
@@ -52,7 +51,7 @@ internal sealed class InspectCommands(RuntimeArguments call, string root, RuncLo
         var (_, cgroup, _) = Open();
         var pids = cgroup.Processes();
         if (IsJson())
-            output.WriteLine(JsonSerializer.Serialize(pids, LineJson.Default.IReadOnlyListInt32));
+            output.WriteLine(LineJson.IReadOnlyListInt32.WriteText(pids));
         else
             Write(Table([["PID", "PPID", "COMMAND"], .. pids.Select(Row).OfType<string[]>()]));
         return 0;

@@ -99,7 +99,7 @@ internal sealed class RuntimeExecCommand(RuntimeArguments call, string root, Run
             using var document = JsonDocument.Parse(json);
             var problems = ConfigCheck.ProcessProblems(document.RootElement).ToList();
             return problems.Count > 0 ? throw new RuntimeException($"--process: {string.Join("; ", problems)}")
-                : document.Deserialize(OciJson.Default.OciProcess) ?? throw new RuntimeException("--process: the file contains null");
+                : OciJson.OciProcess.Read(document.RootElement) ?? throw new RuntimeException("--process: the file contains null");
         }
         catch (JsonException error)
         {

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Spec;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Shim.Oci;
 
@@ -49,7 +50,7 @@ internal sealed record ContainerState
 }
 
 /// <summary>The status of a container in the OCI runtime specification, and runc's <c>paused</c>.</summary>
-[JsonConverter(typeof(JsonStringEnumConverter<OciStatus>))]
+[JsonNames]
 internal enum OciStatus
 {
     [JsonStringEnumMemberName("creating")] Creating,
@@ -65,18 +66,9 @@ internal static class ContainerStatusNames
     internal static string ToWireName(this OciStatus status) => status.ToString().ToLowerInvariant();
 }
 
-[JsonSourceGenerationOptions(
-    GenerationMode = JsonSourceGenerationMode.Metadata,
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-    WriteIndented = true)]
-[JsonSerializable(typeof(SavedContainer))]
-[JsonSerializable(typeof(ContainerState))]
-internal sealed partial class SavedJson : JsonSerializerContext;
+[JsonTypes(typeof(SavedContainer), typeof(ContainerState), Options = JsonOptions.CamelCase | JsonOptions.OmitNull | JsonOptions.Indent)]
+internal static partial class SavedJson;
 
 /// <summary>JSON on a single line, for tools that read the output by lines.</summary>
-[JsonSourceGenerationOptions(
-    GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
-[JsonSerializable(typeof(IReadOnlyList<ContainerState>))]
-[JsonSerializable(typeof(IReadOnlyList<int>))]
-internal sealed partial class LineJson : JsonSerializerContext;
+[JsonTypes(typeof(IReadOnlyList<ContainerState>), typeof(IReadOnlyList<int>), Options = JsonOptions.CamelCase | JsonOptions.OmitNull)]
+internal static partial class LineJson;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Spec;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Shim.Oci;
 
@@ -51,8 +51,7 @@ internal static class SpecFile
         var path = Path.Combine(folder, Bundle.ConfigName);
         if (File.Exists(path))
             throw new RuntimeException($"File {path} exists. Remove it first");
-        var indented = new OciJson(new JsonSerializerOptions(OciJson.Default.Options) { WriteIndented = true });
-        File.WriteAllBytes(path, JsonSerializer.SerializeToUtf8Bytes(Example, indented.OciSpec));
+        File.WriteAllBytes(path, OciJson.OciSpecWith(JsonOptions.Indent).Write(Example));
     }
 
     private static OciMount Mount(string destination, string type, string source, params ImmutableArray<string> options) =>

@@ -66,7 +66,7 @@ internal static class UpdateFlags
     {
         try
         {
-            return JsonSerializer.Deserialize(json, OciJson.Default.OciResources) ?? new OciResources();
+            return OciJson.OciResources.Read(json) ?? new OciResources();
         }
         catch (JsonException error)
         {

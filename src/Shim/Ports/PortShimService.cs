@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
-using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Shim.Ports;
 
@@ -35,17 +35,17 @@ internal sealed class PortShimService(string? hostNetnsPath, TimeProvider time, 
         switch (operation)
         {
             case "hold":
-                var result = await HoldAsync(Read(request, NetworkWireJson.Default.PortHold));
-                await reply(JsonSerializer.SerializeToUtf8Bytes(result, NetworkWireJson.Default.PortHeld));
+                var result = await HoldAsync(Read(request, NetworkWireJson.PortHold));
+                await reply(NetworkWireJson.PortHeld.Write(result));
                 break;
             case "release":
-                await ReleaseAsync(Read(request, NetworkWireJson.Default.PortRelease));
+                await ReleaseAsync(Read(request, NetworkWireJson.PortRelease));
                 break;
             case "relay":
-                await RelayAsync(Read(request, NetworkWireJson.Default.RelayedPorts).Relays);
+                await RelayAsync(Read(request, NetworkWireJson.RelayedPorts).Relays);
                 break;
             case "sync":
-                await SyncAsync(Read(request, NetworkWireJson.Default.PortSync));
+                await SyncAsync(Read(request, NetworkWireJson.PortSync));
                 break;
             default:
                 throw new ShimException($"ports: unknown operation '{operation}'");
@@ -163,6 +163,6 @@ internal sealed class PortShimService(string? hostNetnsPath, TimeProvider time, 
         }
     }
 
-    private static T Read<T>(ReadOnlyMemory<byte> request, System.Text.Json.Serialization.Metadata.JsonTypeInfo<T> type)
-        => JsonSerializer.Deserialize(request.Span, type) ?? throw new ShimException("ports: empty request");
+    private static T Read<T>(ReadOnlyMemory<byte> request, JsonType<T> type)
+        => type.Read(request.Span) ?? throw new ShimException("ports: empty request");
 }

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -53,11 +52,11 @@ internal sealed class BuildQuery
             "the daemon stores images only: orch build --output writes other results on the client");
         Refuse("sbom", v => v is "" or "0" or "false", ProvenanceOptions.UnsupportedAttestation);
         Refuse("isolation", v => v is "" or "default", "Linux has only the isolation 'default'");
-        var contexts = Read("contexts", ModelJson.TypeInfo<Dictionary<string, string?>>()) ?? [];
+        var contexts = Read("contexts", ModelJson.Type<Dictionary<string, string?>>()) ?? [];
         foreach (var (name, value) in contexts.Where(
             c => RemoteSource.Parse(c.Value ?? "") is null && c.Value?.StartsWith("docker-image://", StringComparison.Ordinal) != true))
             problems.Add(new("contexts", $"{name}={value}: a build context is a folder, a URL, a Git repository or docker-image://NAME"));
-        var allowed = Read("allow", ModelJson.TypeInfo<IReadOnlyList<string>>()) ?? [];
+        var allowed = Read("allow", ModelJson.Type<IReadOnlyList<string>>()) ?? [];
         foreach (var unknown in allowed.Where(a => a is not ("network.host" or "security.insecure")))
             problems.Add(new("allow", $"unknown permission '{unknown}' (network.host or security.insecure)"));
         return new BuildRequest
@@ -78,7 +77,7 @@ internal sealed class BuildQuery
                 : null,
             CacheFrom =
             [
-                .. (Read("cachefrom", ModelJson.TypeInfo<IReadOnlyList<string>>()) ?? []).OfType<string>() // JSON may contain null
+                .. (Read("cachefrom", ModelJson.Type<IReadOnlyList<string>>()) ?? []).OfType<string>() // JSON may contain null
                     .Select(name => new CacheLocation(hasSession ? CacheKind.Registry : CacheKind.Image, name)),
                 .. Caches(CacheLocation.From),
             ],
@@ -91,7 +90,7 @@ internal sealed class BuildQuery
             Credentials = request.AllRegistryCredentials().ToImmutableDictionary(StringComparer.Ordinal),
             Allowed = [.. allowed],
             Contexts = contexts.ToImmutableSortedDictionary(c => c.Key, c => c.Value ?? "", StringComparer.Ordinal),
-            SshAgents = (Read("ssh", ModelJson.TypeInfo<Dictionary<string, string?>>()) ?? [])
+            SshAgents = (Read("ssh", ModelJson.Type<Dictionary<string, string?>>()) ?? [])
                 .ToImmutableDictionary(s => s.Key, s => s.Value ?? "", StringComparer.Ordinal),
             ExtrasLength = Extras(),
             Outputs = hasSession ? Outputs() : null,
@@ -129,8 +128,8 @@ internal sealed class BuildQuery
         CpusetMems = request.Query("cpusetmems"),
         ShmSize = ReadInteger("shmsize"),
         CgroupParent = request.Query("cgroupparent"),
-        Ulimits = Read("ulimits", ModelJson.TypeInfo<IReadOnlyList<Ulimit>>()) ?? [],
-        SecurityOpt = Read("securityopt", ModelJson.TypeInfo<IReadOnlyList<string>>()) ?? [],
+        Ulimits = Read("ulimits", ModelJson.Type<IReadOnlyList<Ulimit>>()) ?? [],
+        SecurityOpt = Read("securityopt", ModelJson.Type<IReadOnlyList<string>>()) ?? [],
     };
 
     private void Refuse(string name, Func<string, bool> isFine, string message)
@@ -159,15 +158,15 @@ internal sealed class BuildQuery
         return 0;
     }
 
-    private Dictionary<string, string?> Map(string name) => Read(name, ModelJson.TypeInfo<Dictionary<string, string?>>()) ?? [];
+    private Dictionary<string, string?> Map(string name) => Read(name, ModelJson.Type<Dictionary<string, string?>>()) ?? [];
 
-    private T? Read<T>(string name, JsonTypeInfo<T> type) where T : class
+    private T? Read<T>(string name, JsonType<T> type) where T : class
     {
         if (request.Query(name) is not { Length: > 0 } text)
             return null;
         try
         {
-            return JsonSerializer.Deserialize(text, type);
+            return type.Read(text);
         }
         catch (JsonException e)
         {
@@ -185,7 +184,7 @@ internal sealed class BuildQuery
             return text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         try
         {
-            return JsonSerializer.Deserialize(text, ModelJson.TypeInfo<IReadOnlyList<string>>()) ?? [];
+            return ModelJson.Type<IReadOnlyList<string>>().Read(text) ?? [];
         }
         catch (JsonException e)
         {

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Microsoft.AspNetCore.Http.Features;
 using Orchestrator.Files;
 using Orchestrator.Shared.Http;
@@ -44,7 +43,7 @@ internal sealed class FileApi(EngineDependencies parts)
         var files = await parts.Containers.Content.ListAsync(request.Argument("id"), PathOf(request), request.Stop);
         request.Http.Response.ContentType = "application/json";
         await request.Http.Response.Body.WriteAsync(
-            JsonSerializer.SerializeToUtf8Bytes(files, PathStatJson.Default.IReadOnlyListPathStat), request.Stop);
+            PathStatJson.IReadOnlyListPathStat.Write(files), request.Stop);
     }
 
     private Task ReadAsync(ApiRequest request)
@@ -150,7 +149,7 @@ internal sealed class FileApi(EngineDependencies parts)
         request.Query("path") is { Length: > 0 } path ? path : throw new ApiException(400, "query parameter 'path' is required");
 
     private static string Header(PathStat stat) =>
-        Convert.ToBase64String(JsonSerializer.SerializeToUtf8Bytes(stat, PathStatJson.Default.PathStat));
+        Convert.ToBase64String(PathStatJson.PathStat.Write(stat));
 
     /// <summary>Archives are read and written by blocking calls, on a pool thread.</summary>
     private static void AllowBlocking(ApiRequest request) =>

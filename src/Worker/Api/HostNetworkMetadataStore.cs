@@ -1,7 +1,6 @@
-using System.Text.Json;
-using System.Text.Json.Serialization;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Worker.Api;
 
@@ -75,7 +74,7 @@ internal sealed class HostNetworkMetadataStore(string path, CorruptRecordStore u
         try
         {
             var read =
-                JsonSerializer.Deserialize(File.ReadAllBytes(path), HostNetworkMetadataJson.Default.DictionaryStringHostNetworkMetadata)
+                HostNetworkMetadataJson.DictionaryStringHostNetworkMetadata.Read(File.ReadAllBytes(path))
                     ?? [];
             return read.Where(n => n.Value is not null).ToDictionary(StringComparer.Ordinal);
         }
@@ -90,11 +89,10 @@ internal sealed class HostNetworkMetadataStore(string path, CorruptRecordStore u
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         AtomicFile.ReplaceUnsynced(
-            path, JsonSerializer.SerializeToUtf8Bytes(entries, HostNetworkMetadataJson.Default.DictionaryStringHostNetworkMetadata));
+            path, HostNetworkMetadataJson.DictionaryStringHostNetworkMetadata.Write(entries));
         this.entries = entries;
     }
 }
 
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
-[JsonSerializable(typeof(Dictionary<string, HostNetworkMetadata>))]
-internal sealed partial class HostNetworkMetadataJson : JsonSerializerContext;
+[JsonTypes(typeof(Dictionary<string, HostNetworkMetadata>))]
+internal static partial class HostNetworkMetadataJson;

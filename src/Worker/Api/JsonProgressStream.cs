@@ -28,7 +28,7 @@ internal sealed class JsonProgressStream : IProgress<ProgressMessage>
             await foreach (var message in progress.waiting.Reader.ReadAllAsync(request.Stop))
             {
                 lines ??= await request.LinesAsync();
-                await lines.WriteAsync(message, ImageJson.Default.ProgressMessage, request.Stop);
+                await lines.WriteAsync(message, ImageJson.ProgressMessage, request.Stop);
             }
         }
         finally
@@ -44,7 +44,7 @@ internal sealed class JsonProgressStream : IProgress<ProgressMessage>
         catch (Exception failure) when (lines is not null && failure is not OperationCanceledException)
         {
             var code = (failure as ImageException)?.ExitCode ?? (EngineApi.Translate(failure) is null ? null : 1);
-            await lines.WriteAsync(ProgressMessage.Failed(failure.Message, code), ImageJson.Default.ProgressMessage, request.Stop);
+            await lines.WriteAsync(ProgressMessage.Failed(failure.Message, code), ImageJson.ProgressMessage, request.Stop);
             return;
         }
 

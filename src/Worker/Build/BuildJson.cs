@@ -1,12 +1,8 @@
-using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Worker.Build.Caches;
 
 namespace Orchestrator.Worker.Build;
 
 /// <summary>The JSON of builds: exec forms and cache entries.</summary>
-[JsonSourceGenerationOptions(
-    GenerationMode = JsonSourceGenerationMode.Metadata, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
-[JsonSerializable(typeof(string[]))]
-[JsonSerializable(typeof(CachedStep))]
-[JsonSerializable(typeof(Dictionary<string, CachedStep>))]
-internal sealed partial class BuildJson : JsonSerializerContext;
+[JsonTypes(typeof(string[]), typeof(CachedStep), typeof(Dictionary<string, CachedStep>), Options = JsonOptions.OmitNull)]
+internal static partial class BuildJson;

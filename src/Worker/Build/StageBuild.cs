@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Security.Cryptography;
-using System.Text.Json;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model.Engine;
@@ -216,7 +215,7 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
         [
             step.Text, .. step.Documents.Select(document => document.Content), $"{state.Platform}", .. prepared.Sources,
             .. state.Args.Where(arg => !BuildArguments.IsProxy(arg.Key)).Select(arg => $"{arg.Key}={arg.Value}"),
-            JsonSerializer.Serialize(prepared.Config, ImageJson.Default.ImageConfig),
+            ImageJson.ImageConfig.WriteText(prepared.Config),
         ]);
 
     /// <summary>Makes the result, or waits for it if another stage makes the same one.</summary>
@@ -264,7 +263,7 @@ internal sealed class StageBuild(BuildSession session, Stage stage, BuildStages 
     /// <exception cref="FormatException">The config is longer than a pull accepts.</exception>
     private string IdNow()
     {
-        var config = JsonSerializer.SerializeToUtf8Bytes(state.ToDocument(), ImageJson.Default.ImageDocument);
+        var config = ImageJson.ImageDocument.Write(state.ToDocument());
         return config.Length <= RegistryResponseReader.MaxDocumentBytes
             ? ImageIds.Short(Digests.Compute(SHA256.HashData(config)))
             : throw new FormatException(InputFile.TooLong("the image's config with its history", RegistryResponseReader.MaxDocumentBytes));

@@ -1,7 +1,7 @@
-using System.Text.Json;
 using System.Text.Json.Serialization;
 using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.BuildKit.Messages;
 
@@ -28,7 +28,7 @@ internal static class BuildFailures
                 new Any
                 {
                     TypeUrl = SourceType,
-                    Value = ByteString.CopyFrom(JsonSerializer.SerializeToUtf8Bytes(source, BuildKitJson.Default.FailedSource)),
+                    Value = ByteString.CopyFrom(BuildKitJson.FailedSource.Write(source)),
                 });
         }
         return Create(failure, cause);
@@ -60,8 +60,5 @@ internal sealed record SourceRange(
 /// <summary>One end of a <c>SourceRange</c>, given as a line number.</summary>
 internal sealed record SourcePosition([property: JsonPropertyName("line")] int Line);
 
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
-[JsonSerializable(typeof(FailedSource))]
-[JsonSerializable(typeof(TraceLine))]
-[JsonSerializable(typeof(IReadOnlyList<TypedParameter>))]
-internal sealed partial class BuildKitJson : JsonSerializerContext;
+[JsonTypes(typeof(FailedSource), typeof(TraceLine), typeof(IReadOnlyList<TypedParameter>))]
+internal static partial class BuildKitJson;

@@ -38,12 +38,12 @@ internal sealed class SessionBuilds(BuilderDependencies parts, ClientSessions se
         {
             var lines = await call.LinesAsync();
             await foreach (var part in status.ReadAsync(call.Stop))
-                await lines.WriteAsync(new("moby.buildkit.trace", part.ToByteArray()), BuildKitJson.Default.TraceLine, call.Stop);
+                await lines.WriteAsync(new("moby.buildkit.trace", part.ToByteArray()), BuildKitJson.TraceLine, call.Stop);
             if ((await building) is { } failure)
-                await lines.WriteAsync(ProgressMessage.Failed(failure, 1), ImageJson.Default.ProgressMessage, call.Stop);
+                await lines.WriteAsync(ProgressMessage.Failed(failure, 1), ImageJson.ProgressMessage, call.Stop);
             else
                 await lines.WriteAsync(
-                    new() { Id = "moby.image.id", Aux = new(status.Image) }, ImageJson.Default.ProgressMessage, call.Stop);
+                    new() { Id = "moby.image.id", Aux = new(status.Image) }, ImageJson.ProgressMessage, call.Stop);
         }
         finally
         {

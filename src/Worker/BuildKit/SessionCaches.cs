@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Text.Json;
 using Google.Protobuf;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Rpc;
@@ -45,7 +44,7 @@ internal sealed class SessionCaches(ClientSession session, Action<string> writte
             throw ImageException.Invalid($"the client cannot write the cache to {folder}: {e.Detail}", e);
         }
 
-        written(JsonSerializer.Serialize(cache.Manifest, OciContentJson.Default.Descriptor));
+        written(OciContentJson.Descriptor.WriteText(cache.Manifest));
     }
 
     private async Task<bool> HasAsync(string folder, string digest, CancellationToken stop)

@@ -15,7 +15,7 @@ internal sealed record TypedParameter(
         {
             var all = string.IsNullOrEmpty(json)
                 ? []
-                : JsonSerializer.Deserialize(json, BuildKitJson.Default.IReadOnlyListTypedParameter) ?? [];
+                : BuildKitJson.IReadOnlyListTypedParameter.Read(json) ?? [];
             return all.Any(p => p?.Type is null || p.Attributes?.ContainsValue(null!) == true)
                 ? throw new JsonException("a type or an attribute is null")
                 : all;

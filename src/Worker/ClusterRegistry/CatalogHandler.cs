@@ -18,14 +18,14 @@ internal sealed class CatalogHandler(RegistryDependencies parts)
         if (!page.Found)
             throw RegistryFault.NotFound("NAME_UNKNOWN", $"there is no repository {repository}");
         Link(http, page.More, page.Names);
-        await http.JsonAsync(new TagsReply(repository) { Tags = page.Names }, RegistryServerJson.Default.TagsReply);
+        await http.JsonAsync(new TagsReply(repository) { Tags = page.Names }, RegistryServerJson.TagsReply);
     }
 
     internal async Task CatalogAsync(HttpContext http, RegistryCaller caller)
     {
         var page = await parts.Catalog.NamesAsync(Query(http), http.RequestAborted);
         Link(http, page.More, page.Names);
-        await http.JsonAsync(new CatalogReply { Repositories = Visible(page.Names, caller) }, RegistryServerJson.Default.CatalogReply);
+        await http.JsonAsync(new CatalogReply { Repositories = Visible(page.Names, caller) }, RegistryServerJson.CatalogReply);
     }
 
     /// <summary>The search service of Docker's first registry, which <c>docker search HOST:PORT/WORD</c> uses.</summary>
@@ -39,7 +39,7 @@ internal sealed class CatalogHandler(RegistryDependencies parts)
         {
             Results = [.. Visible(page.Names, caller).Select(name => new ImageSearchResult { Name = name })],
         };
-        await http.JsonAsync(found, ModelJson.TypeInfo<ImageSearchResponse>());
+        await http.JsonAsync(found, ModelJson.Type<ImageSearchResponse>());
     }
 
     private static IReadOnlyList<string> Visible(IReadOnlyList<string> names, RegistryCaller caller) =>

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Images.Content;
 
@@ -117,7 +118,8 @@ internal sealed class ManifestHandler(ReplicaStore content, PendingBlobs fresh, 
             http.Response.Headers[RegistryResponseWriter.FilterHeader] = TypeFilter;
         }
 
-        await http.JsonAsync(new ReferrersReply { Manifests = shown }, RegistryServerJson.Plain.ReferrersReply, MediaTypes.Index);
+        await http.JsonAsync(
+            new ReferrersReply { Manifests = shown }, RegistryServerJson.ReferrersReplyWith(JsonOptions.MinimalEscaping), MediaTypes.Index);
     }
 
     /// <summary>Reads a manifest, and keeps a copy here for the next call.</summary>

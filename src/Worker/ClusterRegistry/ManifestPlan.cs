@@ -69,7 +69,7 @@ internal static class ManifestPlan
     {
         try
         {
-            return JsonSerializer.Deserialize(bytes, RegistryServerJson.Default.PushedManifest) ?? throw new JsonException("it is null");
+            return RegistryServerJson.PushedManifest.Read(bytes) ?? throw new JsonException("it is null");
         }
         catch (JsonException wrong)
         {

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Worker.ClusterRegistry;
 
@@ -43,19 +44,7 @@ internal sealed record CatalogReply
 }
 
 /// <summary>The JSON of the registry's responses, and of the manifests that clients push.</summary>
-[JsonSourceGenerationOptions(
-    GenerationMode = JsonSourceGenerationMode.Metadata, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
-[JsonSerializable(typeof(FaultReply))]
-[JsonSerializable(typeof(TagsReply))]
-[JsonSerializable(typeof(CatalogReply))]
-[JsonSerializable(typeof(PushedManifest))]
-[JsonSerializable(typeof(ReferrersReply))]
-internal sealed partial class RegistryServerJson : JsonSerializerContext
-{
-    /// <summary>Writes quotation marks as such, because people read the messages.</summary>
-    internal static RegistryServerJson Plain { get; } = new(new()
-    {
-        Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-    });
-}
+[JsonTypes(
+    typeof(FaultReply), typeof(TagsReply), typeof(CatalogReply), typeof(PushedManifest), typeof(ReferrersReply),
+    Options = JsonOptions.OmitNull)]
+internal static partial class RegistryServerJson;

@@ -24,7 +24,7 @@ internal sealed class RegistryPeerHandler(
         return http.Request.Method == "GET" && path.StartsWith($"{Root}blobs/", StringComparison.Ordinal)
             ? SendAsync(http, RegistryRoute.Digest(path[$"{Root}blobs/".Length..]))
             : http.Request.Method == "POST" && path == $"{Root}keep" ? KeepAsync(http, caller)
-            : http.Request.Method == "GET" && path == $"{Root}status" ? http.JsonAsync(status(), ModelJson.TypeInfo<RegistryNodeStatus>())
+            : http.Request.Method == "GET" && path == $"{Root}status" ? http.JsonAsync(status(), ModelJson.Type<RegistryNodeStatus>())
             : path == MirrorHandler.Path ? mirrors.HandlePeerAsync(http)
             : throw RegistryFault.NotFound("UNSUPPORTED", $"there is no call {http.Request.Method} {path} between nodes");
     }

@@ -1,6 +1,5 @@
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Worker.ClusterRegistry;
 
@@ -12,9 +11,9 @@ internal static class RegistryResponseWriter
     internal const string FilterHeader = "OCI-Filters-Applied";
     internal const string Version = "registry/2.0";
 
-    internal static async Task JsonAsync<T>(this HttpContext http, T value, JsonTypeInfo<T> type, string contentType = "application/json")
+    internal static async Task JsonAsync<T>(this HttpContext http, T value, JsonType<T> type, string contentType = "application/json")
     {
-        var body = JsonSerializer.SerializeToUtf8Bytes(value, type);
+        var body = type.Write(value);
         http.Response.ContentType = contentType;
         http.Response.ContentLength = body.Length;
         if (!HttpMethods.IsHead(http.Request.Method))
@@ -24,7 +23,8 @@ internal static class RegistryResponseWriter
     internal static Task FaultAsync(this HttpContext http, RegistryFault fault)
     {
         http.Response.StatusCode = fault.Status;
-        return http.JsonAsync(new FaultReply { Errors = [new(fault.Code, fault.Message)] }, RegistryServerJson.Plain.FaultReply);
+        var readable = RegistryServerJson.FaultReplyWith(JsonOptions.MinimalEscaping);
+        return http.JsonAsync(new FaultReply { Errors = [new(fault.Code, fault.Message)] }, readable);
     }
 
     /// <summary>Responds without a body, with the location of the created object.</summary>

@@ -89,7 +89,7 @@ public sealed class RegistryServer : IDisposable
             if (http.Request.Path.Value == TokenPath)
             {
                 var secret = AccessPlan.Secret(http.Request.Headers.Authorization) ?? AccessPlan.GuestToken;
-                await http.JsonAsync(new TokenReply { Token = secret }, RegistryJson.Default.TokenReply);
+                await http.JsonAsync(new TokenReply { Token = secret }, RegistryJson.TokenReply);
                 return;
             }
 
@@ -168,7 +168,7 @@ public sealed class RegistryServer : IDisposable
     private Task OwnAsync(HttpContext http, RegistryRoute route, RegistryCaller caller) => (route.Subject, http.Request.Method) switch
     {
         (RegistryResource.Base, "GET" or "HEAD") =>
-            http.JsonAsync(new Dictionary<string, string>(), ModelJson.TypeInfo<Dictionary<string, string>>()),
+            http.JsonAsync(new Dictionary<string, string>(), ModelJson.Type<Dictionary<string, string>>()),
         (RegistryResource.Catalog, "GET") => names.CatalogAsync(http, caller),
         (RegistryResource.Search, "GET") => names.SearchAsync(http, caller),
         (RegistryResource.Tags, "GET") => names.TagsAsync(http, route.Repository, caller),

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Worker.Containers;
 
@@ -50,19 +50,19 @@ internal sealed class ContainerDirectory(string containersRoot, string id)
     internal string MakeEmpty() => Directory.CreateDirectory(File("empty")).FullName;
 
     internal void Write(StoredContainer container) =>
-        Replace(ConfigName, JsonSerializer.SerializeToUtf8Bytes(container, ContainerJson.Default.StoredContainer));
+        Replace(ConfigName, ContainerJson.StoredContainer.Write(container));
 
     internal void Write(StoredState state) =>
-        Replace(StateName, JsonSerializer.SerializeToUtf8Bytes(state, ContainerJson.Default.StoredState));
+        Replace(StateName, ContainerJson.StoredState.Write(state));
 
     /// <summary>Null when the record is missing or empty, because the container was not created completely.</summary>
     /// <exception cref="InvalidDataException">The record exists but cannot be read.</exception>
     internal StoredContainer? ReadContainer() =>
-        Read(ConfigName, ContainerJson.Default.StoredContainer,
+        Read(ConfigName, ContainerJson.StoredContainer,
             read => read.Id == id && read is { Name: not null, ImageId: not null, Config: not null, HostConfig: not null });
 
     /// <summary>As <see cref="ReadContainer"/>.</summary>
-    internal StoredState? ReadState() => Read(StateName, ContainerJson.Default.StoredState, _ => true);
+    internal StoredState? ReadState() => Read(StateName, ContainerJson.StoredState, _ => true);
 
     /// <summary>
     /// Deletes the record first. After a crash, a directory without a record is a leftover, so half a container never comes back.
@@ -87,14 +87,14 @@ internal sealed class ContainerDirectory(string containersRoot, string id)
 
     private void Replace(string name, byte[] content) => AtomicFile.ReplaceUnsynced(File(name), content);
 
-    private T? Read<T>(string name, JsonTypeInfo<T> type, Func<T, bool> isValid) where T : class
+    private T? Read<T>(string name, JsonType<T> type, Func<T, bool> isValid) where T : class
     {
         try
         {
             var text = System.IO.File.ReadAllBytes(File(name));
             if (!text.AsSpan().ContainsAnyExcept((byte)0))
                 return null; // the machine lost power before the content reached the disk
-            return JsonSerializer.Deserialize(text, type) is { } read && isValid(read)
+            return type.Read(text) is { } read && isValid(read)
                 ? read
                 : throw new JsonException("it is incomplete, or belongs to another container");
         }

@@ -1,9 +1,10 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Worker.Containers;
 
 /// <summary>A container's status, with Docker's names.</summary>
-[JsonConverter(typeof(JsonStringEnumConverter<ContainerStatus>))]
+[JsonNames]
 public enum ContainerStatus
 {
     [JsonStringEnumMemberName("created")] Created,

@@ -1,8 +1,8 @@
 using System.Collections.Frozen;
-using System.Text.Json.Serialization;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Worker.Containers;
 
@@ -186,8 +186,5 @@ public sealed record StoredPort(string Protocol, string? HostIp, int HostPort, i
     public string? Wildcard { get; init; }
 }
 
-[JsonSourceGenerationOptions(
-    GenerationMode = JsonSourceGenerationMode.Metadata, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
-[JsonSerializable(typeof(StoredContainer))]
-[JsonSerializable(typeof(StoredState))]
-internal sealed partial class ContainerJson : JsonSerializerContext;
+[JsonTypes(typeof(StoredContainer), typeof(StoredState), Options = JsonOptions.OmitNull)]
+internal static partial class ContainerJson;

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Worker.Csi;
 
@@ -41,7 +41,7 @@ internal sealed class CsiMountRecords
         {
             try
             {
-                var mount = JsonSerializer.Deserialize(File.ReadAllBytes(path), CsiJson.Default.CsiMount)
+                var mount = CsiJson.CsiMount.Read(File.ReadAllBytes(path))
                     ?? throw new JsonException("null");
                 mounts = mounts.SetItem(mount.Id, mount);
             }
@@ -58,7 +58,7 @@ internal sealed class CsiMountRecords
     internal void Save(CsiMount mount)
     {
         Directory.CreateDirectory(folder);
-        AtomicFile.Replace(PathOf(mount), JsonSerializer.SerializeToUtf8Bytes(mount, CsiJson.Default.CsiMount));
+        AtomicFile.Replace(PathOf(mount), CsiJson.CsiMount.Write(mount));
         FileOps.SyncDirectory(folder);
         ImmutableInterlocked.Update(ref mounts, all => all.SetItem(mount.Id, mount));
     }
@@ -72,6 +72,5 @@ internal sealed class CsiMountRecords
     private string PathOf(CsiMount mount) => Path.Combine(folder, mount.Id + ".json");
 }
 
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, RespectNullableAnnotations = true)]
-[JsonSerializable(typeof(CsiMount))]
-internal sealed partial class CsiJson : JsonSerializerContext;
+[JsonTypes(typeof(CsiMount), Options = JsonOptions.RefuseNull)]
+internal static partial class CsiJson;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Images.Content;
@@ -51,7 +50,7 @@ internal sealed class ContainerCommit(ImageStorage content)
             }),
         };
         return content.Write(
-            JsonSerializer.SerializeToUtf8Bytes(document, ImageJson.Default.ImageDocument), document,
+            ImageJson.ImageDocument.Write(document), document,
             below.Layers.Add(new() { MediaType = MediaTypes.Layer, Digest = layer.Digest, Size = layer.Size }), scope);
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Worker.Images;
 
@@ -56,7 +57,7 @@ public sealed record EmptyJsonObject
 internal sealed record ImageRootfs
 {
     [JsonPropertyName("type")] public string Type { get; init => field = value ?? "layers"; } = "layers";
-    [JsonPropertyName("diff_ids"), JsonConverter(typeof(NullAsEmptyConverter<string>))]
+    [JsonPropertyName("diff_ids"), JsonNullAsAbsent]
     public ImmutableArray<string> DiffIds { get; init => field = value.IsDefault ? [] : [.. value.Select(id => id ?? "")]; } = [];
 }
 

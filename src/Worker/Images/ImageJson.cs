@@ -1,17 +1,12 @@
-using System.Text.Json;
-using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Worker.Images;
 
 /// <summary>JSON of images: null properties are left out, as Docker and the OCI specifications write them.</summary>
-[JsonSourceGenerationOptions(
-    GenerationMode = JsonSourceGenerationMode.Metadata, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
-[JsonSerializable(typeof(ImageDocument))]
-[JsonSerializable(typeof(ImageConfig))]
-[JsonSerializable(typeof(ProgressMessage))]
-internal sealed partial class ImageJson : JsonSerializerContext
+[JsonTypes(typeof(ImageDocument), typeof(ImageConfig), typeof(ProgressMessage), Options = JsonOptions.OmitNull)]
+internal static partial class ImageJson
 {
     /// <summary>One progress line with its newline.</summary>
     internal static byte[] Line(ProgressMessage message) =>
-        [.. JsonSerializer.SerializeToUtf8Bytes(message, Default.ProgressMessage), (byte)'\n'];
+        [.. ProgressMessage.Write(message), (byte)'\n'];
 }

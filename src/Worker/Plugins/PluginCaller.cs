@@ -99,7 +99,7 @@ internal sealed class PluginCaller : IDisposable
         where TResponse : class
     {
         using var deadline = new Deadline(limit, time, stop);
-        var body = request is NoRequest ? [] : JsonSerializer.SerializeToUtf8Bytes(request, method.Request);
+        var body = request is NoRequest ? [] : method.Request.Write(request);
         using var message = new HttpRequestMessage(HttpMethod.Post, "/" + method.Name)
         {
             Content = new ByteArrayContent(body) { Headers = { ContentType = Json } },
@@ -118,7 +118,7 @@ internal sealed class PluginCaller : IDisposable
             }
 
             // A plugin with nothing to report may respond with null.
-            return JsonSerializer.Deserialize(reply, method.Response) ?? JsonSerializer.Deserialize("{}"u8, method.Response)!;
+            return method.Response.Read(reply) ?? method.Response.Read("{}"u8)!;
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
@@ -137,7 +137,7 @@ internal sealed class PluginCaller : IDisposable
     {
         try
         {
-            if (JsonSerializer.Deserialize(response, PluginJson.Default.PluginResponse)?.ErrorMessage is { } error)
+            if (PluginJson.PluginResponse.Read(response)?.ErrorMessage is { } error)
                 return error;
         }
         catch (JsonException)

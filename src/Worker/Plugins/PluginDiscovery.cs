@@ -48,7 +48,7 @@ internal sealed class PluginDiscovery(string sockets, ImmutableArray<string> des
     {
         try
         {
-            var file = JsonSerializer.Deserialize(InputFile.Read(path), PluginJson.Default.PluginFile);
+            var file = PluginJson.PluginFile.Read(InputFile.Read(path));
             return new PluginLocation(name, Address(file?.Addr ?? "", path), file?.Tls);
         }
         catch (JsonException e)

@@ -35,7 +35,7 @@ internal sealed class PluginHost(PluginDiscovery folders, TimeProvider time, ILo
     private static readonly TimeSpan ListTimeout = TimeSpan.FromSeconds(2);
 
     private static readonly PluginMethod<NoRequest, PluginManifest> Activate =
-        new("Plugin.Activate", PluginJson.Default.NoRequest, PluginJson.Default.PluginManifest, PluginCaller.RetryTimeout);
+        new("Plugin.Activate", PluginJson.NoRequest, PluginJson.PluginManifest, PluginCaller.RetryTimeout);
 
     /// <summary>A host without plugins.</summary>
     internal static PluginHost None { get; } = new(new PluginDiscovery("", []), TimeProvider.System, NullLogger.Instance);

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Worker.Plugins;
 
@@ -35,9 +36,5 @@ internal sealed record NoRequest
     internal static NoRequest Value { get; } = new();
 }
 
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNameCaseInsensitive = true)]
-[JsonSerializable(typeof(PluginFile))]
-[JsonSerializable(typeof(PluginManifest))]
-[JsonSerializable(typeof(PluginResponse))]
-[JsonSerializable(typeof(NoRequest))]
-internal sealed partial class PluginJson : JsonSerializerContext;
+[JsonTypes(typeof(PluginFile), typeof(PluginManifest), typeof(PluginResponse), typeof(NoRequest), Options = JsonOptions.IgnoreCase)]
+internal static partial class PluginJson;

@@ -1,4 +1,4 @@
-using System.Text.Json.Serialization.Metadata;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Worker.Plugins;
 
@@ -6,4 +6,4 @@ namespace Orchestrator.Worker.Plugins;
 /// <param name="Name">As in the request's path: <c>VolumeDriver.Create</c>.</param>
 /// <param name="Timeout">The time that the plugin may take to respond.</param>
 internal sealed record PluginMethod<TRequest, TResponse>(
-    string Name, JsonTypeInfo<TRequest> Request, JsonTypeInfo<TResponse> Response, TimeSpan Timeout);
+    string Name, JsonType<TRequest> Request, JsonType<TResponse> Response, TimeSpan Timeout);

@@ -1,8 +1,7 @@
 using System.Runtime.CompilerServices;
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Wire;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Worker.Shim;
 
@@ -12,8 +11,8 @@ internal sealed class ContainerShimClient(IShimCaller shim)
     /// <summary>Calls an operation on one container.</summary>
     internal Task<RuntimeReply> CallAsync(string operation, string id, CancellationToken stop) => CallAsync(operation, About(id), stop);
 
-    internal Task<RuntimeReply> CallAsync<T>(string operation, T request, JsonTypeInfo<T> type, CancellationToken stop) =>
-        CallAsync(operation, JsonSerializer.SerializeToUtf8Bytes(request, type), stop);
+    internal Task<RuntimeReply> CallAsync<T>(string operation, T request, JsonType<T> type, CancellationToken stop) =>
+        CallAsync(operation, type.Write(request), stop);
 
     internal async Task<RuntimeReply> CallAsync(string operation, ReadOnlyMemory<byte> request, CancellationToken stop)
     {
@@ -42,11 +41,11 @@ internal sealed class ContainerShimClient(IShimCaller shim)
 
     /// <summary>The request of operations that need only the container's id.</summary>
     internal static byte[] About(string id) =>
-        JsonSerializer.SerializeToUtf8Bytes(new SignalRequest(id, 0), RuntimeJson.Default.SignalRequest);
+        RuntimeJson.SignalRequest.Write(new SignalRequest(id, 0));
 
     internal static RuntimeReply Parse(ReadOnlyMemory<byte> reply)
     {
-        var parsed = JsonSerializer.Deserialize(reply.Span, RuntimeJson.Default.RuntimeReply) ?? throw new RuntimeException(
+        var parsed = RuntimeJson.RuntimeReply.Read(reply.Span) ?? throw new RuntimeException(
             "The shim sent an empty reply.");
         return parsed.Failure is { } failure ? throw new RuntimeException(failure) { ExitCode = parsed.FailureExitCode } : parsed;
     }

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
-using System.Text.Json;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Wire;
 
@@ -14,25 +13,24 @@ internal sealed class DnsShimClient(IShimCaller shim)
     internal async Task<int> ListenAsync(DnsListen listen, CancellationToken stop)
     {
         var reply = await shim.CallAsync(
-            DnsOperations.ServiceName, "listen", JsonSerializer.SerializeToUtf8Bytes(listen, NetworkWireJson.Default.DnsListen), stop);
-        return JsonSerializer.Deserialize(reply.Span, NetworkWireJson.Default.DnsListening)?.Port
+            DnsOperations.ServiceName, "listen", NetworkWireJson.DnsListen.Write(listen), stop);
+        return NetworkWireJson.DnsListening.Read(reply.Span)?.Port
             ?? throw new ShimException($"the shim returned no port for the DNS resolver of container {listen.SandboxId}");
     }
 
     /// <summary>Changes the networks of a running resolver.</summary>
     internal Task ChangeAsync(DnsListen listen, CancellationToken stop)
         => shim.CallAsync(
-            DnsOperations.ServiceName, "change", JsonSerializer.SerializeToUtf8Bytes(listen, NetworkWireJson.Default.DnsListen), stop);
+            DnsOperations.ServiceName, "change", NetworkWireJson.DnsListen.Write(listen), stop);
 
     internal Task SetTableAsync(DnsTable table, CancellationToken stop)
         => shim.CallAsync(
-            DnsOperations.ServiceName, "table", JsonSerializer.SerializeToUtf8Bytes(Split(table), NetworkWireJson.Default.DnsTable), stop);
+            DnsOperations.ServiceName, "table", NetworkWireJson.DnsTable.Write(Split(table)), stop);
 
     /// <summary>Returns false if the shim needs the whole table: it has another one, or is of an earlier release.</summary>
     internal async Task<bool> TryChangeTableAsync(DnsChanges changes, CancellationToken stop)
     {
-        var request = JsonSerializer.SerializeToUtf8Bytes(
-            changes with { Networks = Split(changes.Networks) }, NetworkWireJson.Default.DnsChanges);
+        var request = NetworkWireJson.DnsChanges.Write(changes with { Networks = Split(changes.Networks) });
         try
         {
             await shim.CallAsync(DnsOperations.ServiceName, "changes", request, stop);
@@ -46,12 +44,12 @@ internal sealed class DnsShimClient(IShimCaller shim)
 
     internal Task ForgetAsync(string sandboxId, CancellationToken stop)
         => shim.CallAsync(DnsOperations.ServiceName, "forget",
-            JsonSerializer.SerializeToUtf8Bytes(new DnsForget(sandboxId), NetworkWireJson.Default.DnsForget), stop);
+            NetworkWireJson.DnsForget.Write(new DnsForget(sandboxId)), stop);
 
     internal Task SyncAsync(DnsSync sync, CancellationToken stop)
         => shim.CallAsync(
             DnsOperations.ServiceName, "sync",
-            JsonSerializer.SerializeToUtf8Bytes(sync with { Table = Split(sync.Table) }, NetworkWireJson.Default.DnsSync), stop);
+            NetworkWireJson.DnsSync.Write(sync with { Table = Split(sync.Table) }), stop);
 
     /// <summary>Moves the IPv6 addresses to <see cref="DnsName.Addresses6"/>.</summary>
     internal static DnsTable Split(DnsTable table) => table with { Networks = Split(table.Networks) };

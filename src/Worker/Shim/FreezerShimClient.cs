@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Orchestrator.Runtime.Wire;
 
 namespace Orchestrator.Worker.Shim;
@@ -21,8 +20,8 @@ internal sealed class FreezerShimClient(IShimCaller shim)
         {
             var reply = await shim.CallAsync(
                 FreezerOperations.ServiceName, FreezerOperations.Lease,
-                JsonSerializer.SerializeToUtf8Bytes(lease, FreezerJson.Default.ContainerLease), stop);
-            return JsonSerializer.Deserialize(reply.Span, FreezerJson.Default.ContainerLease);
+                FreezerJson.ContainerLease.Write(lease), stop);
+            return FreezerJson.ContainerLease.Read(reply.Span);
         }
         catch (ShimException e) when (IsOutdated(e))
         {
@@ -36,7 +35,7 @@ internal sealed class FreezerShimClient(IShimCaller shim)
     /// </summary>
     internal async Task<IAsyncDisposable?> TryFreezeAsync(IReadOnlyList<string> containers, CancellationToken stop)
     {
-        var request = JsonSerializer.SerializeToUtf8Bytes(new(Guid.NewGuid().ToString("N"), containers), FreezerJson.Default.FreezeRequest);
+        var request = FreezerJson.FreezeRequest.Write(new(Guid.NewGuid().ToString("N"), containers));
         // Without the token: the containers must stay frozen until the caller has stopped reading their files.
         var replies = shim.StreamAsync(FreezerOperations.ServiceName, FreezerOperations.Freeze, request, CancellationToken.None)
             .GetAsyncEnumerator(CancellationToken.None);
@@ -45,7 +44,7 @@ internal sealed class FreezerShimClient(IShimCaller shim)
         {
             stop.ThrowIfCancellationRequested();
             if (await replies.MoveNextAsync()
-                && JsonSerializer.Deserialize(replies.Current.Span, FreezerJson.Default.FreezeReply) is { Missing: null })
+                && FreezerJson.FreezeReply.Read(replies.Current.Span) is { Missing: null })
                 freeze = new(shim, request, replies);
             return freeze;
         }

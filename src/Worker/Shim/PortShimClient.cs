@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Wire;
 
@@ -11,20 +10,20 @@ internal sealed class PortShimClient(IShimCaller shim)
     internal async Task<PortHeld> HoldAsync(PortHold hold, CancellationToken stop)
     {
         var reply = await shim.CallAsync(
-            PortOperations.ServiceName, "hold", JsonSerializer.SerializeToUtf8Bytes(hold, NetworkWireJson.Default.PortHold), stop);
-        return JsonSerializer.Deserialize(reply.Span, NetworkWireJson.Default.PortHeld)
+            PortOperations.ServiceName, "hold", NetworkWireJson.PortHold.Write(hold), stop);
+        return NetworkWireJson.PortHeld.Read(reply.Span)
             ?? throw new ShimException($"the shim did not return the ports that it holds for {hold.Owner}");
     }
 
     internal Task ReleaseAsync(string owner, ImmutableArray<HeldPort>? ports, CancellationToken stop)
         => shim.CallAsync(PortOperations.ServiceName, "release",
-            JsonSerializer.SerializeToUtf8Bytes(new PortRelease(owner, ports), NetworkWireJson.Default.PortRelease), stop);
+            NetworkWireJson.PortRelease.Write(new PortRelease(owner, ports)), stop);
 
     internal Task RelayAsync(RelayedPorts relays, CancellationToken stop)
         => shim.CallAsync(
-            PortOperations.ServiceName, "relay", JsonSerializer.SerializeToUtf8Bytes(relays, NetworkWireJson.Default.RelayedPorts), stop);
+            PortOperations.ServiceName, "relay", NetworkWireJson.RelayedPorts.Write(relays), stop);
 
     internal Task SyncAsync(PortSync sync, CancellationToken stop)
         => shim.CallAsync(
-            PortOperations.ServiceName, "sync", JsonSerializer.SerializeToUtf8Bytes(sync, NetworkWireJson.Default.PortSync), stop);
+            PortOperations.ServiceName, "sync", NetworkWireJson.PortSync.Write(sync), stop);
 }

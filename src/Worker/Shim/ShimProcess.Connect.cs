@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Runtime.Spec;
@@ -107,7 +106,7 @@ internal sealed partial class ShimProcess
         {
             var program = new ShimProgram(command.Arguments, Environment(ready: null));
             await running.CallAsync(ControlOperations.ServiceName, ControlOperations.Become,
-                JsonSerializer.SerializeToUtf8Bytes(program, ShimJson.Default.ShimProgram), stop);
+                ShimJson.ShimProgram.Write(program), stop);
             return new ShimException("the shim accepted the upgrade but kept running its old program");
         }
         catch (ShimException refused) when (!refused.Lost)

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.IO.Pipes;
 using System.Runtime.CompilerServices;
-using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
@@ -147,7 +146,7 @@ internal sealed partial class ShimProcess(ShimCommand command, ILogger log) : IS
         {
             made = await ShimConnection.ConnectAsync(ShimPaths.SocketPath(execRoot), stop);
             var reply = await made.CallAsync(ControlOperations.ServiceName, ControlOperations.Hello, ReadOnlyMemory<byte>.Empty, stop);
-            return (made, JsonSerializer.Deserialize(reply.Span, ShimJson.Default.ShimIdentity)!);
+            return (made, ShimJson.ShimIdentity.Read(reply.Span)!);
         }
         catch (ShimException) when (made is not { IsLost: false })
         {

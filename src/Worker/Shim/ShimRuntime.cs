@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Runtime;
@@ -29,7 +28,7 @@ internal sealed class ShimRuntime : IRuntime, IAsyncDisposable
 
     public async Task<StartedContainer> StartAsync(LaunchRequest request, CancellationToken stop)
     {
-        var message = JsonSerializer.SerializeToUtf8Bytes(request, RuntimeJson.Default.LaunchRequest);
+        var message = RuntimeJson.LaunchRequest.Write(request);
         try
         {
             return Kept(await StartAsync(message, stop));
@@ -56,7 +55,7 @@ internal sealed class ShimRuntime : IRuntime, IAsyncDisposable
     }
 
     public Task SignalAsync(string id, int signal, CancellationToken stop) =>
-        shim.CallAsync(ContainerOperations.Signal, new SignalRequest(id, signal), RuntimeJson.Default.SignalRequest, stop);
+        shim.CallAsync(ContainerOperations.Signal, new SignalRequest(id, signal), RuntimeJson.SignalRequest, stop);
 
     public async Task DeleteAsync(string id, CancellationToken stop)
     {
@@ -90,7 +89,7 @@ internal sealed class ShimRuntime : IRuntime, IAsyncDisposable
 
     public async Task<IReadOnlyList<string>> UpdateAsync(string id, OciResources resources, CancellationToken stop) =>
         (await shim.CallAsync(
-            ContainerOperations.Update, new UpdateRequest(id, resources), RuntimeJson.Default.UpdateRequest, stop)).Warnings
+            ContainerOperations.Update, new UpdateRequest(id, resources), RuntimeJson.UpdateRequest, stop)).Warnings
             ?? [];
 
     public async Task<ContainerUsage> ReadUsageAsync(string id, CancellationToken stop) =>
@@ -106,7 +105,7 @@ internal sealed class ShimRuntime : IRuntime, IAsyncDisposable
         sessions.AttachAsync(id, (rows, columns) => AttachSession.ResizeQuietlyAsync(this, id, rows, columns), stop);
 
     public Task ResizeAsync(string id, int rows, int columns, CancellationToken stop) =>
-        shim.CallAsync(ContainerOperations.Resize, new ResizeRequest(id, rows, columns), RuntimeJson.Default.ResizeRequest, stop);
+        shim.CallAsync(ContainerOperations.Resize, new ResizeRequest(id, rows, columns), RuntimeJson.ResizeRequest, stop);
 
     /// <summary>
     /// Yields the file that this process must keep open so that the container survives its shim: a duplicate of its terminal's master or of

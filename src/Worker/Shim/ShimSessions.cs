@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Consoles;
 using Orchestrator.Runtime.Wire;
@@ -13,7 +12,7 @@ internal sealed class ShimSessions(ContainerShimClient shim, SessionLoop loop)
 {
     internal async Task<IExecSession> ExecAsync(string id, ExecLaunch launch, CancellationToken stop)
     {
-        var request = new ShimMessage(JsonSerializer.SerializeToUtf8Bytes(new ExecRequest(id, launch), RuntimeJson.Default.ExecRequest))
+        var request = new ShimMessage(RuntimeJson.ExecRequest.Write(new ExecRequest(id, launch)))
         {
             RepliesInline = true,
         };
@@ -127,7 +126,7 @@ internal sealed class ShimSessions(ContainerShimClient shim, SessionLoop loop)
     }
 
     private Task SignalExecAsync(string id, string exec, int number) =>
-        shim.CallAsync(ContainerOperations.SignalExec, new ExecSignalRequest(id, exec, number), RuntimeJson.Default.ExecSignalRequest,
+        shim.CallAsync(ContainerOperations.SignalExec, new ExecSignalRequest(id, exec, number), RuntimeJson.ExecSignalRequest,
             CancellationToken.None);
 
     private async Task MarkInputFinalAsync(string id, int session)
@@ -135,7 +134,7 @@ internal sealed class ShimSessions(ContainerShimClient shim, SessionLoop loop)
         try
         {
             await shim.CallAsync(
-                ContainerOperations.MarkInputFinal, new StdioSessionRequest(id, session), RuntimeJson.Default.StdioSessionRequest,
+                ContainerOperations.MarkInputFinal, new StdioSessionRequest(id, session), RuntimeJson.StdioSessionRequest,
                 CancellationToken.None);
         }
         catch (RuntimeException)

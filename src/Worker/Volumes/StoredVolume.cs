@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Worker.Volumes.Owned;
 using Orchestrator.Worker.Volumes.Plan;
 
@@ -38,9 +39,8 @@ internal sealed record StoredVolume
     private static readonly FrozenDictionary<string, string> NoTexts = FrozenDictionary<string, string>.Empty;
 }
 
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
-[JsonSerializable(typeof(StoredVolume))]
-internal sealed partial class VolumeJson : JsonSerializerContext;
+[JsonTypes(typeof(StoredVolume))]
+internal static partial class VolumeJson;
 
 /// <summary>A volume at one moment.</summary>
 /// <param name="Mountpoint">Its directory on the host; empty for a plugin's volume that is not mounted.</param>

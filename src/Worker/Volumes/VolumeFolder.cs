@@ -91,7 +91,7 @@ internal sealed class VolumeFolder(string root, string name)
     private static void Write(StoredVolume volume, string record)
     {
         using var file = new FileStream(record, FileMode.Create, FileAccess.Write, FileShare.Read, 0);
-        file.Write(JsonSerializer.SerializeToUtf8Bytes(volume, VolumeJson.Default.StoredVolume));
+        file.Write(VolumeJson.StoredVolume.Write(volume));
         FileOps.Sync(file.SafeFileHandle, record);
     }
 
@@ -100,7 +100,7 @@ internal sealed class VolumeFolder(string root, string name)
     {
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllBytes(Path.Combine(Folder, RecordName)), VolumeJson.Default.StoredVolume);
+            return VolumeJson.StoredVolume.Read(File.ReadAllBytes(Path.Combine(Folder, RecordName)));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
         {

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Text;
-using Orchestrator.Shared.Rpc;
+using Orchestrator.Shared.Streams;
 
 namespace Orchestrator.Tests.Bench.Cluster;
 

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
-using System.Text.Json;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
@@ -91,7 +90,7 @@ internal sealed class OrchManagers : IWriteTarget
 
     private static Outcome CheckReply(ProposeReply reply)
     {
-        var outcome = JsonSerializer.Deserialize(reply.Outcome, StateJson.Outcome)!;
+        var outcome = StateJson.Outcome.Read(reply.Outcome)!;
         return outcome.Refusal is { } refusal ? throw new InvalidOperationException($"the write was refused: {refusal.Message}") : outcome;
     }
 

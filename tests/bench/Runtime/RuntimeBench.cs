@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Runtime;
@@ -208,7 +207,7 @@ internal static class RuntimeBench
                 Seccomp = SeccompProfile.Default.For(Capabilities.Default.ToHashSet(), Environment.OSVersion.Version, SeccompPlatform.Own),
             },
         };
-        File.WriteAllText($"{root}/bundle/config.json", JsonSerializer.Serialize(spec, OciJson.Default.OciSpec));
+        File.WriteAllText($"{root}/bundle/config.json", OciJson.OciSpec.WriteText(spec));
     }
 
     internal static void MakeImage(string root)

@@ -3,7 +3,6 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Integration.Images;
@@ -82,10 +81,9 @@ public sealed class CompatibilityTests
             await SendAsync(call, registry.Blob(registry.Layer), "application/octet-stream");
             return true;
         };
-        var plain = JsonSerializer.Deserialize(registry.Manifest, OciContentJson.Default.OciManifest)!;
-        var manifest = JsonSerializer.SerializeToUtf8Bytes(
-            plain with { Layers = [plain.Layers[0] with { Urls = [$"http://{elsewhere.Address}/layer"] }] },
-            OciContentJson.Default.OciManifest);
+        var plain = OciContentJson.OciManifest.Read(registry.Manifest)!;
+        var manifest = OciContentJson.OciManifest.Write(
+            plain with { Layers = [plain.Layers[0] with { Urls = [$"http://{elsewhere.Address}/layer"] }] });
         var digest = Digests.Compute(SHA256.HashData(manifest));
         var index = new OciIndex
         {
@@ -95,7 +93,7 @@ public sealed class CompatibilityTests
         {
             var path = call.Request.Url!.AbsolutePath;
             if (path.EndsWith("/manifests/1", StringComparison.Ordinal))
-                await SendAsync(call, JsonSerializer.SerializeToUtf8Bytes(index, OciContentJson.Default.OciIndex), MediaTypes.Index);
+                await SendAsync(call, OciContentJson.OciIndex.Write(index), MediaTypes.Index);
             else if (path.EndsWith(digest, StringComparison.Ordinal))
                 await SendAsync(call, manifest, MediaTypes.Manifest);
             else if (path.EndsWith(registry.Layer, StringComparison.Ordinal))
@@ -230,7 +228,7 @@ public sealed class CompatibilityTests
         store.Store.DemandSignature(image, image.Id);
     }
 
-    private static byte[] Signed(string payload, long size, byte[] signature) => JsonSerializer.SerializeToUtf8Bytes(
+    private static byte[] Signed(string payload, long size, byte[] signature) => OciContentJson.OciManifest.Write(
         new OciManifest
         {
             Layers =
@@ -242,8 +240,7 @@ public sealed class CompatibilityTests
                         "dev.cosignproject.cosign/signature", Convert.ToBase64String(signature)),
                 },
             ],
-        },
-        OciContentJson.Default.OciManifest);
+        });
 
     private static async Task<bool> HandlePushAsync(HttpListenerContext call)
     {

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.IO.Compression;
 using System.Net;
 using System.Security.Cryptography;
-using System.Text.Json;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Tests.Integration.Images;
@@ -35,15 +34,14 @@ internal sealed class FaultyRegistry : IAsyncDisposable
             Architecture = HostPlatform.Architecture, Os = HostPlatform.Os,
             Rootfs = new() { DiffIds = [Digests.Compute(SHA256.HashData(tar))] },
         };
-        var config = JsonSerializer.SerializeToUtf8Bytes(document, ImageJson.Default.ImageDocument);
-        Manifest = JsonSerializer.SerializeToUtf8Bytes(
+        var config = ImageJson.ImageDocument.Write(document);
+        Manifest = OciContentJson.OciManifest.Write(
             new OciManifest
             {
                 MediaType = MediaTypes.Manifest,
                 Config = new() { MediaType = MediaTypes.Config, Digest = Put(config), Size = config.Length },
                 Layers = [new() { MediaType = MediaTypes.LayerGzip, Digest = Layer, Size = layer.Length }],
-            },
-            OciContentJson.Default.OciManifest);
+            });
         listener.Start();
         serving = ServeAsync();
     }

@@ -170,8 +170,8 @@ public sealed partial class AccessTests
     }
 
     private static RpcMethod<EchoMessage, EchoMessage> Method(string name) =>
-        new(RpcKind.Unary, "test.Access", name, new JsonCodec<EchoMessage>(EchoJson.Default.EchoMessage),
-            new JsonCodec<EchoMessage>(EchoJson.Default.EchoMessage));
+        new(RpcKind.Unary, "test.Access", name, new JsonCodec<EchoMessage>(EchoJson.EchoMessage),
+            new JsonCodec<EchoMessage>(EchoJson.EchoMessage));
 
     private static async IAsyncEnumerable<EchoMessage> Messages(
         SemaphoreSlim turn, [EnumeratorCancellation] CancellationToken stop = default)

@@ -1,19 +1,18 @@
-using System.Text.Json.Serialization;
 using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Tests.Integration.Rpc;
 
 internal sealed record EchoMessage(string Text, int Count);
 
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
-[JsonSerializable(typeof(EchoMessage))]
-internal sealed partial class EchoJson : JsonSerializerContext;
+[JsonTypes(typeof(EchoMessage), Options = JsonOptions.CamelCase)]
+internal static partial class EchoJson;
 
 /// <summary>A service that echoes, counts, waits or refuses, as the request asks.</summary>
 internal static class EchoService
 {
-    private static readonly JsonCodec<EchoMessage> Json = new(EchoJson.Default.EchoMessage);
+    private static readonly JsonCodec<EchoMessage> Json = new(EchoJson.EchoMessage);
 
     internal static readonly RpcMethod<EchoMessage, EchoMessage> Unary = new(RpcKind.Unary, "test.Echo", "Unary", Json, Json)
     {

@@ -36,7 +36,7 @@ internal sealed class BundleHost : IAsyncDisposable
     };
 
     internal void Write(OciSpec spec) =>
-        File.WriteAllText(folder.At("config.json"), JsonSerializer.Serialize(spec, OciJson.Default.OciSpec));
+        File.WriteAllText(folder.At("config.json"), OciJson.OciSpec.WriteText(spec));
 
     internal Task<ShellResult> OrchAsync(params string[] words) =>
         Shell.RunAsync(OrchBinary.Path, ["runtime", "--root", folder.At("state"), .. words]);

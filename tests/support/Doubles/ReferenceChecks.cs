@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Reflection;
-using System.Text.Json;
 using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
@@ -63,7 +62,7 @@ internal static class ReferenceChecks
     }
 
     internal static string Describe(IEnumerable<Command> commands) =>
-        string.Join(" ", commands.Select(c => JsonSerializer.Serialize(c, StateJson.Command)));
+        string.Join(" ", commands.Select(c => StateJson.Command.WriteText(c)));
 
     /// <summary>Routes from labels are parsed again for the fresh index, so they are compared by their content.</summary>
     private static void CompareRoutes(RouteIndex kept, RouteIndex fresh)

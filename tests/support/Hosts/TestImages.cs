@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json;
 using Orchestrator.Files.Archives;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Images;
@@ -44,7 +43,7 @@ internal static class TestImages
             Rootfs = new() { DiffIds = [.. tars.Select(t => Digests.Compute(SHA256.HashData(t)))] },
             History = [.. tars.Select(_ => new ImageHistoryEntry { CreatedBy = "test" })],
         };
-        var json = JsonSerializer.SerializeToUtf8Bytes(document, ImageJson.Default.ImageDocument);
+        var json = ImageJson.ImageDocument.Write(document);
         var id = Convert.ToHexStringLower(SHA256.HashData(json));
         var listed = new DockerArchiveImage
         {
@@ -57,7 +56,7 @@ internal static class TestImages
             .. tars.Select((t, i) => BinaryFile($"layer{i}/layer.tar", t)),
             BinaryFile(id + ".json", json),
             BinaryFile("manifest.json",
-                JsonSerializer.SerializeToUtf8Bytes([listed], OciContentJson.Default.ImmutableArrayDockerArchiveImage)),
+                OciContentJson.ImmutableArrayDockerArchiveImage.Write([listed])),
         ]);
     }
 

@@ -38,18 +38,18 @@ public sealed class LayeringTests
         Knows(Worker, "Orchestrator.Worker", module, known);
 
     /// <summary>
-    /// In this order, so there are no cycles. The model's serialiser alone also names the messages between nodes: a second one for them
-    /// would hold the contracts of all model types once more.
+    /// In this order, so there are no cycles. Only the model's list of JSON types also names the messages between nodes.
     /// </summary>
     [Theory]
     [InlineData("Orchestrator.Shared.Metrics")]
     [InlineData("Orchestrator.Shared.Streams")]
-    [InlineData("Orchestrator.Shared.Model")]
+    [InlineData("Orchestrator.Shared.Model", "Orchestrator.Shared.Streams")]
     [InlineData("Orchestrator.Shared.Hosting", "Orchestrator.Shared.Model")]
     [InlineData("Orchestrator.Shared.Security", "Orchestrator.Shared.Hosting", "Orchestrator.Shared.Model", "Orchestrator.Shared.Streams")]
     [InlineData("Orchestrator.Shared.Http", "Orchestrator.Shared.Hosting", "Orchestrator.Shared.Metrics", "Orchestrator.Shared.Model",
         "Orchestrator.Shared.Security", "Orchestrator.Shared.Streams")]
-    [InlineData("Orchestrator.Shared.Rpc", "Orchestrator.Shared.Http", "Orchestrator.Shared.Model", "Orchestrator.Shared.Security")]
+    [InlineData("Orchestrator.Shared.Rpc", "Orchestrator.Shared.Http", "Orchestrator.Shared.Model", "Orchestrator.Shared.Security",
+        "Orchestrator.Shared.Streams")]
     [InlineData("Orchestrator.Shared.Protocol", "Orchestrator.Shared.Hosting", "Orchestrator.Shared.Model", "Orchestrator.Shared.Rpc",
         "Orchestrator.Shared.Security")]
     public void A_shared_module_depends_only_on(string module, params string[] known) =>

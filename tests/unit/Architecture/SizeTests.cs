@@ -1,20 +1,13 @@
-using System.Reflection;
-using System.Text.Json.Serialization;
-
 namespace Orchestrator.Tests.Unit.Architecture;
 
 /// <summary>Rules that keep the release binary small, beside the calls in <c>BannedSymbols.txt</c>.</summary>
 public sealed class SizeTests
 {
+    /// <summary>It costs about 10 kB for each type. <c>JsonTypes</c> is the way.</summary>
     [Fact]
-    public void No_json_context_has_code_for_writing_without_its_metadata()
-    {
-        var contexts = OwnTypes.All.Where(type => type.IsSubclassOf(typeof(JsonSerializerContext))).ToList();
-        Assert.NotEmpty(contexts);
-        Assert.Empty(
-            contexts.Where(
-                type =>
-                    type.GetCustomAttribute<JsonSourceGenerationOptionsAttribute>()?.GenerationMode != JsonSourceGenerationMode.Metadata)
-                .Select(t => t.FullName));
-    }
+    public void The_product_does_not_use_the_serialiser_of_the_framework() => Assert.Empty(
+        from assembly in OwnTypes.All.Select(type => type.Assembly.GetName().Name!).Distinct()
+        from mention in CompiledReferences.Load(assembly)
+        where mention.To.Split("::")[0] is "System.Text.Json.JsonSerializer" or "System.Text.Json.Serialization.JsonSerializerContext"
+        select mention.From);
 }

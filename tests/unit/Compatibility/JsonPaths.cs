@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
-using Orchestrator.Shared.Http.Json;
+using Orchestrator.Shared.Model.Json.Contracts;
 using Orchestrator.Tests.Unit.Records;
 
 namespace Orchestrator.Tests.Unit.Compatibility;
@@ -14,40 +12,34 @@ namespace Orchestrator.Tests.Unit.Compatibility;
 /// </remarks>
 internal static class JsonPaths
 {
-    internal static IEnumerable<string> List(JsonTypeInfo contract) => Walk(new("", ""), contract, converter: null, []);
+    internal static IEnumerable<string> List(JsonContract contract) => Walk(new("", ""), contract, []);
 
-    private static IEnumerable<string> Walk(Position at, JsonTypeInfo contract, JsonConverter? converter, ImmutableList<Type> parents)
+    private static IEnumerable<string> Walk(Position at, JsonContract contract, ImmutableList<Type> parents) => contract switch
     {
-        if (Nullable.GetUnderlyingType(contract.Type) is { } inner && converter is null)
-            return Walk(at, contract.Options.GetTypeInfo(inner), converter: null, parents);
-        if (converter is not null || contract.Kind == JsonTypeInfoKind.None)
-            return Scalar(at, contract, converter ?? contract.Converter);
-        if (contract.Kind == JsonTypeInfoKind.Object)
-            return (parents.Contains(contract.Type) ? [] : Members(at, contract, parents)).Append(at.Line("object"));
-        var (kind, step) = contract.Kind == JsonTypeInfoKind.Dictionary ? ("object", ".*") : ("array", "[]");
-        return Walk(new(at.Path + step, ""), contract.Options.GetTypeInfo(contract.ElementType!), converter: null, parents)
-            .Append(at.Line(kind));
-    }
+        NullableContract nullable => Walk(at, nullable.Inner, parents),
+        ObjectContract record => (parents.Contains(record.Type) ? [] : Members(at, record, parents)).Append(at.Line("object")),
+        MapContract map => Walk(new(at.Path + ".*", ""), map.Item, parents).Append(at.Line("object")),
+        ListContract list => Walk(new(at.Path + "[]", ""), list.Item, parents).Append(at.Line("array")),
+        _ => Scalar(at, contract),
+    };
 
-    private static IEnumerable<string> Members(Position owner, JsonTypeInfo contract, ImmutableList<Type> parents)
+    private static IEnumerable<string> Members(Position owner, ObjectContract contract, ImmutableList<Type> parents)
     {
-        var empty = JsonSamples.Create(contract.Type, Fill.Nothing);
-        var written = JsonSerializer.SerializeToElement(empty, contract);
-        return contract.Properties.Where(property => property.Get is not null && !property.IsExtensionData).SelectMany(property =>
+        var written = JsonSamples.Write(JsonSamples.Create(contract.Type, Fill.Nothing), contract);
+        return contract.Members.SelectMany(property =>
         {
             var at = new Position($"{owner.Path}.{property.Name}", written.TryGetProperty(property.Name, out _) ? " always" : "");
-            return property.CustomConverter is ResponseJson.ConstantConverter
+            return property.Contract is RawJsonContract
                 ? Constant(at, written.GetProperty(property.Name))
-                : Walk(at, contract.Options.GetTypeInfo(property.PropertyType), property.CustomConverter, parents.Add(contract.Type));
+                : Walk(at, property.Contract, parents.Add(contract.Type));
         });
     }
 
-    private static IEnumerable<string> Scalar(Position at, JsonTypeInfo contract, JsonConverter converter)
+    private static IEnumerable<string> Scalar(Position at, JsonContract contract)
     {
-        var type = Nullable.GetUnderlyingType(contract.Type) ?? contract.Type;
-        yield return at.Line(JsonSamples.Kind(JsonSamples.Write(JsonSamples.Create(type), converter, contract.Options)));
-        foreach (var value in type.IsEnum ? Enum.GetValues(type) : Array.Empty<object>())
-            yield return $"{at.Path} = {JsonSamples.Write(value, converter, contract.Options).GetRawText()}";
+        yield return at.Line(JsonSamples.Kind(JsonSamples.Write(JsonSamples.Create(contract.Type), contract)));
+        foreach (var value in contract.Type.IsEnum ? Enum.GetValues(contract.Type) : Array.Empty<object>())
+            yield return $"{at.Path} = {JsonSamples.Write(value, contract).GetRawText()}";
     }
 
     private static IEnumerable<string> Constant(Position at, JsonElement value) => value.ValueKind switch

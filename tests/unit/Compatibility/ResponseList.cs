@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Files;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Json;
@@ -6,6 +5,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Json.Contracts;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Users;
@@ -96,14 +96,14 @@ internal static class ResponseList
     private static readonly string[] VersionedRoutes = ["GET /images/{name}/json", "GET /info"];
 
     /// <summary>The contract of each route that responds with JSON. Every placeholder is <c>{name}</c>.</summary>
-    internal static Dictionary<string, JsonTypeInfo> Contracts()
+    internal static Dictionary<string, JsonContract> Contracts()
     {
         var contracts = SpecPropertyTests.Responses.Concat(Undocumented).ToDictionary(
             route => route.Key.Replace("{id}", "{name}", StringComparison.Ordinal),
             route => ResponseJson.Contract(route.Value, ApiVersion.Newest));
         foreach (var route in ProgressRoutes)
-            contracts.Add(route, ImageJson.Default.GetTypeInfo(typeof(ProgressMessage))!);
-        contracts.Add("GET /orch/containers/{name}/files", PathStatJson.Default.GetTypeInfo(typeof(IReadOnlyList<PathStat>))!);
+            contracts.Add(route, ImageJson.ProgressMessage.Contract);
+        contracts.Add("GET /orch/containers/{name}/files", PathStatJson.IReadOnlyListPathStat.Contract);
         return contracts;
     }
 
@@ -118,8 +118,8 @@ internal static class ResponseList
                 ResponseJson.Contract(contracts[route].Type, ApiVersion.Oldest));
         }
 
-        contracts.Add("error", ModelJson.Options.GetTypeInfo(typeof(ErrorReply)));
-        contracts.Add("error-with-problems", ModelJson.Options.GetTypeInfo(typeof(ProblemsReply)));
+        contracts.Add("error", ModelJson.Contract(typeof(ErrorReply)));
+        contracts.Add("error-with-problems", ModelJson.Contract(typeof(ProblemsReply)));
         return contracts.SelectMany(route => JsonPaths.List(route.Value).Select(line => $"{route.Key} {line}"));
     }
 }

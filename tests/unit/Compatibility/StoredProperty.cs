@@ -1,6 +1,5 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
+using Orchestrator.Shared.Model.Json.Contracts;
 
 namespace Orchestrator.Tests.Unit.Compatibility;
 
@@ -21,61 +20,46 @@ internal sealed record StoredProperty(string Path, string Type, bool IsRequired 
     };
 
     /// <summary>Lists the members below the roots as the serialiser sees them, sorted by path.</summary>
-    internal static List<StoredProperty> List(params (string Name, JsonTypeInfo Type)[] roots) =>
+    internal static List<StoredProperty> List(params (string Name, JsonContract Type)[] roots) =>
         [.. roots.SelectMany(root => Walk(root.Name, root.Type, [])).OrderBy(member => member.Path, StringComparer.Ordinal)];
 
     public override string ToString() => IsRequired ? $"{Path} {Type} required" : $"{Path} {Type}";
 
     /// <summary>The first member that it returns is the one at <paramref name="path"/>.</summary>
     /// <param name="ancestors">The object types on the way from the root, with their paths.</param>
-    private static IEnumerable<StoredProperty> Walk(string path, JsonTypeInfo type, Dictionary<Type, string> ancestors)
+    private static IEnumerable<StoredProperty> Walk(string path, JsonContract type, Dictionary<Type, string> ancestors)
     {
         if (ancestors.TryGetValue(type.Type, out var ancestor))
             return [new(path, $"like:{ancestor}")];
-        return type.Kind switch
+        Dictionary<Type, string> inner = new(ancestors) { [type.Type] = path };
+        return type switch
         {
-            JsonTypeInfoKind.Enumerable => [new(path, "array"), .. Walk($"{path}[]", Resolve(type.ElementType!, type.Options), ancestors)],
-            JsonTypeInfoKind.Dictionary => [new(path, "map"), .. Walk($"{path}{{}}", Resolve(type.ElementType!, type.Options), ancestors)],
-            JsonTypeInfoKind.Object => [new(path, "object"), .. WalkObject(path, type, new(ancestors) { [type.Type] = path })],
-            _ => WalkValue(path, type.Converter, type.Options),
+            NullableContract nullable => Walk(path, nullable.Inner, ancestors),
+            ListContract list => [new(path, "array"), .. Walk($"{path}[]", list.Item, ancestors)],
+            MapContract map => [new(path, "map"), .. Walk($"{path}{{}}", map.Item, ancestors)],
+            PolymorphicContract kinds =>
+            [
+                new(path, "object"),
+                .. kinds.DerivedTypes.SelectMany(kind => Walk($"{path}({kinds.Discriminator}={kind.Name})", kind.Contract, inner)),
+            ],
+            ObjectContract record => [new(path, "object"), .. record.Members.SelectMany(member => WalkMember(path, member, inner))],
+            _ => WalkValue(path, type),
         };
     }
 
-    private static IEnumerable<StoredProperty> WalkObject(string path, JsonTypeInfo type, Dictionary<Type, string> ancestors)
-    {
-        if (type.PolymorphismOptions is { } kinds)
-        {
-            return kinds.DerivedTypes.SelectMany(kind => Walk(
-                $"{path}({kinds.TypeDiscriminatorPropertyName}={kind.TypeDiscriminator})", Resolve(kind.DerivedType, type.Options),
-                ancestors));
-        }
+    private static IEnumerable<StoredProperty> WalkMember(string path, JsonMember property, Dictionary<Type, string> ancestors) =>
+        Walk($"{path}.{property.Name}", property.Contract, ancestors)
+            .Select((member, index) => index == 0 ? member with { IsRequired = property.Is(MemberFacts.Required) } : member);
 
-        return type.Properties.Where(property => property.Get is not null).SelectMany(property =>
-        {
-            var members = property.CustomConverter is { } converter
-                ? WalkValue($"{path}.{property.Name}", Create(converter, property.PropertyType, type.Options), type.Options)
-                : Walk($"{path}.{property.Name}", Resolve(property.PropertyType, type.Options), ancestors);
-            return members.Select((member, index) => index == 0 ? member with { IsRequired = property.IsRequired } : member);
-        });
-    }
-
-    private static IEnumerable<StoredProperty> WalkValue(string path, JsonConverter converter, JsonSerializerOptions options)
+    private static IEnumerable<StoredProperty> WalkValue(string path, JsonContract contract)
     {
-        var type = Unwrap(converter.Type!);
-        var kind = JsonSamples.Kind(JsonSamples.Write(JsonSamples.Create(type), converter, options));
-        var isFraction = type == typeof(double) || type == typeof(float) || type == typeof(decimal);
-        yield return new(path, kind == "number" && !isFraction ? "integer" : kind);
+        var type = contract.Type;
+        var kind = JsonSamples.Kind(JsonSamples.Write(JsonSamples.Create(type), contract));
+        yield return new(path, kind == "number" && type != typeof(double) ? "integer" : kind);
         foreach (var value in type.IsEnum ? Enum.GetValues(type) : Array.Empty<object>())
         {
-            var written = JsonSamples.Write(value, converter, options);
+            var written = JsonSamples.Write(value, contract);
             yield return new($"{path}={written}", written.ValueKind == JsonValueKind.Number ? $"value:{value}" : "value");
         }
     }
-
-    private static JsonConverter Create(JsonConverter converter, Type type, JsonSerializerOptions options) =>
-        converter is JsonConverterFactory factory ? factory.CreateConverter(Unwrap(type), options)! : converter;
-
-    private static JsonTypeInfo Resolve(Type type, JsonSerializerOptions options) => options.GetTypeInfo(Unwrap(type));
-
-    private static Type Unwrap(Type type) => Nullable.GetUnderlyingType(type) ?? type;
 }

@@ -21,29 +21,29 @@ internal static class StoredTypes
 {
     /// <summary>The members of log entries and snapshots, which managers of different releases exchange.</summary>
     internal static List<StoredProperty> Replicated { get; } = StoredProperty.List(
-        ("entry", StateJson.Command),
-        ("snapshot", StateJson.Record));
+        ("entry", StateJson.Command.Contract),
+        ("snapshot", StateJson.SnapshotRecord.Contract));
 
     /// <summary>The members of a node's own files, which only the same release or a later one reads.</summary>
     internal static List<StoredProperty> Local { get; } = StoredProperty.List(
-        ("agent-task", ModelJson.TypeInfo<TaskAssignment>()),
-        ("backup-header", BackupJson.Default.BackupHeader),
-        ("build-cache-step", BuildJson.Default.CachedStep),
-        ("container-config", ContainerJson.Default.StoredContainer),
-        ("container-state", ContainerJson.Default.StoredState),
-        ("csi-mount", CsiJson.Default.CsiMount),
-        ("host-network-notes", HostNetworkMetadataJson.Default.DictionaryStringHostNetworkMetadata),
-        ("image-index", OciContentJson.Default.OciIndex),
-        ("journal-keys", JournalKeysJson.Default.StoredKeys),
-        ("network-hold", NetworkJson.Default.PluginHold),
-        ("network-sandbox", NetworkJson.Default.SandboxFile),
-        ("network-services", NetworkJson.Default.ServiceTable),
-        ("network-tunnels", NetworkJson.Default.TunnelTable),
-        ("networks", NetworkJson.Default.NetworksFile),
-        ("node", NodeIdentityJson.Default.NodeIdentity),
-        ("plugin", ModelJson.TypeInfo<InstalledPlugin>()),
-        ("shim-exit", StateFileJson.Default.ContainerExit),
-        ("shim-launch", StateFileJson.Default.LaunchRecord),
-        ("shim-started", StateFileJson.Default.StartedRecord),
-        ("volume", VolumeJson.Default.StoredVolume));
+        ("agent-task", ModelJson.Type<TaskAssignment>().Contract),
+        ("backup-header", BackupJson.BackupHeader.Contract),
+        ("build-cache-step", BuildJson.CachedStep.Contract),
+        ("container-config", ContainerJson.StoredContainer.Contract),
+        ("container-state", ContainerJson.StoredState.Contract),
+        ("csi-mount", CsiJson.CsiMount.Contract),
+        ("host-network-notes", HostNetworkMetadataJson.DictionaryStringHostNetworkMetadata.Contract),
+        ("image-index", OciContentJson.OciIndex.Contract),
+        ("journal-keys", JournalKeysJson.StoredKeys.Contract),
+        ("network-hold", NetworkJson.PluginHold.Contract),
+        ("network-sandbox", NetworkJson.SandboxFile.Contract),
+        ("network-services", NetworkJson.ServiceTable.Contract),
+        ("network-tunnels", NetworkJson.TunnelTable.Contract),
+        ("networks", NetworkJson.NetworksFile.Contract),
+        ("node", NodeIdentityJson.NodeIdentity.Contract),
+        ("plugin", ModelJson.Type<InstalledPlugin>().Contract),
+        ("shim-exit", StateFileJson.ContainerExit.Contract),
+        ("shim-launch", StateFileJson.LaunchRecord.Contract),
+        ("shim-started", StateFileJson.StartedRecord.Contract),
+        ("volume", VolumeJson.StoredVolume.Contract));
 }

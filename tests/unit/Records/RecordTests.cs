@@ -1,9 +1,10 @@
 using System.Reflection;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
-using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Json.Contracts;
 using Orchestrator.Tests.Doubles;
 
 namespace Orchestrator.Tests.Unit.Records;
@@ -14,48 +15,40 @@ namespace Orchestrator.Tests.Unit.Records;
 /// </summary>
 public sealed class RecordTests
 {
-    private static readonly Assembly[] Product = [.. Architecture.OwnTypes.All.Select(type => type.Assembly).Distinct()];
-
-    /// <summary>Every serialiser of the product.</summary>
-    public static TheoryData<string> Contexts =>
-        [.. Product.SelectMany(a => a.GetTypes()).Where(t => t.IsSubclassOf(typeof(JsonSerializerContext))).Select(t => t.FullName!)];
+    /// <summary>Every class of the product that lists JSON types.</summary>
+    public static TheoryData<string> Owners =>
+        [.. Architecture.OwnTypes.All.Where(type => type.IsDefined(typeof(JsonTypesAttribute))).Select(type => type.FullName!)];
 
     [Theory]
-    [MemberData(nameof(Contexts))]
-    public void What_is_read_equals_what_was_written(string context)
+    [MemberData(nameof(Owners))]
+    public void What_is_read_equals_what_was_written(string owner)
     {
-        var options = OptionsOf(context);
         var wrong = new List<string>();
-        var tried = 0;
-        foreach (var type in Written(context))
+        foreach (var contract in Written(owner))
         {
             for (var seed = 0; seed < 60; seed++)
             {
-                var value = new RecordGenerator(new SeededRandom((ulong)seed), (Fill)(seed % 3)).Make(type);
-                var json = JsonSerializer.Serialize(value, options.GetTypeInfo(type));
-                tried++;
-                if (Try(() =>
-                    RecordEquality.Difference(value, JsonSerializer.Deserialize(json, options.GetTypeInfo(type)))) is not { } difference)
+                var value = new RecordGenerator(new SeededRandom((ulong)seed), (Fill)(seed % 3)).Make(contract.Type);
+                var json = ModelJson.Context.Write(contract, value);
+                if (Try(() => RecordEquality.Difference(value, contract.Parse(json))) is not { } difference)
                     continue;
-                wrong.Add($"{type.Name}, seed {seed}: {difference}");
+                wrong.Add($"{contract.Type.Name}, seed {seed}: {difference}");
                 break;
             }
         }
 
         Assert.True(wrong.Count == 0, string.Join("\n", wrong));
-        TestContext.Current.SendDiagnosticMessage("{0}: {1} values", context, tried);
     }
 
     [Theory]
-    [MemberData(nameof(Contexts))]
-    public void A_collection_that_is_absent_or_null_in_the_text_is_empty_when_it_is_read(string context)
+    [MemberData(nameof(Owners))]
+    public void A_collection_that_is_absent_or_null_in_the_text_is_empty_when_it_is_read(string owner)
     {
-        var options = OptionsOf(context);
         var wrong = new List<string>();
-        foreach (var type in Reachable(Written(context)).Where(t => !t.IsAbstract))
+        foreach (var contract in Reachable(Written(owner)))
         {
-            var text =
-                JsonSerializer.Serialize(new RecordGenerator(new SeededRandom(1), Fill.Everything).Make(type), options.GetTypeInfo(type));
+            var type = contract.Type;
+            var text = ModelJson.Context.Write(contract, new RecordGenerator(new SeededRandom(1), Fill.Everything).Make(type));
             foreach (var member in RecordGenerator.Members(type).Where(m => IsCollection(m.PropertyType) && !RecordGenerator.MayBeNull(m)))
             {
                 foreach (var absent in IsArray(member) ? [true] : new[] { true, false })
@@ -63,14 +56,12 @@ public sealed class RecordTests
                     if (IsArray(member) && IsAlwaysWritten(type, member))
                         continue;
                     var json = JsonNode.Parse(text)!.AsObject();
-                    var name = json.Select(p => p.Key)
-                        .First(k => Same(k, options.GetTypeInfo(type).Properties.First(p => Is(p, member)).Name));
-                    json.Remove(name);
+                    var name = contract.Find(member.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name ?? member.Name)!.Name;
+                    Assert.True(json.Remove(name));
                     if (!absent)
                         json.Add(name, null);
-                    var problem = Try(
-                        () => RecordEquality.IsMissing(member.GetValue(json.Deserialize(options.GetTypeInfo(type)))) ? "null" : null);
-                    if (problem is not null)
+                    var changed = Encoding.UTF8.GetBytes(json.ToJsonString());
+                    if (Try(() => RecordEquality.IsMissing(member.GetValue(contract.Parse(changed))) ? "null" : null) is { } problem)
                         wrong.Add($"{type.Name}.{member.Name} {(absent ? "absent" : "null")}: {problem}");
                 }
             }
@@ -86,11 +77,6 @@ public sealed class RecordTests
         member.GetCustomAttribute<System.Runtime.CompilerServices.RequiredMemberAttribute>() is not null
         || RecordGenerator.Primary(type)?.GetParameters().Any(p => p.Name == member.Name) == true;
 
-    private static bool Is(System.Text.Json.Serialization.Metadata.JsonPropertyInfo property, PropertyInfo member) =>
-        Same(property.Name, member.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name ?? member.Name);
-
-    private static bool Same(string a, string b) => string.Equals(a, b, StringComparison.OrdinalIgnoreCase);
-
     private static string? Try(Func<string?> check)
     {
         try
@@ -104,42 +90,39 @@ public sealed class RecordTests
         }
     }
 
-    private static Type Context(string name) => Product.Select(a => a.GetType(name)).First(t => t is not null)!;
-
-    private static IEnumerable<Type> Written(string context) =>
-        Context(context).GetCustomAttributesData().Where(a => a.AttributeType == typeof(JsonSerializableAttribute))
-            .Select(a => (Type)a.ConstructorArguments[0].Value!);
-
-    /// <summary>The model's contexts are used by the model's rules, all others by their own.</summary>
-    private static JsonSerializerOptions OptionsOf(string context) => Context(context).Name switch
+    /// <summary>The contracts of the types that a class lists: from its properties, or else from its lookup.</summary>
+    private static IEnumerable<JsonContract> Written(string name)
     {
-        "ModelJsonContext" or "ShortJsonContext" => ModelJson.Options,
-        "StateJsonContext" => StateJson.Command.Options,
-        _ => ((JsonSerializerContext)Context(context).GetProperty("Default", BindingFlags.Public | BindingFlags.Static)!.GetValue(
-            null)!).Options,
-    };
+        var owner = Architecture.OwnTypes.All.Single(type => type.FullName == name);
+        var lookup = owner.GetMethod("FindContract", BindingFlags.NonPublic | BindingFlags.Static);
+        return owner.GetCustomAttribute<JsonTypesAttribute>()!.Types.Select(type =>
+        {
+            var typed = typeof(JsonType<>).MakeGenericType(type);
+            return (JsonContract)(lookup?.Invoke(null, [ModelJson.Context, type]) ?? typed.GetProperty(nameof(JsonType<>.Contract))!
+                .GetValue(owner.GetProperties().Single(property => property.PropertyType == typed).GetValue(null)))!;
+        });
+    }
 
     private static bool IsCollection(Type type) =>
         type != typeof(string) && type != typeof(byte[]) && type != typeof(JsonObject) && RecordGenerator.ItemOf(type) is not null;
 
-    private static HashSet<Type> Reachable(IEnumerable<Type> roots)
+    private static IEnumerable<ObjectContract> Reachable(IEnumerable<JsonContract> roots)
     {
-        var seen = new HashSet<Type>();
-        var next = new Queue<Type>(roots);
-        while (next.TryDequeue(out var type))
+        var seen = new HashSet<JsonContract>();
+        var next = new Queue<JsonContract>(roots);
+        while (next.TryDequeue(out var contract))
         {
-            type = Nullable.GetUnderlyingType(type) ?? type;
-            if (RecordGenerator.ItemOf(type) is { } item)
-                next.Enqueue(item);
-            else if (type.IsGenericType)
-                Array.ForEach(type.GetGenericArguments(), next.Enqueue);
-            else if (type.Assembly != typeof(object).Assembly && !type.IsEnum && Product.Contains(type.Assembly)
-                && type.GetCustomAttribute<JsonConverterAttribute>() is null && seen.Add(type))
-                foreach (var part in RecordGenerator.Members(type).Select(m => m.PropertyType)
-                    .Concat(type.GetCustomAttributes<JsonDerivedTypeAttribute>().Select(a => a.DerivedType)))
-                    next.Enqueue(part);
+            var parts = !seen.Add(contract) ? [] : contract switch
+            {
+                ObjectContract record => record.Members.Select(member => member.Contract),
+                PolymorphicContract kinds => kinds.DerivedTypes.Select(kind => kind.Contract),
+                NullableContract nullable => [nullable.Inner],
+                _ => contract.Item is { } item ? [item] : [],
+            };
+            foreach (var part in parts)
+                next.Enqueue(part);
         }
 
-        return seen;
+        return seen.OfType<ObjectContract>();
     }
 }

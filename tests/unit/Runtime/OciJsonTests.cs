@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Orchestrator.Runtime.Spec;
 
 namespace Orchestrator.Tests.Unit.Runtime;
@@ -8,7 +7,7 @@ public sealed class OciJsonTests
     [Fact]
     public void What_is_absent_takes_its_default()
     {
-        var spec = JsonSerializer.Deserialize("""{"process":{"args":["x"]},"linux":{"resources":{}}}""", OciJson.Default.OciSpec)!;
+        var spec = OciJson.OciSpec.Read("""{"process":{"args":["x"]},"linux":{"resources":{}}}""")!;
         Assert.Equal("/", spec.Process.Cwd);
         Assert.Empty(spec.Process.Env);
         Assert.Empty(spec.Mounts);
@@ -31,9 +30,9 @@ public sealed class OciJsonTests
             },
             Linux = new OciLinux { Resources = new OciResources { Memory = new OciMemory { Limit = 5, DisableOomKiller = true } } },
         };
-        var json = JsonSerializer.Serialize(spec, OciJson.Default.OciSpec);
+        var json = OciJson.OciSpec.WriteText(spec);
         Assert.Contains("\"disableOOMKiller\":true", json);
         Assert.DoesNotContain("null", json);
-        Assert.Equal(json, JsonSerializer.Serialize(JsonSerializer.Deserialize(json, OciJson.Default.OciSpec), OciJson.Default.OciSpec));
+        Assert.Equal(json, OciJson.OciSpec.WriteText(OciJson.OciSpec.Read(json)!));
     }
 }

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Linux;
@@ -14,7 +13,7 @@ public sealed class FreezerTests : IDisposable
 {
     private static readonly TimeSpan Ended = TimeSpan.Zero;
     private static readonly TimeSpan Lasting = BootTimer.Now() + TimeSpan.FromDays(1);
-    private static readonly byte[] Request = JsonSerializer.SerializeToUtf8Bytes(new("one", ["db"]), FreezerJson.Default.FreezeRequest);
+    private static readonly byte[] Request = FreezerJson.FreezeRequest.Write(new("one", ["db"]));
     private readonly string folder = Directory.CreateTempSubdirectory("orch-freezer-").FullName;
     private readonly FakeTimeProvider clock = new();
     private readonly ContainerTable containers = new();

@@ -6,8 +6,8 @@ using Orchestrator.Shared.Model.Engine;
 namespace Orchestrator.Cli.Commands.Containers;
 
 /// <summary>
-/// Writes and reads the four short JSON texts of an exec by hand, because preparing the serialiser for them takes longer than all the rest
-/// of <c>orch exec</c>. A test compares them with the model's JSON.
+/// Writes and reads the four short JSON texts of an exec by hand, so that <c>orch exec</c> loads nothing of the model. A test compares them
+/// with the model's JSON.
 /// </summary>
 internal static class ExecJson
 {

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Orchestrator.Cli.Client;
 using Orchestrator.Files;
 
@@ -27,7 +26,7 @@ internal static class ContainerPath
 
     internal static PathStat Read(HttpResponseMessage response) =>
         response.Headers.TryGetValues(StatHeader, out var values)
-        && JsonSerializer.Deserialize(Convert.FromBase64String(values.First()), PathStatJson.Default.PathStat) is { } stat
+        && PathStatJson.PathStat.Read(Convert.FromBase64String(values.First())) is { } stat
             ? stat
             : throw new CommandException($"the daemon's reply has no header {StatHeader}");
 }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using System.Text.Json;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Logs;
 using Orchestrator.Shared.Model.Formats;
@@ -37,7 +36,7 @@ internal static class RouteLogsCommand
             await foreach (var json in JsonStreamReader.ReadAsync(stream, stop))
             {
                 // An entry without a status is not a request: it names a node whose log could not be read.
-                var entry = json.Deserialize(ModelJson.TypeInfo<AccessLogEntry>()) ?? new();
+                var entry = ModelJson.Type<AccessLogEntry>().Read(json) ?? new();
                 if (entry.Status == 0)
                 {
                     await call.WarnAsync([$"WARNING: {entry.Node}: {entry.Error}"]);

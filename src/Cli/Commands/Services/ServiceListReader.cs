@@ -19,7 +19,7 @@ internal static class ServiceListReader
         var (mode, template, status) = (spec.Member("Mode"), spec.Member("TaskTemplate"), service.Member("ServiceStatus"));
         var (replicated, isGlobal) = (mode.Member("Replicated"), mode.Member("Global").IsPresent());
         if (!(replicated.IsPresent() || isGlobal) || service.Member("AutoscaleStatus").IsPresent() || service.Text("ID") is not { } id)
-            return service.Deserialize(ModelJson.TypeInfo<Service>()) ?? throw new JsonException("expected a service, not null");
+            return ModelJson.Type<Service>().Read(service) ?? throw new JsonException("expected a service, not null");
         return new()
         {
             Id = new(id),

@@ -157,7 +157,7 @@ internal static class SystemCommands
             await foreach (var line in JsonStreamReader.ReadAsync(stream, stop))
             {
                 await shell.Out.Raw.WriteLineAsync(template is null
-                    ? ControlCharacters.Escape(Words(line.Deserialize(ModelJson.TypeInfo<EventMessage>()) ?? new EventMessage()))
+                    ? ControlCharacters.Escape(Words(ModelJson.Type<EventMessage>().Read(line) ?? new EventMessage()))
                     : template.Render(TypedJson.From<EventMessage>(line), shell.TemplateEscape));
                 await shell.Out.FlushAsync(stop);
             }

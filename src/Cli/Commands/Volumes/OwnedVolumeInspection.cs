@@ -27,7 +27,9 @@ internal static class OwnedVolumeInspection
             return plain;
         var disks = new NodeVolumeList(
             await NodeVolumeList.AskAsync(call.Client, name, stop),
-            owned?.Deserialize(ModelJson.TypeInfo<VolumeOverview>()) is { } record ? [record] : await call.Client.OwnedVolumesAsync(stop));
+            owned is { } json && ModelJson.Type<VolumeOverview>().Read(json) is { } record
+                ? [record]
+                : await call.Client.OwnedVolumesAsync(stop));
         await call.WarnAsync(disks.Warnings);
         var copies = disks.Rows.Where(row => row.Volume.Name == name || VolumeCopyNames.FindOriginal(row.Volume) == name)
             .OrderBy(row => row.Owned is null).ThenBy(row => row.Node, StringComparer.Ordinal).ToList();

@@ -37,7 +37,7 @@ internal static class PartSteps
             filled += part.Data.Length;
         }
 
-        var command = JsonSerializer.Deserialize(json, StateJson.Command) ?? throw new JsonException("the parts hold no command");
+        var command = StateJson.Command.Read(json) ?? throw new JsonException("the parts hold no command");
         return (state with { CommandParts = BTreeMap<int, CommandPart>.Empty }, command with { Rules = last.Rules });
     }
 

@@ -27,7 +27,7 @@ internal static class VolumeSteps
                 continue;
             if (VolumeReports.Merge(draft.State, volume, node, report) is not { } merged)
                 draft.Remove(StoredKinds.Volumes, volume.Name);
-            else if (!StateJson.Same(volume, merged, StateJson.Volume))
+            else if (!StateJson.Same(volume, merged, StateJson.OwnedVolume))
                 Put(draft, merged);
         }
     }

@@ -37,7 +37,7 @@ public static class BackupFile
         var (header, key) = secret.Seal(
             new() { Release = Release.Version, Created = now, Swarm = swarm.Id, Host = host, SealedBy = "", Salt = [] });
         byte[] head = [.. Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{Mark}{Format}\n")),
-            .. JsonSerializer.SerializeToUtf8Bytes(header, BackupJson.Default.BackupHeader), (byte)'\n'];
+            .. BackupJson.BackupHeader.Write(header), (byte)'\n'];
         var content = Compress(state);
         var file = new byte[head.Length + content.Length + TagBytes + SHA256.HashSizeInBytes];
         head.CopyTo(file, 0);
@@ -83,7 +83,7 @@ public static class BackupFile
         if (format != Format.ToString(CultureInfo.InvariantCulture))
             throw new BackupException($"the backup has format {format}, and orch {Release.Version} reads format {Format}: restore it with the release that wrote it, or a later one");
         var head = first + 1 + file[(first + 1)..].IndexOf((byte)'\n') + 1;
-        var header = JsonSerializer.Deserialize(file[(first + 1)..head], BackupJson.Default.BackupHeader)!;
+        var header = BackupJson.BackupHeader.Read(file[(first + 1)..head])!;
         if (Version.TryParse(header.Release, out var wrote) && wrote > Version.Parse(Release.Version))
             throw new BackupException($"orch {header.Release} wrote the backup, and this is {Release.Version}, which would lose what it does not know: install {header.Release} or a later release here");
         return (header, head);

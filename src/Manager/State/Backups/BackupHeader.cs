@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Manager.State.Backups;
 
@@ -34,6 +35,5 @@ public sealed record BackupHeader
     public byte[]? Sender { get; init; }
 }
 
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
-[JsonSerializable(typeof(BackupHeader))]
-internal sealed partial class BackupJson : JsonSerializerContext;
+[JsonTypes(typeof(BackupHeader))]
+internal static partial class BackupJson;

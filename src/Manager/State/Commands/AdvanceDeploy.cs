@@ -21,7 +21,7 @@ internal sealed record AdvanceDeploy(string Name, ulong Id, int Step, DeployActi
     } = FrozenDictionary<string, string>.Empty;
 }
 
-[JsonConverter(typeof(StrictEnumConverter<DeployAction>))]
+[JsonNames]
 internal enum DeployAction
 {
     /// <summary>The step has succeeded: the next step begins, or the deploy ends.</summary>

@@ -22,15 +22,7 @@ internal static class EntryCodec
     /// <summary>The member of the command's JSON that holds the number of the rules by which it is applied.</summary>
     internal const string RulesMember = "Rules";
 
-    internal static byte[] Write(ProposalTag tag, Command command)
-    {
-        using var stream = new MemoryStream();
-        Span<byte> header = stackalloc byte[HeaderLength];
-        Head(tag, header);
-        stream.Write(header);
-        JsonSerializer.Serialize(stream, command, StateJson.Command);
-        return stream.ToArray();
-    }
+    internal static byte[] Write(ProposalTag tag, Command command) => Write(tag, StateJson.Command.Write(command), rules: 0);
 
     /// <summary>As <see cref="Write(ProposalTag, Command)"/>, for a command that arrived as JSON.</summary>
     /// <param name="json">A JSON object.</param>
@@ -60,7 +52,7 @@ internal static class EntryCodec
     {
         if (entry.Length < HeaderLength || entry[0] != Format)
             throw new JsonException($"a log entry of {entry.Length} bytes is not of format {Format}");
-        return JsonSerializer.Deserialize(entry[HeaderLength..], StateJson.Command) ?? throw new JsonException(
+        return StateJson.Command.Read(entry[HeaderLength..]) ?? throw new JsonException(
             "a log entry holds no command");
     }
 

@@ -12,7 +12,7 @@ internal sealed record ControlUpdate(ServiceId Id, UpdateAction Action) : Comman
 internal sealed record FailCanary(ServiceId Id, ulong SpecVersion, DateTimeOffset? ResumedAt, string Reason) : LeaderCommand;
 
 /// <summary>The request of a <see cref="ControlUpdate"/>.</summary>
-[JsonConverter(typeof(StrictEnumConverter<UpdateAction>))]
+[JsonNames]
 internal enum UpdateAction
 {
     [JsonStringEnumMemberName("pause")] Pause,

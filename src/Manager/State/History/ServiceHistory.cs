@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 
@@ -20,7 +19,7 @@ internal sealed record ServiceRevision(RevisionStamp Stamp, ServiceSpec Spec, in
     public RegistryAuth? Login { get; init; }
 
     internal static ServiceRevision Create(ClusterState state, Service service, RevisionStamp stamp) =>
-        new(stamp, service.Spec, JsonSerializer.SerializeToUtf8Bytes(service.Spec, StateJson.ServiceSpec).Length)
+        new(stamp, service.Spec, StateJson.ServiceSpec.Write(service.Spec).Length)
         {
             Login = state.LoginOf(service),
         };

@@ -19,7 +19,7 @@ internal sealed class ControlLink(Func<PeerId, IControl?> dial) : ILeaderLink
         try
         {
             var reply = await control.ProposeAsync(new() { Command = json }, stop);
-            return JsonSerializer.Deserialize(reply.Outcome, StateJson.Outcome) ?? throw new LeaderUnreachableException(
+            return StateJson.Outcome.Read(reply.Outcome) ?? throw new LeaderUnreachableException(
                 "the leader's answer is empty");
         }
         catch (RpcException lost)
@@ -28,9 +28,9 @@ internal sealed class ControlLink(Func<PeerId, IControl?> dial) : ILeaderLink
         }
     }
 
-    internal static byte[] Write(Command command) => JsonSerializer.SerializeToUtf8Bytes(command, StateJson.Command);
+    internal static byte[] Write(Command command) => StateJson.Command.Write(command);
 
     /// <exception cref="JsonException">The bytes are not a command that this release knows.</exception>
     internal static Command Read(byte[] command) =>
-        JsonSerializer.Deserialize(command, StateJson.Command) ?? throw new JsonException("the command is missing");
+        StateJson.Command.Read(command) ?? throw new JsonException("the command is missing");
 }

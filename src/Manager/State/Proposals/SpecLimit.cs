@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Proposals;
@@ -22,5 +21,5 @@ internal static class SpecLimit
             : [];
 
     private static long Measure(ServiceSpec spec) => spec.Labels.Sum(label => (long)label.Key.Length + (label.Value?.Length ?? 0))
-        + JsonSerializer.SerializeToUtf8Bytes(spec.TaskTemplate, StateJson.TaskSpec).Length;
+        + StateJson.TaskSpec.Write(spec.TaskTemplate).Length;
 }

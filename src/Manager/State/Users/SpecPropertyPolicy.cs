@@ -1,6 +1,7 @@
 using System.Collections;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Json.Contracts;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Settings;
@@ -95,9 +96,9 @@ internal static class SpecPropertyPolicy
     /// <param name="path">The path of the value in the spec.</param>
     internal static IEnumerable<Problem> Check(UserSpec user, object value, string path = "")
     {
-        foreach (var property in ModelJson.Options.GetTypeInfo(value.GetType()).Properties)
+        foreach (var property in ((ObjectContract)ModelJson.Contract(value.GetType())).Members)
         {
-            if (property.Get?.Invoke(value) is not { } member || IsUnset(member))
+            if (property.GetValue(value) is not { } member || IsUnset(member))
                 continue;
             var (where, decision) = ($"{path}.{property.Name}".TrimStart('.'), Find(value.GetType(), property.Name));
             var refusal = decision switch

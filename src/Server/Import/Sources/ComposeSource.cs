@@ -38,7 +38,7 @@ internal sealed class ComposeSource(DockerHosts hosts, string project) : IImport
         foreach (var listed in host.Containers.Where(c => ComposeLabels.IsMember(c.Labels, project)))
         {
             var json = await docker.GetJsonAsync($"/containers/{listed.Id}/json", stop);
-            var container = json.Deserialize(ModelJson.TypeInfo<ContainerInspect>())!;
+            var container = ModelJson.Type<ContainerInspect>().Read(json)!;
             var image = await docker.GetAsync<ImageInspect>($"/images/{container.Image}/json", stop);
             containers.Add(new(container, image.Config)
             {

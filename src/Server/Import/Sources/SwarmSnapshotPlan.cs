@@ -11,7 +11,7 @@ internal static class SwarmSnapshotPlan
 {
     private const string VxlanIds = "com.docker.network.driver.overlay.vxlanid_list";
 
-    internal static Service Parse(JsonElement service) => service.Deserialize(ModelJson.TypeInfo<Service>())!;
+    internal static Service Parse(JsonElement service) => ModelJson.Type<Service>().Read(service)!;
 
     /// <summary>A leader that was started without an address to advertise has 0.0.0.0 in its status.</summary>
     internal static SourceHost HostOf(Node node) => new()
@@ -50,7 +50,7 @@ internal static class SwarmSnapshotPlan
             var name = service.Spec.Name;
             var converted = Convert(service, [.. tasks[service.Id]], networkNames, differences);
             services.Add(converted);
-            differences.AddRange(UnknownProperties.Find(json, ModelJson.TypeInfo<ServiceSpec>())
+            differences.AddRange(UnknownProperties.Find(json, ModelJson.Contract(typeof(ServiceSpec)))
                 .Select(member => $"service {name}: orch has no {member.Where}, and leaves it out"));
             if (FindProblem(service, converted, tasks[service.Id]) is { } problem)
                 problems.Add($"service {name} {problem}");

@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands;
@@ -102,7 +101,7 @@ internal sealed class ServiceControl(EngineClient manager, TimeProvider time)
             var tasks = JsonNode.Parse(json)!.AsArray();
             foreach (var task in tasks)
                 task!.AsObject().Remove(nameof(ServiceTask.NetworksAttachments));
-            return tasks.Deserialize(ModelJson.TypeInfo<IReadOnlyList<ServiceTask>>())!;
+            return ModelJson.Type<IReadOnlyList<ServiceTask>>().Read(tasks.ToJsonString())!;
         }, stop);
 
     /// <summary>Removes the temporary services of one import.</summary>

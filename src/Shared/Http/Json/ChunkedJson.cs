@@ -18,7 +18,7 @@ public sealed class ChunkedJson : IDisposable
     internal ChunkedJson(HttpContext http, ApiVersion version)
     {
         (this.http, this.version) = (http, version);
-        Writer = new(chunk, new JsonWriterOptions { Encoder = ModelJson.Options.Encoder, SkipValidation = true });
+        Writer = new(chunk, ModelJson.Context.WriterOptions);
     }
 
     /// <summary>Writes the text around the arrays.</summary>
@@ -33,7 +33,8 @@ public sealed class ChunkedJson : IDisposable
         Writer.WriteStartArray();
         foreach (var item in items)
         {
-            JsonSerializer.Serialize(Writer, item, type); // flushes the writer
+            type.Contract.Write(Writer, item);
+            Writer.Flush();
             if (chunk.WrittenCount < ChunkBytes)
                 continue;
             await SendAsync();

@@ -1,19 +1,19 @@
 using System.Text.Json;
+using Orchestrator.Shared.Model.Json.Contracts;
 
 namespace Orchestrator.Shared.Http.Json;
 
-/// <summary>Describes a JSON body that does not fit its type. The serialiser's own message would name our .NET types.</summary>
+/// <summary>Describes a JSON body that does not fit its type. A line and a column would mean little to the user of a client.</summary>
 internal static class JsonErrorMessage
 {
     private const int MaxShownLength = 40;
-    private const string Serialisers = "The JSON value could not be converted";
 
     /// <summary>The field and, when it is short, its value: <c>Availability can't be "asleep"</c>.</summary>
     internal static string Describe(JsonElement body, JsonException failure)
     {
         var path = failure.Path is { Length: > 2 } full && full.StartsWith("$.", StringComparison.Ordinal) ? full[2..] : "the body";
-        if (!failure.Message.StartsWith(Serialisers, StringComparison.Ordinal))
-            return $"{path}: {failure.Message}"; // a message of our own converters, or one that names a missing member
+        if (JsonErrors.Reason(failure) is { } reason)
+            return $"{path}: {reason}";
         return At(body, failure.Path ?? "$") is { } found ? $"{path} can't be {Show(found)}" : $"{path} has a value of the wrong type";
     }
 

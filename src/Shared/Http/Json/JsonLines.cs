@@ -1,7 +1,6 @@
 using System.Buffers;
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Shared.Http.Json;
 
@@ -37,11 +36,10 @@ public sealed class JsonLines
     }
 
     /// <summary>Sends value and line end in one write: some clients take every chunk of the response for one whole message.</summary>
-    public async Task WriteAsync<T>(T value, JsonTypeInfo<T> type, CancellationToken stop)
+    public async Task WriteAsync<T>(T value, JsonType<T> type, CancellationToken stop)
     {
         var line = new ArrayBufferWriter<byte>();
-        using (var writer = new Utf8JsonWriter(line, new JsonWriterOptions { Encoder = type.Options.Encoder, SkipValidation = true }))
-            JsonSerializer.Serialize(writer, value, type);
+        type.Write(value, line);
         line.Write("\r\n"u8);
         await http.Response.Body.WriteAsync(line.WrittenMemory, stop);
         await http.Response.Body.FlushAsync(stop);

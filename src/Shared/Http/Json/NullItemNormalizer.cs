@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
+using Orchestrator.Shared.Model.Json.Contracts;
 
 namespace Orchestrator.Shared.Http.Json;
 
@@ -10,7 +10,7 @@ namespace Orchestrator.Shared.Http.Json;
 internal static class NullItemNormalizer
 {
     /// <summary>The body itself when it has no such null.</summary>
-    internal static JsonElement Fill(JsonElement body, JsonTypeInfo type)
+    internal static JsonElement Fill(JsonElement body, JsonContract type)
     {
         if (!Has(body, type))
             return body;
@@ -21,17 +21,17 @@ internal static class NullItemNormalizer
         return document.RootElement.Clone();
     }
 
-    private static bool Has(JsonElement value, JsonTypeInfo type) => value.ValueKind switch
+    private static bool Has(JsonElement value, JsonContract type) => value.ValueKind switch
     {
-        JsonValueKind.Array when ItemOf(type, JsonTypeInfoKind.Enumerable) is { } item =>
+        JsonValueKind.Array when type is ListContract { Item: var item } =>
             value.EnumerateArray().Any(i => i.ValueKind == JsonValueKind.Null || Has(i, item)),
-        JsonValueKind.Object when ItemOf(type, JsonTypeInfoKind.Dictionary) is { } item =>
+        JsonValueKind.Object when type is MapContract { Item: var item } =>
             value.EnumerateObject().Any(i => i.Value.ValueKind == JsonValueKind.Null || Has(i.Value, item)),
         JsonValueKind.Object => value.EnumerateObject().Any(m => MemberOf(type, m.Name) is { } member && Has(m.Value, member)),
         _ => false,
     };
 
-    private static void Copy(JsonElement value, JsonTypeInfo? type, Utf8JsonWriter writer)
+    private static void Copy(JsonElement value, JsonContract? type, Utf8JsonWriter writer)
     {
         if (type is null || value.ValueKind is not (JsonValueKind.Array or JsonValueKind.Object))
         {
@@ -39,7 +39,7 @@ internal static class NullItemNormalizer
         }
         else if (value.ValueKind == JsonValueKind.Array)
         {
-            var item = ItemOf(type, JsonTypeInfoKind.Enumerable);
+            var item = (type as ListContract)?.Item;
             writer.WriteStartArray();
             foreach (var each in value.EnumerateArray())
                 CopyItem(each, item, writer);
@@ -47,7 +47,7 @@ internal static class NullItemNormalizer
         }
         else
         {
-            var item = ItemOf(type, JsonTypeInfoKind.Dictionary);
+            var item = (type as MapContract)?.Item;
             writer.WriteStartObject();
             foreach (var member in value.EnumerateObject())
             {
@@ -62,23 +62,17 @@ internal static class NullItemNormalizer
         }
     }
 
-    private static void CopyItem(JsonElement value, JsonTypeInfo? type, Utf8JsonWriter writer)
+    private static void CopyItem(JsonElement value, JsonContract? type, Utf8JsonWriter writer)
     {
         if (value.ValueKind != JsonValueKind.Null || type is null)
             Copy(value, type, writer);
         else if (type.Type == typeof(string))
             writer.WriteStringValue("");
-        else if (type.Kind == JsonTypeInfoKind.None)
-            writer.WriteNullValue(); // numbers and booleans read it as unset
+        else if (type is ListContract or MapContract or ObjectContract)
+            writer.WriteRawValue(type is ListContract ? "[]" : "{}");
         else
-            writer.WriteRawValue(type.Kind == JsonTypeInfoKind.Enumerable ? "[]" : "{}");
+            writer.WriteNullValue(); // numbers and booleans read it as unset
     }
 
-    private static JsonTypeInfo? ItemOf(JsonTypeInfo type, JsonTypeInfoKind kind) =>
-        type.Kind == kind && type.ElementType is { } item ? type.Options.GetTypeInfo(item) : null;
-
-    private static JsonTypeInfo? MemberOf(JsonTypeInfo type, string name) =>
-        type.Properties.FirstOrDefault(p => p.Name.Equals(name, StringComparison.OrdinalIgnoreCase)) is { } member
-            ? type.Options.GetTypeInfo(member.PropertyType)
-            : null;
+    private static JsonContract? MemberOf(JsonContract type, string name) => (type as ObjectContract)?.Find(name)?.Contract;
 }

@@ -1,10 +1,9 @@
 using System.Collections;
 using System.Collections.Concurrent;
-using System.Text.Json;
-using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
+using System.Text;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Json.Contracts;
 using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Shared.Http.Json;
@@ -16,82 +15,67 @@ namespace Orchestrator.Shared.Http.Json;
 public static class ResponseJson
 {
     /// <summary>By the version at which the rules change next, because each set of contracts takes memory.</summary>
-    private static readonly ConcurrentDictionary<(ApiVersion Next, bool IsRedacted), JsonSerializerOptions> Known = new();
+    private static readonly ConcurrentDictionary<(ApiVersion Next, bool IsRedacted), JsonContext> Known = new();
 
     internal static byte[] Write<T>(T value, ApiVersion version, bool isRedacted = false) =>
-        JsonSerializer.SerializeToUtf8Bytes(value, (JsonTypeInfo<T>)Contract(typeof(T), version, isRedacted));
+        ModelJson.Context.Write(Contract(typeof(T), version, isRedacted), value);
 
     /// <summary>The contract of a response for the caller's version and role.</summary>
-    internal static JsonTypeInfo<T> For<T>(HttpContext http, ApiVersion version) =>
-        (JsonTypeInfo<T>)Contract(typeof(T), version, IsRedacted(http));
+    internal static JsonType<T> For<T>(HttpContext http, ApiVersion version) =>
+        new(ModelJson.Context, Contract(typeof(T), version, IsRedacted(http)));
 
     internal static bool IsRedacted(HttpContext http) =>
         http.Features.Get<ApiUser>()?.IsRedacted == true || http.Request.Headers.ContainsKey(ApiRequest.RedactHeader);
 
-    internal static JsonTypeInfo Contract(Type type, ApiVersion version, bool isRedacted = false)
+    internal static JsonContract Contract(Type type, ApiVersion version, bool isRedacted = false)
     {
         var next = PropertyRules.Changes.FirstOrDefault(change => version.CompareTo(change) < 0);
-        return Known.GetOrAdd(
-                (next, isRedacted), static (key, version) => ModelJson.With(type => Shape(type, version, key.IsRedacted)), version)
-            .GetTypeInfo(type);
+        return ModelJson.Contract(type, Known.GetOrAdd(
+            (next, isRedacted),
+            static (key, version) => new(ModelJson.Options, (owner, members) => Shape(owner, members, version, key.IsRedacted)), version));
     }
 
-    private static void Shape(JsonTypeInfo type, ApiVersion version, bool isRedacted)
+    private static void Shape(Type type, List<JsonMember> members, ApiVersion version, bool isRedacted)
     {
-        if (type.Kind != JsonTypeInfoKind.Object)
-            return;
-        foreach (var property in isRedacted ? type.Properties : [])
+        var rules = PropertyRules.For(type, version);
+        foreach (var member in members)
         {
-            if (property.Get is { } get && Confidential.Find(type.Type, property) is { } hide)
-                property.Get = owner => get(owner) is { } value ? hide(owner, value) : null;
-        }
-
-        var rules = PropertyRules.For(type.Type, version);
-        foreach (var property in type.Properties)
-        {
-            if (property.Get is not { } get)
-                continue;
-            if (rules.Nullable.Contains(property.Name))
-                property.ShouldSerialize = (_, value) => value is not null;
-            else if (rules.Named.TryGetValue(property.Name, out var json))
-                Apply(property, get, json);
-            else if (rules.WritesAll
-                && (!property.PropertyType.IsValueType || Nullable.GetUnderlyingType(property.PropertyType) is not null))
-                Apply(property, get, Unset(property));
+            if (isRedacted && Confidential.Find(type, member) is { } hide)
+                member.Replace((owner, value) => value is null ? null : hide(owner, value));
+            if (rules.Nullable.Contains(member.Name))
+                member.Omitted = Omitted.Null;
+            else if (rules.Named.TryGetValue(member.Name, out var json))
+                Apply(member, json);
+            else if (rules.WritesAll && (!member.Type.IsValueType || member.Contract is NullableContract))
+                Apply(member, Unset(member));
         }
 
         foreach (var (name, json) in rules.Named)
         {
-            if (json is not null && !type.Properties.Any(p => p.Name.Equals(name, StringComparison.OrdinalIgnoreCase)))
-                type.Properties.Add(Constant(type, name, json));
+            if (json is not null && !members.Exists(member => member.Name.Equals(name, StringComparison.OrdinalIgnoreCase)))
+                members.Add(JsonMember.Constant(name, json));
         }
     }
 
     /// <param name="json">The JSON that is written for no value; null: nothing.</param>
-    private static void Apply(JsonPropertyInfo property, Func<object, object?> get, string? json)
+    private static void Apply(JsonMember member, string? json)
     {
         if (json is null)
         {
-            property.ShouldSerialize = (_, value) => !IsEmpty(value);
+            member.Replace(static (_, value) => IsEmpty(value) ? null : value);
+            member.Omitted = Omitted.Null;
             return;
         }
 
-        // Read when it is needed: while the contracts are made, the one of the member may not exist yet.
-        var unset = new Lazy<object?>(() => JsonSerializer.Deserialize(json, property.Options.GetTypeInfo(property.PropertyType)));
-        var emptyIsValue = property.IsGetNullable; // an empty entrypoint is not the same as none
-        property.Get = owner => get(owner) is { } value && (emptyIsValue || value is string || !IsEmpty(value)) ? value : unset.Value;
-        property.ShouldSerialize = (_, _) => true;
+        // Read when it is needed: the member's type can contain its owner, whose members are being made.
+        var unset = new Lazy<object?>(() => member.Contract.Parse(Encoding.UTF8.GetBytes(json)));
+        var emptyIsValue = member.Is(MemberFacts.Nullable); // an empty entrypoint is not the same as none
+        member.Replace((_, value) => value is not null && (emptyIsValue || value is string || !IsEmpty(value)) ? value : unset.Value);
+        member.Omitted = Omitted.Nothing;
     }
 
-    private static string Unset(JsonPropertyInfo property)
-    {
-        var type = property.PropertyType;
-        if (type == typeof(string))
-            return "\"\"";
-        if (!typeof(IEnumerable).IsAssignableFrom(type))
-            return "null";
-        return type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IReadOnlyDictionary<,>) ? "{}" : "[]";
-    }
+    private static string Unset(JsonMember member) =>
+        member.Type == typeof(string) ? "\"\"" : member.Contract is MapContract ? "{}" : member.Is(MemberFacts.Collection) ? "[]" : "null";
 
     private static bool IsEmpty(object? value) => value switch
     {
@@ -102,25 +86,4 @@ public static class ResponseJson
         IEnumerable items => !items.Cast<object?>().Any(),
         _ => false,
     };
-
-    private static JsonPropertyInfo Constant(JsonTypeInfo owner, string name, string json) =>
-        JsonMetadataServices.CreatePropertyInfo(owner.Options, new JsonPropertyInfoValues<string>
-        {
-            DeclaringType = owner.Type,
-            PropertyName = name,
-            JsonPropertyName = name,
-            IsProperty = true,
-            IsPublic = true,
-            Converter = new ConstantConverter(),
-            Getter = _ => json,
-        });
-
-    /// <summary>Writes text that is JSON already.</summary>
-    internal sealed class ConstantConverter : JsonConverter<string>
-    {
-        public override string Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-            throw new NotSupportedException("answers are only written");
-
-        public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options) => writer.WriteRawValue(value);
-    }
 }

@@ -1,6 +1,6 @@
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json.Contracts;
 
 namespace Orchestrator.Shared.Http.Json;
 
@@ -20,19 +20,19 @@ public static class UnknownProperties
     };
 
     /// <summary>Every such member: how orch's own routes read their bodies.</summary>
-    public static IReadOnlyList<Problem> Find(JsonElement body, JsonTypeInfo type) => Find(body, type, (_, _, _, _) => true);
+    public static IReadOnlyList<Problem> Find(JsonElement body, JsonContract type) => Find(body, type, (_, _, _, _) => true);
 
     /// <summary>
     /// Only those that the Engine API has and orch lacks. Docker ignores members that its API does not have, and clients send their own.
     /// </summary>
     /// <param name="tolerated">Paths (members joined by dots) that may be dropped because they change nothing here; with <c>=JSON</c>, that
     /// value only.</param>
-    public static IReadOnlyList<Problem> FindLacking(JsonElement body, JsonTypeInfo type, params string[] tolerated) =>
+    public static IReadOnlyList<Problem> FindLacking(JsonElement body, JsonContract type, params string[] tolerated) =>
         Find(body, type, (owner, where, name, value) =>
         PropertyRules.For(owner, ApiVersion.Newest).Named.TryGetValue(name, out var shown) && value.GetRawText() != shown
             && !tolerated.Contains(where) && !tolerated.Contains($"{where}={value.GetRawText()}"));
 
-    private static List<Problem> Find(JsonElement body, JsonTypeInfo type, Func<Type, string, string, JsonElement, bool> isRefused)
+    private static List<Problem> Find(JsonElement body, JsonContract type, Func<Type, string, string, JsonElement, bool> isRefused)
     {
         var problems = new List<Problem>();
         Walk(body, type, "", isRefused, problems);
@@ -40,34 +40,32 @@ public static class UnknownProperties
     }
 
     private static void Walk(
-        JsonElement value, JsonTypeInfo type, string path, Func<Type, string, string, JsonElement, bool> isRefused, List<Problem> problems)
+        JsonElement value, JsonContract type, string path, Func<Type, string, string, JsonElement, bool> isRefused, List<Problem> problems)
     {
-        if (value.ValueKind == JsonValueKind.Array && type is { Kind: JsonTypeInfoKind.Enumerable, ElementType: { } element })
+        if (value.ValueKind == JsonValueKind.Array && type is ListContract list)
         {
             var index = 0;
-            var elementType = type.Options.GetTypeInfo(element);
             foreach (var item in value.EnumerateArray())
-                Walk(item, elementType, $"{path}[{index++}]", isRefused, problems);
+                Walk(item, list.Item, $"{path}[{index++}]", isRefused, problems);
             return;
         }
 
         if (value.ValueKind != JsonValueKind.Object)
             return;
-        if (type is { Kind: JsonTypeInfoKind.Dictionary, ElementType: { } entry })
+        if (type is MapContract map)
         {
-            var entryType = type.Options.GetTypeInfo(entry);
             foreach (var member in value.EnumerateObject())
-                Walk(member.Value, entryType, Join(path, member.Name), isRefused, problems);
+                Walk(member.Value, map.Item, Join(path, member.Name), isRefused, problems);
             return;
         }
 
-        if (type.Kind != JsonTypeInfoKind.Object)
+        if (type is not ObjectContract record)
             return;
         foreach (var member in value.EnumerateObject())
         {
             var where = Join(path, member.Name);
-            if (type.Properties.FirstOrDefault(p => p.Name.Equals(member.Name, StringComparison.OrdinalIgnoreCase)) is { } known)
-                Walk(member.Value, type.Options.GetTypeInfo(known.PropertyType), where, isRefused, problems);
+            if (record.Find(member.Name) is { } known)
+                Walk(member.Value, known.Contract, where, isRefused, problems);
             else if (!IsEmptyValue(member.Value) && isRefused(type.Type, where, member.Name, member.Value))
                 problems.Add(new Problem(where, Reasons.GetValueOrDefault(member.Name, "orch does not support this yet; leave it out")));
         }

@@ -13,7 +13,7 @@ public sealed record NotificationConfig
     public IReadOnlyList<WebhookReceiver> Receivers { get; init => field = value ?? []; } = [];
 
     /// <summary>The time for which a problem lasts before its alert fires, and is absent before the alert is resolved.</summary>
-    [JsonConverter(typeof(NanosecondsConverter))]
+    [JsonAs(typeof(NanosecondsContract))]
     public TimeSpan After { get => field == TimeSpan.Zero ? TimeSpan.FromSeconds(30) : field; init; }
 
     /// <summary>The cluster's name in notifications; null: <c>orch</c>.</summary>
@@ -36,7 +36,7 @@ public sealed record WebhookReceiver
 }
 
 /// <summary>The form of a webhook's request.</summary>
-[JsonConverter(typeof(StrictEnumConverter<WebhookFormat>))]
+[JsonNames]
 public enum WebhookFormat
 {
     [JsonStringEnumMemberName("json")] Json,

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Json;
 namespace Orchestrator.Shared.Model.Csi;
 
 /// <summary>The stage of a cluster volume on one node. It only moves forward, and then the publication is deleted.</summary>
-[JsonConverter(typeof(StrictEnumConverter<PublishState>))]
+[JsonNames]
 public enum PublishState
 {
     /// <summary>The controller is to attach the volume to the node, and may have done so.</summary>

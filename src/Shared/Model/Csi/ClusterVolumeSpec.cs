@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model.Json;
 namespace Orchestrator.Shared.Model.Csi;
 
 /// <summary>The number of nodes that may use a cluster volume at one time.</summary>
-[JsonConverter(typeof(StrictEnumConverter<VolumeScope>))]
+[JsonNames]
 public enum VolumeScope
 {
     [JsonStringEnumMemberName("single")] OneNode,
@@ -13,7 +13,7 @@ public enum VolumeScope
 }
 
 /// <summary>The tasks that may use a cluster volume at one time.</summary>
-[JsonConverter(typeof(StrictEnumConverter<VolumeSharing>))]
+[JsonNames]
 public enum VolumeSharing
 {
     [JsonStringEnumMemberName("none")] None,
@@ -23,7 +23,7 @@ public enum VolumeSharing
 }
 
 /// <summary>The operator's setting for whether a cluster volume takes new tasks, only keeps its tasks, or has them stopped.</summary>
-[JsonConverter(typeof(StrictEnumConverter<VolumeAvailability>))]
+[JsonNames]
 public enum VolumeAvailability
 {
     [JsonStringEnumMemberName("active")] Active,

@@ -18,13 +18,13 @@ public record ContainerConfig : IWritesEmpty
     public bool StdinOnce { get; init; }
     public IReadOnlyList<string> Env { get; init => field = value ?? []; } = [];
     /// <summary>Null: the image's.</summary>
-    [JsonConverter(typeof(StringOrListConverter))] public IReadOnlyList<string>? Cmd { get; init; }
+    [JsonAs(typeof(StringOrListContract))] public IReadOnlyList<string>? Cmd { get; init; }
     public HealthConfig? Healthcheck { get; init; }
     public string Image { get => field ?? ""; init; } = "";
     public IReadOnlyDictionary<string, EmptyObject> Volumes { get; init => field = value ?? NoKeys; } = NoKeys;
     public string? WorkingDir { get; init; }
     /// <summary>Null: the image's; empty or one empty string: none.</summary>
-    [JsonConverter(typeof(StringOrListConverter))] public IReadOnlyList<string>? Entrypoint { get; init; }
+    [JsonAs(typeof(StringOrListContract))] public IReadOnlyList<string>? Entrypoint { get; init; }
     public bool? NetworkDisabled { get; init; }
     /// <summary>The address on the network of the network mode. Clients from API 1.44 on give it in the endpoint's settings.</summary>
     public string? MacAddress { get; init; }
@@ -32,7 +32,7 @@ public record ContainerConfig : IWritesEmpty
     public string? StopSignal { get; init; }
     /// <summary>Seconds.</summary>
     public int? StopTimeout { get; init; }
-    [JsonConverter(typeof(StringOrListConverter))] public IReadOnlyList<string>? Shell { get; init; }
+    [JsonAs(typeof(StringOrListContract))] public IReadOnlyList<string>? Shell { get; init; }
 
     private static readonly IReadOnlyDictionary<string, EmptyObject> NoKeys =
         System.Collections.Frozen.FrozenDictionary<string, EmptyObject>.Empty;
@@ -61,8 +61,8 @@ public sealed record HostConfig
     public ContainerRestartPolicy? RestartPolicy { get; init; }
     public bool AutoRemove { get; init; }
     public IReadOnlyList<Mount> Mounts { get; init => field = value ?? []; } = [];
-    [JsonConverter(typeof(StringOrListConverter))] public IReadOnlyList<string> CapAdd { get; init => field = value ?? []; } = [];
-    [JsonConverter(typeof(StringOrListConverter))] public IReadOnlyList<string> CapDrop { get; init => field = value ?? []; } = [];
+    [JsonAs(typeof(StringOrListContract))] public IReadOnlyList<string> CapAdd { get; init => field = value ?? []; } = [];
+    [JsonAs(typeof(StringOrListContract))] public IReadOnlyList<string> CapDrop { get; init => field = value ?? []; } = [];
     public IReadOnlyList<string> Dns { get; init => field = value ?? []; } = [];
     public IReadOnlyList<string> DnsOptions { get; init => field = value ?? []; } = [];
     public IReadOnlyList<string> DnsSearch { get; init => field = value ?? []; } = [];

@@ -5,10 +5,7 @@ namespace Orchestrator.Shared.Model.Json;
 /// <summary>
 /// Reads single members of a document. A member that is null or of another kind counts as absent, and so do the members of an absent one.
 /// </summary>
-/// <remarks>
-/// Short commands use it because the serialiser first builds the contracts of all types that a response could contain, which takes up to a
-/// third of their time.
-/// </remarks>
+/// <remarks>For commands that need few members of a large response, and for documents that have no type in the model.</remarks>
 public static class JsonProperties
 {
     /// <exception cref="JsonException">The text is not a list, or <paramref name="read"/> cannot convert a value.</exception>

@@ -82,7 +82,7 @@ public sealed record ClusterProblem
     };
 }
 
-[JsonConverter(typeof(StrictEnumConverter<ProblemSeverity>))]
+[JsonNames]
 public enum ProblemSeverity
 {
     /// <summary>Users or data are affected now.</summary>
@@ -117,5 +117,5 @@ public sealed record ProblemRequest
     public string Subject { get => field ?? ""; init; } = "";
 
     /// <summary>The length of a silence; zero ends it.</summary>
-    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan For { get; init; }
+    [JsonAs(typeof(NanosecondsContract))] public TimeSpan For { get; init; }
 }

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json.Contracts;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -30,10 +30,10 @@ public static class Confidential
     /// The function from a JSON property's owner and value to the value that is shown; null if nothing is hidden. It goes by names, so it
     /// also holds for a new route, and for a new type with such a property.
     /// </summary>
-    public static Func<object, object, object?>? Find(Type owner, JsonPropertyInfo property)
+    public static Func<object, object, object?>? Find(Type owner, JsonMember property)
     {
-        var isList = property.PropertyType == typeof(IReadOnlyList<string>);
-        var isMap = property.PropertyType == typeof(IReadOnlyDictionary<string, string>);
+        var isList = property.Type == typeof(IReadOnlyList<string>);
+        var isMap = property.Type == typeof(IReadOnlyDictionary<string, string>);
         return property.Name switch
         {
             "Env" when isList => (_, value) => ((IReadOnlyList<string>)value).Select(HideVariable).ToList(),
@@ -42,7 +42,7 @@ public static class Confidential
                 (_, value) => HideValues(value, _ => true),
             "Labels" when isMap => (_, value) => HideValues(value, IsLabel),
             "Attributes" when isMap => (_, value) => HideValues(value, name => ErrorAttributes.Contains(name) || IsLabel(name)),
-            "Data" when property.PropertyType == typeof(byte[]) => (_, _) => null,
+            "Data" when property.Type == typeof(byte[]) => (_, _) => null,
             "JoinTokens" => (_, _) => null,
             "Users" when owner == typeof(BasicAuthConfig) => (_, value) => ((IReadOnlyList<string>)value).Select(_ => Hidden).ToList(),
             "Conditions" when owner == typeof(HttpRoute) => (_, value) => Redact((IReadOnlyList<RouteCondition>)value),

@@ -10,7 +10,7 @@ public sealed record ServiceVerdict(VerdictState State, ServiceProgress Progress
     public ClusterProblem? Problem { get; init; }
 }
 
-[JsonConverter(typeof(StrictEnumConverter<VerdictState>))]
+[JsonNames]
 public enum VerdictState
 {
     [JsonStringEnumMemberName("progressing")] Progressing,

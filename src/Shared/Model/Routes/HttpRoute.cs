@@ -60,7 +60,7 @@ public sealed record HttpRoute
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public ChallengeChoice Challenge { get; init; }
 
     /// <summary>The time that a request may pass without a byte in either direction; zero: no limit; null: the proxy's default.</summary>
-    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan? Timeout { get; init; }
+    [JsonAs(typeof(NanosecondsContract))] public TimeSpan? Timeout { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool Compress { get; init; }
 
@@ -90,7 +90,7 @@ public sealed record HttpRoute
 }
 
 /// <summary>The comparison of a request's path with a route's.</summary>
-[JsonConverter(typeof(StrictEnumConverter<PathMatch>))]
+[JsonNames]
 public enum PathMatch
 {
     /// <summary><c>/api</c> matches <c>/api</c> and <c>/api/users</c>, and not <c>/apis</c>.</summary>
@@ -103,7 +103,7 @@ public enum PathMatch
 }
 
 /// <summary>The protocol between the proxy and a task.</summary>
-[JsonConverter(typeof(StrictEnumConverter<BackendProtocol>))]
+[JsonNames]
 public enum BackendProtocol
 {
     /// <summary>HTTP/1.1, and HTTP/2 without TLS for gRPC requests.</summary>
@@ -116,7 +116,7 @@ public enum BackendProtocol
 }
 
 /// <summary>The schemes by which clients reach a route.</summary>
-[JsonConverter(typeof(StrictEnumConverter<RouteSchemes>))]
+[JsonNames]
 public enum RouteSchemes
 {
     /// <summary>HTTP is redirected to HTTPS.</summary>
@@ -144,7 +144,7 @@ public sealed record RateLimitConfig
 {
     public int Requests { get; init; }
 
-    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan Period { get; init; }
+    [JsonAs(typeof(NanosecondsContract))] public TimeSpan Period { get; init; }
 
     /// <summary>The size of the bucket; null: <see cref="Requests"/>.</summary>
     public int? Burst { get; init; }

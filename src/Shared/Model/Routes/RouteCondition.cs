@@ -41,7 +41,7 @@ public sealed record RouteCondition
 }
 
 /// <summary>The part of a request that a condition tests.</summary>
-[JsonConverter(typeof(StrictEnumConverter<ConditionSubject>))]
+[JsonNames]
 public enum ConditionSubject
 {
     [JsonStringEnumMemberName("method")] Method,

@@ -49,7 +49,7 @@ public sealed record CorsConfig
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool Credentials { get; init; }
 
     /// <summary>The time for which a browser may cache a preflight's response.</summary>
-    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan? MaxAge { get; init; }
+    [JsonAs(typeof(NanosecondsContract))] public TimeSpan? MaxAge { get; init; }
 }
 
 /// <summary>A replacement in a request's path, or in its URL for a redirect.</summary>
@@ -66,7 +66,7 @@ public sealed record RewriteRule
 }
 
 /// <summary>The way in which the cluster proves to an ACME authority that it controls a route's host name.</summary>
-[JsonConverter(typeof(StrictEnumConverter<ChallengeChoice>))]
+[JsonNames]
 public enum ChallengeChoice
 {
     /// <summary>HTTP-01, unless the cluster has the certificate of the name's wildcard.</summary>

@@ -50,7 +50,7 @@ public sealed record CertificateOverview
 }
 
 /// <summary>The origin of a host name's certificate.</summary>
-[JsonConverter(typeof(StrictEnumConverter<CertificateSource>))]
+[JsonNames]
 public enum CertificateSource
 {
     [JsonStringEnumMemberName("acme")] Acme,

@@ -29,7 +29,7 @@ public sealed record RouteTraffic
     public IReadOnlyList<long> Latency { get; init => field = value ?? []; } = [];
 
     /// <summary>The sum of those times.</summary>
-    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan LatencySum { get; init; }
+    [JsonAs(typeof(NanosecondsContract))] public TimeSpan LatencySum { get; init; }
 
     /// <summary>Set, with <see cref="Problem"/>, in an entry that stands for a node whose requests are missing from the sums.</summary>
     [JsonPropertyName("NodeID")] public NodeId? NodeId { get; init; }
@@ -61,7 +61,7 @@ public sealed record AccessLogEntry
     /// <summary>499: the client left before the response.</summary>
     public int Status { get; init; }
 
-    [JsonConverter(typeof(NanosecondsConverter))] public TimeSpan Duration { get; init; }
+    [JsonAs(typeof(NanosecondsContract))] public TimeSpan Duration { get; init; }
 
     /// <summary>The service's name; null: no route matched.</summary>
     public string? Service { get; init; }

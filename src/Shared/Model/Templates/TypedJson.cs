@@ -1,7 +1,7 @@
 using System.Collections;
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Json.Contracts;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Shared.Model.Templates;
@@ -10,42 +10,34 @@ namespace Orchestrator.Shared.Model.Templates;
 /// JSON of a known type. The API leaves out empty fields, but docker's templates work on Go structs, in which every field exists. So a
 /// field that is missing or null in the JSON has its type's zero value, and a field that the type does not have is an error.
 /// </summary>
-public sealed record TypedJson(JsonElement Json, JsonTypeInfo Type)
+public sealed record TypedJson(JsonElement Json, JsonContract Contract)
 {
-    public static TypedJson From<T>(JsonElement json) => new(json, ModelJson.TypeInfo<T>());
-
-    /// <summary>Adds the type to an object, list or map whose type is known. Other values stay plain JSON.</summary>
-    internal static object? Wrap(JsonElement json, Type type)
-    {
-        if (json.ValueKind is not (JsonValueKind.Object or JsonValueKind.Array) || !ModelJson.Options.TryGetTypeInfo(type, out var info))
-            return json;
-        return info.Kind is JsonTypeInfoKind.Object or JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary
-            ? new TypedJson(json, info)
-            : json;
-    }
+    public static TypedJson From<T>(JsonElement json) => new(json, ModelJson.Contract(typeof(T)));
 
     internal object? Member(string name, int column)
     {
-        if (Type.Kind != JsonTypeInfoKind.Object)
-            return Json.ValueKind == JsonValueKind.Object && Json.TryGetProperty(name, out var value)
-                ? Wrap(value, Type.ElementType ?? typeof(object))
-                : null;
+        if (Contract is not ObjectContract type)
+            return Json.ValueKind == JsonValueKind.Object && Json.TryGetProperty(name, out var value) ? Wrap(value, Contract.Item) : null;
         // Docker's templates use the names of Go's fields: APIVersion and ID where the JSON has ApiVersion and Id.
-        var known = Type.Properties.FirstOrDefault(p => p.Name == name) ?? Type.Properties.FirstOrDefault(
-            p => string.Equals(p.Name, name, StringComparison.OrdinalIgnoreCase));
+        var known = type.Members.FirstOrDefault(p => p.Name == name) ?? type.Find(name);
         if (Json.TryGetProperty(known?.Name ?? name, out var member) && (known is null || member.ValueKind != JsonValueKind.Null))
-            return known is null ? member : Wrap(member, known.PropertyType);
+            return Wrap(member, known?.Contract);
         if (known is not null)
-            return Zero(known.PropertyType);
-        var hint = Spelling.Nearest(name, Type.Properties.Select(p => p.Name)) is { } near
+            return Zero(known.Type);
+        var hint = Spelling.Nearest(name, type.Members.Select(p => p.Name)) is { } near
             ? $", did you mean '{near}'?"
-            : $"; the fields are {string.Join(", ", Type.Properties.Select(p => p.Name))}";
+            : $"; the fields are {string.Join(", ", type.Members.Select(p => p.Name))}";
         throw new TemplateException(column, $"there is no field '{name}'{hint}");
     }
 
     internal IEnumerable<(object? Key, object? Item)> Items() =>
-        TemplateValues.Items(Json)
-            .Select(i => (i.Key, i.Item is JsonElement item && Type.ElementType is { } element ? Wrap(item, element) : i.Item));
+        TemplateValues.Items(Json).Select(i => (i.Key, i.Item is JsonElement item ? Wrap(item, Contract.Item) : i.Item));
+
+    /// <summary>Adds the type to an object, list or map whose type is known. Other values stay plain JSON.</summary>
+    private static object Wrap(JsonElement json, JsonContract? contract) =>
+        json.ValueKind is JsonValueKind.Object or JsonValueKind.Array && contract is ObjectContract or ListContract or MapContract
+            ? new TypedJson(json, contract)
+            : json;
 
     private static object? Zero(Type type)
     {

@@ -51,7 +51,7 @@ public sealed record UserSpec
 }
 
 /// <summary>The roles of users. A spec without one has the weakest.</summary>
-[JsonConverter(typeof(StrictEnumConverter<UserRole>))]
+[JsonNames]
 public enum UserRole
 {
     [JsonStringEnumMemberName("viewer")] Viewer,

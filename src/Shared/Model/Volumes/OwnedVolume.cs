@@ -68,7 +68,7 @@ public sealed record OwnedVolume
 public sealed record VolumeUser([property: JsonPropertyName("ServiceID")] ServiceId ServiceId, int Slot);
 
 /// <summary>The kinds of <see cref="VolumeOrigin"/>.</summary>
-[JsonConverter(typeof(StrictEnumConverter<VolumeOriginKind>))]
+[JsonNames]
 public enum VolumeOriginKind
 {
     /// <summary>The node's volume of this name as it is, or a new one.</summary>
@@ -162,7 +162,7 @@ public sealed record PrimaryLoss
 }
 
 /// <summary>The kinds of <see cref="FormerCopy"/>.</summary>
-[JsonConverter(typeof(StrictEnumConverter<FormerCopyKind>))]
+[JsonNames]
 public enum FormerCopyKind
 {
     /// <summary>The source of a move. The next epoch has all its writes, so it is deleted after a time.</summary>

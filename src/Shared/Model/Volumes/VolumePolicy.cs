@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Json;
 namespace Orchestrator.Shared.Model.Volumes;
 
 /// <summary>The rule for a task that must leave the node of its volume.</summary>
-[JsonConverter(typeof(StrictEnumConverter<VolumeDataMode>))]
+[JsonNames]
 public enum VolumeDataMode
 {
     /// <summary>As in Swarm: the task may start elsewhere, on an empty volume.</summary>
@@ -24,7 +24,7 @@ public sealed record VolumePolicy
     public int Copies { get; init; }
 
     /// <summary>The time between two instants that are copied to the standbys.</summary>
-    [JsonConverter(typeof(NanosecondsConverter))]
+    [JsonAs(typeof(NanosecondsContract))]
     public TimeSpan Every { get => field == TimeSpan.Zero ? TimeSpan.FromMinutes(1) : field; init; }
 
     public VolumeBackupPolicy? Backup { get; init; }

@@ -1,9 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Json.Contracts;
 using Orchestrator.Worker.Volumes.Owned;
 
 namespace Orchestrator.Worker.Agent.Volumes;
@@ -107,18 +107,14 @@ internal sealed class VolumeStateFile(string root, string name)
 }
 
 /// <summary>The JSON of the volume agent's files, and of its messages to other nodes.</summary>
-internal static class VolumeAgentJson
+[JsonTypes(typeof(VolumeState), typeof(VolumePeerRequest), typeof(VolumePeerReply))]
+internal static partial class VolumeAgentJson
 {
-    private static readonly JsonSerializerOptions Options = ModelJson.For(VolumeAgentJsonContext.Default);
+    internal static byte[] Write<T>(T value) => Type<T>().Write(value);
 
-    internal static byte[] Write<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T)));
+    internal static T Read<T>(ReadOnlySpan<byte> utf8) => Type<T>().Read(utf8) ?? throw new JsonException("it is null");
 
-    internal static T Read<T>(ReadOnlySpan<byte> utf8) =>
-        JsonSerializer.Deserialize(utf8, (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T))) ?? throw new JsonException("it is null");
+    private static JsonType<T> Type<T>() => new(ModelJson.Context, FindContract(ModelJson.Context, typeof(T))!);
+
+    private static partial JsonContract? FindContract(JsonContext context, Type type);
 }
-
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
-[JsonSerializable(typeof(VolumeState))]
-[JsonSerializable(typeof(VolumePeerRequest))]
-[JsonSerializable(typeof(VolumePeerReply))]
-internal sealed partial class VolumeAgentJsonContext : JsonSerializerContext;

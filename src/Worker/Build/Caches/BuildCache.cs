@@ -62,7 +62,7 @@ internal sealed class BuildCache(string root, TimeProvider time)
             try
             {
                 if (file.EndsWith(".json", StringComparison.Ordinal)
-                    && JsonSerializer.Deserialize(File.ReadAllBytes(file), BuildJson.Default.CachedStep) is { } step)
+                    && BuildJson.CachedStep.Read(File.ReadAllBytes(file)) is { } step)
                 {
                     steps[Path.GetFileNameWithoutExtension(file)] = step with { Used = new(File.GetLastWriteTimeUtc(file), TimeSpan.Zero) };
                     continue;
@@ -99,7 +99,7 @@ internal sealed class BuildCache(string root, TimeProvider time)
     /// <summary>Several builds may store the same step at the same time. The last one counts.</summary>
     internal void Put(string key, CachedStep step)
     {
-        var bytes = JsonSerializer.SerializeToUtf8Bytes(step, BuildJson.Default.CachedStep);
+        var bytes = BuildJson.CachedStep.Write(step);
         // A step that a power cut takes away runs again, which costs less than that each step waits for the disk.
         AtomicFile.ReplaceUnsynced(PathOf(key), bytes, $".{Interlocked.Increment(ref written)}.new");
         steps[key] = step with { Used = time.GetUtcNow() };

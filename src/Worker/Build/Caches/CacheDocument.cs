@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text;
-using System.Text.Json;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Images;
@@ -24,7 +23,7 @@ internal static class CacheDocument
         // A push compresses the layers, so only the manifest names their blobs.
         var listed = steps.ToDictionary(
             s => s.Key, s => new CachedStep { Created = s.Value.Created, DiffId = s.Value.DiffId }, StringComparer.Ordinal);
-        var text = JsonSerializer.Serialize(listed, BuildJson.Default.DictionaryStringCachedStep);
+        var text = BuildJson.DictionaryStringCachedStep.WriteText(listed);
         var document = new ImageDocument
         {
             Os = HostPlatform.Os,
@@ -41,7 +40,7 @@ internal static class CacheDocument
     {
         var listed = document.Config?.Labels?.GetValueOrDefault(Label) is { } text
             ? RegistryResponseReader.Parse(
-                Encoding.UTF8.GetBytes(text), "the cache's list of steps", BuildJson.Default.DictionaryStringCachedStep)
+                Encoding.UTF8.GetBytes(text), "the cache's list of steps", BuildJson.DictionaryStringCachedStep)
             : InHistory(document);
         return listed.ToDictionary(s => s.Key, s => WithBlob(s.Value), StringComparer.Ordinal);
 

@@ -49,10 +49,10 @@ internal sealed class CacheImports(CacheTransfers transfers, List<(CacheLocation
     private static async Task<Dictionary<string, CachedStep>> StepsAsync(
         CacheLocation location, byte[] bytes, CacheTransfers transfers, CancellationToken stop)
     {
-        var manifest = RegistryResponseReader.Parse(bytes, "the cache's manifest", OciContentJson.Default.OciManifest);
+        var manifest = RegistryResponseReader.Parse(bytes, "the cache's manifest", OciContentJson.OciManifest);
         var config = manifest.Config.Digest.Length > 0 ? await transfers.DocumentAsync(location, manifest.Config, stop) : "{}"u8.ToArray();
         return CacheDocument.Steps(
-            RegistryResponseReader.Parse(config, "the cache's config", ImageJson.Default.ImageDocument), manifest.Layers);
+            RegistryResponseReader.Parse(config, "the cache's config", ImageJson.ImageDocument), manifest.Layers);
     }
 
     private Task<bool> TryFetchAsync(CacheLocation location, BuiltLayer layer, CancellationToken stop) =>

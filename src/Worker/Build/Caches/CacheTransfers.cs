@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Build.Context;
@@ -81,7 +80,7 @@ internal sealed class CacheTransfers(Registries registries, IBuildClient client,
 
         async Task SendAsync()
         {
-            var config = JsonSerializer.SerializeToUtf8Bytes(document, ImageJson.Default.ImageDocument);
+            var config = ImageJson.ImageDocument.Write(document);
             var cache = await Task.Run(() => Content.Write(config, document, layers, Scope), stop);
             if (location.Kind == CacheKind.Registry)
                 await (await RepositoryAsync(location, stop)).PushAsync(cache, stop);

@@ -68,7 +68,7 @@ internal sealed class DockerfileParser
             return null;
         try
         {
-            return JsonSerializer.Deserialize(rest, BuildJson.Default.StringArray) is { } strings
+            return BuildJson.StringArray.Read(rest) is { } strings
                 && System.Array.TrueForAll(strings, s => s is not null) ? [.. strings] : null;
         }
         catch (JsonException)

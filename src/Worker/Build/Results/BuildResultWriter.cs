@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Content;
 
@@ -61,7 +60,7 @@ internal sealed class BuildResultWriter(ImageStorage content, BuildRequest reque
         if (state.Created is null)
             state = state with { Created = built.Session.Dated(content.Now) };
         var document = state.ToDocument();
-        var bytes = JsonSerializer.SerializeToUtf8Bytes(document, ImageJson.Default.ImageDocument);
+        var bytes = ImageJson.ImageDocument.Write(document);
         return content.Write(bytes, document, [.. layers.Select(l => l.Blob)], built.Session.Scope);
     }
 
@@ -104,7 +103,7 @@ internal sealed class BuildResultWriter(ImageStorage content, BuildRequest reque
         };
         var annotations = ImmutableSortedDictionary<string, string>.Empty;
         var written = content.Write(
-            JsonSerializer.SerializeToUtf8Bytes(document, ImageJson.Default.ImageDocument), document,
+            ImageJson.ImageDocument.Write(document), document,
             [new()
             {
                 MediaType = MediaTypes.Statement, Digest = layer.Digest, Size = layer.Size,

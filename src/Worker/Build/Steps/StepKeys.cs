@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using Orchestrator.Worker.Build.Caches;
 using Orchestrator.Worker.Images;
 
@@ -19,7 +18,7 @@ internal readonly record struct StepKeys(string Keyword, string Result, string C
         var seen = step.Make is null
             ? step.Config
             : new() { Env = step.Config.Env, User = step.Config.User, WorkingDir = step.Config.WorkingDir };
-        var key = BuildCache.Key(before, [keyword, JsonSerializer.Serialize(seen, ImageJson.Default.ImageConfig), .. reads]);
+        var key = BuildCache.Key(before, [keyword, ImageJson.ImageConfig.WriteText(seen), .. reads]);
         return new(keyword, step.IsIndependent ? BuildCache.Key("", ["layer", .. reads]) : key, step.Make is null ? before : key);
     }
 

@@ -184,7 +184,7 @@ internal sealed class MirrorHandler(
             var list = await tagCache.ReferrersAsync(what, digest, stop);
             await ManifestHandler.ShowReferrersAsync(http, list.Length == 0 ? [] : [.. RegistryResponseReader.Parse(
                 Encoding.UTF8.GetBytes(list), $"the list of signatures of {what.Name(digest).Familiar}",
-                RegistryServerJson.Default.ReferrersReply).Manifests]);
+                RegistryServerJson.ReferrersReply).Manifests]);
         }
         catch (ImageException away) when (IsAway(away))
         {

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
@@ -74,7 +73,7 @@ internal sealed class CdiCatalog
     private static string Identity(CdiDevice device) =>
         device.ContainerEdits is { Env.Count: 0, DeviceNodes.Count: 0, Mounts.Count: 0, Hooks.Count: 0 }
             ? device.Name
-            : JsonSerializer.Serialize(device.ContainerEdits, CdiJson.Default.CdiEdits);
+            : CdiJson.CdiEdits.WriteText(device.ContainerEdits);
 
     /// <summary><c>all</c> also works for a kind whose files define no device of that name.</summary>
     private List<Entry> Find(CdiName name) => devices.FindAll(entry => entry.Name == name) is [_, ..] exact ? exact

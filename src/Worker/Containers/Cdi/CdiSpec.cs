@@ -1,4 +1,4 @@
-using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Worker.Containers.Cdi;
 
@@ -70,9 +70,5 @@ internal sealed record CdiHook
 }
 
 /// <summary>Numbers are also read from strings, because the values of a YAML file have no types.</summary>
-[JsonSourceGenerationOptions(
-    GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    PropertyNameCaseInsensitive = true, NumberHandling = JsonNumberHandling.AllowReadingFromString)]
-[JsonSerializable(typeof(CdiSpec))]
-[JsonSerializable(typeof(CdiEdits))]
-internal sealed partial class CdiJson : JsonSerializerContext;
+[JsonTypes(typeof(CdiSpec), typeof(CdiEdits), Options = JsonOptions.CamelCase | JsonOptions.IgnoreCase | JsonOptions.QuotedNumbers)]
+internal static partial class CdiJson;

@@ -23,10 +23,10 @@ internal static class CdiSpecParser
         try
         {
             using var json = JsonDocument.Parse(bytes);
-            var spec = json.RootElement.Deserialize(CdiJson.Default.CdiSpec) ?? new();
+            var spec = CdiJson.CdiSpec.Read(json.RootElement) ?? new();
             List<string> problems =
             [
-                .. UnknownProperties.Find(json.RootElement, CdiJson.Default.CdiSpec).Select(p => $"{p.Where} is not supported"),
+                .. UnknownProperties.Find(json.RootElement, CdiJson.CdiSpec.Contract).Select(p => $"{p.Where} is not supported"),
                 .. HasNullItem(json.RootElement) ? ["a list has an empty item"] : Problems(spec),
             ];
             return problems.Count == 0 ? spec : throw new InvalidDataException(string.Join("; ", problems));

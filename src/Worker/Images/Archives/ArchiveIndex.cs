@@ -1,7 +1,7 @@
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Files.Archives;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Worker.Images.Archives;
 
@@ -53,13 +53,13 @@ internal sealed class ArchiveIndex
         return bytes;
     }
 
-    internal T Json<T>(string name, JsonTypeInfo<T> type) => Parse(Bytes(name), name, type);
+    internal T Json<T>(string name, JsonType<T> type) => Parse(Bytes(name), name, type);
 
-    internal static T Parse<T>(byte[] bytes, string name, JsonTypeInfo<T> type)
+    internal static T Parse<T>(byte[] bytes, string name, JsonType<T> type)
     {
         try
         {
-            return JsonSerializer.Deserialize(bytes, type) ?? throw ImageException.Bad($"{name} in the archive is empty");
+            return type.Read(bytes) ?? throw ImageException.Bad($"{name} in the archive is empty");
         }
         catch (JsonException e)
         {

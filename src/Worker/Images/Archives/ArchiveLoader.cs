@@ -49,7 +49,7 @@ internal sealed class ArchiveLoader(ImageStorage content, IProgress<ProgressMess
     {
         // Current docker-archives also contain an OCI layout. Only that one can have an index.
         if (archive.Has("manifest.json") && !(archive.Has("index.json") && Listed(archive).Any(d => HasAllPlatforms(archive, d))))
-            return [.. archive.Json("manifest.json", OciContentJson.Default.ImmutableArrayDockerArchiveImage)
+            return [.. archive.Json("manifest.json", OciContentJson.ImmutableArrayDockerArchiveImage)
                 .Select(i => ReadDocker(archive, i))];
         if (archive.Has("index.json"))
             return ReadOci(archive);
@@ -66,7 +66,7 @@ internal sealed class ArchiveLoader(ImageStorage content, IProgress<ProgressMess
         var promised = Digests.Sha256 + Path.GetFileNameWithoutExtension(listed.Config);
         if (Digests.IsValid(promised) && promised != id)
             throw ImageException.Bad($"the archive's config {listed.Config} does not match its name: its digest is {id}");
-        var document = ArchiveIndex.Parse(config, listed.Config, ImageJson.Default.ImageDocument);
+        var document = ArchiveIndex.Parse(config, listed.Config, ImageJson.ImageDocument);
         if (document.Rootfs.DiffIds.Length != listed.Layers.Count)
             throw ImageException.Bad(
                 $"the archive lists {listed.Layers.Count} layers for {listed.Config}, which has {document.Rootfs.DiffIds.Length}");
@@ -115,7 +115,7 @@ internal sealed class ArchiveLoader(ImageStorage content, IProgress<ProgressMess
     }
 
     private static ImmutableArray<Descriptor> Listed(ArchiveIndex archive) =>
-        archive.Json("index.json", OciContentJson.Default.OciIndex).Manifests;
+        archive.Json("index.json", OciContentJson.OciIndex).Manifests;
 
     /// <summary>
     /// Whether the archive has an index with the images for all its platforms. Others, which Docker writes of an image that it pulled for
@@ -125,12 +125,12 @@ internal sealed class ArchiveLoader(ImageStorage content, IProgress<ProgressMess
     {
         if (member.IsIndex || !archive.Has(BlobName(member.Digest)))
             return false;
-        var manifest = ArchiveIndex.Parse(Checked(archive, member), member.Digest, OciContentJson.Default.OciManifest);
+        var manifest = ArchiveIndex.Parse(Checked(archive, member), member.Digest, OciContentJson.OciManifest);
         return manifest.Layers.Append(manifest.Config).All(b => archive.Has(BlobName(b.Digest)));
     });
 
     private static ImmutableArray<Descriptor> Members(ArchiveIndex archive, Descriptor index) =>
-        ArchiveIndex.Parse(Checked(archive, index), index.Digest, OciContentJson.Default.OciIndex).Manifests;
+        ArchiveIndex.Parse(Checked(archive, index), index.Digest, OciContentJson.OciIndex).Manifests;
 
     private StoredImage ReadListed(ArchiveIndex archive, Descriptor listed)
     {
@@ -139,7 +139,7 @@ internal sealed class ArchiveLoader(ImageStorage content, IProgress<ProgressMess
         foreach (var member in Members(archive, listed))
         {
             var bytes = Checked(archive, member);
-            var manifest = ArchiveIndex.Parse(bytes, member.Digest, OciContentJson.Default.OciManifest);
+            var manifest = ArchiveIndex.Parse(bytes, member.Digest, OciContentJson.OciManifest);
             foreach (var layer in manifest.Layers)
                 TakeBlob(archive, layer, layer.Digest);
             content.Blobs.Put(Checked(archive, manifest.Config), scope);
@@ -164,9 +164,9 @@ internal sealed class ArchiveLoader(ImageStorage content, IProgress<ProgressMess
         if (descriptor.MediaType is not (MediaTypes.Manifest or MediaTypes.DockerManifest))
             throw ImageException.Bad($"the archive contains {descriptor.MediaType}, which is not an image manifest");
         var bytes = Checked(archive, descriptor);
-        var manifest = ArchiveIndex.Parse(bytes, descriptor.Digest, OciContentJson.Default.OciManifest);
+        var manifest = ArchiveIndex.Parse(bytes, descriptor.Digest, OciContentJson.OciManifest);
         var config = Checked(archive, manifest.Config);
-        var document = ArchiveIndex.Parse(config, manifest.Config.Digest, ImageJson.Default.ImageDocument);
+        var document = ArchiveIndex.Parse(config, manifest.Config.Digest, ImageJson.ImageDocument);
         if (manifest.Layers.Length != document.Rootfs.DiffIds.Length || document.Os.Length == 0)
             throw ImageException.Bad($"{descriptor.Digest} in the archive is not an image: its config ({manifest.Config.MediaType}) does not describe its layers");
         for (var i = 0; i < manifest.Layers.Length; i++)

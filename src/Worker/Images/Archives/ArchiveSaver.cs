@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using Orchestrator.Files.Archives;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Streams;
@@ -47,7 +46,7 @@ internal sealed class ArchiveSaver(ImageStorage content)
                     .Add(Annotations.RefName, ImageReference.Parse(i.Name).Tag ?? "latest"),
             })],
         };
-        Put(tar, "index.json", JsonSerializer.SerializeToUtf8Bytes(index, OciContentJson.Default.OciIndex));
+        Put(tar, "index.json", OciContentJson.OciIndex.Write(index));
         ImmutableArray<DockerArchiveImage> manifest = [.. images.GroupBy(i => i.Image.Id, StringComparer.Ordinal)
             .Select(g => new DockerArchiveImage
         {
@@ -56,7 +55,7 @@ internal sealed class ArchiveSaver(ImageStorage content)
                 .Select(n => n.Familiar)],
             Layers = [.. g.First().Image.Layers.Select(l => NameOf(l.Digest))],
         })];
-        Put(tar, "manifest.json", JsonSerializer.SerializeToUtf8Bytes(manifest, OciContentJson.Default.ImmutableArrayDockerArchiveImage));
+        Put(tar, "manifest.json", OciContentJson.ImmutableArrayDockerArchiveImage.Write(manifest));
         Put(tar, "oci-layout", """{"imageLayoutVersion":"1.0.0"}"""u8.ToArray());
         tar.Finish();
     }

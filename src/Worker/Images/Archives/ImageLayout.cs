@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Images.Content;
 
@@ -32,7 +31,7 @@ public static class ImageLayout
         }
 
         File.WriteAllBytes(
-            Path.Combine(folder, "index.json"), JsonSerializer.SerializeToUtf8Bytes(part.ToIndex(), OciContentJson.Default.OciIndex));
+            Path.Combine(folder, "index.json"), OciContentJson.OciIndex.Write(part.ToIndex()));
         return [.. references.Where(reference => content.Find(reference) is not { } image || !part.Images.ContainsKey(image.Id))];
     }
 
@@ -45,8 +44,7 @@ public static class ImageLayout
         var content = store.Content;
         using var scope = content.Pins.Open();
         await Task.Run(() => content.Blobs.Import(new(folder, new()), scope, stop), stop);
-        var index = JsonSerializer.Deserialize(
-            await File.ReadAllBytesAsync(Path.Combine(folder, "index.json"), stop), OciContentJson.Default.OciIndex)!;
+        var index = OciContentJson.OciIndex.Read(await File.ReadAllBytesAsync(Path.Combine(folder, "index.json"), stop))!;
         foreach (var listed in index.Manifests)
         {
             var image = content.Catalog.Read(listed with { Annotations = null });

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using Orchestrator.Files.Archives;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
@@ -45,7 +44,7 @@ internal sealed class RootfsImporter(ImageStorage content, OciPlatform platform)
             Rootfs = new() { DiffIds = [layer.Digest] },
             History = [new() { Created = content.Now, Comment = message ?? "Imported from -" }],
         };
-        var bytes = JsonSerializer.SerializeToUtf8Bytes(document, ImageJson.Default.ImageDocument);
+        var bytes = ImageJson.ImageDocument.Write(document);
         return content.Write(bytes, document, [new() { MediaType = MediaTypes.Layer, Digest = layer.Digest, Size = layer.Size }], scope);
     }
 }

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Worker.Images.Content;
 
@@ -56,8 +57,7 @@ internal sealed class ImageCatalog(BlobStore blobs, CorruptRecordStore unreadabl
     {
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllBytes(this.index),
-                OciContentJson.Default.OciIndex) is { Manifests.IsDefault: false } index
+            return OciContentJson.OciIndex.Read(File.ReadAllBytes(this.index)) is { Manifests.IsDefault: false } index
                 ? index : throw new JsonException("it lists no images");
         }
         catch (Exception damage) when (!LoopWork.EndsProcess(damage))
@@ -87,9 +87,9 @@ internal sealed class ImageCatalog(BlobStore blobs, CorruptRecordStore unreadabl
     internal StoredImage Read(Descriptor descriptor)
     {
         if (descriptor.IsIndex)
-            return StoredImage.OfIndex(descriptor, [.. Json(descriptor.Digest, OciContentJson.Default.OciIndex).Manifests.Select(Read)]);
-        var manifest = Json(descriptor.Digest, OciContentJson.Default.OciManifest);
-        var document = Json(manifest.Config.Digest, ImageJson.Default.ImageDocument);
+            return StoredImage.OfIndex(descriptor, [.. Json(descriptor.Digest, OciContentJson.OciIndex).Manifests.Select(Read)]);
+        var manifest = Json(descriptor.Digest, OciContentJson.OciManifest);
+        var document = Json(manifest.Config.Digest, ImageJson.ImageDocument);
         if (manifest.Layers.Length != document.Rootfs.DiffIds.Length && descriptor.Platform is not { Os: "unknown" })
             throw ImageException.Bad(
                 $"manifest {descriptor.Digest} has {manifest.Layers.Length} layers, but its config has {document.Rootfs.DiffIds.Length}");
@@ -108,19 +108,21 @@ internal sealed class ImageCatalog(BlobStore blobs, CorruptRecordStore unreadabl
             if (after != before)
             {
                 if (!after.HasSameImages(before))
-                    DurableFile.Write(index, JsonSerializer.SerializeToUtf8Bytes(after.ToIndex(), OciContentJson.Default.OciIndex));
+                    DurableFile.Write(index, OciContentJson.OciIndex.Write(after.ToIndex()));
                 state = after;
             }
             return (before, after);
         }
     }
 
-    private T Json<T>(string digest, System.Text.Json.Serialization.Metadata.JsonTypeInfo<T> type)
+    private T Json<T>(string digest, JsonType<T> type)
     {
         using var blob = blobs.Open(digest);
         try
         {
-            return JsonSerializer.Deserialize(blob, type) ?? throw ImageException.Bad($"content {digest} is empty");
+            var json = new byte[blob.Length];
+            blob.ReadExactly(json);
+            return type.Read(json) ?? throw ImageException.Bad($"content {digest} is empty");
         }
         catch (JsonException e)
         {

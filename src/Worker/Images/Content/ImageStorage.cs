@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.IO.Compression;
-using System.Text.Json;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
@@ -64,7 +63,7 @@ internal sealed class ImageStorage(
             Config = new() { MediaType = MediaTypes.Config, Digest = configBlob.Digest, Size = configBlob.Size },
             Layers = layers,
         };
-        var blob = Blobs.Put(JsonSerializer.SerializeToUtf8Bytes(manifest, OciContentJson.Default.OciManifest), scope);
+        var blob = Blobs.Put(OciContentJson.OciManifest.Write(manifest), scope);
         return new(configBlob.Digest, new() { MediaType = MediaTypes.Manifest, Digest = blob.Digest, Size = blob.Size }, layers, document);
     }
 
@@ -89,7 +88,7 @@ internal sealed class ImageStorage(
     internal StoredImage WriteIndex(ImmutableArray<StoredImage> members, Pins.Scope scope)
     {
         var index = new OciIndex { MediaType = MediaTypes.Index, Manifests = [.. members.Select(m => m.Manifest)] };
-        var blob = Blobs.Put(JsonSerializer.SerializeToUtf8Bytes(index, OciContentJson.Default.OciIndex), scope);
+        var blob = Blobs.Put(OciContentJson.OciIndex.Write(index), scope);
         return StoredImage.OfIndex(new() { MediaType = MediaTypes.Index, Digest = blob.Digest, Size = blob.Size }, members);
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Worker.Images.Content;
 
@@ -79,7 +80,7 @@ internal sealed record OciManifest
     [JsonPropertyName("mediaType")] public string? MediaType { get; init; }
     [JsonPropertyName("config")] public Descriptor Config { get; init => field = value ?? new(); } = new();
     [JsonPropertyName("layers")]
-    [JsonConverter(typeof(NullAsEmptyConverter<Descriptor>))]
+    [JsonNullAsAbsent]
     public ImmutableArray<Descriptor> Layers { get; init => field = Descriptor.All(value); } = [];
 }
 
@@ -92,9 +93,7 @@ internal sealed record DockerArchiveImage
 }
 
 /// <summary>JSON of the documents in archives and in the content store.</summary>
-[JsonSourceGenerationOptions(
-    GenerationMode = JsonSourceGenerationMode.Metadata, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
-[JsonSerializable(typeof(OciIndex))]
-[JsonSerializable(typeof(OciManifest))]
-[JsonSerializable(typeof(ImmutableArray<DockerArchiveImage>))]
-internal sealed partial class OciContentJson : JsonSerializerContext;
+[JsonTypes(
+    typeof(OciIndex), typeof(OciManifest), typeof(Descriptor), typeof(OciPlatform), typeof(ImmutableArray<DockerArchiveImage>),
+    Options = JsonOptions.OmitNull)]
+internal static partial class OciContentJson;

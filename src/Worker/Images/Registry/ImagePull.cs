@@ -128,7 +128,7 @@ internal sealed class ImagePull(
 
     private static OciManifest Read(RemoteManifest manifest, ImageReference name)
     {
-        var read = RegistryResponseReader.Parse(manifest.Bytes, $"the manifest of {name.Familiar}", OciContentJson.Default.OciManifest);
+        var read = RegistryResponseReader.Parse(manifest.Bytes, $"the manifest of {name.Familiar}", OciContentJson.OciManifest);
         foreach (var blob in read.Layers.Add(read.Config).Where(b => !Digests.IsValid(b.Digest) || b.Size < 0))
             throw ImageException.Bad(
                 $"the manifest of {name.Familiar} contains an invalid sha256 digest or size: \"{blob.Digest}\" with {blob.Size} bytes");
@@ -144,7 +144,7 @@ internal sealed class ImagePull(
         await using var config = content.Blobs.Open(manifest.Config.Digest);
         var bytes = new byte[config.Length];
         await config.ReadExactlyAsync(bytes, stop);
-        var document = RegistryResponseReader.Parse(bytes, what, ImageJson.Default.ImageDocument);
+        var document = RegistryResponseReader.Parse(bytes, what, ImageJson.ImageDocument);
         return manifest.Layers.Length == document.Rootfs.DiffIds.Length && document.Os.Length > 0
             && document.Rootfs.DiffIds.All(Digests.IsValid)
             ? document

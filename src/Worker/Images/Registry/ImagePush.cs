@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Net.Http.Headers;
 using System.Security.Cryptography;
-using System.Text.Json;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Images.Content;
 
@@ -129,7 +128,7 @@ internal sealed class ImagePush(
         var written = PushPlan.Manifest(image, configSize, sent);
         var bytes = written is null
             ? await File.ReadAllBytesAsync(content.Blobs.PathOf(image.Manifest.Digest), stop)
-            : JsonSerializer.SerializeToUtf8Bytes(written, OciContentJson.Default.OciManifest);
+            : OciContentJson.OciManifest.Write(written);
         var digest = Digests.Compute(SHA256.HashData(bytes));
         using var response = await session.SendAsync(
             HttpMethod.Put,

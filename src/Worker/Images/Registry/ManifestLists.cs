@@ -47,7 +47,7 @@ internal sealed class ManifestLists(RegistrySession session, ImageReference name
             throw ImageException.Invalid($"the content of manifest {manifest.Digest} does not match its digest: create the list again");
         session.AddScopes([$"repository:{source.Path}:pull"]);
         var upload = new BlobUpload(session, name.Path, host, blobs);
-        var document = RegistryResponseReader.Parse(content, $"the manifest of {source.Familiar}", OciContentJson.Default.OciManifest);
+        var document = RegistryResponseReader.Parse(content, $"the manifest of {source.Familiar}", OciContentJson.OciManifest);
         foreach (var digest in document.Layers.Select(l => l.Digest).Append(document.Config.Digest).Distinct(StringComparer.Ordinal))
         {
             if (!await upload.HasAsync(digest, stop) && !await upload.MountAsync(digest, source.Path, stop))

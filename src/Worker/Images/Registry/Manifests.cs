@@ -11,7 +11,7 @@ internal sealed record RemoteManifest(Descriptor Descriptor, byte[] Bytes)
 {
     internal bool IsIndex => Descriptor.IsIndex;
 
-    internal OciIndex Index(string subject) => RegistryResponseReader.Parse(Bytes, $"the index of {subject}", OciContentJson.Default.OciIndex);
+    internal OciIndex Index(string subject) => RegistryResponseReader.Parse(Bytes, $"the index of {subject}", OciContentJson.OciIndex);
 }
 
 /// <summary>Gets manifests from one repository.</summary>
@@ -76,10 +76,10 @@ internal sealed class Manifests(RegistrySession session, ImageReference name)
     {
         var what = $"the config of {name.Familiar}";
         var config = RegistryResponseReader.Parse(manifest.Bytes, $"the manifest of {name.Familiar}",
-            OciContentJson.Default.OciManifest).Config.Digest;
+            OciContentJson.OciManifest).Config.Digest;
         using var response = await session.SendAsync(HttpMethod.Get, $"v2/{name.Path}/blobs/{config}", null, stop);
         await session.CheckAsync(response, what, stop);
-        return RegistryResponseReader.Parse(await session.BytesAsync(response, what, stop), what, OciContentJson.Default.OciPlatform);
+        return RegistryResponseReader.Parse(await session.BytesAsync(response, what, stop), what, OciContentJson.OciPlatform);
     }
 
     /// <summary>Uploads a manifest, whose content the registry must have.</summary>
@@ -112,7 +112,7 @@ internal sealed class Manifests(RegistrySession session, ImageReference name)
                 + $"{Subject} does not match its digest: expected {digest}, but {session.Endpoint.Name} sent {actual}");
         var kind = response.Content.Headers.ContentType?.MediaType;
         if (!accepted.Contains(kind))
-            kind = RegistryResponseReader.Parse(bytes, Subject, OciContentJson.Default.OciManifest).MediaType ?? kind;
+            kind = RegistryResponseReader.Parse(bytes, Subject, OciContentJson.OciManifest).MediaType ?? kind;
         return accepted.Contains(kind)
             ? VerifyFromWorker(new(new() { MediaType = kind!, Digest = actual, Size = bytes.Length }, bytes), digest)
             : throw ImageException.Bad($"{Subject} has an unsupported media type: {kind ?? "none"}");
@@ -128,7 +128,7 @@ internal sealed class Manifests(RegistrySession session, ImageReference name)
             return manifest;
         var id = manifest.IsIndex
             ? manifest.Descriptor.Digest
-            : RegistryResponseReader.Parse(manifest.Bytes, Subject, OciContentJson.Default.OciManifest).Config.Digest;
+            : RegistryResponseReader.Parse(manifest.Bytes, Subject, OciContentJson.OciManifest).Config.Digest;
         return expected is not null && id == expected
             ? manifest
             : throw ImageException.Bad($"the image that {session.Endpoint.Name} has as {name.Familiar} cannot be verified by a digest");

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Text.Json;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Images.Content;
@@ -24,7 +23,7 @@ internal sealed class PluginImage(
     {
         var manifests = new Manifests(session, name);
         var remote = await manifests.ForAsync(Platforms.Host, await manifests.HeadAsync(stop), stop);
-        manifest = RegistryResponseReader.Parse(remote.Bytes, $"the manifest of {name.Familiar}", OciContentJson.Default.OciManifest);
+        manifest = RegistryResponseReader.Parse(remote.Bytes, $"the manifest of {name.Familiar}", OciContentJson.OciManifest);
         if (manifest.Config.MediaType != ConfigType) // Docker's client matches the end of the message, and suggests an image pull
             throw ImageException.Invalid(
                 $"{name.Familiar} is an image, not a plugin: Encountered remote \"{manifest.Config.MediaType}\"(image) when fetching");
@@ -65,14 +64,13 @@ internal sealed class PluginImage(
             transfer.ReportStatus("Pushed");
         }
 
-        var bytes = JsonSerializer.SerializeToUtf8Bytes(
+        var bytes = OciContentJson.OciManifest.Write(
             new OciManifest
             {
                 MediaType = MediaTypes.DockerManifest,
                 Config = new() { MediaType = ConfigType, Digest = described.Digest, Size = described.Size },
                 Layers = [new() { MediaType = MediaTypes.DockerLayerGzip, Digest = layer.Digest, Size = layer.Size }],
-            },
-            OciContentJson.Default.OciManifest);
+            });
         await new Manifests(session, name).PutAsync(name.Tag!, MediaTypes.DockerManifest, bytes, stop);
         var digest = Digests.Compute(SHA256.HashData(bytes));
         Progress.Report(ProgressMessage.State($"{name.Tag}: digest: {digest} size: {bytes.Length}"));

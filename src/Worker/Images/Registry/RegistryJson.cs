@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Worker.Images.Registry;
 
@@ -33,8 +34,5 @@ internal sealed record TagList
 }
 
 /// <summary>Reads registries' responses. Go's clients read member names in any case, and some servers rely on that.</summary>
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNameCaseInsensitive = true)]
-[JsonSerializable(typeof(RegistryErrors))]
-[JsonSerializable(typeof(TokenReply))]
-[JsonSerializable(typeof(TagList))]
-internal sealed partial class RegistryJson : JsonSerializerContext;
+[JsonTypes(typeof(RegistryErrors), typeof(TokenReply), typeof(TagList), Options = JsonOptions.IgnoreCase)]
+internal static partial class RegistryJson;

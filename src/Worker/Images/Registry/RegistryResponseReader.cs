@@ -2,8 +2,8 @@ using System.Buffers;
 using System.Net;
 using System.Text;
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Worker.Images.Registry;
 
@@ -30,11 +30,11 @@ internal static class RegistryResponseReader
         return document.WrittenSpan.ToArray();
     }
 
-    internal static T Parse<T>(byte[] bytes, string what, JsonTypeInfo<T> type)
+    internal static T Parse<T>(byte[] bytes, string what, JsonType<T> type)
     {
         try
         {
-            return JsonSerializer.Deserialize(bytes, type) ?? throw ImageException.Bad($"{what} is empty");
+            return type.Read(bytes) ?? throw ImageException.Bad($"{what} is empty");
         }
         catch (JsonException e)
         {
@@ -57,7 +57,7 @@ internal static class RegistryResponseReader
     {
         try
         {
-            var errors = JsonSerializer.Deserialize(body, RegistryJson.Default.RegistryErrors);
+            var errors = RegistryJson.RegistryErrors.Read(body);
             var texts = (errors?.Errors ?? []).Select(e => WithCode(e?.Code, e?.Message)).Append(errors?.Description);
             return string.Join("; ", texts.Where(text => !string.IsNullOrEmpty(text)));
         }

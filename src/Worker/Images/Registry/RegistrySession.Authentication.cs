@@ -74,7 +74,7 @@ internal sealed partial class RegistrySession
         if (!response.IsSuccessStatusCode)
             throw Failed(response, $"{who} answered {await this.ErrorTextAsync(response, stop)}");
         var reply = RegistryResponseReader.Parse(
-            await this.BytesAsync(response, "the token", stop), $"the answer of {who}", RegistryJson.Default.TokenReply);
+            await this.BytesAsync(response, "the token", stop), $"the answer of {who}", RegistryJson.TokenReply);
         return reply.Token ?? reply.AccessToken
             ?? throw new ImageException(ImageFault.Refused, $"{who}: the authorization server did not include a token in the response");
     }

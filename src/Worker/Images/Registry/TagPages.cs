@@ -20,7 +20,7 @@ internal static class TagPages
                 throw ImageException.Bad($"{what} does not end within {MaxPages} pages and {MaxTags} tags");
             using var response = await session.SendAsync(HttpMethod.Get, page, null, stop);
             await session.CheckAsync(response, $"repository {name.FamiliarRepository}", stop);
-            var list = RegistryResponseReader.Parse(await session.BytesAsync(response, what, stop), what, RegistryJson.Default.TagList);
+            var list = RegistryResponseReader.Parse(await session.BytesAsync(response, what, stop), what, RegistryJson.TagList);
             tags.AddRange((list.Tags ?? []).OfType<string>());
             page = response.Headers.TryGetValues("Link", out var links) ? Next(links.First()) : null;
         }

@@ -78,7 +78,7 @@ internal sealed class SignatureCheck(RegistrySession session, string root, Signe
     {
         if (await Referrers.ReadAsync(session, name, digest, stop) is not { } list)
             return null;
-        foreach (var entry in RegistryResponseReader.Parse(list, "the list of signatures", OciContentJson.Default.OciIndex)
+        foreach (var entry in RegistryResponseReader.Parse(list, "the list of signatures", OciContentJson.OciIndex)
             .Manifests.Take(MaxSignatures))
         {
             if (!Digests.IsValid(entry.Digest) || await ReadAsync($"v2/{name.Path}/manifests/{entry.Digest}", stop) is not { } manifest)
@@ -104,5 +104,5 @@ internal sealed class SignatureCheck(RegistrySession session, string root, Signe
         Referrers.FindAsync(session, path, "the image's signature", stop);
 
     private static OciManifest Manifest(byte[] text) =>
-        RegistryResponseReader.Parse(text, "the image's signature", OciContentJson.Default.OciManifest);
+        RegistryResponseReader.Parse(text, "the image's signature", OciContentJson.OciManifest);
 }

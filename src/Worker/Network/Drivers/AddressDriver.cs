@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Plugins;
+using Json = Orchestrator.Worker.Network.Drivers.AddressMessagesJson;
 
 namespace Orchestrator.Worker.Network.Drivers;
 
@@ -30,7 +31,6 @@ internal sealed class AddressDriver(Plugin plugin, TimeSpan? limit = null)
     private static readonly Dictionary<string, string> ForGateway = new(StringComparer.Ordinal) { ["RequestAddressType"] = Gateway };
     private static readonly Dictionary<string, string> NoOptions = [];
 
-    private static readonly AddressMessagesJson Json = AddressMessagesJson.Default;
     private static readonly PluginMethod<NoRequest, AddressCapabilities> GetCapabilities =
         new($"{Kind}.GetCapabilities", Json.NoRequest, Json.AddressCapabilities, CallTimeout);
     private static readonly PluginMethod<NoRequest, AddressSpaces> GetSpaces =

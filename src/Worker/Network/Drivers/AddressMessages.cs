@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Worker.Network.Drivers;
@@ -59,14 +60,7 @@ internal sealed record AddressResponse : PluginResponse
     public string? Address { get; init; }
 }
 
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNameCaseInsensitive = true)]
-[JsonSerializable(typeof(NoRequest))]
-[JsonSerializable(typeof(PluginResponse))]
-[JsonSerializable(typeof(PoolRequest))]
-[JsonSerializable(typeof(PoolName))]
-[JsonSerializable(typeof(AddressRequest))]
-[JsonSerializable(typeof(AddressCapabilities))]
-[JsonSerializable(typeof(AddressSpaces))]
-[JsonSerializable(typeof(PoolResponse))]
-[JsonSerializable(typeof(AddressResponse))]
-internal sealed partial class AddressMessagesJson : JsonSerializerContext;
+[JsonTypes(
+    typeof(NoRequest), typeof(PluginResponse), typeof(PoolRequest), typeof(PoolName), typeof(AddressRequest), typeof(AddressCapabilities),
+    typeof(AddressSpaces), typeof(PoolResponse), typeof(AddressResponse), Options = JsonOptions.IgnoreCase)]
+internal static partial class AddressMessagesJson;

@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Worker.Network.Drivers;
@@ -118,16 +119,8 @@ internal sealed record DriverLinkName(string? SrcName, string? DstPrefix);
 /// <param name="RouteType">0: by way of <paramref name="NextHop"/>; 1: the addresses are on the link.</param>
 internal sealed record DriverRoute(string? Destination, int RouteType, string? NextHop);
 
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNameCaseInsensitive = true)]
-[JsonSerializable(typeof(NoRequest))]
-[JsonSerializable(typeof(PluginResponse))]
-[JsonSerializable(typeof(DriverNetwork))]
-[JsonSerializable(typeof(DriverNetworkName))]
-[JsonSerializable(typeof(DriverEndpoint))]
-[JsonSerializable(typeof(DriverEndpointName))]
-[JsonSerializable(typeof(DriverCapabilities))]
-[JsonSerializable(typeof(DriverEndpointResponse))]
-[JsonSerializable(typeof(DriverJoinResponse))]
-[JsonSerializable(typeof(DriverEndpointFacts))]
-[JsonSerializable(typeof(DriverNotice))]
-internal sealed partial class NetworkMessagesJson : JsonSerializerContext;
+[JsonTypes(
+    typeof(NoRequest), typeof(PluginResponse), typeof(DriverNetwork), typeof(DriverNetworkName), typeof(DriverEndpoint),
+    typeof(DriverEndpointName), typeof(DriverCapabilities), typeof(DriverEndpointResponse), typeof(DriverJoinResponse),
+    typeof(DriverEndpointFacts), typeof(DriverNotice), Options = JsonOptions.IgnoreCase)]
+internal static partial class NetworkMessagesJson;

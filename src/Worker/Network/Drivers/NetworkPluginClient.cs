@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Orchestrator.Worker.Plugins;
+using Json = Orchestrator.Worker.Network.Drivers.NetworkMessagesJson;
 
 namespace Orchestrator.Worker.Network.Drivers;
 
@@ -17,7 +18,6 @@ internal sealed class NetworkPluginClient(Plugin plugin, TimeSpan? limit = null)
     private const int Node = 1;
     private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(1);
 
-    private static readonly NetworkMessagesJson Json = NetworkMessagesJson.Default;
     private static readonly PluginMethod<NoRequest, DriverCapabilities> GetCapabilities =
         new($"{Kind}.GetCapabilities", Json.NoRequest, Json.DriverCapabilities, CallTimeout);
     private static readonly PluginMethod<DriverNetwork, PluginResponse> CreateNetwork =

@@ -50,7 +50,7 @@ internal sealed class PluginHoldStore(string folder, CorruptRecordStore unreadab
         lock (guard)
         {
             Directory.CreateDirectory(folder);
-            AtomicFile.Replace(PathOf(hold.Id), JsonSerializer.SerializeToUtf8Bytes(hold, NetworkJson.Default.PluginHold));
+            AtomicFile.Replace(PathOf(hold.Id), NetworkJson.PluginHold.Write(hold));
             holds[hold.Id] = hold;
         }
     }
@@ -106,7 +106,7 @@ internal sealed class PluginHoldStore(string folder, CorruptRecordStore unreadab
     {
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllBytes(path), NetworkJson.Default.PluginHold)
+            return NetworkJson.PluginHold.Read(File.ReadAllBytes(path))
                 ?? throw new JsonException("it is empty");
         }
         catch (Exception damage) when (!LoopWork.EndsProcess(damage))

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Worker.Network.Overlay;
 
 namespace Orchestrator.Worker.Network.State;
@@ -23,33 +23,33 @@ internal sealed class NetworkStore(string root, CorruptRecordStore unreadable)
     {
         var path = Path.Combine(root, "networks.json");
         NetworksFile? salvaged = null;
-        return Load(path, Json(NetworkJson.Default.NetworksFile), "this host's networks",
+        return Load(path, Json(NetworkJson.NetworksFile), "this host's networks",
             file => !file.Networks.IsDefault && file.Networks.All(IsValid), text => salvaged = Salvage(text))
             ?? salvaged ?? new NetworksFile([]);
     }
 
     internal void SaveNetworks(NetworksFile file) =>
         AtomicFile.Replace(
-            Path.Combine(root, "networks.json"), JsonSerializer.SerializeToUtf8Bytes(file, NetworkJson.Default.NetworksFile));
+            Path.Combine(root, "networks.json"), NetworkJson.NetworksFile.Write(file));
 
     internal ServiceTable? LoadServices() => Load(services.Path, ServiceTableFile.Parse, "the services' ports and names", _ => true);
 
     internal void SaveServices(ServiceTable table) => services.Save(table);
 
     internal TunnelTable? LoadTunnels() =>
-        Load(Path.Combine(root, "tunnels.json"), Json(NetworkJson.Default.TunnelTable), "the tunnels to other hosts", _ => true);
+        Load(Path.Combine(root, "tunnels.json"), Json(NetworkJson.TunnelTable), "the tunnels to other hosts", _ => true);
 
-    internal void SaveTunnels(TunnelTable table) => Save(Path.Combine(root, "tunnels.json"), table, NetworkJson.Default.TunnelTable);
+    internal void SaveTunnels(TunnelTable table) => Save(Path.Combine(root, "tunnels.json"), table, NetworkJson.TunnelTable);
 
     internal IReadOnlyList<SandboxFile> LoadSandboxes() =>
     [
         .. Directory.GetFiles(sandboxes, "*.json")
-            .Select(path => Load(path, Json(NetworkJson.Default.SandboxFile),
+            .Select(path => Load(path, Json(NetworkJson.SandboxFile),
                 $"the networks of container {Path.GetFileNameWithoutExtension(path)}", IsValid))
             .OfType<SandboxFile>(),
     ];
 
-    internal void SaveSandbox(SandboxFile file) => Save(SandboxPath(file.Request.Id), file, NetworkJson.Default.SandboxFile);
+    internal void SaveSandbox(SandboxFile file) => Save(SandboxPath(file.Request.Id), file, NetworkJson.SandboxFile);
 
     internal void DeleteSandbox(string id) => File.Delete(SandboxPath(id));
 
@@ -63,7 +63,7 @@ internal sealed class NetworkStore(string root, CorruptRecordStore unreadable)
 
     private string SandboxPath(string id) => Path.Combine(sandboxes, id + ".json");
 
-    private static Func<byte[], T?> Json<T>(JsonTypeInfo<T> type) => text => JsonSerializer.Deserialize(text, type);
+    private static Func<byte[], T?> Json<T>(JsonType<T> type) => text => type.Read(text);
 
     private static bool IsValid(HostNetwork network) =>
         network is { Id: not null, Name: not null } && (network.HasNullIpam || !network.Subnets.IsEmpty);
@@ -117,7 +117,7 @@ internal sealed class NetworkStore(string root, CorruptRecordStore unreadable)
     {
         try
         {
-            return network.Deserialize(NetworkJson.Default.HostNetwork);
+            return NetworkJson.HostNetwork.Read(network);
         }
         catch (Exception damage) when (!LoopWork.EndsProcess(damage))
         {
@@ -125,6 +125,6 @@ internal sealed class NetworkStore(string root, CorruptRecordStore unreadable)
         }
     }
 
-    private static void Save<T>(string path, T value, JsonTypeInfo<T> type) =>
-        AtomicFile.ReplaceUnsynced(path, JsonSerializer.SerializeToUtf8Bytes(value, type));
+    private static void Save<T>(string path, T value, JsonType<T> type) =>
+        AtomicFile.ReplaceUnsynced(path, type.Write(value));
 }

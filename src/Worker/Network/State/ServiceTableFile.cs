@@ -32,10 +32,10 @@ internal sealed class ServiceTableFile(string path)
     {
         var lines = new ReadOnlySpan<byte>(content).Split((byte)'\n');
         lines.MoveNext();
-        var table = JsonSerializer.Deserialize(content.AsSpan(lines.Current), NetworkJson.Default.ServiceTable);
+        var table = NetworkJson.ServiceTable.Read(content.AsSpan(lines.Current));
         while (table is not null && lines.MoveNext() && lines.Current.End.Value < content.Length)
         {
-            table = JsonSerializer.Deserialize(content.AsSpan(lines.Current), NetworkJson.Default.ServiceTableEdit) is { } edit
+            table = NetworkJson.ServiceTableEdit.Read(content.AsSpan(lines.Current)) is { } edit
                 ? Apply(table, edit)
                 : null;
         }
@@ -54,7 +54,7 @@ internal sealed class ServiceTableFile(string path)
         }
         else
         {
-            var complete = JsonSerializer.SerializeToUtf8Bytes(table, NetworkJson.Default.ServiceTable);
+            var complete = NetworkJson.ServiceTable.Write(table);
             AtomicFile.ReplaceUnsynced(path, [.. complete, (byte)'\n']);
             capacity = complete.Length < SmallTable ? 0 : complete.Length;
         }
@@ -63,7 +63,7 @@ internal sealed class ServiceTableFile(string path)
     }
 
     private static byte[] Line(ServiceTableEdit edit) =>
-        [.. JsonSerializer.SerializeToUtf8Bytes(edit, NetworkJson.Default.ServiceTableEdit), (byte)'\n'];
+        [.. NetworkJson.ServiceTableEdit.Write(edit), (byte)'\n'];
 
     private static ServiceTableEdit Edit(ServiceTable before, ServiceTable after) => new(
         after.Version, new ListDiff<PublishedPort>(before.Ports, after.Ports).Splices,

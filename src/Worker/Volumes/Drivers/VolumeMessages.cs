@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Worker.Volumes.Drivers;
@@ -59,14 +60,8 @@ internal sealed record PluginCapabilities : PluginResponse
 /// <param name="Scope"><c>global</c>: every host with this driver sees the same volumes. Otherwise <c>local</c>.</param>
 internal sealed record PluginScope(string? Scope);
 
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNameCaseInsensitive = true)]
-[JsonSerializable(typeof(PluginEmptyRequest))]
-[JsonSerializable(typeof(PluginResponse))]
-[JsonSerializable(typeof(PluginCreateRequest))]
-[JsonSerializable(typeof(PluginNameRequest))]
-[JsonSerializable(typeof(PluginMountRequest))]
-[JsonSerializable(typeof(PluginMountpoint))]
-[JsonSerializable(typeof(PluginVolumeResponse))]
-[JsonSerializable(typeof(PluginVolumesResponse))]
-[JsonSerializable(typeof(PluginCapabilities))]
-internal sealed partial class VolumeMessagesJson : JsonSerializerContext;
+[JsonTypes(
+    typeof(PluginEmptyRequest), typeof(PluginResponse), typeof(PluginCreateRequest), typeof(PluginNameRequest),
+    typeof(PluginMountRequest), typeof(PluginMountpoint), typeof(PluginVolumeResponse), typeof(PluginVolumesResponse),
+    typeof(PluginCapabilities), Options = JsonOptions.IgnoreCase)]
+internal static partial class VolumeMessagesJson;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Worker.Plugins;
+using Json = Orchestrator.Worker.Volumes.Drivers.VolumeMessagesJson;
 
 namespace Orchestrator.Worker.Volumes.Drivers;
 
@@ -17,7 +18,6 @@ internal sealed class VolumePlugin(Plugin plugin, TimeSpan? limit = null)
     private static readonly TimeSpan LongTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan ShortTimeout = TimeSpan.FromMinutes(1);
 
-    private static VolumeMessagesJson Json => VolumeMessagesJson.Default;
     private static readonly PluginMethod<PluginCreateRequest, PluginResponse> Create = new(
         $"{Kind}.Create", Json.PluginCreateRequest, Json.PluginResponse, LongTimeout);
     private static readonly PluginMethod<PluginNameRequest, PluginResponse> Remove = new($"{Kind}.Remove", Json.PluginNameRequest, Json.PluginResponse, LongTimeout);

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Text.Json;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Worker.Shim;
 
@@ -20,18 +19,18 @@ internal sealed class SimulatedShim(TimeProvider time) : IShimCaller
     {
         if (operation != FreezerOperations.Lease)
             return Task.FromResult(request);
-        var next = JsonSerializer.Deserialize(request.Span, FreezerJson.Default.ContainerLease)!;
+        var next = FreezerJson.ContainerLease.Read(request.Span)!;
         if (leases.GetValueOrDefault(next.Volume) is { } before && before.Term == next.Term && before.Until > next.Until)
             next = next with { Until = before.Until };
         leases[next.Volume] = next;
-        return Task.FromResult<ReadOnlyMemory<byte>>(JsonSerializer.SerializeToUtf8Bytes(next, FreezerJson.Default.ContainerLease));
+        return Task.FromResult<ReadOnlyMemory<byte>>(FreezerJson.ContainerLease.Write(next));
     }
 
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> StreamAsync(
         string service, string operation, ReadOnlyMemory<byte> request, [EnumeratorCancellation] CancellationToken stop)
     {
         await Task.Yield();
-        yield return JsonSerializer.SerializeToUtf8Bytes(new(Missing: null), FreezerJson.Default.FreezeReply);
+        yield return FreezerJson.FreezeReply.Write(new(Missing: null));
     }
 
     public IAsyncEnumerable<ShimMessage> ExchangeAsync(string service, string operation, ShimMessage request, CancellationToken stop) =>

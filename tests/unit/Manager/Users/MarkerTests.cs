@@ -1,12 +1,11 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Json.Contracts;
 using Orchestrator.Tests.Unit.Compatibility;
 using Orchestrator.Tests.Unit.Shared.Http;
 
@@ -58,7 +57,7 @@ public sealed partial class MarkerTests
         await scene.AdminAsync("POST", "/services/create", UserScene.Service());
         scene.Run();
         var (state, bank) = (scene.State, scene.State.ServiceIndex.Named("bank_db")!);
-        var spec = Mark(typeof(ServiceSpec), "").Deserialize(ModelJson.TypeInfo<ServiceSpec>())! with
+        var spec = ModelJson.Type<ServiceSpec>().Read(Mark(ModelJson.Contract(typeof(ServiceSpec)), "")!.ToJsonString())! with
         {
             Name = bank.Spec.Name, Labels = bank.Spec.Labels, Mode = bank.Spec.Mode,
         };
@@ -91,24 +90,21 @@ public sealed partial class MarkerTests
     }
 
     /// <summary>The JSON of a value of the type, with a marker in every text. Null for numbers, flags and other values.</summary>
-    private static JsonNode? Mark(Type type, string member)
+    private static JsonNode? Mark(JsonContract contract, string member) => contract switch
     {
-        if (type == typeof(string))
-            return member.EndsWith(".Env", StringComparison.Ordinal) ? $"A=mark-{member}-" : $"mark-{member}-";
-        var contract = ModelJson.Options.GetTypeInfo(Nullable.GetUnderlyingType(type) ?? type);
-        return contract.Kind switch
-        {
-            JsonTypeInfoKind.Enumerable => Mark(contract.ElementType!, member) is { } item ? new JsonArray(item) : null,
-            JsonTypeInfoKind.Dictionary => Mark(contract.ElementType!, member) is { } value ? new JsonObject { ["key"] = value } : null,
-            JsonTypeInfoKind.Object => new JsonObject(
-                from property in contract.Properties
-                where property.Get is not null
-                let inner = Mark(property.PropertyType, $"{type.Name}.{property.Name}") ?? (property.IsRequired ? 0 : null)
-                where inner is not null
-                select KeyValuePair.Create<string, JsonNode?>(property.Name, inner)),
-            _ => null,
-        };
-    }
+        _ when contract.Type == typeof(string) =>
+            member.EndsWith(".Env", StringComparison.Ordinal) ? $"A=mark-{member}-" : $"mark-{member}-",
+        NullableContract nullable => Mark(nullable.Inner, member),
+        StringOrListContract => Mark(ModelJson.Contract(contract.Type), member),
+        ListContract list => Mark(list.Item, member) is { } item ? new JsonArray(item) : null,
+        MapContract map => Mark(map.Item, member) is { } value ? new JsonObject { ["key"] = value } : null,
+        ObjectContract record => new JsonObject(
+            from property in record.Members
+            let inner = Mark(property.Contract, $"{record.Type.Name}.{property.Name}") ?? (property.Is(MemberFacts.Required) ? 0 : null)
+            where inner is not null
+            select KeyValuePair.Create<string, JsonNode?>(property.Name, inner)),
+        _ => null,
+    };
 
     [GeneratedRegex(@"mark-(?<member>\w+\.\w+)-", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Marker();

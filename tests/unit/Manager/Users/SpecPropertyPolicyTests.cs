@@ -1,7 +1,7 @@
-using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Json.Contracts;
 
 namespace Orchestrator.Tests.Unit.Manager.Users;
 
@@ -23,12 +23,11 @@ public sealed class SpecPropertyPolicyTests
     public void The_other_requests_of_deployers_have_only_members_that_were_judged(Type request, string judged) =>
         Assert.Empty(Members(request).Select(member => member.Name).Except(judged.Split(' '), StringComparer.Ordinal));
 
-    private static IEnumerable<JsonPropertyInfo> Members(Type type) =>
-        ModelJson.Options.GetTypeInfo(type).Properties.Where(property => property.Get is not null);
+    private static IReadOnlyList<JsonMember> Members(Type type) => ((ObjectContract)ModelJson.Contract(type)).Members;
 
     private static IEnumerable<string> Undecided(Type type) => Members(type).SelectMany(member =>
     {
-        var held = member.PropertyType is { IsGenericType: true, GenericTypeArguments: [var item] } ? item : member.PropertyType;
+        var held = member.Type is { IsGenericType: true, GenericTypeArguments: [var item] } ? item : member.Type;
         return SpecPropertyPolicy.Find(type, member.Name) switch
         {
             null => [$"{type.Name}.{member.Name}"],

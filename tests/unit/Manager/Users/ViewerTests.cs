@@ -1,9 +1,8 @@
 using System.Text;
-using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Json;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Json.Contracts;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Tests.Unit.Compatibility;
 using static Orchestrator.Tests.Unit.Manager.Users.UserScene;
@@ -82,20 +81,15 @@ public sealed class ViewerTests
         var allowed = RouteList.All().Where(route => ApiUser.Has(Orchestrator.Shared.Model.Users.UserRole.Viewer, route.Permission))
             .Select(route => RouteList.Describe(route).Replace("{name*}", "{name}", StringComparison.Ordinal));
         var (contracts, seen) = (ResponseList.Contracts(), new HashSet<Type>());
-        var shown = allowed.Where(contracts.ContainsKey).SelectMany(route => Shown(contracts[route].Type)).ToList();
+        var shown = allowed.Where(contracts.ContainsKey).SelectMany(route => Shown(contracts[route])).ToList();
         Assert.NotEmpty(shown);
         var suspect = shown.Where(member => words.Any(word => member.Split('.')[1].Contains(word, StringComparison.Ordinal)));
         Assert.Equal("", string.Join(' ', suspect.Except(known, StringComparer.Ordinal)));
 
-        IEnumerable<string> Shown(Type type)
-        {
-            if (!seen.Add(type) || !ModelJson.Options.TryGetTypeInfo(type, out var contract))
-                return [];
-            return contract.Kind != JsonTypeInfoKind.Object
-                ? contract.ElementType is { } item ? Shown(item) : []
-                : [.. contract.Properties.Where(member => member.Get is not null && Confidential.Find(type, member) is null)
-                    .SelectMany(member => HoldsText(member.PropertyType) ? [$"{type.Name}.{member.Name}"] : Shown(member.PropertyType))];
-        }
+        IEnumerable<string> Shown(JsonContract contract) => !seen.Add(contract.Type) ? []
+            : contract is not ObjectContract { Type: var type } record ? contract.Item is { } item ? Shown(item) : []
+            : [.. record.Members.Where(member => member.Contract is not RawJsonContract && Confidential.Find(type, member) is null)
+                .SelectMany(member => HoldsText(member.Type) ? [$"{type.Name}.{member.Name}"] : Shown(member.Contract))];
 
         static bool HoldsText(Type type) =>
             type == typeof(string) || type == typeof(byte[]) || type.GenericTypeArguments is [.., var last] && last == typeof(string);

@@ -92,7 +92,7 @@ public sealed class OwnedVolumeTests : VolumeScene
         Begin(VolumeDataMode.Follow, copies: 1);
         using var stream = new MemoryStream([.. StateSnapshot.Lines(Scene.State).SelectMany(line => line)]);
         var read = await StateSnapshot.ReadAsync(stream, TestContext.Current.CancellationToken);
-        Assert.True(StateJson.Same(Volume, read.Volumes["data"], StateJson.Volume));
+        Assert.True(StateJson.Same(Volume, read.Volumes["data"], StateJson.OwnedVolume));
     }
 
     [Theory]

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using Orchestrator.Cli.Commands;
 using Orchestrator.Lab;
 using Orchestrator.Server.Lab;
@@ -28,8 +27,7 @@ public sealed class LabStateTests
     [Fact]
     public void The_file_holds_all_of_it()
     {
-        var read = JsonSerializer.Deserialize(
-            JsonSerializer.SerializeToUtf8Bytes(State, LabJson.Default.LabState), LabJson.Default.LabState)!;
+        var read = LabJson.LabState.Read(LabJson.LabState.Write(State))!;
         Assert.Equal(State.Hosts[0].Daemon, read.Hosts[0].Daemon);
         Assert.Equal(State.Hosts[0].Holder!.Namespaces, read.Hosts[0].Holder!.Namespaces);
         Assert.Equal(State.Cuts, read.Cuts);

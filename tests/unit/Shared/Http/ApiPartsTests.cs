@@ -127,7 +127,7 @@ public sealed class ApiPartsTests
              "TaskTemplate":{"ContainerSpec":{"Image":"i","Mounts":[{"Type":"npipe","ClusterOptions":{"x":1}}]}},
              "Labels":{"anything":"goes"}}
             """);
-        var found = UnknownProperties.Find(body.RootElement, ModelJson.TypeInfo<ServiceSpec>()).Select(p => p.Where);
+        var found = UnknownProperties.Find(body.RootElement, ModelJson.Contract(typeof(ServiceSpec))).Select(p => p.Where);
         Assert.Equal(["Shiny", "TaskTemplate.ContainerSpec.Mounts[0].ClusterOptions"], found);
     }
 
@@ -138,7 +138,8 @@ public sealed class ApiPartsTests
             {"Image":"i","Shiny":"x","OnBuild":[],"HostConfig":{"SomethingNew":-1,"Links":["a:b"],"Isolation":"default","Runtime":"orch","CpuCount":2,"IOMaximumIOps":1}}
             """);
         var found = UnknownProperties.FindLacking(
-            body.RootElement, ModelJson.TypeInfo<ContainerCreateRequest>(), "HostConfig.Isolation=\"default\"", "HostConfig.CpuCount");
+            body.RootElement, ModelJson.Contract(typeof(ContainerCreateRequest)),
+            "HostConfig.Isolation=\"default\"", "HostConfig.CpuCount");
         Assert.Equal([new("HostConfig.IOMaximumIOps", "orch does not support this yet; leave it out")], found);
     }
 
@@ -148,8 +149,8 @@ public sealed class ApiPartsTests
         using var body = JsonDocument.Parse("""
             {"env":["A=1",null],"Cmd":[null],"Labels":{"a":null},"ExposedPorts":{"80/tcp":null},"HostConfig":{"Mounts":[null],"PortBindings":{"80/tcp":null},"Memory":null}}
             """);
-        var type = ModelJson.TypeInfo<ContainerCreateRequest>();
-        var read = NullItemNormalizer.Fill(body.RootElement, type).Deserialize(type)!;
+        var type = ModelJson.Type<ContainerCreateRequest>();
+        var read = type.Read(NullItemNormalizer.Fill(body.RootElement, type.Contract))!;
         Assert.Equal(["A=1", ""], read.Env);
         Assert.Equal([""], read.Cmd);
         Assert.Equal(("", "", 0), (read.Labels["a"], read.HostConfig!.Mounts[0].Target, read.HostConfig.PortBindings["80/tcp"].Count));

@@ -5,6 +5,7 @@ using Orchestrator.Shared.Http.Json;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Tests.Unit.Compatibility;
 
 namespace Orchestrator.Tests.Unit.Shared.Http;
 
@@ -83,7 +84,7 @@ public sealed class ResponseJsonTests
     public void A_member_without_a_value_is_shown_as_docker_shows_it(object response, string path, string json)
     {
         var contract = ResponseJson.Contract(response.GetType(), ApiVersion.Newest);
-        Assert.Equal(json, At(JsonSerializer.SerializeToElement(response, contract), path));
+        Assert.Equal(json, At(JsonSamples.Write(response, contract), path));
     }
 
     [Theory]
@@ -112,6 +113,6 @@ public sealed class ResponseJsonTests
         var shown = Shown(new ContainerInspect { Id = "c", Config = new() { Image = "busybox" } });
         using var body = JsonDocument.Parse(
             $$"""{"HostConfig":{{shown.GetProperty("HostConfig").GetRawText()}},{{shown.GetProperty("Config").GetRawText()[1..]}}""");
-        Assert.Empty(UnknownProperties.FindLacking(body.RootElement, ModelJson.TypeInfo<ContainerCreateRequest>()));
+        Assert.Empty(UnknownProperties.FindLacking(body.RootElement, ModelJson.Contract(typeof(ContainerCreateRequest))));
     }
 }

@@ -1,11 +1,11 @@
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Json;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Json.Contracts;
 
 namespace Orchestrator.Tests.Unit.Shared.Http;
 
@@ -142,23 +142,23 @@ public sealed class SpecPropertyTests
         string[] ignored = ["ContainerCreateRequest.ArgsEscaped", "ContainerSpec.HealthCheck", "RegistryAuth.email"];
         var problems = new SortedSet<string>(StringComparer.Ordinal);
         foreach (var route in ApiSpec.Routes.Where(r => r.Body is not null && Bodies.ContainsKey(r.ToString())))
-            Missing(ApiSpec.Read(route.Body!), ModelJson.Options.GetTypeInfo(Bodies[route.ToString()]), "", problems, []);
+            Missing(ApiSpec.Read(route.Body!), ModelJson.Contract(Bodies[route.ToString()]), "", problems, []);
         Assert.Equal("", string.Join('\n', problems.Except(ignored)));
     }
 
     private static void Missing(
-        SpecSchema schema, JsonTypeInfo type, string path, SortedSet<string> problems, HashSet<(string?, Type)> seen)
+        SpecSchema schema, JsonContract type, string path, SortedSet<string> problems, HashSet<(string?, Type)> seen)
     {
         if (schema.Name is not null && !seen.Add((schema.Name, type.Type)))
             return;
-        if ((schema.Items ?? schema.Values) is { } item && type.ElementType is { } element)
-            Missing(ApiSpec.Read(item), type.Options.GetTypeInfo(element), path, problems, seen);
-        if (type.Kind != JsonTypeInfoKind.Object)
+        if ((schema.Items ?? schema.Values) is { } item && type.Item is { } element)
+            Missing(ApiSpec.Read(item), element, path, problems, seen);
+        if (type is not ObjectContract record)
             return;
         foreach (var (name, member) in schema.Members)
         {
-            if (type.Properties.FirstOrDefault(p => p.Name == name) is { } known)
-                Missing(ApiSpec.Read(member), type.Options.GetTypeInfo(known.PropertyType), $"{path}.{name}", problems, seen);
+            if (record.Members.FirstOrDefault(p => p.Name == name) is { } known)
+                Missing(ApiSpec.Read(member), known.Contract, $"{path}.{name}", problems, seen);
             else if (!PropertyRules.For(type.Type, ApiVersion.Newest).Named.ContainsKey(name))
                 problems.Add($"{type.Type.Name}.{name}");
         }
@@ -172,16 +172,16 @@ public sealed class SpecPropertyTests
             return; // documented as an object, but Docker writes docker.volumedriver/1.0
         if (schema.Name is not null && !seen.Add((schema.Name, type)))
             return;
-        var contract = ResponseJson.Contract(type, ApiVersion.Newest);
+        var contract = type == typeof(TimeSpan) ? new NanosecondsContract() : ResponseJson.Contract(type, ApiVersion.Newest);
         if (!Fits(schema, contract))
         {
             problems.Add($"{path} is documented as {schema.Type}, not {type.Name}");
             return;
         }
 
-        if ((schema.Items ?? schema.Values) is { } item && contract.ElementType is { } element)
+        if ((schema.Items ?? schema.Values) is { } item && contract.Item?.Type is { } element)
             Compare(ApiSpec.Read(item), element, $"{path}[]", problems, seen);
-        if (contract.Kind != JsonTypeInfoKind.Object)
+        if (contract is not ObjectContract record)
             return;
         var rules = PropertyRules.For(type, ApiVersion.Newest).Named;
         foreach (var (name, member) in schema.Members)
@@ -189,12 +189,12 @@ public sealed class SpecPropertyTests
             var memberPath = $"{type.Name}.{name}";
             if (NeverShown.Contains(memberPath) || (rules.TryGetValue(name, out var shown) && shown is null))
                 continue;
-            if (contract.Properties.FirstOrDefault(p => p.Name == name) is not { } known)
+            if (record.Members.FirstOrDefault(p => p.Name == name) is not { } known)
                 problems.Add($"{memberPath} is missing");
-            else if (known.CustomConverter is ResponseJson.ConstantConverter)
-                CompareConstant(ApiSpec.Read(member), JsonDocument.Parse((string)known.Get!(contract)!).RootElement, memberPath, problems);
+            else if (known.Contract is RawJsonContract)
+                CompareConstant(ApiSpec.Read(member), JsonElement.Parse((string)known.GetValue(contract)!), memberPath, problems);
             else
-                Compare(ApiSpec.Read(member), known.PropertyType, memberPath, problems, seen);
+                Compare(ApiSpec.Read(member), Nullable.GetUnderlyingType(known.Type) ?? known.Type, memberPath, problems, seen);
         }
     }
 
@@ -213,13 +213,13 @@ public sealed class SpecPropertyTests
             problems.Add($"{memberPath} is documented as {schema.Type}, not {value}");
     }
 
-    private static bool Fits(SpecSchema schema, JsonTypeInfo contract)
+    private static bool Fits(SpecSchema schema, JsonContract contract)
     {
         var type = Nullable.GetUnderlyingType(contract.Type) ?? contract.Type;
         return schema.Type switch
         {
-            "array" => contract.Kind == JsonTypeInfoKind.Enumerable || type == typeof(IReadOnlyList<string>),
-            "object" => contract.Kind is JsonTypeInfoKind.Object or JsonTypeInfoKind.Dictionary,
+            "array" => contract is ListContract,
+            "object" => contract is ObjectContract or MapContract,
             "boolean" => type == typeof(bool),
             "integer" => type == typeof(TimeSpan) || (type.IsPrimitive && type != typeof(bool)),
             "number" => type.IsPrimitive && type != typeof(bool),

@@ -1,6 +1,7 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Json.Contracts;
 
 namespace Orchestrator.Tests.Unit.Shared.Http;
 
@@ -38,7 +39,7 @@ public sealed class SpecShapeTests
     {
         var known = ApiSpec.Definition(definition).Members.Keys;
         Assert.NotEmpty(known);
-        var written = ModelJson.Options.GetTypeInfo(type).Properties.Select(p => p.Name);
+        var written = ((ObjectContract)ModelJson.Contract(type)).Members.Select(p => p.Name);
         Assert.Empty(written.Except(known).Except(ours.Split(' ')));
     }
 }

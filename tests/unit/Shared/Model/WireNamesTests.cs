@@ -31,7 +31,7 @@ public sealed class WireNamesTests
     [InlineData("{}")]
     public void A_stored_update_status_is_written_as_it_was_read(string json) =>
         Assert.Equal(
-            json, JsonSerializer.Serialize(JsonSerializer.Deserialize(json, ModelJson.TypeInfo<UpdateStatus>()), ModelJson.Options));
+            json, ModelJson.Type<UpdateStatus>().WriteText(ModelJson.Type<UpdateStatus>().Read(json)!));
 
     private static void AssertNames<T>(string expected, Func<T, string> toName) where T : struct, Enum
     {
@@ -40,5 +40,5 @@ public sealed class WireNamesTests
     }
 
     private static string JsonNames<T>() where T : struct, Enum =>
-        string.Join(' ', Enum.GetValues<T>().Select(value => JsonSerializer.SerializeToElement(value, ModelJson.Options).GetString()));
+        string.Join(' ', Enum.GetValues<T>().Select(value => JsonElement.Parse(ModelJson.Write(value)).GetString()));
 }

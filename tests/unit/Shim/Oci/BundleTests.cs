@@ -50,7 +50,7 @@ public sealed class BundleTests
     [Fact]
     public void The_example_of_spec_can_be_run()
     {
-        var json = System.Text.Json.JsonSerializer.Serialize(SpecFile.Example, OciJson.Default.OciSpec);
+        var json = OciJson.OciSpec.WriteText(SpecFile.Example);
         Assert.Equal(["sh"], Read(json).Process.Args);
     }
 }

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Content;
 
@@ -10,8 +9,8 @@ public sealed class ForeignDocumentTests
     [Fact]
     public void Null_is_an_empty_list()
     {
-        Assert.Empty(JsonSerializer.Deserialize("""{"rootfs": {"diff_ids": null}}""", ImageJson.Default.ImageDocument)!.Rootfs.DiffIds);
-        Assert.Empty(JsonSerializer.Deserialize("""{"layers": null}""", OciContentJson.Default.OciManifest)!.Layers);
+        Assert.Empty(ImageJson.ImageDocument.Read("""{"rootfs": {"diff_ids": null}}""")!.Rootfs.DiffIds);
+        Assert.Empty(OciContentJson.OciManifest.Read("""{"layers": null}""")!.Layers);
     }
 
     [Theory]

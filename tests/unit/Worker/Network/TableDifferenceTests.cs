@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
-using System.Text.Json;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
@@ -72,8 +71,8 @@ public sealed class TableDifferenceTests
         for (var step = 0; step < Steps; step++)
         {
             (services, containers) = (Change(services, () => new(Network(), Name(), Addresses())), Change(containers, Container));
-            var sent = JsonSerializer.Serialize(names.Update(services, containers, hosts), NetworkWireJson.Default.DnsChanges);
-            var changes = JsonSerializer.Deserialize(sent, NetworkWireJson.Default.DnsChanges)!;
+            var sent = NetworkWireJson.DnsChanges.WriteText(names.Update(services, containers, hosts));
+            var changes = NetworkWireJson.DnsChanges.Read(sent)!;
             index = index.After(changes)!;
             Assert.Null(index.After(changes));
             var complete = new NameIndex(ResolverPlan.Names(new() { Version = 1, Names = services }, containers, hosts));
@@ -114,7 +113,7 @@ public sealed class TableDifferenceTests
             folder.Delete(recursive: true);
         }
 
-        static string Json(ServiceTable? table) => JsonSerializer.Serialize(table!, NetworkJson.Default.ServiceTable);
+        static string Json(ServiceTable? table) => NetworkJson.ServiceTable.WriteText(table!);
     }
 
     [Fact]

@@ -7,7 +7,7 @@ namespace Orchestrator.Tests.Unit.Worker.Plugins;
 public sealed class PluginCallerTests
 {
     private static readonly PluginMethod<NoRequest, PluginResponse> Method = new(
-        "Driver.Do", PluginJson.Default.NoRequest, PluginJson.Default.PluginResponse, TimeSpan.FromSeconds(10));
+        "Driver.Do", PluginJson.NoRequest, PluginJson.PluginResponse, TimeSpan.FromSeconds(10));
 
     [Fact]
     public async Task A_plugin_that_closes_each_connection_after_a_moment_can_be_called_again_at_once()

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Text.Json;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Worker.Shim;
@@ -80,7 +79,7 @@ public sealed class ShimRuntimeTests
         {
             var (expected, reply) = Left.Dequeue();
             Assert.Equal(expected, operation);
-            return JsonSerializer.SerializeToUtf8Bytes(reply(), RuntimeJson.Default.RuntimeReply);
+            return RuntimeJson.RuntimeReply.Write(reply());
         }
     }
 }

@@ -1,6 +1,6 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Manager.Raft.Storage.Keys;
 
@@ -19,7 +19,7 @@ internal sealed class JournalKeyFile(string directory, Action<string> syncDirect
         {
             if ((File.GetUnixFileMode(Path) & ~(UnixFileMode.UserRead | UnixFileMode.UserWrite)) != UnixFileMode.None)
                 throw new JournalException($"{Path} holds the journal's keys, but other users can read it: run chmod 600 on it, and assume that the keys are known");
-            return JsonSerializer.Deserialize(File.ReadAllBytes(Path), JournalKeysJson.Default.StoredKeys) is { Keys: { } keys } stored
+            return JournalKeysJson.StoredKeys.Read(File.ReadAllBytes(Path)) is { Keys: { } keys } stored
                 && keys.All(k => k is { Wrap: not null, Key: not null })
                 ? stored : throw new JournalException($"{Path} is not a valid file of journal keys: restore it from a backup");
         }
@@ -34,7 +34,7 @@ internal sealed class JournalKeyFile(string directory, Action<string> syncDirect
     {
         try
         {
-            AtomicFile.Replace(Path, JsonSerializer.SerializeToUtf8Bytes(keys, JournalKeysJson.Default.StoredKeys), AtomicFile.OwnerOnly);
+            AtomicFile.Replace(Path, JournalKeysJson.StoredKeys.Write(keys), AtomicFile.OwnerOnly);
             syncDirectory(directory);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -57,6 +57,5 @@ internal sealed record StoredKey(uint Number, DateTimeOffset Created, string Wra
     public override string ToString() => $"journal key {Number}";
 }
 
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, WriteIndented = true)]
-[JsonSerializable(typeof(StoredKeys))]
-internal sealed partial class JournalKeysJson : JsonSerializerContext;
+[JsonTypes(typeof(StoredKeys), Options = JsonOptions.Indent)]
+internal static partial class JournalKeysJson;

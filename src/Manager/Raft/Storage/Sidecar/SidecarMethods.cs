@@ -1,4 +1,4 @@
-using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Rpc;
 
 namespace Orchestrator.Manager.Raft.Storage.Sidecar;
@@ -20,7 +20,7 @@ internal static class SidecarMethods
     /// Locks the journal against other daemons and reads it. A transaction from before this call is complete by now, or never will be.
     /// </summary>
     internal static readonly RpcMethod<SidecarJournalRequest, ReadOnlyMemory<byte>> Open =
-        new(RpcKind.ServerStreaming, Service, "Open", new JsonCodec<SidecarJournalRequest>(SidecarJson.Default.SidecarJournalRequest),
+        new(RpcKind.ServerStreaming, Service, "Open", new JsonCodec<SidecarJournalRequest>(SidecarJson.SidecarJournalRequest),
             BytesCodec.Instance)
         {
             MaxMessageBytes = MaxMessageBytes,
@@ -32,12 +32,12 @@ internal static class SidecarMethods
 
     /// <summary>Returns a chunk's bytes. <c>NotFound</c> means that there is no such chunk, and does not close the journal.</summary>
     internal static readonly RpcMethod<SidecarChunkRequest, ReadOnlyMemory<byte>> ReadChunk =
-        new(RpcKind.Unary, Service, "ReadPiece", new JsonCodec<SidecarChunkRequest>(SidecarJson.Default.SidecarChunkRequest),
+        new(RpcKind.Unary, Service, "ReadPiece", new JsonCodec<SidecarChunkRequest>(SidecarJson.SidecarChunkRequest),
             BytesCodec.Instance);
 
     /// <summary>Deletes the journal, which must not be open.</summary>
     internal static readonly RpcMethod<SidecarJournalRequest, ReadOnlyMemory<byte>> Erase =
-        new(RpcKind.Unary, Service, "Erase", new JsonCodec<SidecarJournalRequest>(SidecarJson.Default.SidecarJournalRequest),
+        new(RpcKind.Unary, Service, "Erase", new JsonCodec<SidecarJournalRequest>(SidecarJson.SidecarJournalRequest),
             BytesCodec.Instance);
 }
 
@@ -52,7 +52,5 @@ internal sealed record SidecarJournalRequest(string Server, string PersistenceId
 /// <summary>A manager's request to its journal sidecar for one chunk of a snapshot.</summary>
 internal sealed record SidecarChunkRequest(long Series, int Number);
 
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
-[JsonSerializable(typeof(SidecarJournalRequest))]
-[JsonSerializable(typeof(SidecarChunkRequest))]
-internal sealed partial class SidecarJson : JsonSerializerContext;
+[JsonTypes(typeof(SidecarJournalRequest), typeof(SidecarChunkRequest))]
+internal static partial class SidecarJson;

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Orchestrator.Cli.Commands.Containers;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Json.Contracts;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Containers;
 
@@ -50,12 +51,8 @@ public sealed class ExecTextTests
                 Id = "e", Running = running, ExitCode = code, ProcessConfig = new() { Entrypoint = "Running", Arguments = ["ExitCode"] },
             };
             Assert.Equal((running, code), ExecJson.State(ModelJson.Write(inspected)));
-            Assert.Equal(
-                (running, code),
-                ExecJson.State(
-                    JsonSerializer.SerializeToUtf8Bytes(
-                        inspected, (System.Text.Json.Serialization.Metadata.JsonTypeInfo<ExecInspect>)ModelJson.Indented.GetTypeInfo(
-                            typeof(ExecInspect)))));
+            var indented = JsonContext.For(ModelJson.Options | JsonOptions.Indent);
+            Assert.Equal((running, code), ExecJson.State(indented.Write(ModelJson.Contract(typeof(ExecInspect)), inspected)));
         }
     }
 

@@ -1,11 +1,12 @@
 using System.Buffers;
 
-namespace Orchestrator.Shared.Rpc;
+namespace Orchestrator.Shared.Streams;
 
 /// <summary>A pooled buffer that grows. What has been written to it can still be changed.</summary>
-internal sealed class PooledBuffer : IBufferWriter<byte>, IDisposable
+/// <remarks>The pool gets its arrays back cleared, because messages can hold secrets.</remarks>
+internal sealed class PooledBuffer(int initialBytes = 512) : IBufferWriter<byte>, IDisposable
 {
-    private byte[] bytes = ArrayPool<byte>.Shared.Rent(512);
+    private byte[] bytes = ArrayPool<byte>.Shared.Rent(initialBytes);
     private int written;
 
     internal Span<byte> Written => bytes.AsSpan(0, written);
@@ -30,8 +31,8 @@ internal sealed class PooledBuffer : IBufferWriter<byte>, IDisposable
 
     public void Dispose()
     {
-        ArrayPool<byte>.Shared.Return(bytes);
-        bytes = [];
+        Replace([]);
+        written = 0;
     }
 
     private void Reserve(int sizeHint)
@@ -41,7 +42,13 @@ internal sealed class PooledBuffer : IBufferWriter<byte>, IDisposable
             return;
         var larger = ArrayPool<byte>.Shared.Rent(Math.Max(need, bytes.Length * 2));
         Written.CopyTo(larger);
+        Replace(larger);
+    }
+
+    private void Replace(byte[] next)
+    {
+        Written.Clear();
         ArrayPool<byte>.Shared.Return(bytes);
-        bytes = larger;
+        bytes = next;
     }
 }
