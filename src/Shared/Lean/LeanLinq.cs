@@ -65,6 +65,76 @@ public static class LeanLinq
         yield return last;
     }
 
+    public static IEnumerable<T> Prepend<T>(this IEnumerable<T> source, T first)
+    {
+        yield return first;
+        foreach (var item in source)
+            yield return item;
+    }
+
+    public static IEnumerable<T> Skip<T>(this IEnumerable<T> source, int count)
+    {
+        if (source is IList<T> list)
+        {
+            for (var index = Math.Max(count, 0); index < list.Count; index++)
+                yield return list[index];
+            yield break;
+        }
+
+        foreach (var item in source)
+        {
+            if (count > 0)
+                count--;
+            else
+                yield return item;
+        }
+    }
+
+    /// <summary>Reads no item beyond the last that it returns.</summary>
+    public static IEnumerable<T> Take<T>(this IEnumerable<T> source, int count)
+    {
+        if (count <= 0)
+            yield break;
+        foreach (var item in source)
+        {
+            yield return item;
+            if (--count == 0)
+                yield break;
+        }
+    }
+
+    public static IEnumerable<T> Distinct<T>(this IEnumerable<T> source, IEqualityComparer<T>? comparer = null)
+    {
+        var seen = new HashSet<T>(comparer);
+        foreach (var item in source)
+        {
+            if (seen.Add(item))
+                yield return item;
+        }
+    }
+
+    public static IEnumerable<IGrouping<TKey, T>> GroupBy<T, TKey>(
+        this IEnumerable<T> source, Func<T, TKey> key, IEqualityComparer<TKey>? comparer = null)
+    {
+        foreach (var group in source.ToLookup(key, comparer))
+            yield return group;
+    }
+
+#pragma warning disable IDE0028, IDE0305, IDE0306 // the compiler turns a collection expression into a call of System.Linq
+    public static List<T> ToList<T>(this IEnumerable<T> source) => new(source);
+
+    public static T[] ToArray<T>(this IEnumerable<T> source)
+    {
+        if (source is not ICollection<T> items)
+            return new List<T>(source).ToArray();
+        var array = new T[items.Count];
+        items.CopyTo(array, 0);
+        return array;
+    }
+#pragma warning restore IDE0028, IDE0305, IDE0306
+
+    public static T[] ToArray<T>(this ImmutableArray<T> source) => new ReadOnlySpan<T>(Unwrap(source)).ToArray();
+
     private static T[] Unwrap<T>(ImmutableArray<T> source) => System.Runtime.InteropServices.ImmutableCollectionsMarshal.AsArray(source)
         ?? throw new InvalidOperationException("the immutable array is not initialized");
 }
