@@ -68,6 +68,14 @@ public sealed partial class NftBatch
         Begin($"change nft map {table} {map}", 12, Create);
         batch.Attribute(2, map);
         using (batch.Open(3, flagged: true))
+            WriteDataElement(key, value);
+        batch.End();
+    }
+
+    public void DeleteDataElement(string map, ReadOnlySpan<byte> key) => Element(14, NetlinkFlags.Request, map, key, goTo: null);
+
+    private void WriteDataElement(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
         using (batch.Open(1, flagged: true))
         {
             using (batch.Open(1, flagged: true))
@@ -75,9 +83,5 @@ public sealed partial class NftBatch
             using (batch.Open(2, flagged: true))
                 batch.Attribute(1, value);
         }
-
-        batch.End();
     }
-
-    public void DeleteDataElement(string map, ReadOnlySpan<byte> key) => Element(14, NetlinkFlags.Request, map, key, goTo: null);
 }

@@ -24,9 +24,6 @@ public enum NftFamily : byte
 public sealed partial class NftBatch(string table, NftFamily family = NftFamily.Ipv4)
 {
     private const ushort Subsystem = 10 << 8;
-    private const string AnonymousMap = "__map%d";
-    private const uint SetAnonymous = 1;
-    private const uint SetConstant = 2;
     private const uint SetMap = 8;
     private const uint SetTimeout = 0x10;
     private const uint SetDynamic = 0x20;
@@ -204,68 +201,6 @@ public sealed partial class NftBatch(string table, NftFamily family = NftFamily.
 
     public void DeleteAddressElement(string set, IPAddress address) =>
         Element(14, NetlinkFlags.Request, set, address.GetAddressBytes(), goTo: null);
-
-    /// <summary>Appends a rule that sends connections to the addresses in turn, over an anonymous map of its own.</summary>
-    public void AddBalanceRule(string chain, IReadOnlyList<IPAddress> addresses, int? port, Action<NftExpressions>? match = null)
-    {
-        var id = AddBalanceMap(chain, TypeOf(Addresses), [.. addresses.Select(address => address.GetAddressBytes())]);
-        AddRule(chain, rule =>
-        {
-            match?.Invoke(rule);
-            rule.BalanceTo(AnonymousMap, id, addresses.Count, port);
-        });
-    }
-
-    /// <summary>The same for destinations whose ports differ.</summary>
-    public void AddBalanceRule(string chain, IReadOnlyList<IPEndPoint> destinations, Action<NftExpressions>? match)
-    {
-        // Each part of a concatenation takes 6 bits of the type, and whole words of the value.
-        var id = AddBalanceMap(
-            chain, (TypeOf(Addresses) << 6) | TypePort,
-            [.. destinations.Select(byte[] (to) => [.. to.Address.GetAddressBytes(), (byte)(to.Port >> 8), (byte)to.Port, 0, 0])]);
-        AddRule(chain, rule =>
-        {
-            match?.Invoke(rule);
-            rule.BalanceToEndpoints(AnonymousMap, id, destinations.Count);
-        });
-    }
-
-    /// <summary>Adds a map from the numbers 0, 1, … to the values, which have one length. Returns its id in this batch.</summary>
-    private uint AddBalanceMap(string chain, uint type, byte[][] values)
-    {
-        var id = ++maps;
-        Begin($"add nft map for {table} {chain}", 9, Create);
-        batch.Attribute(2, AnonymousMap);
-        batch.AttributeBig32(3, SetAnonymous | SetConstant | SetMap);
-        batch.AttributeBig32(4, TypeInteger);
-        batch.AttributeBig32(5, 4);
-        batch.AttributeBig32(6, type);
-        batch.AttributeBig32(7, (uint)values[0].Length);
-        batch.AttributeBig32(10, id);
-        // libnftnl's user data: key byte order (type 0, length 4) is host order (1). Without it nft(8) shows the keys byte-swapped.
-        batch.Attribute(13, [0, 4, 1, 0, 0, 0]);
-        batch.End();
-
-        Begin($"fill nft map of {table} {chain}", 12, Create);
-        batch.Attribute(2, AnonymousMap);
-        batch.AttributeBig32(4, id);
-        using (batch.Open(3, flagged: true))
-        {
-            for (var i = 0; i < values.Length; i++)
-            {
-                using (batch.Open(1, flagged: true))
-                {
-                    using (batch.Open(1, flagged: true))
-                        batch.Attribute(1, BitConverter.GetBytes((uint)i));
-                    using (batch.Open(2, flagged: true))
-                        batch.Attribute(1, values[i]);
-                }
-            }
-        }
-
-        batch.End();
-        return id;
-    }
 
     private static uint TypeOf(AddressFamily addresses) => addresses == AddressFamily.InterNetworkV6 ? TypeIpv6 : TypeIpv4;
 

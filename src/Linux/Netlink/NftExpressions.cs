@@ -173,9 +173,10 @@ public readonly partial struct NftExpressions(NetlinkBatch batch, AddressFamily 
         }
     }
 
-    /// <summary>Sends the connection to the map's next address in turn. The map must be created in the same batch.</summary>
+    /// <summary>Sends the connection to the map's next address in turn.</summary>
+    /// <param name="mapId">The id of an anonymous map in the same batch.</param>
     /// <param name="port">Null: unchanged.</param>
-    public void BalanceTo(string map, uint mapId, int count, int? port)
+    public void BalanceTo(string map, uint? mapId, int count, int? port)
     {
         TakeNext(map, mapId, count);
         DestinationNat(port);
@@ -242,7 +243,7 @@ public readonly partial struct NftExpressions(NetlinkBatch batch, AddressFamily 
         }
     }
 
-    private void TakeNext(string map, uint mapId, int count)
+    private void TakeNext(string map, uint? mapId, int count)
     {
         using (Expression("numgen"))
         {
@@ -257,7 +258,8 @@ public readonly partial struct NftExpressions(NetlinkBatch batch, AddressFamily 
             batch.Attribute(1, map);
             batch.AttributeBig32(2, Register);
             batch.AttributeBig32(3, Register);
-            batch.AttributeBig32(4, mapId);
+            if (mapId is { } id)
+                batch.AttributeBig32(4, id);
         }
     }
 

@@ -45,6 +45,9 @@ public sealed record SandboxRequest
     /// <summary>The stack whose names it finds before those of others; null: none.</summary>
     public string? Stack { get; init; }
 
+    /// <summary>The id of the task's service; null: none, or an earlier release has started the container.</summary>
+    public string? Service { get; init; }
+
     /// <summary>The containers whose ports it may reach also where their network separates containers.</summary>
     public ImmutableArray<LinkTarget> LinkTargets { get => field.IsDefault ? [] : field; init; } = [];
 }

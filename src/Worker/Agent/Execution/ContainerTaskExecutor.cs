@@ -35,6 +35,7 @@ internal sealed class ContainerTaskExecutor(
     private readonly ConcurrentDictionary<string, Shared.Model.Network> missing = new(StringComparer.Ordinal);
 
     private readonly TaskCompletionSource payloadsKnown = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly OverlayConverter overlay = new();
     private ConvertedEndpoints endpoints = ConvertedEndpoints.Empty;
     private volatile NodePayloads payloads = NodePayloads.None;
 
@@ -59,8 +60,7 @@ internal sealed class ContainerTaskExecutor(
             containers.RestoreFiles(found.Id, await FilesAsync(task, stop));
     }
 
-    public Task ApplyOverlayAsync(OverlayTable table, CancellationToken stop) =>
-        networks.ApplyTunnelsAsync(NetworkTables.From(table), stop);
+    public Task ApplyOverlayAsync(OverlayTable table, CancellationToken stop) => networks.ApplyTunnelsAsync(overlay.Convert(table), stop);
 
     public async Task EnsureNetworksAsync(IReadOnlyList<Shared.Model.Network> all, CancellationToken stop)
     {

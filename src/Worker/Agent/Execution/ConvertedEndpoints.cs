@@ -3,7 +3,6 @@ using System.Net;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Network;
-using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Agent.Execution;
 
@@ -20,11 +19,11 @@ internal sealed record ConvertedEndpoints
 
     private ulong Version { get; init; }
 
-    private Converted<PublishedEndpoint, PublishedPort?> Ports { get; init; } = new([], []);
+    private ConvertedList<PublishedEndpoint, PublishedPort?> Ports { get; init; } = new([], []);
 
-    private Converted<NamedEndpoint, ServiceName> Names { get; init; } = new([], []);
+    private ConvertedList<NamedEndpoint, ServiceName> Names { get; init; } = new([], []);
 
-    private Converted<VirtualEndpoint, VirtualAddress?> Addresses { get; init; } = new([], []);
+    private ConvertedList<VirtualEndpoint, VirtualAddress?> Addresses { get; init; } = new([], []);
 
     internal ConvertedEndpoints After(EndpointTable table)
     {
@@ -70,12 +69,10 @@ internal sealed record ConvertedEndpoints
     internal ServiceTable ToServiceTable(ulong epoch) => new()
     {
         Version = epoch + Version,
-        Ports = Ports.Entries.Any(port => port.UntilVersion is not null) ? JoinTargets() : Present(Ports.Results),
+        Ports = Ports.Entries.Any(port => port.UntilVersion is not null) ? JoinTargets() : Ports.Present!,
         Names = Names.Results,
-        VirtualAddresses = Present(Addresses.Results),
+        VirtualAddresses = Addresses.Present!,
     };
-
-    private static ImmutableArray<T> Present<T>(ImmutableArray<T?> results) where T : class => results.RemoveAll(one => one is null)!;
 
     /// <summary>During an update a port has an entry for its present target, and one for each former target.</summary>
     private ImmutableArray<PublishedPort> JoinTargets() =>
@@ -95,14 +92,4 @@ internal sealed record ConvertedEndpoints
                select target.TargetPort == targets[0].TargetPort ? backend : backend with { TargetPort = target.TargetPort },
         ],
     };
-
-    /// <summary>One list of the table, with one result for each entry.</summary>
-    private sealed record Converted<T, TResult>(ImmutableArray<T> Entries, ImmutableArray<TResult> Results) where T : class
-    {
-        internal Converted<T, TResult> After(IReadOnlyList<T> list, Func<T, TResult> convert)
-        {
-            var entries = list.ToImmutableArray();
-            return new(entries, ListDiff<T>.Apply(new ListDiff<T>(Entries, entries).Splices, Results, convert));
-        }
-    }
 }

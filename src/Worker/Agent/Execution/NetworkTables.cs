@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Model.Formats;
@@ -23,7 +24,8 @@ internal static class NetworkTables
         Mtu = NetworkMtu.FromOptions(network.Options),
     };
 
-    internal static TunnelTable From(OverlayTable table) => new()
+    /// <param name="endpoints">The table's, converted.</param>
+    internal static TunnelTable From(OverlayTable table, ImmutableArray<TunnelEndpoint> endpoints) => new()
     {
         Local = table.Address.Length == 0 ? null : IPAddress.Parse(table.Address),
         MaxMtu = table.Mtu,
@@ -41,16 +43,14 @@ internal static class NetworkTables
             }),
         ],
         Keys = [.. table.Keys.SelectMany(k => Read([k.Peer]), (key, peer) => new TunnelPeerKey(peer, key.Key))],
-        Endpoints =
-        [
-            .. table.Endpoints.SelectMany(
-                e => Read([e.Address])
-                    .Zip(Read([e.Peer]), (address, peer) => new Network.Overlay.TunnelEndpoint(e.NetworkId.Value, address, peer)
-                    {
-                        Ipv4 = AddressText.TryRead(e.Ipv4, out var same) ? same : null,
-                    })),
-        ],
+        Endpoints = endpoints,
     };
+
+    /// <summary>Null if an address is invalid.</summary>
+    internal static TunnelEndpoint? From(RemoteEndpoint remote) =>
+        AddressText.TryRead(remote.Address, out var address) && AddressText.TryRead(remote.Peer, out var peer)
+            ? new(remote.NetworkId.Value, address, peer) { Ipv4 = AddressText.TryRead(remote.Ipv4, out var same) ? same : null }
+            : null;
 
     internal static PortProtocol From(string protocol) =>
         protocol switch { "udp" => PortProtocol.Udp, "sctp" => PortProtocol.Sctp, _ => PortProtocol.Tcp };

@@ -156,6 +156,7 @@ internal sealed class RunResources(
                 HostPorts = ContainerNetworkPlan.PreferPreviousPorts(plan.Ports, recorded.State.Ports),
                 IsTask = ContainerNetworks.IsTask(container.Config),
                 Stack = container.Config.Labels.GetValueOrDefault(StackSpec.NamespaceLabel),
+                Service = container.Config.Labels.GetValueOrDefault(TaskLabels.ServiceId),
                 LinkTargets = launch.LinkTargets,
                 DnsServers = [.. host.Dns],
                 DnsSearch = [.. host.DnsSearch],

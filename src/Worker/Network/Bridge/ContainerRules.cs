@@ -11,9 +11,8 @@ namespace Orchestrator.Worker.Network.Bridge;
 /// <summary>A change of the rules for virtual addresses in one container.</summary>
 /// <param name="Namespace">Closed after the change.</param>
 /// <param name="Actual">The addresses in the rules now; null: unknown.</param>
-/// <param name="Rotation">See <see cref="VirtualRules.Change"/>.</param>
 internal sealed record VirtualRulesChange(
-    SafeFileHandle Namespace, ImmutableArray<VirtualAddress>? Actual, ImmutableArray<VirtualAddress> Desired, int Rotation);
+    SafeFileHandle Namespace, ImmutableArray<VirtualAddress>? Actual, ImmutableArray<VirtualAddress> Desired);
 
 /// <summary>The connections of one container that may be waiting for backends that died.</summary>
 internal sealed record UnrepliedConnections(SafeFileHandle Namespace, ImmutableArray<IPAddress> Backends);
@@ -64,8 +63,8 @@ internal sealed class ContainerRules : IDisposable
     {
         var gone = VirtualRulesPlan.Lost(container.Actual ?? [], container.Desired);
         // A program in the container may have changed the rules. Then all of them are written again.
-        if (netfilter.TryExecute(VirtualRules.Change(family, container.Actual, container.Desired, container.Rotation)) is not null)
-            netfilter.Execute(VirtualRules.Change(family, actual: null, container.Desired, container.Rotation));
+        if (netfilter.TryExecute(VirtualRules.Change(family, container.Actual, container.Desired)) is not null)
+            netfilter.Execute(VirtualRules.Change(family, actual: null, container.Desired));
         else if (!container.Desired.IsEmpty)
             gone = VirtualRules.WithDatagrams(netfilter, gone);
         foreach (var lost in Conntrack.Known(netfilter, gone))

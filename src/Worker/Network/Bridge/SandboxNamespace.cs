@@ -227,12 +227,12 @@ internal sealed class SandboxNamespace : IDisposable
     }
 
     /// <summary>Writes the first rules for virtual addresses. Only for a namespace from <see cref="Create"/>.</summary>
-    internal void AddVirtualAddresses(ImmutableArray<VirtualAddress> addresses, int next)
+    internal void AddVirtualAddresses(ImmutableArray<VirtualAddress> addresses)
     {
         foreach (var family in IpFamilies.Both)
         {
             if (VirtualRulesPlan.InFamily(addresses, family) is { IsEmpty: false } own)
-                netfilter!.Execute(VirtualRules.Change(family, actual: [], own, next));
+                netfilter!.Execute(VirtualRules.Change(family, actual: [], own));
         }
     }
 

@@ -11,7 +11,7 @@ namespace Orchestrator.Worker.Network.Bridge;
 /// host, so that the task sees the client's address and answers directly, on this host or another. A connection keeps its backend when the
 /// rules change.
 /// <code>
-/// output      destination -> chain of the address, which picks a backend and rewrites the destination, or refuses
+/// output      destination -> chain of the address, which picks a backend from its map and rewrites the destination, or refuses
 /// replies     drops the first refusal of a backend, if the address has others. See <see cref="OutlierRules.WriteRefusals"/>
 /// datagrams   records the backends that get UDP or ICMP. See <see cref="WithDatagrams"/>
 /// </code>
@@ -28,15 +28,15 @@ internal static class VirtualRules
 
     /// <summary>Changes the rules of a family in one transaction. A namespace without virtual addresses of it has no table.</summary>
     /// <param name="actual">The addresses in the rules now; null: unknown.</param>
-    /// <param name="rotation">Differs between containers on a network, so that each begins with another backend.</param>
+    /// <param name="desired">Both lists have their backends in the order of <see cref="BackendOrderPlan"/>.</param>
     internal static NetlinkBatch Change(
-        AddressFamily family, ImmutableArray<VirtualAddress>? actual, ImmutableArray<VirtualAddress> desired, int rotation)
+        AddressFamily family, ImmutableArray<VirtualAddress>? actual, ImmutableArray<VirtualAddress> desired)
     {
         var batch = new NftBatch(Table, family);
         if (actual is { IsEmpty: false } existing && !desired.IsEmpty)
         {
             (existing, desired) = VirtualRulesPlan.WithoutCommon(existing, desired);
-            Write(batch, VirtualRulesPlan.Diff(existing, desired), rotation);
+            Write(batch, VirtualRulesPlan.Diff(existing, desired));
             foreach (var address in Several(existing).Except(Several(desired)))
                 batch.DeleteAddressElement(Shared, address);
             foreach (var address in Several(desired).Except(Several(existing)))
@@ -57,7 +57,7 @@ internal static class VirtualRules
             batch.AddAddressMap(Addresses);
             batch.AddBaseChain("output", "nat", NftHook.Output, -100);
             batch.AddRule("output", rule => rule.DestinationVerdict(Addresses));
-            Write(batch, new([], [], desired), rotation);
+            Write(batch, new([], [], desired));
             batch.AddAddressSet(Shared);
             batch.AddDynamicAddressPortSet(OutlierRules.Refused, TimeSpan.FromSeconds(30));
             foreach (var address in Several(desired))
@@ -101,30 +101,55 @@ internal static class VirtualRules
     private static IEnumerable<IPAddress> Several(ImmutableArray<VirtualAddress> addresses) =>
         addresses.Where(address => address.Backends.Length > 1).Select(address => address.Address).Distinct();
 
-    private static void Write(NftBatch batch, VirtualRulesPlan plan, int rotation)
+    private static void Write(NftBatch batch, VirtualRulesPlan plan)
     {
         foreach (var address in plan.Gone)
         {
-            batch.DeleteAddressElement(Addresses, address);
-            batch.FlushChain(Chain(address));
-            batch.DeleteChain(Chain(address));
+            batch.DeleteAddressElement(Addresses, address.Address);
+            batch.FlushChain(Chain(address.Address));
+            batch.DeleteChain(Chain(address.Address));
+            WriteMap(batch, Chain(address.Address), address.Backends, []);
         }
 
-        foreach (var address in plan.Changed)
+        foreach (var (before, address) in plan.Changed)
         {
             batch.FlushChain(Chain(address.Address));
-            WriteBackends(batch, address, rotation);
+            WriteMap(batch, Chain(address.Address), before.Backends, address.Backends);
+            WriteBackends(batch, address);
         }
 
         foreach (var address in plan.Fresh)
         {
             batch.AddChain(Chain(address.Address));
-            WriteBackends(batch, address, rotation);
+            WriteMap(batch, Chain(address.Address), [], address.Backends);
+            WriteBackends(batch, address);
             batch.AddAddressElement(Addresses, address.Address, Chain(address.Address));
         }
     }
 
-    private static void WriteBackends(NftBatch batch, VirtualAddress address, int rotation)
+    /// <summary>An address with several backends has a map with the name of its chain. No rule may use the map during this.</summary>
+    private static void WriteMap(NftBatch batch, string map, ImmutableArray<IPAddress> before, ImmutableArray<IPAddress> after)
+    {
+        if (after.Length < 2)
+        {
+            if (before.Length > 1)
+                batch.DeleteDataMap(map);
+            return;
+        }
+
+        if (before.Length < 2)
+        {
+            batch.AddPositionMap(map);
+            before = [];
+        }
+
+        foreach (var position in VirtualRulesPlan.Differing(before, after))
+            batch.DeletePosition(map, position);
+        foreach (var position in VirtualRulesPlan.Differing(after, before))
+            batch.AddPosition(map, position, after[position]);
+    }
+
+    private static void WriteBackends(NftBatch batch, VirtualAddress address)
     {
         var chain = Chain(address.Address);
         if (address.Backends.IsEmpty)
@@ -138,11 +163,10 @@ internal static class VirtualRules
             return;
         }
 
-        var backends = VirtualRulesPlan.Rotate(address.Backends, rotation);
-        if (backends.Count > 1)
-            batch.AddBalanceRule(chain, backends, port: null);
-        // Also after the balancing rule: a packet that the old rules process while a transaction commits finds their map already empty.
-        batch.AddRule(chain, rule => rule.RewriteTo(backends[0], port: null));
+        if (address.Backends.Length > 1)
+            batch.AddRule(chain, rule => rule.BalanceTo(chain, mapId: null, address.Backends.Length, port: null));
+        // Also after the balancing rule: a packet that the old rules process while a transaction commits may find its position deleted.
+        batch.AddRule(chain, rule => rule.RewriteTo(address.Backends[0], port: null));
     }
 
     private static string Chain(IPAddress address) => $"to-{address}".Replace(':', '-');

@@ -23,7 +23,10 @@ internal readonly record struct LocalEntry(FastNetwork Network, PhysicalAddress 
 /// <summary>A container's interface on another host.</summary>
 /// <param name="Address">Its IPv4 address on a routed network; else null.</param>
 /// <param name="NextHop">Its host's address on the segment; null: it is reached through the tunnel.</param>
-internal readonly record struct RemoteEntry(FastNetwork Network, PhysicalAddress Mac, IPAddress? Address, IPAddress? NextHop);
+internal readonly record struct RemoteEntry(FastNetwork Network, PhysicalAddress Mac, IPAddress? Address, IPAddress? NextHop)
+{
+    public override int GetHashCode() => Mac.GetHashCode();
+}
 
 /// <summary>The content of the fast path's table. An entry contains its network, so it is replaced when the network changes.</summary>
 /// <param name="Networks">By network ID.</param>

@@ -12,6 +12,9 @@ internal sealed record HostSegment(FastLink Link, IPNetwork Subnet);
 /// <summary>Decides the entries of the fast path. A frame without an entry passes the bridge, so an entry in doubt is left out.</summary>
 internal static class FastPathPlan
 {
+    private static readonly EqualityComparer<RemoteEntry> SameInterface = EqualityComparer<RemoteEntry>.Create(
+        static (a, b) => a.Network.Vxlan == b.Network.Vxlan && a.Mac.Equals(b.Mac), static entry => entry.Mac.GetHashCode());
+
     /// <summary>The networks whose tunnel is a port of a bridge, by network ID.</summary>
     /// <param name="links">The host's links by name.</param>
     internal static Dictionary<string, FastNetwork> Networks(
@@ -48,11 +51,19 @@ internal static class FastPathPlan
         IReadOnlyDictionary<string, FastNetwork> networks, TunnelTable table, HostSegment? segment)
     {
         var paths = new PeerPathPlan(table);
-        return
-        [
-            .. table.Endpoints.Where(endpoint => networks.ContainsKey(endpoint.NetworkId)).Select(Entry)
-                .OrderBy(entry => entry.Address is null).DistinctBy(entry => (entry.Network.Vxlan, entry.Mac)),
-        ];
+        var entries = new HashSet<RemoteEntry>(table.Endpoints.Length, SameInterface);
+        foreach (var endpoint in table.Endpoints)
+        {
+            if (!networks.ContainsKey(endpoint.NetworkId))
+                continue;
+            // Of an interface's addresses, the one that can be routed counts.
+            var entry = Entry(endpoint);
+            if (entry.Address is not null && entries.TryGetValue(entry, out var other) && other.Address is null)
+                entries.Remove(other);
+            entries.Add(entry);
+        }
+
+        return [.. entries];
 
         RemoteEntry Entry(TunnelEndpoint endpoint)
         {

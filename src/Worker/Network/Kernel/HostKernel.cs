@@ -35,18 +35,19 @@ internal sealed class HostKernel : IAsyncDisposable
         Forwarding = new HostForwarding(Path.Combine(options.ExecRoot, "forwarding"));
         Ipv6Forwarding = new Ipv6Forwarding(Path.Combine(options.ExecRoot, "forwarding6"));
         Encryption = new TunnelEncryption(Path.Combine(options.ExecRoot, "tunnel.key"), TunnelKey, log);
-        Tunnels = new Tunnels(Names, new TunnelKernel(Names, route, netfilter), Encryption, options.Conditions, log);
+        var tunnels = new TunnelKernel(Names, route, netfilter);
+        Tunnels = new Tunnels(Names, tunnels, Encryption, options.Conditions, log);
         var keys = Path.Combine(options.ExecRoot, "wireguard");
         userspace = new UserspaceDriver(
             keys, options.InstanceGroup is { } group ? $"{group}/{ShimPaths.WireGuardGroupName}" : $"/{Names.WireGuardTable}");
         var links = new WireGuardKernel(Names, route, netfilter, userspace)
         {
-            UnderlayMtu = table => new TunnelKernel(Names, route, netfilter).Underlay(new PeerPathPlan(table).Bound)?.Mtu,
+            UnderlayMtu = table => tunnels.Underlay(new PeerPathPlan(table).Bound)?.Mtu,
         };
         WireGuard = new WireGuardLinks(Names, links, keys, options.Conditions);
         Probe = new TunnelProbe(options.Conditions);
         Outliers = IpFamilies.Both.ToDictionary(family => family, family => new OutlierRules(Names, netfilter, family, log));
-        Monitor = new HostMonitor(Names, route, netfilter, Encryption);
+        Monitor = new HostMonitor(Names, route, netfilter, Encryption, tunnels.Written);
     }
 
     internal NamespaceThread Thread { get; }

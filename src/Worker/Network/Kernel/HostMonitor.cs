@@ -16,12 +16,16 @@ internal enum HostChanges
 
     /// <summary>Another program has changed one of this instance's nf_tables tables.</summary>
     OwnRules = 2,
+
+    /// <summary>Another program has changed any of the host's packet rules.</summary>
+    Rules = 4,
 }
 
 /// <summary>The kernel's notifications about the host's network. Only the network thread uses this object.</summary>
 /// <param name="route">This instance's socket for links and routes.</param>
 /// <param name="netfilter">Its socket for packet rules.</param>
-internal sealed class HostMonitor(LinkNames names, NetlinkSocket route, NetlinkSocket netfilter, TunnelEncryption encryption) : IDisposable
+internal sealed class HostMonitor(
+    LinkNames names, NetlinkSocket route, NetlinkSocket netfilter, TunnelEncryption encryption, OwnNeighbourChanges own) : IDisposable
 {
     private readonly NetlinkMonitor links = NetlinkMonitor.OpenRoute(route);
     private readonly NetlinkMonitor rules = NetlinkMonitor.OpenNftables(netfilter);
@@ -47,9 +51,11 @@ internal sealed class HostMonitor(LinkNames names, NetlinkSocket route, NetlinkS
             if (changes == HostChanges.None && IsRelevant(message))
                 changes = HostChanges.Links;
         });
+        own.Clear();
         var hasAllKeys = encryption.Monitor?.Drain(_ => changes |= HostChanges.Links) ?? true;
         var hasAllRules = rules.Drain(message =>
         {
+            changes |= HostChanges.Rules;
             if (NftDump.TableOf(message).StartsWith(names.Table, StringComparison.Ordinal))
                 changes |= HostChanges.OwnRules;
         });
@@ -61,7 +67,8 @@ internal sealed class HostMonitor(LinkNames names, NetlinkSocket route, NetlinkS
         {
             if (message.Type is not (NeighbourMessages.NewNeighbour or NeighbourMessages.DeleteNeighbourType))
                 return true;
-            if (RouteParsers.Neighbour(message) is not { } entry || table.Peers.IsEmpty)
+            if (RouteParsers.Neighbour(message) is not { } entry || table.Peers.IsEmpty
+                || own.Take(entry, message.Type == NeighbourMessages.DeleteNeighbourType))
                 return false;
 
             // A forwarding entry has only a MAC, which for IPv6 alone stands for another address than the endpoint's.

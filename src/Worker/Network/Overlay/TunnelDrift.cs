@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
@@ -126,8 +125,7 @@ internal sealed class TunnelDrift(LinkNames names, TunnelTable table, TunnelDump
     private IEnumerable<(TunnelNeighbour Entry, bool IsIntact)> Neighbours(LinkInfo device, int vxlan)
     {
         var (remotes, resolved) = (Remotes(device.Index), Resolved(device.Master));
-        var bridged = entries[(device.Index, NeighbourKind.Bridge)].Where(IsDerived).Select(entry => AddressOf(entry.Mac!))
-            .ToImmutableHashSet();
+        var bridged = entries[(device.Index, NeighbourKind.Bridge)].Where(IsDerived).Select(entry => AddressOf(entry.Mac!)).ToHashSet();
         return from address in remotes.Select(remote => remote.Key).Concat(resolved).Concat(bridged).Distinct()
                let peer = remotes[address].Count() == 1 ? remotes[address].First() : null
                select (new TunnelNeighbour(vxlan, address, peer ?? IPAddress.None),

@@ -11,6 +11,8 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
 {
     internal Ipv6MeshKernel Ipv6 { get; } = new(names, route, netfilter);
 
+    internal OwnNeighbourChanges Written { get; } = new();
+
     private string Mesh => names.Tunnel(TunnelEntries.MeshId);
 
     /// <summary>Without multicast, a tunnel's port of a bridge learns nothing and gets only frames for known addresses.</summary>
@@ -148,11 +150,19 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
                 continue;
             var mac = LinkNames.Mac(entry.Address);
             if (entry.Ipv4 is null)
+            {
                 batch.DeleteTunnelEntry(tunnel.Index, mac);
+                Written.AddDeleted(new(NeighbourKind.Tunnel, tunnel.Index, null, mac, IsStatic: true));
+            }
+
             if (tunnel.Master == 0)
                 continue;
             if (entry.Ipv4 is null)
+            {
                 batch.DeleteBridgeEntry(tunnel.Index, mac);
+                Written.AddDeleted(new(NeighbourKind.Bridge, tunnel.Index, null, mac, IsStatic: true));
+            }
+
             batch.DeleteNeighbour(tunnel.Master, entry.Address);
         }
 
@@ -230,10 +240,13 @@ internal sealed class TunnelKernel(LinkNames names, NetlinkSocket route, Netlink
             var tunnel = Device(entry.Vxlan);
             var mac = LinkNames.Mac(entry.Ipv4 ?? entry.Address);
             batch.SetNeighbour(tunnel.Master, entry.Address, mac);
+            Written.AddSet(new(NeighbourKind.Arp, tunnel.Master, entry.Address, mac, IsStatic: true));
             if (entry.Ipv4 is not null)
                 continue;
             batch.SetBridgeEntry(tunnel.Index, mac);
+            Written.AddSet(new(NeighbourKind.Bridge, tunnel.Index, null, mac, IsStatic: true));
             batch.SetTunnelEntry(tunnel.Index, mac, entry.Destination);
+            Written.AddSet(new(NeighbourKind.Tunnel, tunnel.Index, entry.Destination, mac, IsStatic: true));
         }
 
         foreach (var flood in more.Floods)

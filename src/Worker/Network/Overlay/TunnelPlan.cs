@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
 
@@ -27,9 +26,9 @@ internal readonly record struct TunnelNeighbour(int Vxlan, IPAddress Address, IP
 internal readonly record struct TunnelRoute(IPAddress Address, IPAddress Peer);
 
 /// <summary>The kernel's entries for the tunnels to other hosts, either existing or wanted.</summary>
+/// <remarks>The sets are not changed once they are built. Immutable ones take far longer, for every new table.</remarks>
 internal sealed record TunnelEntries(
-    ImmutableHashSet<Tunnel> Tunnels, ImmutableHashSet<TunnelPeer> Peers, ImmutableHashSet<TunnelNeighbour> Neighbours,
-    ImmutableHashSet<TunnelRoute> Routes)
+    HashSet<Tunnel> Tunnels, HashSet<TunnelPeer> Peers, HashSet<TunnelNeighbour> Neighbours, HashSet<TunnelRoute> Routes)
 {
     /// <summary>The id of the tunnel between the hosts themselves. Networks have higher ones.</summary>
     internal const int MeshId = 4096;
@@ -38,9 +37,9 @@ internal sealed record TunnelEntries(
 
     internal static TunnelEntries None { get; } = new([], [], [], []);
 
-    internal ImmutableHashSet<TunnelFlood> Floods { get; init; } = [];
+    internal HashSet<TunnelFlood> Floods { get; init; } = [];
 
-    internal bool IsEmpty => Tunnels.IsEmpty && Peers.IsEmpty && Neighbours.IsEmpty && Routes.IsEmpty && Floods.IsEmpty;
+    internal bool IsEmpty => Tunnels.Count + Peers.Count + Neighbours.Count + Routes.Count + Floods.Count == 0;
 
     /// <summary>Adds a flood entry for each destination of the neighbours on networks with multicast.</summary>
     internal TunnelEntries WithFloods(TunnelTable table)
@@ -70,30 +69,25 @@ internal sealed record TunnelEntries(
 
         // A peer without a destination keeps its routes, so that its tasks' packets fail here and do not follow the default route.
         var paths = new PeerPathPlan(table);
-        return new TunnelEntries(
-            [Mesh, .. tunnels.Values],
-            [
-                .. from peer in table.Peers
-                   let destination = paths.DestinationOf(peer)
-                   where destination is not null
-                   select new TunnelPeer(peer, destination),
-            ],
-            [
-                .. from endpoint in table.Endpoints
-                   where tunnels.ContainsKey(endpoint.NetworkId)
-                   let vxlan = tunnels[endpoint.NetworkId].Vxlan
-                   let destination = paths.DestinationOf(endpoint.Peer, vxlan)
-                   where destination is not null
-                   select new TunnelNeighbour(vxlan, endpoint.Address, endpoint.Ipv4 is null ? destination : IPAddress.None)
-                   {
-                       Ipv4 = endpoint.Ipv4,
-                   },
-            ],
-            [
-                .. from endpoint in table.Endpoints
-                   where endpoint.Address.AddressFamily == AddressFamily.InterNetwork // the others belong to Ipv6Mesh
-                   select new TunnelRoute(endpoint.Address, endpoint.Peer),
-            ]);
+        var entries = new TunnelEntries([Mesh, .. tunnels.Values], [], new(table.Endpoints.Length), new(table.Endpoints.Length));
+        foreach (var peer in table.Peers)
+        {
+            if (paths.DestinationOf(peer) is { } destination)
+                entries.Peers.Add(new(peer, destination));
+        }
+
+        foreach (var endpoint in table.Endpoints)
+        {
+            if (endpoint.Address.AddressFamily == AddressFamily.InterNetwork) // the others belong to Ipv6Mesh
+                entries.Routes.Add(new(endpoint.Address, endpoint.Peer));
+            if (!tunnels.TryGetValue(endpoint.NetworkId, out var tunnel)
+                || paths.DestinationOf(endpoint.Peer, tunnel.Vxlan) is not { } destination)
+                continue;
+            entries.Neighbours.Add(
+                new(tunnel.Vxlan, endpoint.Address, endpoint.Ipv4 is null ? destination : IPAddress.None) { Ipv4 = endpoint.Ipv4 });
+        }
+
+        return entries;
     }
 }
 
@@ -107,20 +101,32 @@ internal sealed record TunnelPlan(TunnelEntries Add, TunnelEntries Remove)
         return new(add, gone with
         {
             Peers = [.. gone.Peers.ExceptBy(add.Peers.Select(peer => peer.Number), peer => peer.Number)],
-            Neighbours = gone.Neighbours.IsEmpty ? gone.Neighbours : Unreplaced(gone.Neighbours, add.Neighbours),
+            Neighbours = gone.Neighbours.Count == 0 ? gone.Neighbours : Unreplaced(gone.Neighbours, add.Neighbours),
         });
     }
 
-    private static ImmutableHashSet<TunnelNeighbour> Unreplaced(IEnumerable<TunnelNeighbour> gone, IEnumerable<TunnelNeighbour> added)
+    private static HashSet<TunnelNeighbour> Unreplaced(IEnumerable<TunnelNeighbour> gone, IEnumerable<TunnelNeighbour> added)
     {
         var replaced = added.Select(entry => entry with { Destination = IPAddress.None }).ToHashSet();
         return [.. gone.Where(entry => !replaced.Contains(entry with { Destination = IPAddress.None }))];
     }
 
     private static TunnelEntries Without(TunnelEntries all, TunnelEntries some) => new(
-        all.Tunnels.Except(some.Tunnels), all.Peers.Except(some.Peers), all.Neighbours.Except(some.Neighbours),
-        all.Routes.Except(some.Routes))
+        Without(all.Tunnels, some.Tunnels), Without(all.Peers, some.Peers), Without(all.Neighbours, some.Neighbours),
+        Without(all.Routes, some.Routes))
     {
-        Floods = all.Floods.Except(some.Floods),
+        Floods = Without(all.Floods, some.Floods),
     };
+
+    private static HashSet<T> Without<T>(HashSet<T> all, HashSet<T> some)
+    {
+        var rest = new HashSet<T>();
+        foreach (var entry in all)
+        {
+            if (!some.Contains(entry))
+                rest.Add(entry);
+        }
+
+        return rest;
+    }
 }

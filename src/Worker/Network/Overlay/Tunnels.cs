@@ -201,7 +201,7 @@ internal sealed class Tunnels(LinkNames names, TunnelKernel kernel, TunnelEncryp
         formerPeers = [.. desired.Peers.Select(peer => peer.Number)];
         return hasChangedKeys || hasChangedSources || !damaged.IsEmpty || !plan.Remove.IsEmpty || !plan.Add.IsEmpty;
 
-        bool FitSources() => !actual.Tunnels.IsEmpty && !desired.IsEmpty && kernel.FitSources(paths);
+        bool FitSources() => actual.Tunnels.Count > 0 && !desired.IsEmpty && kernel.FitSources(paths);
     }
 
     private void SetRules(TunnelGuard? wanted)

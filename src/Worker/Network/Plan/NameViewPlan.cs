@@ -7,7 +7,7 @@ namespace Orchestrator.Worker.Network.Plan;
 
 /// <summary>
 /// Builds the views of networks: small tables with the names that some containers see differently. A resolver asks a container's own views
-/// first, then those of its stack, then the networks.
+/// first, then those of its service and of its stack, then the networks.
 /// </summary>
 internal sealed class NameViewPlan
 {
@@ -22,7 +22,8 @@ internal sealed class NameViewPlan
 
     /// <summary>The ids of the views that the container may have, in the order in which they are asked.</summary>
     internal static IEnumerable<string> Ids(SandboxRequest container) =>
-        container.Endpoints.Where(endpoint => container.IsTask || !endpoint.Links.IsEmpty).Select(e => OwnId(e.NetworkId, container))
+        container.Endpoints.Where(endpoint => !endpoint.Links.IsEmpty).Select(endpoint => OwnId(endpoint.NetworkId, container))
+            .Concat(container.IsTask ? container.Endpoints.Select(endpoint => ServiceId(endpoint.NetworkId, container)) : [])
             .Concat(container.Stack is { } stack ? container.Endpoints.Select(endpoint => StackId(endpoint.NetworkId, stack)) : []);
 
     /// <summary>The views that have names.</summary>
@@ -41,11 +42,16 @@ internal sealed class NameViewPlan
                 views.AddRange(used.Select(id => plan.View(StackId(id, name), id, own[id].Values.Where(n => IsContested(n.Name)))));
             views.AddRange(
                 from file in stack
-                from pair in file.Request.Endpoints.Zip(file.Sandbox.Endpoints)
-                let id = pair.First.NetworkId
-                where own.ContainsKey(id)
-                select plan.View(OwnId(id, file.Request), id,
-                    plan.Links(pair.First).Concat(pair.Second.Addresses is [var first, ..] ? plan.Peers(id, own[id], first) : [])));
+                from endpoint in file.Request.Endpoints
+                where own.ContainsKey(endpoint.NetworkId) && !endpoint.Links.IsEmpty
+                select plan.View(OwnId(endpoint.NetworkId, file.Request), endpoint.NetworkId, plan.Links(endpoint)));
+            views.AddRange(
+                from file in stack
+                from endpoint in file.Sandbox.Endpoints
+                where file.Request.IsTask && own.ContainsKey(endpoint.NetworkId)
+                group endpoint by ServiceId(endpoint.NetworkId, file.Request) into tasks
+                let id = tasks.First().NetworkId
+                select plan.View(tasks.Key, id, plan.Peers(id, own[id], [.. tasks.SelectMany(task => task.Addresses.Take(1))])));
 
             bool IsContested(string name) => used.Exists(id => plan.networks[id].TryGetValue(name, out var all)
                 && all.Addresses.Length != own[id].GetValueOrDefault(name)?.Addresses.Length);
@@ -55,6 +61,8 @@ internal sealed class NameViewPlan
     }
 
     private static string OwnId(string network, SandboxRequest container) => $"{network}/{container.Id}";
+
+    private static string ServiceId(string network, SandboxRequest task) => $"{network}/service/{task.Stack}/{task.Service ?? task.Id}";
 
     private static string StackId(string network, string stack) => $"{network}/stack/{stack}";
 
@@ -104,14 +112,15 @@ internal sealed class NameViewPlan
 
     /// <summary>For a service's own tasks, <c>tasks.NAME</c> has the starting ones too: they may need each other to get healthy.</summary>
     /// <param name="own">The names of the container's stack.</param>
-    private IEnumerable<DnsName> Peers(string network, Dictionary<string, DnsName> own, IPAddress address)
+    /// <param name="tasks">The addresses of the service's tasks on this host.</param>
+    private IEnumerable<DnsName> Peers(string network, Dictionary<string, DnsName> own, HashSet<IPAddress> tasks)
     {
         if (!withStarting.TryGetValue(network, out var services))
             withStarting[network] = services = [.. networks[network].Keys.Select(n => After(TaskNames.StartingPrefix, n)).OfType<string>()];
         foreach (var service in services)
         {
             var (serving, starting) = (Find(TaskNames.Prefix + service), Find(TaskNames.StartingPrefix + service));
-            if (serving.Contains(address) || starting.Contains(address))
+            if (serving.Any(tasks.Contains) || starting.Any(tasks.Contains))
                 yield return new(TaskNames.Prefix + service, [.. serving.Union(starting)]);
         }
 

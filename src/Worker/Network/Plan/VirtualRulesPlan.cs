@@ -5,12 +5,15 @@ using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Worker.Network.Plan;
 
+/// <summary>One virtual address before and after a change of its backends.</summary>
+internal sealed record VirtualAddressChange(VirtualAddress Before, VirtualAddress After);
+
 /// <summary>The changes to the virtual addresses in a container's rules.</summary>
 /// <param name="Gone">Addresses to remove.</param>
-/// <param name="Changed">Existing addresses whose backends have changed.</param>
+/// <param name="Changed">Existing addresses whose backends have changed, each with its former entry.</param>
 /// <param name="Fresh">New addresses.</param>
 internal sealed record VirtualRulesPlan(
-    ImmutableArray<IPAddress> Gone, ImmutableArray<VirtualAddress> Changed, ImmutableArray<VirtualAddress> Fresh)
+    ImmutableArray<VirtualAddress> Gone, ImmutableArray<VirtualAddressChange> Changed, ImmutableArray<VirtualAddress> Fresh)
 {
     internal static bool Same(ImmutableArray<VirtualAddress> a, ImmutableArray<VirtualAddress> b) =>
         a == b || a.AsSpan().SequenceEqual(b.AsSpan(), Comparer);
@@ -23,8 +26,11 @@ internal sealed record VirtualRulesPlan(
         var before = actual.ToDictionary(address => address.Address);
         var after = desired.Select(address => address.Address).ToHashSet();
         return new(
-            [.. before.Keys.Where(address => !after.Contains(address))],
-            [.. desired.Where(address => before.TryGetValue(address.Address, out var old) && !Comparer.Equals(old, address))],
+            [.. actual.Where(address => !after.Contains(address.Address))],
+            [
+                .. desired.Where(address => before.TryGetValue(address.Address, out var old) && !Comparer.Equals(old, address))
+                    .Select(address => new VirtualAddressChange(before[address.Address], address)),
+            ],
             [.. desired.Where(address => !before.ContainsKey(address.Address))]);
     }
 
@@ -40,7 +46,10 @@ internal sealed record VirtualRulesPlan(
     internal static ImmutableArray<IPAddress> Lost(ImmutableArray<VirtualAddress> actual, ImmutableArray<VirtualAddress> desired)
     {
         var (before, after) = WithoutCommon(actual, desired);
-        var lost = before.SelectMany(address => address.Backends).Except(after.SelectMany(address => address.Backends)).ToHashSet();
+        var plan = Diff(before, after);
+        var lost = plan.Changed
+            .SelectMany(one => Differing(one.Before.Backends, one.After.Backends).Select(position => one.Before.Backends[position]))
+            .Concat(plan.Gone.SelectMany(address => address.Backends)).ToHashSet();
         for (var i = 0; i < desired.Length && lost.Count > 0; i++)
         {
             foreach (var backend in desired[i].Backends)
@@ -50,13 +59,16 @@ internal sealed record VirtualRulesPlan(
         return [.. lost];
     }
 
-    /// <summary>
-    /// Rotates the backends, so that each container begins with another one: many containers that send one request each must not all use
-    /// the first.
-    /// </summary>
-    internal static IReadOnlyList<IPAddress> Rotate(ImmutableArray<IPAddress> backends, int next) =>
-        [.. backends.Select((_, i) => backends[(int)(((uint)next + (uint)i) % (uint)backends.Length)])];
+    /// <summary>The positions of the first list at which the second one has another backend, or none.</summary>
+    internal static IEnumerable<int> Differing(ImmutableArray<IPAddress> backends, ImmutableArray<IPAddress> others)
+    {
+        for (var position = 0; position < backends.Length; position++)
+        {
+            if (position >= others.Length || !backends[position].Equals(others[position]))
+                yield return position;
+        }
+    }
 
     private static readonly EqualityBy<VirtualAddress> Comparer = new(static (a, b) =>
-        ReferenceEquals(a, b) || (a.Address.Equals(b.Address) && a.Backends.SequenceEqual(b.Backends)));
+        ReferenceEquals(a, b) || (a.Address.Equals(b.Address) && a.Backends.AsSpan().SequenceEqual(b.Backends.AsSpan())));
 }

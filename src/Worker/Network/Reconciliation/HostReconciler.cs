@@ -20,6 +20,9 @@ internal sealed class HostReconciler(HostState state, HostKernel kernel, PortFor
     /// <summary>The generation of all packet rules on the host when they were last checked.</summary>
     private uint generation;
     private bool areRulesDamaged;
+
+    /// <summary>False while only this instance's own changes, such as those for each new task, have raised the generation.</summary>
+    private bool mayRulesDiffer = true;
     private bool isFailing;
 
     /// <summary>The number of objects that have been repaired.</summary>
@@ -41,9 +44,12 @@ internal sealed class HostReconciler(HostState state, HostKernel kernel, PortFor
             kernel.Ingress.Invalidate();
         }
 
-        if (changes != HostChanges.None)
+        var isSuspected = (changes & ~HostChanges.Rules) != HostChanges.None;
+        if (isSuspected)
             kernel.WireGuard.Suspect(changes.HasFlag(HostChanges.OwnRules));
-        var report = Pass(isFull: changes != HostChanges.None || isFailing || kernel.Tunnels.IsFailing);
+        var isFull = isSuspected || isFailing || kernel.Tunnels.IsFailing;
+        mayRulesDiffer |= isFull || changes.HasFlag(HostChanges.Rules);
+        var report = Pass(isFull);
         if (report.Failures.Count > 0)
             report = Pass(isFull: true); // the other program may have been in the middle of its change
         isFailing = report.Failures.Count > 0;
@@ -90,13 +96,14 @@ internal sealed class HostReconciler(HostState state, HostKernel kernel, PortFor
     private bool ReconcileRules()
     {
         var now = kernel.Bridges.RulesGeneration();
-        if (now == generation && !areRulesDamaged)
+        if ((now == generation || !mayRulesDiffer) && !areRulesDamaged)
             return false;
         var isDamaged = areRulesDamaged || !ports.Families.All(kernel.Bridges.HasRules);
         if (isDamaged)
             ports.Restore();
         areRulesDamaged = false;
         kernel.Bridges.AdmitThroughForeignRules(state.NamedBridges, log);
+        mayRulesDiffer = false;
         generation = now; // as it was before the check, so that a change during the check is not missed
         return isDamaged;
     }

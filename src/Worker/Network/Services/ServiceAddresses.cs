@@ -31,8 +31,9 @@ internal sealed class ServiceAddresses(HostState state, HostKernel kernel, Actio
     internal void Add(SandboxRequest container, ImmutableArray<EndpointInfo> endpoints, SandboxNamespace ns)
     {
         var addresses = Wanted(endpoints);
-        ns.AddVirtualAddresses(addresses, Rotation(endpoints));
-        containers[container.Id] = new(container) { Addresses = addresses };
+        var ordered = BackendOrderPlan.Order([], [], addresses, Rotation(endpoints));
+        ns.AddVirtualAddresses(ordered);
+        containers[container.Id] = new(container) { Addresses = addresses, Ordered = ordered };
     }
 
     /// <summary>Takes over a running container. Its rules are unknown.</summary>
@@ -56,12 +57,13 @@ internal sealed class ServiceAddresses(HostState state, HostKernel kernel, Actio
         var outdated = await kernel.Thread.RunAsync(Outdated);
         if (outdated.Count == 0)
             return;
-        var problems = await rules.ChangeAsync([.. outdated.Select(pair => pair.Change)]);
+        var problems = await rules.ChangeAsync([.. outdated.Select(one => one.Change)]);
         await kernel.Thread.RunAsync(() =>
         {
-            foreach (var ((container, change), problem) in outdated.Zip(problems))
+            foreach (var ((container, wanted, change), problem) in outdated.Zip(problems))
             {
-                container.Addresses = problem is null ? change.Desired : null;
+                container.Addresses = problem is null ? wanted : null;
+                container.Ordered = problem is null ? change.Desired : [];
                 if (problem is not null)
                     Fail(container, problem);
                 else if (VirtualRulesPlan.Lost(change.Actual ?? [], change.Desired) is { IsEmpty: false } gone)
@@ -107,16 +109,19 @@ internal sealed class ServiceAddresses(HostState state, HostKernel kernel, Actio
 
     public void Dispose() => rules.Dispose();
 
-    private List<(ContainerAddresses Container, VirtualRulesChange Change)> Outdated()
+    private List<Update> Outdated()
     {
         ReportLost(); // removed addresses may still have to be dropped
         state.ContainerFaults = [];
-        var outdated = new List<(ContainerAddresses, VirtualRulesChange)>();
+        var outdated = new List<Update>();
         foreach (var file in state.Sandboxes.Values)
         {
             var current = containers[file.Request.Id];
-            if (IsOutdated(file.Request.Id, file.Sandbox.Endpoints) && Enter(current) is { } ns)
-                outdated.Add((current, new(ns, current.Addresses, Wanted(file.Sandbox.Endpoints), Rotation(file.Sandbox.Endpoints))));
+            if (!IsOutdated(file.Request.Id, file.Sandbox.Endpoints) || Enter(current) is not { } ns)
+                continue;
+            var wanted = Wanted(file.Sandbox.Endpoints);
+            var ordered = BackendOrderPlan.Order(current.Addresses ?? [], current.Ordered, wanted, Rotation(file.Sandbox.Endpoints));
+            outdated.Add(new(current, wanted, new(ns, current.Addresses is null ? null : current.Ordered, ordered)));
         }
 
         return outdated;
@@ -160,6 +165,8 @@ internal sealed class ServiceAddresses(HostState state, HostKernel kernel, Actio
     private static int Rotation(ImmutableArray<EndpointInfo> endpoints) =>
         endpoints is [{ Addresses: [var first, ..] }, ..] ? first.GetAddressBytes()[^1] : 0;
 
+    private sealed record Update(ContainerAddresses Container, ImmutableArray<VirtualAddress> Wanted, VirtualRulesChange Change);
+
     /// <summary>The virtual addresses in the rules inside a container.</summary>
     private sealed class ContainerAddresses(SandboxRequest container)
     {
@@ -167,5 +174,8 @@ internal sealed class ServiceAddresses(HostState state, HostKernel kernel, Actio
 
         /// <summary>Null: unknown, for example after a crash.</summary>
         internal ImmutableArray<VirtualAddress>? Addresses { get; set; }
+
+        /// <summary>The same addresses, with the backends in the order of the rules.</summary>
+        internal ImmutableArray<VirtualAddress> Ordered { get; set; } = [];
     }
 }

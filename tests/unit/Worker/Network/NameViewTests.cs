@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using Orchestrator.Runtime.Network;
 using Orchestrator.Shim.Dns;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Plan;
@@ -51,6 +52,22 @@ public sealed class NameViewTests
         [.. TwoStacks, "proxy tasks.starting.a_db 21", "proxy tasks.starting.z_db 22", "proxy tasks.starting.db 21 22"]));
 
     [Fact]
+    public void The_tasks_of_a_service_share_one_view()
+    {
+        SandboxFile[] tasks = [Task("c1", "db", 11), Task("c2", "db", 12), Task("c3", "web", 50)];
+        var table = Table(tasks, ["net tasks.db 11", "net tasks.starting.db 12 13"]);
+        Assert.Single(table.Networks, network => network.IsView);
+        Assert.Equal([3, 3, 1], tasks.Select(task =>
+            new NameIndex(table).Find(ResolverPlan.Listen(task.Request, "", 0, NoNetworks).Networks, "tasks.db")!.Value.Length));
+
+        static SandboxFile Task(string id, string service, byte address)
+        {
+            var file = Container(null, address, "net");
+            return file with { Request = file.Request with { Id = id, Service = service } };
+        }
+    }
+
+    [Fact]
     public void A_task_s_hostname_follows_the_managers_if_they_list_it()
     {
         Assert.Equal("9", Find(Container(null, 50, "net"), "box", "net box 9"));
@@ -68,11 +85,13 @@ public sealed class NameViewTests
     private static string Find(SandboxFile asker, string name, params string[] rows) => string.Join(' ', Index(asker, rows)
         .Find(ResolverPlan.Listen(asker.Request, "", 0, NoNetworks).Networks, name)!.Value.Select(a => a.GetAddressBytes()[3]));
 
-    private static NameIndex Index(SandboxFile file, string[] rows)
+    private static NameIndex Index(SandboxFile file, string[] rows) => new(Table([file], rows));
+
+    private static DnsTable Table(SandboxFile[] files, string[] rows)
     {
         var names = rows.Select(row => row.Split(' '))
             .Select(words => new ServiceName(words[0], words[1], [.. words[2..].Select(last => IPAddress.Parse($"10.0.0.{last}"))]));
-        return new(ResolverPlan.Names(new() { Version = 1, Names = [.. names] }, [file], NoNetworks));
+        return ResolverPlan.Names(new() { Version = 1, Names = [.. names] }, files, NoNetworks);
     }
 
     private static SandboxFile Container(string? stack, byte address, params string[] networks) => new(

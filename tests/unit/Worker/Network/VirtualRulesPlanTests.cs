@@ -13,19 +13,12 @@ public sealed class VirtualRulesPlanTests
     public void Only_what_differs_is_changed()
     {
         var plan = VirtualRulesPlan.Diff([Web, Api], [Web with { Backends = [Ip(3)] }, Address("front", 11)]);
-        Assert.Equal([Ip(10)], plan.Gone);
-        Assert.Equal([Ip(9)], plan.Changed.Select(address => address.Address));
+        Assert.Equal([Api], plan.Gone);
+        Assert.Equal([Web], plan.Changed.Select(change => change.Before));
         Assert.Equal([Ip(11)], plan.Fresh.Select(address => address.Address));
         Assert.True(VirtualRulesPlan.Same([Web], [Address("front", 9, 2, 3)]));
         Assert.False(VirtualRulesPlan.Same([Web], [Address("front", 9, 3, 2)]));
         Assert.Equal([Ip(2), Ip(4)], VirtualRulesPlan.Lost([Web, Api], [Web with { Backends = [Ip(3)] }]));
-    }
-
-    [Fact]
-    public void Neighbours_begin_with_one_backend_after_the_other()
-    {
-        Assert.Equal([Ip(3), Ip(2)], VirtualRulesPlan.Rotate(Web.Backends, 1));
-        Assert.Equal(VirtualRulesPlan.Rotate(Web.Backends, 0), VirtualRulesPlan.Rotate(Web.Backends, 254));
     }
 
     [Fact]
