@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
@@ -30,6 +31,7 @@ internal sealed class Dispatcher : IDispatcher
     private readonly VolumeLeases leases;
     private readonly HeartbeatMonitor watch;
     private readonly RepositoryLease repositoryLock = new();
+    private readonly AsyncSignal elected = new();
 
     /// <summary>The loop of the present term, or of the last one. It is set before the term's first session opens.</summary>
     private volatile DispatchLoop? dispatch;
@@ -62,6 +64,7 @@ internal sealed class Dispatcher : IDispatcher
         using var term = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var loop = dispatch = new(cluster, () => reports.IsBehind, time, log);
         sessions.Begin(term.Token);
+        elected.NotifyAll();
         Task[] loops =
         [
             reports.RunAsync(term.Token), registration.WriteAsync(term.Token), registration.FollowDescriptionsAsync(term.Token),
@@ -128,6 +131,12 @@ internal sealed class Dispatcher : IDispatcher
             session.End();
             loop.Close(session);
         }
+    }
+
+    public async Task<AwaitElectionReply> AwaitElectionAsync(AwaitElectionRequest request, CancellationToken stop)
+    {
+        await elected.UntilAsync(() => sessions.IsAccepting, stop);
+        return new();
     }
 
     public Task<HeartbeatReply> HeartbeatAsync(HeartbeatRequest request, CancellationToken stop)

@@ -37,6 +37,15 @@ internal sealed class SessionTable(Cluster cluster, Func<string?> leader, IdSour
         }
     }
 
+    internal bool IsAccepting
+    {
+        get
+        {
+            lock (guard)
+                return running is not null;
+        }
+    }
+
     /// <summary>The nodes with an open session. None while this manager does not lead.</summary>
     internal int Count
     {

@@ -9,21 +9,34 @@ namespace Orchestrator.Shared.Protocol;
 /// <summary>
 /// The dispatcher of the leading manager. To open a session it asks all known managers: it follows the hint in a refusal, asks others while
 /// one is silent, and remembers the managers that the session names. Heartbeats and reports go to the manager that holds the session.
-/// Tables travel as differences, and the caller gets them in full.
+/// In a large cluster an <see cref="ElectionWatch"/> names a new leader. Tables travel as differences, and the caller gets them in
+/// full.
 /// </summary>
 /// <remarks>
 /// For one agent, with one session at a time. Does not use <c>ConfigureAwait(false)</c>, so that a simulation can replay it.
 /// </remarks>
-public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispatcher, IDisposable
+public sealed class ClusterDispatcher : IDispatcher, IDisposable
 {
+    private readonly ClusterDispatcherOptions options;
+    private readonly ElectionWatch elections;
     private readonly Dictionary<string, (NodeId Node, DispatcherLink Link)> links = new(StringComparer.Ordinal);
-    private volatile IReadOnlyList<ManagerPeer> managers = options.Managers;
+    private volatile IReadOnlyList<ManagerPeer> managers;
     private volatile SessionAttempt? current;
     private string? lost;
 
     /// <summary>The last <see cref="HeartbeatReply.Spread"/>, in ticks.</summary>
     private long spreadTicks;
     private bool hasSearched;
+
+    public ClusterDispatcher(ClusterDispatcherOptions options)
+    {
+        (this.options, managers) = (options, options.Managers);
+        elections = new(options, elected =>
+        {
+            if (current is { } session && session.Peer.Address != elected.Address)
+                session.Abandon();
+        });
+    }
 
     /// <summary>The last known managers.</summary>
     public IReadOnlyList<ManagerPeer> Managers => managers;
@@ -38,9 +51,12 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
     {
         var spread = TimeSpan.FromTicks(Volatile.Read(ref spreadTicks));
         if (spread > TimeSpan.Zero)
-            await Task.Delay((spread * options.Jitter() / (hasSearched ? 4 : 1)).RoundedUp(), options.Time, stop);
+            await elections.WaitAsync(spread * options.Jitter() / (hasSearched ? 4 : 1), stop);
+
+        // A call that is open may have lost its connection without notice, so a second search asks all managers.
+        var candidates = hasSearched ? managers : [.. managers.Where(peer => !elections.IsFollower(peer))];
         hasSearched = true;
-        var found = await FindAsync(options.Complete(request) with { AcceptsDifferences = true }, spread, stop);
+        var found = await FindAsync(options.Complete(request) with { AcceptsDifferences = true }, candidates, spread, stop);
         hasSearched = false;
         Volatile.Write(ref spreadTicks, found.Messages.Current.Spread.Ticks);
         var assembler = new AssignmentAssembler();
@@ -52,11 +68,15 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
             {
                 var message = assembler.Assemble(found.Messages.Current);
                 if (message.Managers is { Count: > 0 } reported)
+                {
                     managers = reported;
+                    WatchFollowers(request.NodeId, found);
+                }
+
                 options.OnMessage(message);
                 yield return message;
             }
-            while (await found.Messages.MoveNextAsync());
+            while (await found.MoveNextAsync(stop));
         }
         finally
         {
@@ -73,6 +93,7 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
         {
             var reply = await session.CallAsync((manager, ends) => manager.HeartbeatAsync(request, ends), stop);
             Volatile.Write(ref spreadTicks, reply.Spread.Ticks);
+            WatchFollowers(request.NodeId, session);
             return reply;
         }
         catch (RpcException failure) when (failure.Status is RpcStatus.DeadlineExceeded or RpcStatus.Unavailable)
@@ -96,6 +117,7 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
 
     public void Dispose()
     {
+        elections.Dispose();
         foreach (var (_, link) in links.Values)
             link.Channel?.Dispose();
         links.Clear();
@@ -103,9 +125,16 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
 
     private SessionAttempt Current() => current ?? throw new RpcException(RpcStatus.Unavailable, "this node has no session with a manager");
 
+    private void WatchFollowers(NodeId node, SessionAttempt session)
+    {
+        if (options.WatchesElections && current == session)
+            elections.Follow(node, managers, session.Peer, TimeSpan.FromTicks(Volatile.Read(ref spreadTicks)));
+    }
+
     /// <summary>Asks managers until one sends its first message.</summary>
     /// <param name="spread">Extends delays and timeouts: an attempt that is given up costs a busy leader as much as any other.</param>
-    private async Task<SessionAttempt> FindAsync(SessionRequest request, TimeSpan spread, CancellationToken stop)
+    private async Task<SessionAttempt> FindAsync(
+        SessionRequest request, IReadOnlyList<ManagerPeer> candidates, TimeSpan spread, CancellationToken stop)
     {
         var timeout = options.Timeout + spread;
         var began = options.Time.GetTimestamp();
@@ -113,7 +142,7 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
         {
             Max = options.RetryBackoff.Max + (spread / 5), First = options.RetryBackoff.First + (spread / 10),
         };
-        var order = new DialOrder(managers, lost, options.HedgeDelay + (spread / 5), retry, options.Jitter);
+        var order = new DialOrder(candidates, lost, options.HedgeDelay + (spread / 5), retry, options.Jitter);
         var reasons = new SortedDictionary<string, string>(StringComparer.Ordinal);
         var silences = new Dictionary<string, int>(StringComparer.Ordinal);
         var asked = new List<SessionAttempt>();
@@ -126,6 +155,8 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
                 var now = Now();
                 if (now >= timeout)
                     throw None(asked, reasons);
+                if (elections.Take() is { } elected)
+                    Prefer(elected);
                 while (order.Take(now) is { } peer)
                 {
                     if (Link(peer) is { } link)
@@ -183,6 +214,20 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
             }
         }
 
+        // Without handshakes, a leader accepts nodes five times as fast.
+        void Prefer(ElectedManager elected)
+        {
+            if (asked.Exists(attempt => attempt.Peer.Address == elected.Peer.Address))
+            {
+                elected.Link.Channel?.Dispose();
+                return;
+            }
+
+            Drop(elected.Peer.Address);
+            links[elected.Peer.Address] = (elected.Peer.NodeId, elected.Link);
+            order.Elected(elected.Peer, Now() + (spread / 5 * options.Jitter()));
+        }
+
         void Refuse(ManagerPeer peer, string reason, string? leader)
         {
             reasons[peer.Address] = reason;
@@ -199,15 +244,12 @@ public sealed class ClusterDispatcher(ClusterDispatcherOptions options) : IDispa
             : $"no manager accepted this node's session: {string.Join("; ", reasons.Select(r => string.Create(CultureInfo.InvariantCulture, $"{r.Key}: {r.Value}")))}");
     }
 
-    /// <summary>Completes when the first manager has answered, or after <paramref name="maxWait"/>.</summary>
+    /// <summary>Completes when the first manager has answered or one was elected, or after <paramref name="maxWait"/>.</summary>
     private async Task AnyAsync(List<SessionAttempt> asked, TimeSpan maxWait, CancellationToken stop)
     {
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        await Task.WhenAny([DelayAsync(), .. asked.Select(s => s.First)]);
+        await Task.WhenAny([elections.WaitAsync(maxWait, ends.Token), .. asked.Select(s => s.First)]);
         ends.Cancel();
-
-        // A bare delay that is cancelled would complete the wait on the thread pool.
-        async Task DelayAsync() => await Task.Delay(maxWait.RoundedUp(), options.Time, ends.Token);
     }
 
     private static TimeSpan Earlier(TimeSpan? a, TimeSpan b) => a is { } at && at < b ? at : b;

@@ -24,6 +24,9 @@ public sealed record ClusterDispatcherOptions
     /// <summary>Receives every message of a session before the agent does. The node handles the managers, role and roots in it.</summary>
     public Action<Assignments> OnMessage { get; init; } = _ => { };
 
+    /// <summary>Whether a node of a large cluster keeps a connection to each follower. See <see cref="ElectionWatch"/>.</summary>
+    public bool WatchesElections { get; init; } = true;
+
     /// <summary>The time without a response from a manager after which the next one is asked, too.</summary>
     public TimeSpan HedgeDelay
     {

@@ -40,6 +40,9 @@ internal sealed class DialOrder
         return due.Peer;
     }
 
+    /// <summary>The manager has said that it leads. It must not be being asked.</summary>
+    internal void Elected(ManagerPeer peer, TimeSpan due) => candidates[peer.Address] = new(peer) { Due = due, Hinted = true };
+
     /// <summary>The manager refused or could not be reached. The next manager is due at once, and this one again after a delay.</summary>
     /// <param name="leader">The leader's address according to this manager. The leader is asked at once, unless it is already being asked
     /// or such a hint was followed before.</param>
@@ -61,7 +64,7 @@ internal sealed class DialOrder
             }
         }
 
-        if (candidates.Values.Where(c => c is { Busy: false, Refusals: 0 }).MinBy(c => c.Due) is { } next && next.Due > now)
+        if (candidates.Values.Where(c => c is { Busy: false, Refusals: 0, Hinted: false }).MinBy(c => c.Due) is { } next && next.Due > now)
             next.Due = now;
     }
 

@@ -14,6 +14,9 @@ public static class DispatcherRpc
 
     private const string Service = "orch.Dispatcher";
 
+    /// <summary>The call is then made again, so that it does not keep a connection for longer than its certificate allows.</summary>
+    internal static readonly TimeSpan ElectionCallTimeout = TimeSpan.FromHours(1);
+
     private static readonly RpcMethod<SessionRequest, Assignments> Session = new(
         RpcKind.ServerStreaming, Service, "Session", Codec<SessionRequest>(), Codec<Assignments>()) { MaxMessageBytes = 64 << 20 };
 
@@ -32,6 +35,9 @@ public static class DispatcherRpc
     private static readonly RpcMethod<RepositoryLockRequest, RepositoryLockReply> LockRepositories = new(
         RpcKind.Unary, Service, "LockRepositories", Codec<RepositoryLockRequest>(), Codec<RepositoryLockReply>());
 
+    private static readonly RpcMethod<AwaitElectionRequest, AwaitElectionReply> AwaitElection = new(
+        RpcKind.Unary, Service, "AwaitElection", Codec<AwaitElectionRequest>(), Codec<AwaitElectionReply>());
+
     /// <summary>
     /// Serves calls from the dispatcher that <paramref name="current"/> returns; null means that this node is not a manager. A node
     /// may only make calls for itself.
@@ -45,6 +51,8 @@ public static class DispatcherRpc
             (request, call) => Require(current, request.NodeId, call).FindNetworkAsync(request, call.Stop))
         .MapUnary(LockRepositories, RpcAccess.Node,
             (request, call) => Require(current, request.NodeId, call).LockRepositoriesAsync(request, call.Stop))
+        .MapUnary(AwaitElection, RpcAccess.Node,
+            (request, call) => Require(current, request.NodeId, call).AwaitElectionAsync(request, call.Stop))
         .MapUnary(Attach, RpcAccess.Node, (request, call) => Require(current, request.NodeId, call).AttachAsync(request, call.Stop));
 
     /// <summary>
@@ -112,6 +120,9 @@ public static class DispatcherRpc
 
         public Task<RepositoryLockReply> LockRepositoriesAsync(RepositoryLockRequest request, CancellationToken stop) =>
             channel.CallAsync(LockRepositories, request, Short, stop);
+
+        public Task<AwaitElectionReply> AwaitElectionAsync(AwaitElectionRequest request, CancellationToken stop) =>
+            channel.CallAsync(AwaitElection, request, new() { Timeout = ElectionCallTimeout }, stop);
 
         /// <summary>Thousands of nodes that give up on a busy leader and connect again would keep it busy.</summary>
         private void ScaleTimeout(TimeSpan spread) => heartbeatOptions = new() { Timeout = HeartbeatTimeout + (spread / 2) };

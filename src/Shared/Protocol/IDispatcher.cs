@@ -32,4 +32,8 @@ public interface IDispatcher
     /// <summary>Takes or releases the cluster's lock for creating repositories for backups. It does not wait.</summary>
     Task<RepositoryLockReply> LockRepositoriesAsync(RepositoryLockRequest request, CancellationToken stop) =>
         throw new Rpc.RpcException(Rpc.RpcStatus.Unimplemented, "this dispatcher grants no locks");
+
+    /// <summary>Completes when this manager leads, and at once if it does. It needs no session.</summary>
+    Task<AwaitElectionReply> AwaitElectionAsync(AwaitElectionRequest request, CancellationToken stop) =>
+        throw new Rpc.RpcException(Rpc.RpcStatus.Unimplemented, "this dispatcher announces no election");
 }

@@ -5,8 +5,10 @@ namespace Orchestrator.Shared.Protocol;
 /// <summary>An attempt to open a session with one manager. If the manager grants it, this object carries the session.</summary>
 internal sealed class SessionAttempt : IAsyncDisposable
 {
+    private readonly Lock guard = new();
     private readonly CancellationTokenSource ends;
     private readonly CancellationToken ended;
+    private bool isDisposed;
 
     internal SessionAttempt(ManagerPeer peer, DispatcherLink link, SessionRequest request, TimeSpan until, CancellationToken stop)
     {
@@ -44,6 +46,31 @@ internal sealed class SessionAttempt : IAsyncDisposable
         }
     }
 
+    /// <summary>Ends the session from any thread, because another manager leads.</summary>
+    internal void Abandon()
+    {
+        lock (guard)
+        {
+            if (isDisposed)
+                return;
+            IsDead = true;
+            ends.Cancel();
+        }
+    }
+
+    /// <summary>Waits for the next message. False: the manager has ended the session.</summary>
+    internal async Task<bool> MoveNextAsync(CancellationToken stop)
+    {
+        try
+        {
+            return await Messages.MoveNextAsync();
+        }
+        catch (OperationCanceledException) when (ended.IsCancellationRequested && !stop.IsCancellationRequested)
+        {
+            throw new RpcException(RpcStatus.Unavailable, "another manager was elected");
+        }
+    }
+
     /// <summary>Waits for the first message. Null when it has come, otherwise the reason why not.</summary>
     internal async Task<RpcException?> EndAsync()
     {
@@ -59,6 +86,8 @@ internal sealed class SessionAttempt : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        lock (guard)
+            isDisposed = true;
         ends.Cancel();
         await ((Task)First).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await Messages.DisposeAsync();

@@ -42,6 +42,7 @@ public sealed class AccessTableTests
                 "/orch.Control/Leave Node",
                 "/orch.Control/Propose Manager",
                 "/orch.Dispatcher/Attach Node",
+                "/orch.Dispatcher/AwaitElection Node",
                 "/orch.Dispatcher/FindNetwork Node",
                 "/orch.Dispatcher/Heartbeat Node",
                 "/orch.Dispatcher/LockRepositories Node",

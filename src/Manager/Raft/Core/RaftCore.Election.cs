@@ -5,6 +5,7 @@ internal sealed partial class RaftCore
 {
     private readonly Dictionary<PeerId, bool> votes = [];
     private bool campaignIsTransfer;
+    private bool hasLostLeader;
     private int electionElapsed;
     private int ticksSinceCounted;
     private int timeout;
@@ -29,8 +30,10 @@ internal sealed partial class RaftCore
     /// </summary>
     internal void ForgetLeader()
     {
-        if (Role == Role.Follower)
-            Follow(PeerId.None);
+        if (Role != Role.Follower)
+            return;
+        Follow(PeerId.None);
+        hasLostLeader = true;
     }
 
     private void Campaign(bool transfer)
@@ -188,7 +191,7 @@ internal sealed partial class RaftCore
     {
         if (leader == Leader)
             return;
-        Leader = leader;
+        (Leader, hasLostLeader) = (leader, false);
         rounds.Drop();
         reads.ChangeLeader(leader);
     }
@@ -201,7 +204,7 @@ internal sealed partial class RaftCore
 
     private void ResetTimeout()
     {
-        electionElapsed = 0;
+        (electionElapsed, hasLostLeader) = (0, false);
         timeout = options.ElectionTicks + draw();
     }
 }

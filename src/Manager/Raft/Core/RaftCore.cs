@@ -63,10 +63,11 @@ internal sealed partial class RaftCore
         || broadcastDue || arrival.HasStaged || reads.HasOutput || MayConfirm || written.Term != Term || written.Vote != vote;
 
     /// <summary>Time passes by one tick.</summary>
-    /// <param name="electionFactor">Multiplies the election timeout. Heartbeats keep their rate, so voters need not agree on it.</param>
+    /// <param name="electionFactor">Multiplies the election timeout. Heartbeats keep their rate, so voters need not agree on it. It
+    /// allows for a leader that pauses, and not for one whose connection has broken.</param>
     internal void Tick(int electionFactor = 1)
     {
-        if (++ticksSinceCounted >= electionFactor)
+        if (++ticksSinceCounted >= electionFactor || hasLostLeader)
             (electionElapsed, ticksSinceCounted) = (electionElapsed + 1, 0);
         replication.Tick();
         reads.Repeat();

@@ -50,6 +50,7 @@ namespace Orchestrator.Shared.Model.Json;
     typeof(Protocol.RootRequest), typeof(Protocol.RootReply), typeof(Protocol.IssueRequest), typeof(Protocol.RenewRequest),
     typeof(Protocol.IssueReply), typeof(Protocol.ConfirmRequest), typeof(Protocol.ConfirmReply), typeof(Protocol.SessionRequest),
     typeof(Protocol.Assignments), typeof(Protocol.ProxyChanges), typeof(Protocol.HeartbeatRequest), typeof(Protocol.HeartbeatReply),
+    typeof(Protocol.AwaitElectionRequest), typeof(Protocol.AwaitElectionReply),
     typeof(Protocol.TaskStatusReport), typeof(Protocol.TaskStatusReply), typeof(Protocol.AttachRequest), typeof(Protocol.AttachReply),
     typeof(Protocol.FindNetworkRequest), typeof(Protocol.FindNetworkReply), typeof(Protocol.RepositoryLockRequest),
     typeof(Protocol.RepositoryLockReply), typeof(BackupSnapshotList), typeof(SnapshotListRequest), typeof(IReadOnlyList<BackupSnapshot>),

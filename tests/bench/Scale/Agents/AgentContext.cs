@@ -31,6 +31,9 @@ internal sealed class AgentContext(ScaleOptions options) : IDisposable
     /// </summary>
     internal SemaphoreSlim? Dials { get; } = options.Dials is { } limit ? new(limit) : null;
 
+    /// <summary>A real node keeps its connections to the followers, but one process has too few file descriptors for many nodes.</summary>
+    internal bool KeepsFollowers { get; } = options.Agents <= 3000;
+
     /// <summary>Signals by service name. Each completes when the managers have acknowledged that a task of the service runs.</summary>
     internal ConcurrentDictionary<string, TaskCompletionSource> Awaited { get; } = new(StringComparer.Ordinal);
 

@@ -28,7 +28,8 @@ internal sealed class AgentSession(SimulatedNode node, ManagerConnections manage
             context.Dials?.Release();
         }
 
-        managers.CloseIdle();
+        if (!context.KeepsFollowers)
+            managers.CloseIdle();
         var id = messages.Current.SessionId;
         var established = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Task[] loops =

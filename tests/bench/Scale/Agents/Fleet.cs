@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Security.Cryptography;
+using Orchestrator.Manager.Dispatch;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
@@ -38,6 +39,8 @@ internal sealed class Fleet(ScaleOptions options) : IAsyncDisposable
         var authority = CertificatesRpc.Client(channel);
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = options.Joins, CancellationToken = stop };
         await Parallel.ForAsync(0, options.Agents, parallel, JoinOneAsync);
+        if (Context.KeepsFollowers)
+            await Task.Delay(Heartbeats.Spread(options.Agents) * 1.5, time, stop); // until they have connected to the followers
 
         async ValueTask JoinOneAsync(int number, CancellationToken ends)
         {

@@ -11,11 +11,12 @@ namespace Orchestrator.Tests.Bench.Scale.Agents;
 internal sealed class ManagerConnections : IDisposable
 {
     private readonly CredentialHolder credentials;
+    private readonly bool keepsFollowers;
     private readonly ConcurrentQueue<(string Address, Stream Socket)> opened = [];
 
-    internal ManagerConnections(NodeCredentials own, IReadOnlyList<ManagerPeer> known)
+    internal ManagerConnections(NodeCredentials own, IReadOnlyList<ManagerPeer> known, bool keepsFollowers)
     {
-        credentials = new(own);
+        (credentials, this.keepsFollowers) = (new(own), keepsFollowers);
         Dispatcher = CreateDispatcher(known);
     }
 
@@ -28,10 +29,7 @@ internal sealed class ManagerConnections : IDisposable
         Dispatcher = CreateDispatcher(Dispatcher.Managers);
     }
 
-    /// <summary>
-    /// Closes the connections to all managers but the session's. A real node keeps them, but one process has too few file descriptors for
-    /// those of all nodes. A channel connects again when it is used.
-    /// </summary>
+    /// <summary>Closes the connections to all managers but the session's. A channel connects again when it is used.</summary>
     internal void CloseIdle()
     {
         while (opened.TryDequeue(out var connection))
@@ -44,7 +42,7 @@ internal sealed class ManagerConnections : IDisposable
     public void Dispose() => Dispatcher.Dispose();
 
     private ClusterDispatcher CreateDispatcher(IReadOnlyList<ManagerPeer> known) =>
-        new(new() { Managers = known, Dial = Dial, Jitter = Chance.Fraction });
+        new(new() { Managers = known, Dial = Dial, Jitter = Chance.Fraction, WatchesElections = keepsFollowers });
 
     private DispatcherLink Dial(ManagerPeer peer)
     {
@@ -56,7 +54,8 @@ internal sealed class ManagerConnections : IDisposable
         async ValueTask<Stream> ConnectAsync(CancellationToken stop)
         {
             var socket = await RpcConnects.Tcp(IPEndPoint.Parse(peer.Address))(stop);
-            opened.Enqueue((peer.Address, socket));
+            if (!keepsFollowers)
+                opened.Enqueue((peer.Address, socket));
             return socket;
         }
     }

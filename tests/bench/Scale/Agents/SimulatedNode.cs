@@ -59,7 +59,7 @@ internal sealed class SimulatedNode(NodeCredentials credentials, SessionRequest 
 
     private async Task HoldSessionsAsync(CancellationToken stop)
     {
-        using var managers = new ManagerConnections(credentials, Managers);
+        using var managers = new ManagerConnections(credentials, Managers, context.KeepsFollowers);
         var attempt = 0;
         while (!stop.IsCancellationRequested)
         {
@@ -82,7 +82,7 @@ internal sealed class SimulatedNode(NodeCredentials credentials, SessionRequest 
                 attempt = session.IsEstablished ? 1 : attempt + 1;
             }
 
-            if (context.Dials is not null)
+            if (context is { Dials: not null, KeepsFollowers: false })
                 managers.Reset();
             await Task.Delay(Reconnect.Delay(attempt, Chance.Fraction()), TimeProvider.System, stop)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -45,6 +45,22 @@ public sealed class CommitTests
         Assert.NotEqual(Role.Follower, core.Role);
     }
 
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, true)]
+    public void The_election_factor_does_not_count_while_the_connection_to_the_leader_is_broken(bool isHeardAgain, bool stillFollows)
+    {
+        var core = new RaftCore(new() { Self = new(1), Voters = [new(1), new(2), new(3)] }, new() { ElectionTicks = 10 }, () => 0);
+        var heartbeat = new Message { Kind = MessageKind.Heartbeat, From = new(2), To = new(1), Term = 1 };
+        core.Step(heartbeat);
+        core.ForgetLeader();
+        if (isHeardAgain)
+            core.Step(heartbeat);
+        for (var i = 0; i < 10; i++)
+            core.Tick(4);
+        Assert.Equal(stillFollows, core.Role == Role.Follower);
+    }
+
     [Fact]
     public void A_leaders_own_entry_counts_only_when_its_disk_has_it()
     {
