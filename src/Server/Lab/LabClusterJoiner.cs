@@ -17,8 +17,8 @@ internal sealed class LabClusterJoiner(LabPaths paths, LabState state, Shell she
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 
     /// <summary>
-    /// Initializes the cluster on the first host, joins the other managers one by one and then all workers at once. Waits until all nodes
-    /// are ready.
+    /// Initializes the cluster on the first host, joins the other managers one by one and then the workers. Waits until all nodes are
+    /// ready.
     /// </summary>
     internal async Task FormAsync(CancellationToken stop)
     {
@@ -34,7 +34,9 @@ internal sealed class LabClusterJoiner(LabPaths paths, LabState state, Shell she
             : throw new CommandException($"{first.Name} returned no join tokens: its version supports only clusters of one host"));
         foreach (var manager in state.Hosts.Skip(1).Where(h => h.Manager))
             await JoinAsync(manager, Text(tokens, "Manager"), stop);
-        await Task.WhenAll(state.Hosts.Where(h => !h.Manager).Select(worker => JoinAsync(worker, Text(tokens, "Worker"), stop)));
+        // All hosts share the CPUs. If dozens joined at once, their TLS handshakes would time out.
+        foreach (var workers in state.Hosts.Where(h => !h.Manager).Chunk(4 * Environment.ProcessorCount))
+            await Task.WhenAll(workers.Select(worker => JoinAsync(worker, Text(tokens, "Worker"), stop)));
         await ReadyAsync(stop);
     }
 
