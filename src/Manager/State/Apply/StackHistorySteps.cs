@@ -16,7 +16,10 @@ internal static class StackHistorySteps
 
     internal static void Record(Draft draft, ClusterState before, Command command)
     {
-        var written = Written(before, draft.State).Distinct().ToLookup(w => w.Stack, w => w.Key, StringComparer.Ordinal);
+        var found = Written(before, draft.State);
+        if (found.Count == 0 && command is not AdvanceDeploy)
+            return;
+        var written = found.Distinct().ToLookup(w => w.Stack, w => w.Key, StringComparer.Ordinal);
 
         // A deploy's last step makes a version also if only a migration has changed.
         string[] advanced = command is AdvanceDeploy { Action: DeployAction.Continue } step
@@ -77,18 +80,32 @@ internal static class StackHistorySteps
         && (a.Service is not { } old || old.Stamp.Number == b.Service!.Stamp.Number || SpecEquivalence.IsSame(old.Spec, b.Service.Spec));
 
     /// <summary>The items that the entry wrote, each with the stack that it was in and the one that it is in.</summary>
-    private static IEnumerable<(string Stack, string Key)> Written(ClusterState before, ClusterState now)
+    private static List<(string Stack, string Key)> Written(ClusterState before, ClusterState now)
     {
-        var services = now.Services.ChangesSince(before.Services)
-            .Where(c => c.Before?.SpecVersion != c.After?.SpecVersion || c.Before?.PendingDelete != c.After?.PendingDelete)
-            .SelectMany(c => new[] { c.Before, c.After }).OfType<Service>().Where(s => !s.PendingDelete)
-            .Select(s => (s.Spec.Labels, Key: StackItem.KeyOf(StackItem.ServiceKind, s.Spec.Name)));
-        var payloads = StoredKinds.Secrets.Changes(before, now).Concat(StoredKinds.Configs.Changes(before, now))
-            .SelectMany(c => new[] { c.Before, c.After }).OfType<StoredPayload>()
-            .Select(p => (p.Content.Labels, Key: StackItem.KeyOf(p.Noun, p.Content.Name)));
-        return from item in services.Concat(payloads)
-               let stack = item.Labels.GetValueOrDefault(StackSpec.NamespaceLabel)
-               where stack is not null
-               select (stack, item.Key);
+        var written = new List<(string, string)>();
+        foreach (var (_, old, service) in now.Services.ChangesSince(before.Services))
+        {
+            if (old?.SpecVersion != service?.SpecVersion || old?.PendingDelete != service?.PendingDelete)
+                Add(old, service);
+        }
+
+        foreach (var (_, old, secret) in now.Secrets.ChangesSince(before.Secrets))
+            Add(old, secret);
+        foreach (var (_, old, config) in now.Configs.ChangesSince(before.Configs))
+            Add(old, config);
+        return written;
+
+        void Add(params ReadOnlySpan<object?> versions)
+        {
+            foreach (var item in versions)
+            {
+                if (item is Service { PendingDelete: false, Spec: var spec } && StackOf(spec.Labels) is { } ofService)
+                    written.Add((ofService, StackItem.KeyOf(StackItem.ServiceKind, spec.Name)));
+                else if (item is StoredPayload payload && StackOf(payload.Content.Labels) is { } ofPayload)
+                    written.Add((ofPayload, StackItem.KeyOf(payload.Noun, payload.Content.Name)));
+            }
+        }
+
+        static string? StackOf(IReadOnlyDictionary<string, string> labels) => labels.GetValueOrDefault(StackSpec.NamespaceLabel);
     }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
@@ -187,5 +188,5 @@ internal static class TaskSteps
     private static string TaskName(string service, NewTask plan) =>
         plan.NodeId.Value is { Length: > 0 } node
             ? $"{service}.{node}.{plan.Id}"
-            : FormattableString.Invariant($"{service}.{plan.Slot}.{plan.Id}");
+            : string.Create(CultureInfo.InvariantCulture, $"{service}.{plan.Slot}.{plan.Id.Value}");
 }

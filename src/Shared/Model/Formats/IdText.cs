@@ -1,3 +1,5 @@
+using static System.Buffers.Binary.BinaryPrimitives;
+
 namespace Orchestrator.Shared.Model.Formats;
 
 /// <summary>
@@ -16,13 +18,21 @@ public static class IdText
     public static string Cluster(ReadOnlySpan<byte> random)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(random.Length, 17);
-        var number = new System.Numerics.BigInteger(random[..17], isUnsigned: true);
+        // A long division of the little-endian number for each digit.
+        Span<ulong> words =
+        [
+            random[16], ReadUInt32LittleEndian(random[12..]), ReadUInt32LittleEndian(random[8..]), ReadUInt32LittleEndian(random[4..]),
+            ReadUInt32LittleEndian(random),
+        ];
         Span<char> text = stackalloc char[ClusterLength];
         for (var i = ClusterLength - 1; i >= 0; i--)
         {
-            number = System.Numerics.BigInteger.DivRem(number, 36, out var digit);
-            text[i] = Base36[(int)digit];
+            var remainder = 0UL;
+            foreach (ref var word in words)
+                (word, remainder) = Math.DivRem((remainder << 32) | word, 36);
+            text[i] = Base36[(int)remainder];
         }
+
         return new string(text);
     }
 

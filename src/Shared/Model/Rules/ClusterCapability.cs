@@ -24,6 +24,9 @@ public sealed record ClusterCapability(string Name, Version Release, CapabilityS
 {
     private static readonly Version FirstRelease = new(0, 1, 0);
 
+    /// <summary>The scheduler asks for every node, and nearly all of them run the same release.</summary>
+    private static volatile ParsedRelease lastParsed = new(null, FirstRelease);
+
     /// <summary>
     /// The members that it adds to log entries and snapshots, each as the end of its JSON path: <c>Node.Status.Conditions</c>. A test
     /// refuses a stored member that the last release lacks and no capability names.
@@ -40,8 +43,13 @@ public sealed record ClusterCapability(string Name, Version Release, CapabilityS
     public Func<ServiceSpec, ServiceSpec>? Remove { get; init; }
 
     /// <summary>The release that a node runs. A node that has not reported a valid one counts as the first release.</summary>
-    public static Version GetRelease(Node node) =>
-        Version.TryParse(node.Description?.Engine.EngineVersion, out var release) ? release : FirstRelease;
+    public static Version GetRelease(Node node)
+    {
+        var (text, known) = (node.Description?.Engine.EngineVersion, lastParsed);
+        if (known.Text != text)
+            lastParsed = known = new(text, Version.TryParse(text, out var release) ? release : FirstRelease);
+        return known.Release;
+    }
 
     /// <summary>Whether the node is a manager, is becoming one, or has not finished its demotion.</summary>
     public static bool CountsAsManager(Node node) => node.ManagerStatus is not null || node.Spec.Role == NodeRole.Manager;
@@ -75,4 +83,6 @@ public sealed record ClusterCapability(string Name, Version Release, CapabilityS
         CapabilityScope.AllNodes => !IsSupportedBy(node),
         _ => throw new UnreachableException(),
     };
+
+    private sealed record ParsedRelease(string? Text, Version Release);
 }
