@@ -107,9 +107,15 @@ internal sealed class LoggedFaults(ILoggerFactory inner, TimeProvider time) : IL
             LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
             target.Log(logLevel, eventId, state, exception, formatter);
-            if (logLevel >= LogLevel.Warning && eventId.Name is { } name && Events.ContainsKey(name)
-                && state is IEnumerable<KeyValuePair<string, object?>> values)
-                owner.Record(name, values, formatter(state, exception) + (exception is null ? "" : $": {exception.Message}"));
+            if (logLevel >= LogLevel.Warning)
+                Observe(eventId.Name, state, formatter(state, exception), exception);
+        }
+
+        /// <summary>Not generic, so that it is compiled once and not for each kind of message.</summary>
+        private void Observe(string? name, object? state, string line, Exception? exception)
+        {
+            if (name is not null && Events.ContainsKey(name) && state is IEnumerable<KeyValuePair<string, object?>> values)
+                owner.Record(name, values, line + (exception is null ? "" : $": {exception.Message}"));
         }
     }
 }

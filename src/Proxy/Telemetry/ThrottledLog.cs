@@ -31,16 +31,23 @@ internal sealed class ThrottledLog(ILoggerProvider target, MonotonicClock clock)
         public void Log<TState>(
             LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
-            if (rates.Take(this, Rate, IPAddress.None, clock.Now) > TimeSpan.Zero)
-            {
-                Interlocked.Increment(ref dropped);
-                return;
-            }
+            if (Admit())
+                Write(logLevel, eventId, formatter(state, exception), exception);
+        }
 
+        private bool Admit()
+        {
+            if (rates.Take(this, Rate, IPAddress.None, clock.Now) <= TimeSpan.Zero)
+                return true;
+            Interlocked.Increment(ref dropped);
+            return false;
+        }
+
+        private void Write(LogLevel level, EventId id, string line, Exception? exception)
+        {
             if (Interlocked.Exchange(ref dropped, 0) is > 0 and var count)
                 target.EventsDropped(count);
-            var line = formatter(state, exception);
-            target.Log(logLevel, eventId, line, exception, static (text, _) => text);
+            target.Log(level, id, line, exception, static (text, _) => text);
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Collections.Immutable;
+using Orchestrator.Shared.Lean;
 
 #pragma warning disable IDE0130 // extensions of an enclosing namespace take precedence over System.Linq's, also in queries
 namespace Orchestrator;
@@ -13,8 +14,10 @@ public static class LeanLinq
 {
     public static IEnumerable<TResult> Select<T, TResult>(this IEnumerable<T> source, Func<T, TResult> selector)
     {
-        foreach (var item in source)
-            yield return selector(item);
+        var items = source.GetEnumerator();
+        using var cursor = new Cursor(items);
+        while (cursor.MoveNext())
+            yield return selector(items.Current);
     }
 
     /// <summary>As an <see cref="IEnumerable{T}"/>, the struct would need all its interfaces compiled.</summary>
@@ -23,9 +26,11 @@ public static class LeanLinq
 
     public static IEnumerable<T> Where<T>(this IEnumerable<T> source, Func<T, bool> predicate)
     {
-        foreach (var item in source)
+        var items = source.GetEnumerator();
+        using var cursor = new Cursor(items);
+        while (cursor.MoveNext())
         {
-            if (predicate(item))
+            if (items.Current is var item && predicate(item))
                 yield return item;
         }
     }
@@ -34,28 +39,37 @@ public static class LeanLinq
 
     public static IEnumerable<TResult> SelectMany<T, TResult>(this IEnumerable<T> source, Func<T, IEnumerable<TResult>> selector)
     {
-        foreach (var item in source)
+        var items = source.GetEnumerator();
+        using var cursor = new Cursor(items);
+        while (cursor.MoveNext())
         {
-            foreach (var inner in selector(item))
-                yield return inner;
+            var inner = selector(items.Current).GetEnumerator();
+            using var innerCursor = new Cursor(inner);
+            while (innerCursor.MoveNext())
+                yield return inner.Current;
         }
     }
 
     public static IEnumerable<T> OfType<T>(this IEnumerable source)
     {
-        foreach (var item in source)
+        var items = source.GetEnumerator();
+        using var cursor = new Cursor(items);
+        while (cursor.MoveNext())
         {
-            if (item is T found)
+            if (items.Current is T found)
                 yield return found;
         }
     }
 
     public static IEnumerable<T> Concat<T>(this IEnumerable<T> first, IEnumerable<T> second)
     {
-        foreach (var item in first)
-            yield return item;
-        foreach (var item in second)
-            yield return item;
+        for (var part = 0; part < 2; part++)
+        {
+            var items = (part == 0 ? first : second).GetEnumerator();
+            using var cursor = new Cursor(items);
+            while (cursor.MoveNext())
+                yield return items.Current;
+        }
     }
 
     public static IEnumerable<T> Append<T>(this IEnumerable<T> source, T last)
@@ -106,11 +120,36 @@ public static class LeanLinq
     public static IEnumerable<T> Distinct<T>(this IEnumerable<T> source, IEqualityComparer<T>? comparer = null)
     {
         var seen = new HashSet<T>(comparer);
-        foreach (var item in source)
+        var items = source.GetEnumerator();
+        using var cursor = new Cursor(items);
+        while (cursor.MoveNext())
         {
-            if (seen.Add(item))
+            if (items.Current is var item && seen.Add(item))
                 yield return item;
         }
+    }
+
+    public static IEnumerable<T> Union<T>(this IEnumerable<T> first, IEnumerable<T> second, IEqualityComparer<T>? comparer = null) =>
+        first.Concat(second).Distinct(comparer);
+
+    public static IEnumerable<T> Reverse<T>(this IEnumerable<T> source)
+    {
+        var items = source.ToArray();
+        for (var index = items.Length - 1; index >= 0; index--)
+            yield return items[index];
+    }
+
+    public static IEnumerable<T> DefaultIfEmpty<T>(this IEnumerable<T> source, T fallback)
+    {
+        var isEmpty = true;
+        foreach (var item in source)
+        {
+            isEmpty = false;
+            yield return item;
+        }
+
+        if (isEmpty)
+            yield return fallback;
     }
 
     public static IEnumerable<IGrouping<TKey, T>> GroupBy<T, TKey>(
@@ -120,14 +159,30 @@ public static class LeanLinq
             yield return group;
     }
 
+    public static IEnumerable<IGrouping<TKey, TItem>> GroupBy<T, TKey, TItem>(
+        this IEnumerable<T> source, Func<T, TKey> key, Func<T, TItem> item, IEqualityComparer<TKey>? comparer = null)
+    {
+        foreach (var group in source.ToLookup(key, item, comparer))
+            yield return group;
+    }
+
 #pragma warning disable IDE0028, IDE0305, IDE0306 // the compiler turns a collection expression into a call of System.Linq
-    public static List<T> ToList<T>(this IEnumerable<T> source) => new(source);
+    public static List<T> ToList<T>(this IEnumerable<T> source)
+    {
+        if (source is ICollection<T>)
+            return new(source);
+        var (list, items) = (new List<T>(), source.GetEnumerator());
+        using var cursor = new Cursor(items);
+        while (cursor.MoveNext())
+            list.Add(items.Current);
+        return list;
+    }
 
     public static T[] ToArray<T>(this IEnumerable<T> source)
     {
         if (source is not ICollection<T> items)
-            return new List<T>(source).ToArray();
-        var array = new T[items.Count];
+            return source.ToList().ToArray();
+        var array = items.Count == 0 ? [] : new T[items.Count];
         items.CopyTo(array, 0);
         return array;
     }

@@ -26,6 +26,12 @@ internal static class LeaderCostBench
         var hosts = arguments.Length > 0 ? int.Parse(arguments[0], CultureInfo.InvariantCulture) : 50;
         var tasks = arguments.Length > 1 ? int.Parse(arguments[1], CultureInfo.InvariantCulture) : 10 * hosts;
         var ours = await MeasureAsync(OrchBinary.Path, hosts, tasks);
+        if (former == "alone")
+        {
+            Console.WriteLine($"the leader's CPU time: idle {ours.Idle:F0} ms a second, one more replica {ours.Replica:F0} ms");
+            return 0;
+        }
+
         var theirs = await MeasureAsync(Path.GetFullPath(former), hosts, tasks);
         BenchReport.Print("CPU time of the idle leader", "orch", [ours.Idle], "former", [theirs.Idle], "ms a second");
         BenchReport.Print("one more replica, without the idle time", "orch", [ours.Replica], "former", [theirs.Replica], "ms");

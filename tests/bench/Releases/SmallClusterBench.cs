@@ -30,7 +30,14 @@ internal static class SmallClusterBench
             await ServiceStart.MakeReadyAsync(api);
         await CompareMemoryAsync("fresh");
         foreach (var api in both)
+            await api.StartServiceAsync("one", "busybox:latest", 1, 9001, "bench");
+        await CompareMemoryAsync("with one container");
+        foreach (var api in both)
+        {
+            await api.RemoveServiceAsync("one");
             await ServiceStart.OnceAsync(api, 30); // warm-up
+        }
+
         await CompareAsync("service create → 1 running", 5 * rounds, (ourApi, theirApi), api => ServiceStart.OnceAsync(api, 1));
         await CompareAsync("service create → 30 running", rounds, (ourApi, theirApi), api => ServiceStart.OnceAsync(api, 30));
         foreach (var api in both)

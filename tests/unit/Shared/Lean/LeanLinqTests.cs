@@ -31,6 +31,40 @@ public sealed class LeanLinqTests
     }
 
     [Fact]
+    public void Union_Reverse_DefaultIfEmpty_and_GroupBy_have_the_same_results()
+    {
+        var ignoringCase = StringComparer.OrdinalIgnoreCase;
+        Assert.Equal(Enumerable.Union(Words, ["FIG", "lime"], ignoringCase), Words.Union(["FIG", "lime"], ignoringCase));
+        Assert.Equal(Enumerable.Reverse(Words), Words.Reverse());
+        Assert.Equal(Words, Words.DefaultIfEmpty("none"));
+        Assert.Equal(["none"], Words.Take(0).DefaultIfEmpty("none"));
+        Assert.Equal(
+            Enumerable.GroupBy(Words, word => word, word => word.Length, ignoringCase).Select(group => (group.Key, group.Sum())),
+            Words.GroupBy(word => word, word => word.Length, ignoringCase).Select(group => (group.Key, group.Sum())));
+    }
+
+    [Fact]
+    public void A_reader_that_stops_early_disposes_every_source_that_was_begun()
+    {
+        var ended = 0;
+        Assert.Equal(1, Source().SelectMany(_ => Source()).Where(_ => true).Concat(Source()).Distinct().OfType<int>().Select(n => n).First());
+        Assert.Equal(2, ended);
+
+        IEnumerable<int> Source()
+        {
+            try
+            {
+                yield return 1;
+                yield return 2;
+            }
+            finally
+            {
+                ended++;
+            }
+        }
+    }
+
+    [Fact]
     public void An_order_is_stable_in_both_directions()
     {
         var ignoringCase = StringComparer.OrdinalIgnoreCase;
