@@ -81,7 +81,7 @@ static int Usage()
           scale AGENTS TASKS [OPTIONS]  three managers and simulated agents: rate, latency, memory, a change of leader; --day SECONDS: random operations with invariants (packages: iproute2 util-linux)
           scale chart SVG RESULTS…  time and memory against size, from the files of scale --save
           small FORMER-BINARY [ROUNDS]  1 and 30 replicas, memory, leader cut off; beside another release (package: iproute2)
-          hosts FORMER-BINARY [HOSTS [TASKS]]  the leader's CPU time in a lab of 50 hosts with 500 tasks, idle and for one more replica; beside another release
+          hosts FORMER-BINARY|alone [HOSTS [TASKS]]  the leader's CPU time in a lab of 50 hosts with 500 tasks, idle and for one more replica; beside another release
           soak [MINUTES]      ten services with traffic on five hosts that are cut off, slowed down, filled, restarted and without power (packages: e2fsprogs iproute2)
           memory [CONTAINERS] PSS of daemon and shim, idle and with idle containers (package: iproute2)
           registry [ROUNDS [MEGABYTES]]  push and pull 8 layers of so many megabytes, beside docker-registry (packages: docker-registry openssl)

@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Leadership;
@@ -12,7 +13,7 @@ internal sealed class WaitingTasks
     /// <summary>The fewest tasks that a group gets of a turn, so that filtering the nodes for the group is worth its cost.</summary>
     private const int MinShare = 50;
 
-    private static readonly Comparer<ServiceTask> OldestFirst = Comparer<ServiceTask>.Create(static (a, b) =>
+    private static readonly ComparisonBy<ServiceTask> OldestFirst = new(static (a, b) =>
         a.CreatedAt != b.CreatedAt ? a.CreatedAt.CompareTo(b.CreatedAt)
         : a.Slot != b.Slot ? a.Slot.CompareTo(b.Slot)
         : a.Id.CompareTo(b.Id));

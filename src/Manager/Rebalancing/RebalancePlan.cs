@@ -2,6 +2,7 @@ using Orchestrator.Manager.Orchestration;
 using Orchestrator.Manager.Scheduling;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 
@@ -124,8 +125,8 @@ internal sealed class RebalancePlan
         }
     }
 
-    private static Comparer<Candidate> Order(ServiceSpread service, Candidate? source) =>
-        Comparer<Candidate>.Create((a, b) => service.Compare(a, b, source) is var order and not 0 ? order : a.Tasks.CompareTo(b.Tasks));
+    private static ComparisonBy<Candidate> Order(ServiceSpread service, Candidate? source) =>
+        new((a, b) => service.Compare(a, b, source) is var order and not 0 ? order : a.Tasks.CompareTo(b.Tasks));
 
     /// <summary>Moves tasks from the fullest nodes to the emptiest, if their services stay as well spread.</summary>
     private void LevelTotals()

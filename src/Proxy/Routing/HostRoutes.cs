@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Proxy.Routing;
@@ -8,7 +9,7 @@ namespace Orchestrator.Proxy.Routing;
 /// </summary>
 internal sealed class HostRoutes
 {
-    private static readonly Comparer<ServedRoute> Order = Comparer<ServedRoute>.Create(Compare);
+    private static readonly ComparisonBy<ServedRoute> Order = new(Compare);
 
     private readonly ServedRoute[] routes;
 

@@ -1,4 +1,5 @@
 using System.Collections;
+using Orchestrator.Shared.Hosting;
 
 #pragma warning disable IDE0130 // as LeanLinq
 namespace Orchestrator;
@@ -24,7 +25,8 @@ public static class LeanOrdering
     /// <summary>From a heap, so that the first few of many items cost no sort. Equal items keep their order.</summary>
     internal static IEnumerable<int> Positions(int count, Comparison<int> compare)
     {
-        var heap = new PriorityQueue<int, int>(count, Comparer<int>.Create((a, b) => compare(a, b) is var order and not 0 ? order : a - b));
+        var heap = new PriorityQueue<int, int>(
+            count, new ComparisonBy<int>((a, b) => compare(a, b) is var order and not 0 ? order : a - b));
         heap.EnqueueRange(Enumerable.Range(0, count).Select(position => (position, position)));
         while (heap.Count > 0)
             yield return heap.Dequeue();

@@ -42,14 +42,16 @@ public sealed class VirtualAddressTests
         await using var world = await WorldAsync();
         var client = await world.ContainerAsync("client", "web");
         string? table = null;
-        foreach (var (first, count) in (ValueTuple<int, int>[])[(0, 1), (0, 2), (0, 40), (1, 40), (10, 20), (15, 3), (9, 1), (0, 12), (0, 0)])
+        (int First, int Count)[] ranges = [(0, 1), (0, 2), (0, 40), (1, 40), (10, 20), (15, 3), (9, 1), (0, 12), (0, 0)];
+        foreach (var (first, count) in ranges)
         {
             IPAddress[] backends = [.. Enumerable.Range(100 + first, count).Select(last => IPAddress.Parse($"10.77.0.{last}"))];
             await LeadToAsync(world, backends);
             var rules = NetworkWorld.In(client.NetnsPath, "nft", "-a", "list", "table", "ip", Table);
             Assert.Equal(table ??= rules.Split('\n')[0], rules.Split('\n')[0]); // a table that is written again has another handle
             var elements = Regex.Matches(rules, @"(?<position>\d+) : (?<backend>10[.\d]+)", RegexOptions.None, NamespaceClient.Deadline);
-            Assert.Equal(count < 2 ? [] : backends.Select(backend => $"{backend}"), elements.Select(e => e.Groups["backend"].Value).Order());
+            Assert.Equal(
+                count < 2 ? [] : backends.Select(backend => $"{backend}"), elements.Select(e => e.Groups["backend"].Value).Order());
             Assert.Equal(
                 Enumerable.Range(0, elements.Count).Select(position => $"{position}").Order(),
                 elements.Select(element => element.Groups["position"].Value).Order());

@@ -3,6 +3,7 @@ using System.Text;
 using System.Threading.Channels;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Services;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 
@@ -113,7 +114,7 @@ internal sealed class StackLogs(Invocation call, ServiceLogFlags flags)
     private async Task MergeAsync(List<ChannelReader<Line>> sources, CancellationToken stop)
     {
         var next = new PriorityQueue<Line, (string Time, int Source)>(
-            Comparer<(string Time, int Source)>.Create((a, b) => string.CompareOrdinal(a.Time, b.Time) is not 0 and var order
+            new ComparisonBy<(string Time, int Source)>((a, b) => string.CompareOrdinal(a.Time, b.Time) is not 0 and var order
                 ? order
                 : a.Source.CompareTo(b.Source)));
         for (var source = 0; source < sources.Count; source++)

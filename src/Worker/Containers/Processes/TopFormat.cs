@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Containers.Processes;
@@ -66,7 +67,7 @@ internal sealed record TopFormat(IReadOnlyList<ProcessColumn> Columns)
 
     /// <summary>Sorts the processes as <c>--sort</c> says, and otherwise keeps their order.</summary>
     internal IEnumerable<ProcessEntry> Sort(IEnumerable<ProcessEntry> processes, ProcessHost host) =>
-        processes.Order(Comparer<ProcessEntry>.Create((a, b) =>
+        processes.Order(new ComparisonBy<ProcessEntry>((a, b) =>
             Order.Select(key => key.Direction * Compare(key.Column.Text(a, host), key.Column.Text(b, host))).FirstOrDefault(c => c != 0)));
 
     /// <summary>Numbers come before texts.</summary>

@@ -12,9 +12,6 @@ internal sealed record HostSegment(FastLink Link, IPNetwork Subnet);
 /// <summary>Decides the entries of the fast path. A frame without an entry passes the bridge, so an entry in doubt is left out.</summary>
 internal static class FastPathPlan
 {
-    private static readonly EqualityComparer<RemoteEntry> SameInterface = EqualityComparer<RemoteEntry>.Create(
-        static (a, b) => a.Network.Vxlan == b.Network.Vxlan && a.Mac.Equals(b.Mac), static entry => entry.Mac.GetHashCode());
-
     /// <summary>The networks whose tunnel is a port of a bridge, by network ID.</summary>
     /// <param name="links">The host's links by name.</param>
     internal static Dictionary<string, FastNetwork> Networks(
@@ -51,7 +48,7 @@ internal static class FastPathPlan
         IReadOnlyDictionary<string, FastNetwork> networks, TunnelTable table, HostSegment? segment)
     {
         var paths = new PeerPathPlan(table);
-        var entries = new HashSet<RemoteEntry>(table.Endpoints.Length, SameInterface);
+        var entries = new HashSet<RemoteEntry>(table.Endpoints.Length, new SameInterface());
         foreach (var endpoint in table.Endpoints)
         {
             if (!networks.ContainsKey(endpoint.NetworkId))
@@ -88,4 +85,11 @@ internal static class FastPathPlan
 
     private static IPAddress? Routed(FastNetwork network, IPAddress? address) =>
         network.Segment is not null && address?.AddressFamily == AddressFamily.InterNetwork ? address : null;
+
+    private sealed class SameInterface : IEqualityComparer<RemoteEntry>
+    {
+        public bool Equals(RemoteEntry x, RemoteEntry y) => x.Network.Vxlan == y.Network.Vxlan && x.Mac.Equals(y.Mac);
+
+        public int GetHashCode(RemoteEntry obj) => obj.Mac.GetHashCode();
+    }
 }

@@ -76,7 +76,7 @@ internal sealed class SimulatedNode(NodeCredentials credentials, SessionRequest 
                 }
                 catch (RpcException failure)
                 {
-                    CountFailure(failure.Status.ToString());
+                    CountFailure(Sessions == 0 ? $"{failure.Status} before the first session" : failure.Status.ToString());
                 }
 
                 attempt = session.IsEstablished ? 1 : attempt + 1;

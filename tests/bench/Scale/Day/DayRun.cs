@@ -30,7 +30,9 @@ internal sealed class DayRun(LoopbackManagers managers, Fleet fleet, ScaleOption
 
         await OperateAsync(length / 2, stop);
         await CheckTermAsync(term, stop);
+        var (clock, sessions) = (Stopwatch.StartNew(), fleet.Nodes.Select(node => node.Sessions).ToList());
         var killed = await managers.KillLeaderAsync(stop);
+        var returning = PrintReturnAsync(clock, sessions, stop);
         term = await ReadTermAsync(stop);
         Console.WriteLine($"leader killed: manager {managers.Leader + 1} leads in term {term}");
         await OperateAsync(length / 10, stop);
@@ -39,11 +41,19 @@ internal sealed class DayRun(LoopbackManagers managers, Fleet fleet, ScaleOption
         await managers.Engines[killed].WaitReadyAsync().WaitAsync(stop);
 
         await operations.RestoreNodesAsync(stop);
+        await returning;
         Console.WriteLine($"the day is over: {string.Join(", ", operations.Counts.Select(c => $"{c.Value} {c.Key}"))}");
         await ConvergeAsync(stop);
         await CheckTermAsync(term, stop);
         Console.WriteLine($"{fleet.Context.Assigned.Value} tasks were assigned; {ledger.Violations} violations of invariants");
         return ledger.Violations == 0;
+    }
+
+    /// <summary>Nodes that are cut off do not count.</summary>
+    private async Task PrintReturnAsync(Stopwatch clock, List<int> sessionsBefore, CancellationToken stop)
+    {
+        await fleet.UntilAsync(_ => fleet.Nodes.Zip(sessionsBefore).All(n => !n.First.IsConnected || n.First.Sessions > n.Second), stop);
+        Console.WriteLine($"    all agents have sessions and their tasks again after {clock.Elapsed.TotalSeconds:F1} s");
     }
 
     private async Task OperateAsync(TimeSpan duration, CancellationToken stop)

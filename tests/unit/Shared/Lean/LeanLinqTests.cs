@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Tests.Unit.Shared.Lean;
 
@@ -47,7 +48,8 @@ public sealed class LeanLinqTests
     public void A_reader_that_stops_early_disposes_every_source_that_was_begun()
     {
         var ended = 0;
-        Assert.Equal(1, Source().SelectMany(_ => Source()).Where(_ => true).Concat(Source()).Distinct().OfType<int>().Select(n => n).First());
+        Assert.Equal(
+            1, Source().SelectMany(_ => Source()).Where(_ => true).Concat(Source()).Distinct().OfType<int>().Select(n => n).First());
         Assert.Equal(2, ended);
 
         IEnumerable<int> Source()
@@ -84,7 +86,7 @@ public sealed class LeanLinqTests
     {
         const int Count = 10_000;
         var comparisons = 0;
-        var counting = Comparer<int>.Create((a, b) => (++comparisons, a.CompareTo(b)).Item2);
+        var counting = new ComparisonBy<int>((a, b) => (++comparisons, a.CompareTo(b)).Item2);
         using var ordered = Enumerable.Range(0, Count).Select(number => number * 7919 % Count).Order(counting).GetEnumerator();
         Assert.True(ordered.MoveNext());
         Assert.Equal(0, ordered.Current);

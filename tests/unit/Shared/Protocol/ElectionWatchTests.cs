@@ -8,7 +8,8 @@ namespace Orchestrator.Tests.Unit.Shared.Protocol;
 /// <summary>A node with three managers, of which the first leads. Its random delays are zero.</summary>
 public sealed class ElectionWatchTests
 {
-    private static readonly ManagerPeer[] Peers = [.. Enumerable.Range(1, 3).Select(n => new ManagerPeer { Address = $"192.0.2.{n}:2377" })];
+    private static readonly ManagerPeer[] Peers =
+        [.. Enumerable.Range(1, 3).Select(n => new ManagerPeer { Address = $"192.0.2.{n}:2377" })];
 
     private readonly Manager[] managers = [new("first"), new("second"), new("third")];
     private readonly FakeTimeProvider clock = new();

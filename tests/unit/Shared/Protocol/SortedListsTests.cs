@@ -1,5 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Tests.Unit.Shared.Protocol;
@@ -20,7 +21,7 @@ public sealed class SortedListsTests
     public void One_edit_of_a_long_list_needs_few_comparisons()
     {
         var (list, comparisons) = (Sorted(Enumerable.Range(0, 10_000)), 0);
-        var counting = Comparer<string>.Create((a, b) =>
+        var counting = new ComparisonBy<string>((a, b) =>
         {
             comparisons++;
             return Order.Compare(a, b);

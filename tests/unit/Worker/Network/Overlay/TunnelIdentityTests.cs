@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Linux.Netlink;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Network.Overlay;
 
 namespace Orchestrator.Tests.Unit.Worker.Network.Overlay;
@@ -22,7 +23,7 @@ public sealed class TunnelIdentityTests : IDisposable
         using var b = Open("b");
         using var other = Open("other");
         var ofA = a.With(new(There, b.PublicKey), Here);
-        Assert.Equal(ofA.Order(Comparer<SecurityAssociation>.Create((x, y) => x.Index.CompareTo(y.Index))),
+        Assert.Equal(ofA.Order(new ComparisonBy<SecurityAssociation>((x, y) => x.Index.CompareTo(y.Index))),
             b.With(new(Here, a.PublicKey), There).Reverse());
         Assert.NotEqual(ofA[0].Key, ofA[1].Key);
         Assert.NotEqual(ofA[0].Key, other.With(new(There, b.PublicKey), Here)[0].Key);
