@@ -4,9 +4,9 @@ namespace Orchestrator.Shared.Lean;
 
 /// <summary>Advances and disposes an enumerator for code that all element types share.</summary>
 /// <remarks>
-/// In a native program, each call of an interface's method has a cache for 64 types, and resolves all others anew at every call. In shared
-/// code thousands of types meet at one <c>MoveNext</c>, which cost a host with 250 remote tasks a ninth of its CPU time. So the types are
-/// divided among copies of the call: each value type as a type argument gets its own code.
+/// In a native program, each call site of an interface method caches 64 types. Any further type is resolved again at every call. Shared
+/// code passes thousands of types to one <c>MoveNext</c>, and that cost a host with 250 remote tasks a ninth of its CPU time. So this type
+/// spreads the enumerators over 16 call sites. The compiler makes a call site for each value type that is a type argument.
 /// </remarks>
 internal readonly struct Cursor(IEnumerator items) : IDisposable
 {

@@ -23,7 +23,7 @@ internal sealed class OwnNeighbourChanges
     /// <summary>For a forwarding entry.</summary>
     internal void AddDeleted(NeighbourInfo entry) => AddSet(AsDeleted(entry));
 
-    /// <summary>Whether this instance has caused the notification. Each of its changes excuses one.</summary>
+    /// <summary>Whether this instance has caused the notification. Each recorded change matches one notification.</summary>
     internal bool Take(NeighbourInfo notified, bool isDeleted) =>
         isDeleted ? written.Remove(AsDeleted(notified)) : notified.IsStatic && written.Remove(notified);
 
