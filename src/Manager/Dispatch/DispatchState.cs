@@ -47,7 +47,7 @@ internal sealed class DispatchState
     {
         var node = nodes[request.NodeId];
         Stops.Reconnected(node.Id);
-        return node.Feed = new(this, node, session, request.AcceptsDifferences);
+        return node.Feed = new(this, node, session, request);
     }
 
     internal void Close(NodeFeed feed)

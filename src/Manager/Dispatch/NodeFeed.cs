@@ -15,8 +15,7 @@ namespace Orchestrator.Manager.Dispatch;
 /// Makes the messages of one session. It collects marks until the next message is taken, so a node that reads slowly gets fewer messages.
 /// It keeps no task and no state, only the ids of the tasks that have changed.
 /// </summary>
-/// <param name="acceptsDifferences">See <see cref="SessionRequest.AcceptsDifferences"/>.</param>
-internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string session, bool acceptsDifferences)
+internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string session, SessionRequest request)
 {
     /// <summary>The number of the message that opens a session. The feed's messages follow it.</summary>
     internal const ulong OpeningSequence = 1;
@@ -25,7 +24,9 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
     private readonly ProxyFeed proxy = new(dispatch.Map, node);
 
     /// <summary>Keeps the full tables for a node that does not accept differences.</summary>
-    private readonly AssignmentAssembler? assembler = acceptsDifferences ? null : new();
+    private readonly AssignmentAssembler? assembler = request.AcceptsDifferences ? null : new();
+
+    private readonly TableDigest? digest = request.AcceptsDifferences ? request.Tables : null;
 
     private FeedParts parts = FeedParts.All;
     private HashSet<TaskId>? tasks;
@@ -95,7 +96,7 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
             ? PayloadPlan.Plan(state, [.. state.Tasks.OnNode(Node.Id).Where(IsAssigned)], payloads)
             : PayloadPlan.None;
         payloads = plan.IsEmpty ? payloads : plan.After(payloads);
-        var networks = (tables ??= new(dispatch.Map, Node)).Networks;
+        var networks = (tables ??= new(dispatch.Map, Node, digest)).Networks;
         var (endpoints, overlay) = (parts & (FeedParts.Networks | FeedParts.Peers | FeedParts.Rows)) == FeedParts.None
             ? default
             : tables.Update(parts, pools ?? []);
@@ -104,8 +105,8 @@ internal sealed class NodeFeed(DispatchState dispatch, NodeEntry node, string se
             SessionId = session, Sequence = Sequence + 1, Complete = isFirst, Tasks = assigned, RemovedTasks = removed,
             Secrets = plan.Secrets, Configs = plan.Configs, Logins = plan.Logins, RemovedPayloads = plan.Removed,
             Networks = isFirst || !ReferenceEquals(networks, tables.Networks) ? tables.Networks : null,
-            EndpointChanges = endpoints, OverlayChanges = overlay,
-            Volumes = parts.HasFlag(FeedParts.Volumes) && acceptsDifferences ? TakeVolumes(state) : null,
+            EndpointChanges = endpoints, OverlayChanges = overlay, Kept = isFirst ? tables.Kept : [],
+            Volumes = parts.HasFlag(FeedParts.Volumes) && assembler is null ? TakeVolumes(state) : null,
             ClusterVolumes = parts.HasFlag(FeedParts.ClusterVolumes) ? TakeClusterVolumes(state) : null,
         };
         message = proxy.AddChanges(message, parts, pools ?? []);

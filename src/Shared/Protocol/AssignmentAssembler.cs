@@ -4,14 +4,18 @@ namespace Orchestrator.Shared.Protocol;
 /// Turns the messages of one session with <see cref="SessionRequest.AcceptsDifferences"/> into messages with full tables, and joins the
 /// parts of a large message. The messages of a leader that sends neither pass unchanged.
 /// </summary>
-public sealed class AssignmentAssembler
+/// <param name="former">The tables that the session's request has described.</param>
+public sealed class AssignmentAssembler(FormerTables? former = null)
 {
     private readonly TableCodec[] tables = TableCodec.CreateAll();
+    private FormerTables? former = former;
     private List<TaskAssignment>? tasks;
 
     /// <summary>A table that a partial message changes is also changed by the last part, which alone carries it on.</summary>
     public Assignments Assemble(Assignments message)
     {
+        if (!message.Partial && former is { } offered)
+            (message, former) = (offered.AddKept(message), null);
         foreach (var table in tables)
             message = table.Assemble(message);
         if (message.Partial)

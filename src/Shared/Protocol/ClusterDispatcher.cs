@@ -22,6 +22,7 @@ public sealed class ClusterDispatcher : IDispatcher, IDisposable
     private volatile IReadOnlyList<ManagerPeer> managers;
     private volatile SessionAttempt? current;
     private string? lost;
+    private FormerTables tables = FormerTables.None;
 
     /// <summary>The last <see cref="HeartbeatReply.Spread"/>, in ticks.</summary>
     private long spreadTicks;
@@ -55,10 +56,11 @@ public sealed class ClusterDispatcher : IDispatcher, IDisposable
         // A call that is open may have lost its connection without notice, so a second search asks all managers.
         var candidates = hasSearched ? managers : [.. managers.Where(peer => !elections.IsFollower(peer))];
         hasSearched = true;
-        var found = await FindAsync(options.Complete(request) with { AcceptsDifferences = true }, candidates, spread, stop);
+        var found = await FindAsync(
+            options.Complete(request) with { AcceptsDifferences = true, Tables = tables.Digest() }, candidates, spread, stop);
         hasSearched = false;
         Volatile.Write(ref spreadTicks, found.Messages.Current.Spread.Ticks);
-        var assembler = new AssignmentAssembler();
+        var assembler = new AssignmentAssembler(tables);
         lost = found.Peer.Address; // however the session ends, this manager is asked last for the next one
         current = found;
         try
@@ -66,6 +68,7 @@ public sealed class ClusterDispatcher : IDispatcher, IDisposable
             do
             {
                 var message = assembler.Assemble(found.Messages.Current);
+                tables = tables.After(message);
                 if (message.Managers is { Count: > 0 } reported)
                 {
                     managers = reported;

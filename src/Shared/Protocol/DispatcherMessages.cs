@@ -23,6 +23,9 @@ public sealed record SessionRequest
     /// <summary>The node reads the session through an <see cref="AssignmentAssembler"/>. Releases before 0.11.0 do not.</summary>
     public bool AcceptsDifferences { get; init; }
 
+    /// <summary>Null if the node has no tables. Releases before 0.12.0 neither send nor read it.</summary>
+    public TableDigest? Tables { get; init; }
+
     /// <summary>Null unless the node takes part in a planned stop. Releases before 0.12.0 do not read it.</summary>
     public PlannedStop? Stop { get; init; }
 }
@@ -79,6 +82,10 @@ public sealed record Assignments : IWritesEmpty
     public EndpointChanges? EndpointChanges { get; init; }
     /// <summary>Replaces <see cref="Overlay"/> in the same way.</summary>
     public OverlayChanges? OverlayChanges { get; init; }
+    /// <summary>
+    /// With the first tables: a byte for each bucket of <see cref="SessionRequest.Tables"/>. If it is not 0, the node adds its own entries.
+    /// </summary>
+    public IReadOnlyList<NetworkBuckets> Kept { get; init => field = value ?? []; } = [];
     /// <summary>Replaces <see cref="Registry"/> in the same way.</summary>
     public RegistryChanges? RegistryChanges { get; init; }
     /// <summary>

@@ -86,4 +86,9 @@ public sealed record RemoteEndpoint([property: JsonPropertyName("NetworkID")] Ne
 {
     /// <summary>For an IPv6 address: the IPv4 address of the same interface, from which its MAC follows. Null if it has none.</summary>
     public string? Ipv4 { get; init; }
+
+    /// <summary>The route's key in a <see cref="TableDigest"/>.</summary>
+    public string Key() => Key(Address, Ipv4);
+
+    public static string Key(string address, string? ipv4) => ipv4 is null ? address : $"{address} {ipv4}";
 }

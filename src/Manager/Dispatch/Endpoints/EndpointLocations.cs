@@ -10,16 +10,14 @@ namespace Orchestrator.Manager.Dispatch.Endpoints;
 /// </summary>
 internal static class EndpointLocations
 {
-    private const char Separator = ' ';
-
     /// <param name="addresses">All addresses of the interface, IPv4 first, with or without their prefix lengths.</param>
     internal static string Key(IReadOnlyList<string> addresses, string address) =>
-        NetworkFamilies.IsV6(address) && !NetworkFamilies.IsV6(addresses[0])
-            ? $"{PlacedTask.Plain(address)}{Separator}{PlacedTask.Plain(addresses[0])}"
-            : PlacedTask.Plain(address);
+        RemoteEndpoint.Key(
+            PlacedTask.Plain(address),
+            NetworkFamilies.IsV6(address) && !NetworkFamilies.IsV6(addresses[0]) ? PlacedTask.Plain(addresses[0]) : null);
 
     internal static RemoteEndpoint ToEndpoint(NetworkId network, string key, string peer) =>
-        key.IndexOf(Separator, StringComparison.Ordinal) is >= 0 and var end
+        key.IndexOf(' ', StringComparison.Ordinal) is >= 0 and var end
             ? new(network, key[..end], peer) { Ipv4 = key[(end + 1)..] }
             : new(network, key, peer);
 }

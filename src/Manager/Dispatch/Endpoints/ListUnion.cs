@@ -15,7 +15,9 @@ internal sealed class ListUnion<T>(IComparer<T> order) where T : class
 
     internal bool Any(Func<T, bool> matches) => lists.Values.Any(list => list.Any(matches));
 
-    internal IReadOnlyList<T> ToList() => lists.Values.Aggregate((IReadOnlyList<T>)[], (all, list) => SortedLists.Union(all, list, order));
+    /// <summary>The longest list often has all items, and is then not copied.</summary>
+    internal IReadOnlyList<T> ToList() => lists.Values.OrderByDescending(list => list.Count)
+        .Aggregate((IReadOnlyList<T>)[], (all, list) => SortedLists.Union(all, SortedLists.Except(list, all, order), order));
 
     internal IReadOnlyList<T> Except(ListUnion<T> other)
     {

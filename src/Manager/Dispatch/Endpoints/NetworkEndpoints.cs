@@ -19,7 +19,10 @@ internal sealed record NetworkRows(BTreeMap<EndpointRow, int> Names, BTreeMap<En
 {
     internal static NetworkRows Empty { get; } = new(BTreeMap<EndpointRow, int>.Empty, BTreeMap<EndpointRow, int>.Empty);
 
-    internal bool HasName(string name) => Names.From(new(name, "")).FirstOrDefault().Key.Key == name;
+    internal static bool HasKey(BTreeMap<EndpointRow, int> rows, string key) =>
+        rows.TryGetCeiling(new(key, ""), out var first) && first.Key.Key == key;
+
+    internal bool HasName(string name) => HasKey(Names, name);
 }
 
 /// <summary>The names, locations and virtual addresses on one network, and the nodes that get them.</summary>
@@ -34,6 +37,10 @@ internal sealed class NetworkEndpoints(NetworkId id)
 
     /// <summary>The rows as of the last <see cref="Publish"/>.</summary>
     internal NetworkRows Rows { get; private set; } = NetworkRows.Empty;
+
+    internal RowBuckets NameBuckets { get; } = new();
+
+    internal RowBuckets LocationBuckets { get; } = new();
 
     internal HashOrderedSet<NodeEntry> Members { get; } = new();
 
@@ -78,6 +85,8 @@ internal sealed class NetworkEndpoints(NetworkId id)
         editedStandby.Clear();
         var parts = Differs(edited.Names, Rows.Names) || Differs(edited.Locations, Rows.Locations) ? Changed | FeedParts.Rows : Changed;
         (Rows, batch, Changed) = (edited, new(), FeedParts.None);
+        NameBuckets.Follow(Rows.Names);
+        LocationBuckets.Follow(Rows.Locations);
         return parts;
 
         static bool Differs(BTreeMap<EndpointRow, int> now, BTreeMap<EndpointRow, int> before) =>

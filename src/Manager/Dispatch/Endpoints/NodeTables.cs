@@ -9,7 +9,8 @@ namespace Orchestrator.Manager.Dispatch.Endpoints;
 /// The endpoint and overlay tables that one session's node has, as references to versions that it shares with other nodes. It finds the
 /// differences to the present versions.
 /// </summary>
-internal sealed class NodeTables(EndpointMap map, NodeEntry node)
+/// <param name="digest">The tables that the node has from its last session.</param>
+internal sealed class NodeTables(EndpointMap map, NodeEntry node, TableDigest? digest)
 {
     private readonly Dictionary<NetworkId, NetworkRows> rows = [];
     private readonly Dictionary<BackendPool, BackendSubset> subsets = [];
@@ -27,6 +28,9 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node)
     internal IReadOnlyList<Network> Networks { get; private set; } = [];
 
     internal bool HasPeers => peers.HasPeers;
+
+    /// <summary>The buckets that the first tables have left out.</summary>
+    internal List<NetworkBuckets> Kept { get; } = [];
 
     /// <summary>Returns the differences since the last call; null for a table that has none.</summary>
     /// <param name="pools">The pools in which the node's subset may have changed.</param>
@@ -69,6 +73,14 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node)
         rows.Remove(id);
         if (now != NetworkRows.Empty)
             rows[id] = now;
+        if (before == NetworkRows.Empty && now != NetworkRows.Empty)
+        {
+            var (names, locations) = Missing(id, now);
+            edits.AddNames(id, names);
+            Count(locations, scope, 1);
+            return;
+        }
+
         edits.CompareNames(id, before, now);
         if (former.Address == scope.Address)
         {
@@ -85,6 +97,23 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node)
             foreach (var location in locations.Where(location => by.IsRemote(location.Value)))
                 edits.CountRoute(EndpointLocations.ToEndpoint(id, location.Key, location.Value), sign);
         }
+    }
+
+    /// <summary>
+    /// The rows of a network that is new to the session, without those that the node has. A bucket with one of the node's own tasks
+    /// differs, because the node has no route to it, unless its number has changed.
+    /// </summary>
+    private (IEnumerable<EndpointRow> Names, IEnumerable<EndpointRow> Locations) Missing(NetworkId id, NetworkRows all)
+    {
+        if (header is not null || !getsIpv6 || digest?.Networks.FirstOrDefault(network => network.NetworkId == id) is not { } held)
+            return (all.Names.Keys, all.Locations.Keys);
+        var network = map.FindEndpoints(id)!;
+        var names = network.NameBuckets.Compare(held.Names);
+        var locations = all.Locations.Count > 0 && scope.Address == digest.Address
+            ? network.LocationBuckets.Compare(held.Routes)
+            : (Kept: [], Missing: all.Locations.Keys);
+        Kept.Add(new() { NetworkId = id, Names = names.Kept, Routes = locations.Kept });
+        return (names.Missing, locations.Missing);
     }
 
     /// <summary>Returns whether the subset's routes have changed.</summary>

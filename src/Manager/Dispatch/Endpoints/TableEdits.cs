@@ -16,11 +16,9 @@ internal sealed class TableEdits(bool withIpv6)
 
     internal bool HasEndpointChanges => !removed.IsEmpty || !added.IsEmpty;
 
-    internal IReadOnlyList<RemoteEndpoint> RemovedRoutes =>
-        [.. routes.Where(r => r.Value < 0).Select(r => r.Key).Order(TableOrder.Endpoints)];
+    internal IReadOnlyList<RemoteEndpoint> RemovedRoutes => Routes(sign: -1);
 
-    internal IReadOnlyList<RemoteEndpoint> AddedRoutes =>
-        [.. routes.Where(r => r.Value > 0).Select(r => r.Key).Order(TableOrder.Endpoints)];
+    internal IReadOnlyList<RemoteEndpoint> AddedRoutes => Routes(sign: 1);
 
     internal EndpointChanges ToChanges(ulong version) =>
         new() { Removed = removed.IsEmpty ? null : removed.ToTable(version), Added = added.ToTable(version) };
@@ -30,6 +28,19 @@ internal sealed class TableEdits(bool withIpv6)
     {
         if (withIpv6 || !NetworkFamilies.IsV6(route.Address))
             routes[route] = routes.GetValueOrDefault(route) + sign;
+    }
+
+    /// <param name="rows">Of names that the node does not have. Those of one name follow each other, in order.</param>
+    internal void AddNames(NetworkId network, IEnumerable<EndpointRow> rows)
+    {
+        (string? current, List<string> addresses) = (null, []);
+        foreach (var (name, address) in rows)
+        {
+            if (name != current)
+                added.Names.Add(new() { NetworkId = network, Name = current = name, Addresses = addresses = [] });
+            if (address.Length > 0)
+                addresses.Add(address);
+        }
     }
 
     internal void CompareNames(NetworkId network, NetworkRows before, NetworkRows now)
@@ -68,6 +79,16 @@ internal sealed class TableEdits(bool withIpv6)
             added.Add(ports, address, more);
     }
 
+    private List<RemoteEndpoint> Routes(int sign) =>
+        Sorted([.. routes.Where(route => route.Value * sign > 0).Select(route => route.Key)], TableOrder.Endpoints);
+
+    /// <summary>No two entries are equal in their order, so the sort need not be stable.</summary>
+    private static List<T> Sorted<T>(List<T> entries, IComparer<T> order)
+    {
+        entries.Sort(order);
+        return entries;
+    }
+
     private static List<string> WithoutIpv6(IReadOnlyList<string> addresses) => [.. addresses.Where(a => !NetworkFamilies.IsV6(a))];
 
     private sealed class Entries
@@ -90,7 +111,7 @@ internal sealed class TableEdits(bool withIpv6)
         {
             Version = version,
             Ports = [.. ports.Order(TableOrder.Ports)],
-            Names = [.. Names.Order(TableOrder.Names)],
+            Names = Sorted(Names, TableOrder.Names),
             VirtualAddresses = [.. addresses.Order(TableOrder.VirtualAddresses)],
         };
     }

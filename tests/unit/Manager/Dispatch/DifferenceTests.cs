@@ -42,6 +42,59 @@ public sealed class DifferenceTests
         });
     }
 
+    [Fact]
+    public void A_new_leader_sends_only_the_buckets_that_differ()
+    {
+        var (scene, node) = (Deployed(), new NodeId("node-1"));
+        var former = new DispatchScene(scene)[node];
+        former.Next();
+        scene.Update(scene.State.Services.Keys.Single(), spec => spec with { Mode = Scene.Spec("web", 601).Mode });
+        scene.Settle();
+        scene.Obey();
+
+        var resumed = new DispatchScene(scene).Open(node, acceptsDifferences: true, former.Tables);
+        var fresh = new DispatchScene(scene)[node];
+        resumed.Next();
+        fresh.Next();
+
+        Assert.Equal(Lines(fresh.Endpoints, fresh.Overlay), Lines(resumed.Endpoints, resumed.Overlay));
+        Assert.InRange(resumed.Parts[^1].EndpointChanges!.Added.Names.Count, 1, fresh.Endpoints.Names.Count / 20);
+        Assert.InRange(resumed.Parts[^1].OverlayChanges!.Added.Endpoints.Count, 1, fresh.Overlay.Endpoints.Count / 5);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(7)]
+    [InlineData(24)]
+    [InlineData(16 * TableDigest.MaxBuckets)]
+    public void A_digest_with_a_wrong_number_of_buckets_gets_all_entries(int bytes)
+    {
+        var (scene, node) = (Deployed(), new NodeId("node-1"));
+        var (dispatch, fresh) = (new DispatchScene(scene), new DispatchScene(scene)[node]);
+        fresh.Next();
+        var digest = fresh.Tables.Digest()!;
+        digest = digest with { Networks = [digest.Networks[0] with { Names = new byte[bytes], Routes = new byte[bytes] }] };
+        var request = new SessionRequest { NodeId = node, Description = new(), AcceptsDifferences = true, Tables = digest };
+        var session = new SceneSession(dispatch, dispatch.Dispatch.Open("s", request));
+
+        session.Next();
+
+        Assert.Equal(Lines(fresh.Endpoints, fresh.Overlay), Lines(session.Endpoints, session.Overlay));
+    }
+
+    /// <summary>600 tasks on 60 nodes.</summary>
+    private static Scene Deployed()
+    {
+        var (scene, spec) = (new Scene(60), Scene.Spec("web", 600));
+        foreach (var node in Enumerable.Range(1, 60))
+            DispatchScene.Register(scene, node);
+        scene.Network("front", "10.1.0.0/16");
+        scene.Create(spec with { TaskTemplate = spec.TaskTemplate with { Networks = [new() { Target = "front" }] } });
+        scene.Settle();
+        scene.Obey();
+        return scene;
+    }
+
     private static List<string> Lines(EndpointTable endpoints, OverlayTable overlay) =>
     [
         .. endpoints.Ports.Select(p => $"port {p.ServiceName} {p.PublishedPort} {p.TargetPort} {Sorted(p.Backends)}")
@@ -74,6 +127,11 @@ public sealed class DifferenceTests
                 dispatch.Advance(); // else the changes reach the dispatcher with the next ones
             if (Below(3) > 0)
                 continue;
+            var resuming = Below(4); // 0: a new leader, 1: new sessions with the same leader
+            var former = dispatch;
+            dispatch = resuming == 0 ? new(scene) : dispatch;
+            foreach (var node in resuming < 2 ? scene.State.Nodes.Keys : [])
+                dispatch.Open(node, acceptsDifferences: node.Value != "node-1", former[node].Tables);
             dispatch.Synchronize();
             foreach (var node in scene.State.Nodes.Keys)
             {

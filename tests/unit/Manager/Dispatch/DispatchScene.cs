@@ -24,10 +24,13 @@ internal sealed class DispatchScene(Func<ClusterState> current)
 
     internal SceneSession this[NodeId node] => sessions.GetValueOrDefault(node) ?? Open(node, acceptsDifferences: true);
 
-    internal SceneSession Open(NodeId node, bool acceptsDifferences)
+    internal SceneSession Open(NodeId node, bool acceptsDifferences, FormerTables? former = null)
     {
-        var feed = Dispatch.Open("s", new() { NodeId = node, Description = new(), AcceptsDifferences = acceptsDifferences });
-        return sessions[node] = new(this, feed);
+        var request = new SessionRequest
+        {
+            NodeId = node, Description = new(), AcceptsDifferences = acceptsDifferences, Tables = former?.Digest(),
+        };
+        return sessions[node] = new(this, Dispatch.Open("s", ModelJson.Read<SessionRequest>(ModelJson.Write(request))), former);
     }
 
     /// <summary>Returns the number of steps.</summary>
@@ -58,15 +61,16 @@ internal sealed class DispatchScene(Func<ClusterState> current)
 }
 
 /// <summary>A node's end of a session. Messages pass through JSON, and only a marked feed is asked for them.</summary>
-internal sealed class SceneSession(DispatchScene scene, NodeFeed feed)
+internal sealed class SceneSession(DispatchScene scene, NodeFeed feed, FormerTables? former = null)
 {
-    private readonly AssignmentAssembler assembler = new();
+    private readonly AssignmentAssembler assembler = new(former);
     private readonly ProxyChangeSet proxy = new();
     private ulong sequence = NodeFeed.OpeningSequence;
 
     internal NodeFeed Feed { get; } = feed;
     internal EndpointTable Endpoints { get; private set; } = new() { Version = 0 };
     internal OverlayTable Overlay { get; private set; } = new() { Port = 0 };
+    internal FormerTables Tables => new(Endpoints, Overlay);
     internal RegistryTable? Registry { get; private set; }
     internal ProxyChanges Proxy => proxy.ToChanges();
     internal Dictionary<TaskId, TaskState> DesiredStates { get; } = [];
