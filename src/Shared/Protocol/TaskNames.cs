@@ -12,6 +12,11 @@ public static class TaskNames
     /// </summary>
     public const string StartingPrefix = Prefix + "starting.";
 
+    /// <summary>Without a hostname in its spec, a container has so many digits of its id as its hostname.</summary>
+    public const int HostnameDigits = 12;
+
+    public static bool IsDefaultHostname(string name) => name.Length == HostnameDigits && name.All(char.IsAsciiHexDigitLower);
+
     /// <summary>A task's own name ends with a dot and its id.</summary>
     public static bool IsOwn(string name) => name.LastIndexOf('.') is > 0 and var dot && name.Length - dot - 1 == IdText.ClusterLength;
 }

@@ -17,8 +17,8 @@ internal sealed class TableAddresses
     internal ImmutableHashSet<string> All => all.Members;
 
     /// <summary>
-    /// The addresses that clients get from a look-up of a service's name, without those of <c>tasks.NAME</c>: its clients choose among all
-    /// tasks.
+    /// The addresses that clients get from a look-up of a name that outlives their tasks, such as that of a service with <c>dnsrr</c>.
+    /// Without those of <c>tasks.NAME</c>: its clients choose among all tasks.
     /// </summary>
     internal ImmutableHashSet<string> InDns => inDns.Members;
 
@@ -28,7 +28,7 @@ internal sealed class TableAddresses
         all.Apply(Replace(ref virtualAddresses, table.VirtualAddresses), address => address.Backends);
         var changedNames = Replace(ref names, table.Names);
         all.Apply(changedNames, OfServiceName);
-        inDns.Apply(changedNames, OfServiceName);
+        inDns.Apply(changedNames, name => TaskNames.IsOwn(name.Name) || TaskNames.IsDefaultHostname(name.Name) ? [] : OfServiceName(name));
     }
 
     private static IEnumerable<string> OfServiceName(NamedEndpoint name) =>

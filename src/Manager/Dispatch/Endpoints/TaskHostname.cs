@@ -3,6 +3,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Templates;
+using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;
 
@@ -12,9 +13,6 @@ internal static class TaskHostname
     /// <summary>The kernel's limit. A container with a longer hostname does not start.</summary>
     private const int MaxLength = 64;
 
-    /// <summary>Without a hostname in its spec, a container has the first digits of its id.</summary>
-    private const int IdDigits = 12;
-
     /// <summary>In characters and in steps. The leader expands the template for every task, so it allows less than a node does.</summary>
     private const int MaxTemplateWork = 4096;
 
@@ -23,7 +21,9 @@ internal static class TaskHostname
     {
         if (task.Spec.ContainerSpec?.Hostname is { Length: > 0 } template)
             return Expand(template, state, task) is { Length: > 0 and <= MaxLength } hostname ? hostname : null;
-        return task.Status.ContainerStatus?.ContainerId is { Length: >= IdDigits } id ? id[..IdDigits] : null;
+        return task.Status.ContainerStatus?.ContainerId is { Length: >= TaskNames.HostnameDigits } id
+            ? id[..TaskNames.HostnameDigits]
+            : null;
     }
 
     private static string? Expand(string template, ClusterState state, ServiceTask task)

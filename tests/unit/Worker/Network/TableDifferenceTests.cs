@@ -133,9 +133,25 @@ public sealed class TableDifferenceTests
             var now = converted.ToServiceTable(0).Names;
             Assert.Equal(names.Select(n => (n.Name, string.Join(' ', n.Addresses))), now.Select(n => (n.Name, string.Join(' ', n.Addresses))));
             Assert.Equal(new ListDiff<NamedEndpoint>(former, names).Changed.Count(), new ListDiff<ServiceName>(results, now).Changed.Count());
-            Assert.True(backends.InDns.SetEquals(
-                names.Where(n => !n.Name.StartsWith(TaskNames.Prefix, StringComparison.Ordinal)).SelectMany(n => n.Addresses)));
+            var listed = names.Where(n => !n.Name.StartsWith(TaskNames.Prefix, StringComparison.Ordinal)).ToList();
+            Assert.True(backends.All.SetEquals(listed.SelectMany(n => n.Addresses)));
+            Assert.True(backends.InDns.SetEquals(listed.Where(n => !TaskNames.IsOwn(n.Name)).SelectMany(n => n.Addresses)));
         }
+    }
+
+    [Theory]
+    [InlineData("web", true)]
+    [InlineData("member-1", true)]
+    [InlineData("tasks.web", false)]
+    [InlineData("web.1.0pgbwqtt6e11hxa6a8g8hxlxk", false)]
+    [InlineData("3f9a0c77be21", false)]
+    public void Only_a_name_that_outlives_a_task_delays_its_stop(string name, bool delays)
+    {
+        var backends = new TableAddresses();
+
+        backends.Follow(new() { Version = 1, Names = [new() { NetworkId = new("n"), Name = name, Addresses = ["10.0.0.2"] }] });
+
+        Assert.Equal(delays, backends.InDns.Contains("10.0.0.2"));
     }
 
     private ImmutableArray<T> Change<T>(ImmutableArray<T> list, Func<T> create)
