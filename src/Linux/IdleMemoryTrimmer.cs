@@ -6,7 +6,7 @@ namespace Orchestrator.Linux;
 /// </summary>
 public static class IdleMemoryTrimmer
 {
-    /// <summary>The allocated bytes that count as a burst in the daemon. Heartbeats alone add up to this in minutes.</summary>
+    /// <summary>The small work that counts as a burst in the daemon. Heartbeats alone add up to this in minutes.</summary>
     public const long DaemonBurst = 4 << 20;
 
     /// <summary>

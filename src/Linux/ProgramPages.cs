@@ -5,8 +5,8 @@ using System.Runtime.InteropServices;
 namespace Orchestrator.Linux;
 
 /// <summary>
-/// The pages of the program's own file in this process's memory: code and constants. A start and every burst of work use far more of
-/// them than an idle process does.
+/// The pages of the program's file and its libraries in this process's memory: code and constants. A start and every burst of work use
+/// far more of them than an idle process does.
 /// </summary>
 public static partial class ProgramPages
 {
@@ -51,7 +51,8 @@ public static partial class ProgramPages
     }
 
     /// <summary>
-    /// The file's mappings that are read-only and were never written to. Releasing other pages would lose what was written.
+    /// The mappings of the file and of libraries that are read-only and were never written to. Releasing others would lose
+    /// what was written.
     /// </summary>
     /// <param name="smaps">As in proc_pid_smaps(5).</param>
     public static IEnumerable<(nuint Start, nuint End)> Clean(IEnumerable<string> smaps, string program)
@@ -60,12 +61,14 @@ public static partial class ProgramPages
         foreach (var line in smaps)
         {
             if (line.Split(' ', 6, StringSplitOptions.RemoveEmptyEntries) is [var range, { Length: 4 } rights, _, _, _, var file])
-                mapping = file.Trim() == program && rights[1] != 'w' ? Range(range) : null;
+                mapping = rights is [_, not 'w', _, 'p'] && (file.Trim() == program || IsLibrary(file)) ? Range(range) : null;
             else if (line.StartsWith("Anonymous:", StringComparison.Ordinal) && line.EndsWith(" 0 kB", StringComparison.Ordinal)
                 && mapping is { } clean)
                 yield return clean;
         }
     }
+
+    private static bool IsLibrary(string file) => Path.GetFileName(file).Split('.').Skip(1).Contains("so", StringComparer.Ordinal);
 
     private static (nuint, nuint) Range(string range)
     {

@@ -18,7 +18,7 @@ internal static class ProxyBench
     private const int ManyRoutes = 10_000;
 
     /// <summary>An idle proxy returns its memory at its second look, and it looks every two seconds.</summary>
-    private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(7);
+    private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(10);
 
     internal static async Task<int> RunAsync(string[] arguments) => arguments switch
     {

@@ -9,12 +9,13 @@ public sealed class IdleDetectorTests
     private readonly IdleDetector detector = new(Burst);
 
     [Fact]
-    public void A_burst_is_over_at_the_first_quiet_period_and_only_once()
-    {
-        Assert.False(detector.HasBurstEnded(Burst));
-        Assert.True(detector.HasBurstEnded(Burst + 1));
-        Assert.False(detector.HasBurstEnded(Burst + 2));
-    }
+    public void One_busy_period_is_a_burst_that_is_over_after_three_idle_periods_and_only_once() => Assert.Equal(
+        [false, false, false, true, false],
+        Enumerable.Range(0, 5).Select(period => detector.HasBurstEnded(IdleDetector.IdleThreshold + period)));
+
+    [Fact]
+    public void A_short_pause_does_not_end_a_burst() =>
+        Assert.DoesNotContain(true, Enumerable.Range(3, 30).Select(period => detector.HasBurstEnded(period / 3 * Burst)));
 
     [Fact]
     public void Work_that_goes_on_is_not_interrupted()
@@ -37,7 +38,8 @@ public sealed class IdleDetectorTests
     public void A_large_heap_is_collected_only_after_a_burst_of_a_quarter_of_it()
     {
         const long live = 1 << 30;
+        long[] allocated = [200, 200, 200, 200, 300, 300, 300, 300];
 
-        Assert.Equal([false, false, false, true], new long[] { 200, 200, 300, 300 }.Select(mib => detector.HasBurstEnded(mib << 20, live)));
+        Assert.Equal(7, Array.FindIndex(allocated, mib => detector.HasBurstEnded(mib << 20, live)));
     }
 }
