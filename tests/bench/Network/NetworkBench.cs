@@ -25,7 +25,7 @@ internal static class NetworkBench
             var plain = await CreatePlainPathAsync(programs);
             programs.AddRange(((NetworkPath[])[overlay, routed, swarm, plain]).SelectMany(path => path.Serve(orch.First.Root)));
             var balanced = overlay with { Title = "virtual address", Address = virtualAddress };
-            await CompareAsync([(overlay, swarm), (routed, plain), (balanced, overlay)], rounds, seconds);
+            await CompareAsync([(overlay, swarm), (routed, swarm), (routed, plain), (balanced, overlay)], rounds, seconds);
 
             await HostPair.RunAsync(orch.First, "swarm update --encrypt");
             var wireGuard = await CreateWireGuardPathAsync(orch, programs);

@@ -144,6 +144,9 @@ internal sealed class OutlierRules(LinkNames names, NetlinkSocket netfilter, Add
             batch.AddPortElement(Shared, (byte)port.Protocol, port.Port, goTo: null);
         batch.AddBaseChain("asks", "filter", NftHook.PostRouting, 0);
         batch.AddBaseChain("replies", "filter", NftHook.PreRouting, -150);
+        // Every packet of the tunnels passes both chains.
+        batch.AddRule("asks", NftVerdict.Accept, rule => rule.Protocol(NftExpressions.Udp));
+        batch.AddRule("replies", NftVerdict.Accept, rule => rule.Protocol(NftExpressions.Udp));
         if (withTimeouts)
         {
             batch.AddTimeouts(HalfClosed, HalfClosedTimeout);

@@ -46,6 +46,7 @@ internal static class TunnelRules
             rule.InputName(NftExpressions.Equal, mesh);
             rule.IsNew();
         });
+        batch.AddRule("prerouting", NftVerdict.Accept, rule => rule.InputNamePrefix(NftExpressions.NotEqual, names.Prefix));
         batch.AddRule("prerouting", rule =>
         {
             rule.InputName(NftExpressions.Equal, mesh);
