@@ -6,24 +6,27 @@ namespace Orchestrator.Shared.Lean;
 /// <remarks>
 /// In a native program, each call site of an interface method caches 64 types. Any further type is resolved again at every call. Shared
 /// code passes thousands of types to one <c>MoveNext</c>, and that cost a host with 250 remote tasks a ninth of its CPU time. So this type
-/// spreads the enumerators over 16 call sites. The compiler makes a call site for each value type that is a type argument.
+/// spreads the enumerators over 64 call sites. The compiler makes a call site for each pair of value types that are type arguments.
 /// </remarks>
 internal readonly struct Cursor(IEnumerator items) : IDisposable
 {
     private static readonly CallSite[] Sites =
     [
-        new CallSite<bool>(), new CallSite<char>(), new CallSite<sbyte>(), new CallSite<byte>(), new CallSite<short>(),
-        new CallSite<ushort>(), new CallSite<int>(), new CallSite<uint>(), new CallSite<long>(), new CallSite<ulong>(),
-        new CallSite<nint>(), new CallSite<nuint>(), new CallSite<float>(), new CallSite<double>(), new CallSite<decimal>(),
-        new CallSite<Guid>(),
+        .. Row<sbyte>(), .. Row<byte>(), .. Row<short>(), .. Row<ushort>(), .. Row<int>(), .. Row<uint>(), .. Row<long>(), .. Row<ulong>(),
     ];
 
-    /// <summary>The upper four bits of a multiplicative hash of the type.</summary>
-    private readonly CallSite site = Sites[unchecked((uint)Type.GetTypeHandle(items).Value * 2654435761) >> 28];
+    /// <summary>The upper six bits of a multiplicative hash of the type.</summary>
+    private readonly CallSite site = Sites[unchecked((uint)Type.GetTypeHandle(items).Value * 2654435761) >> 26];
 
     internal bool MoveNext() => site.MoveNext(items);
 
     public void Dispose() => site.Close(items);
+
+    private static CallSite[] Row<T>() where T : struct =>
+    [
+        new CallSite<T, sbyte>(), new CallSite<T, byte>(), new CallSite<T, short>(), new CallSite<T, ushort>(),
+        new CallSite<T, int>(), new CallSite<T, uint>(), new CallSite<T, long>(), new CallSite<T, ulong>(),
+    ];
 
     private abstract class CallSite
     {
@@ -32,7 +35,7 @@ internal readonly struct Cursor(IEnumerator items) : IDisposable
         internal abstract void Close(IEnumerator items);
     }
 
-    private sealed class CallSite<TCopy> : CallSite where TCopy : struct
+    private sealed class CallSite<TRow, TColumn> : CallSite where TRow : struct where TColumn : struct
     {
         internal override bool MoveNext(IEnumerator items) => items.MoveNext();
 

@@ -126,6 +126,6 @@ internal sealed class PeerPlan
     private PeerList ToList() => WithoutOwn(new(peers.ToList(), keys.ToList(), paths.ToList()));
 
     private PeerList WithoutOwn(PeerList list) => new(
-        [.. list.Addresses.Where(peer => peer != own)], [.. list.Keys.Where(key => key.Peer != own)],
-        [.. list.Paths.Where(path => path.Peer != own)]);
+        own is null ? list.Addresses : SortedLists.Except(list.Addresses, [own], StringComparer.Ordinal),
+        [.. list.Keys.Where(key => key.Peer != own)], [.. list.Paths.Where(path => path.Peer != own)]);
 }
