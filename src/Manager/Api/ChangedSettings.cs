@@ -77,9 +77,9 @@ internal static class ChangedSettings
         foreach (var variable in container.Env)
             values[$"Env.{variable.Split('=', 2)[0]}"] = new(variable, IsShown: false);
         foreach (var uses in container.Secrets.GroupBy(r => r.SecretName, StringComparer.Ordinal))
-            values[$"Secrets.{uses.Key}"] = new(string.Concat(uses), IsShown: false);
+            values[$"Secrets.{uses.Key}"] = new(string.Concat(uses.Select(use => ModelJson.Digest(use))), IsShown: false);
         foreach (var uses in container.Configs.GroupBy(r => r.ConfigName, StringComparer.Ordinal))
-            values[$"Configs.{uses.Key}"] = new(string.Concat(uses), IsShown: false);
+            values[$"Configs.{uses.Key}"] = new(string.Concat(uses.Select(use => ModelJson.Digest(use))), IsShown: false);
         return values;
     }
 

@@ -83,7 +83,8 @@ internal sealed class WhatIfApi(ClusterAccess access, PlanGate gate, TimeProvide
     private async Task<WhatIfSurvey> FindSurveyAsync(bool mayBeOlder)
     {
         var (state, managers, began) = (access.State, access.Manager.Managers.View, time.GetTimestamp());
-        var key = $"{state.Swarm?.Id} {state.Index} {string.Join(' ', managers.Members)}";
+        var members = managers.Members.Select(member => $"{member.Key.Value} {member.Node} {member.Votes} {member.Reachable}");
+        var key = $"{state.Swarm?.Id} {state.Index} {string.Join(' ', members)}";
         if (cached is { } last && (last.Key == key || (mayBeOlder && time.GetElapsedTime(last.Began) < last.ValidFor)))
             return last.Survey;
         using var late = new CancellationTokenSource(SurveyTimeout, time);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Shared.Protocol;
@@ -33,6 +34,11 @@ public sealed record WireGuardPath(string Address)
     public string? KeyOf(ulong generation) =>
         Current?.Generation == generation ? Current.PublicKey : Next?.Generation == generation ? Next.PublicKey : null;
 
-    /// <summary>An order in which only equal values are equal.</summary>
-    internal static int Compare(WireGuardPath? a, WireGuardPath? b) => a == b ? 0 : string.CompareOrdinal(a?.ToString(), b?.ToString());
+    /// <summary>An order in which only equal values are equal. Released nodes have the same order.</summary>
+    internal static int Compare(WireGuardPath? a, WireGuardPath? b) => a == b ? 0 : string.CompareOrdinal(a?.OrderText(), b?.OrderText());
+
+    private string OrderText() => $"{Address}, {OrderText(Current)}, {OrderText(Next)}, {CallsOut}, {IsDown}";
+
+    private static string OrderText(WireGuardKey? key) =>
+        key is null ? "" : string.Create(CultureInfo.InvariantCulture, $"{key.Generation}, {key.PublicKey} ");
 }

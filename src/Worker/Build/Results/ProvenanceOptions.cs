@@ -25,6 +25,9 @@ internal sealed record ProvenanceOptions
     /// <summary>The user says that the same build gives the same bytes.</summary>
     public bool IsReproducible { get; init; }
 
+    /// <summary>Has every member, because it is a part of an image's source digest.</summary>
+    public override string ToString() => $"{IsMax} {IsDefault} {IsReproducible} {BuilderId}";
+
     /// <summary>Reads <c>mode=max,builder-id=…</c> or <c>true</c>; null: none is wanted.</summary>
     /// <param name="problems">Receives what is wrong.</param>
     internal static ProvenanceOptions? Parse(string text, string field, ICollection<Problem> problems)

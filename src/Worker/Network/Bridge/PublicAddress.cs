@@ -17,7 +17,7 @@ internal sealed class PublicAddress
     private volatile IReadOnlyList<int> proxyPorts = [];
 
     /// <summary>Differs whenever the rules do.</summary>
-    internal string Key => translation is { } known ? $"{known} {string.Join(' ', proxyPorts)}" : "";
+    internal string Key => translation is { } known ? $"{known.Advertised} {known.Bound} {string.Join(' ', proxyPorts)}" : "";
 
     /// <param name="bound">Null: the host has the advertised address itself.</param>
     internal void Use(string advertised, string? bound) =>
