@@ -22,7 +22,8 @@ digest() {
 
 # The digest of all files from which the binary is built.
 fingerprint() {
-    digest src packaging examples/stacks/hello.yml examples/stacks/hello.route.yml examples/images/hello -path src/Journal -prune -o
+    digest src packaging scripts/record-substitutions examples/stacks/hello.yml examples/stacks/hello.route.yml examples/images/hello \
+        -path src/Journal -prune -o
 }
 
 is_built() { [ "$(cat "$root/build/$1/stamp" 2>/dev/null)" = "$(fingerprint)" ]; }

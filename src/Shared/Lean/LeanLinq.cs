@@ -152,20 +152,6 @@ public static class LeanLinq
             yield return fallback;
     }
 
-    public static IEnumerable<IGrouping<TKey, T>> GroupBy<T, TKey>(
-        this IEnumerable<T> source, Func<T, TKey> key, IEqualityComparer<TKey>? comparer = null)
-    {
-        foreach (var group in source.ToLookup(key, comparer))
-            yield return group;
-    }
-
-    public static IEnumerable<IGrouping<TKey, TItem>> GroupBy<T, TKey, TItem>(
-        this IEnumerable<T> source, Func<T, TKey> key, Func<T, TItem> item, IEqualityComparer<TKey>? comparer = null)
-    {
-        foreach (var group in source.ToLookup(key, item, comparer))
-            yield return group;
-    }
-
 #pragma warning disable IDE0028, IDE0305, IDE0306 // the compiler turns a collection expression into a call of System.Linq
     public static List<T> ToList<T>(this IEnumerable<T> source)
     {

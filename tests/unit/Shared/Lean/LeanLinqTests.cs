@@ -45,6 +45,20 @@ public sealed class LeanLinqTests
     }
 
     [Fact]
+    public void A_lookup_has_a_group_for_null_and_keeps_keys_with_the_same_hash_apart()
+    {
+        var sameHash = EqualityComparer<string?>.Create((a, b) => a == b, _ => 0);
+        var (expected, actual) = (Enumerable.ToLookup(Words, First, sameHash), Words.ToLookup(First, sameHash));
+
+        Assert.Equal(expected.Select(group => (group.Key, string.Join(' ', group))), actual.Select(g => (g.Key, string.Join(' ', g))));
+        Assert.Equal((expected.Count, true, false), (actual.Count, actual.Contains(null), actual.Contains("z")));
+        Assert.Equal(["pear", "plum"], actual["p"]);
+        Assert.Empty(actual["z"]);
+
+        static string? First(string word) => word.Length == 0 ? null : word[..1];
+    }
+
+    [Fact]
     public void A_reader_that_stops_early_disposes_every_source_that_was_begun()
     {
         var ended = 0;

@@ -1,0 +1,71 @@
+<!-- Removes code of libraries that a release does not need. A call of a removed method would fail with "Linked away". -->
+<linker>
+  <!-- No listener speaks HTTP/3. -->
+  <assembly fullname="Microsoft.AspNetCore.Server.Kestrel.Core">
+    <type fullname="Microsoft.AspNetCore.Server.Kestrel.Core.Internal.Http3.Http3Connection">
+      <method signature="System.Void .ctor(Microsoft.AspNetCore.Server.Kestrel.Core.Internal.HttpMultiplexedConnectionContext)" body="remove" />
+      <method signature="System.Threading.Tasks.Task ProcessRequestsAsync`1(Microsoft.AspNetCore.Hosting.Server.IHttpApplication`1&lt;&gt;)" body="remove" />
+    </type>
+  </assembly>
+  <!-- Polly checks its options by their attributes, with converters for every culture. The tests run these checks. -->
+  <assembly fullname="Polly.Core">
+    <type fullname="Polly.Utils.ValidationHelper">
+      <method signature="System.Void ValidateObject(Polly.ResilienceValidationContext)" body="stub" />
+    </type>
+  </assembly>
+  <!-- Protocol Buffers' reflection, which names every message of a .proto file. Reading and writing do not use it. A message's ToString
+       does, and would print the secrets of CSI's requests. -->
+  <assembly fullname="Orchestrator.Worker">
+    <type fullname="Csi.V1.CsiReflection">
+      <method signature="System.Void .cctor()" body="stub" />
+      <method signature="Google.Protobuf.Reflection.FileDescriptor get_Descriptor()" body="remove" />
+    </type>
+    <type fullname="Orchestrator.Worker.BuildKit.Messages.ControlReflection">
+      <method signature="System.Void .cctor()" body="stub" />
+      <method signature="Google.Protobuf.Reflection.FileDescriptor get_Descriptor()" body="remove" />
+    </type>
+    <type fullname="Orchestrator.Worker.BuildKit.Messages.GatewayReflection">
+      <method signature="System.Void .cctor()" body="stub" />
+      <method signature="Google.Protobuf.Reflection.FileDescriptor get_Descriptor()" body="remove" />
+    </type>
+    <type fullname="Orchestrator.Worker.BuildKit.Messages.SessionReflection">
+      <method signature="System.Void .cctor()" body="stub" />
+      <method signature="Google.Protobuf.Reflection.FileDescriptor get_Descriptor()" body="remove" />
+    </type>
+  </assembly>
+  <assembly fullname="Orchestrator.Daemon">
+    <type fullname="Orchestrator.Daemon.Metrics.Otlp.Messages.MetricsReflection">
+      <method signature="System.Void .cctor()" body="stub" />
+      <method signature="Google.Protobuf.Reflection.FileDescriptor get_Descriptor()" body="remove" />
+    </type>
+  </assembly>
+  <assembly fullname="Akka.Remote">
+    <type fullname="Akka.Remote.Serialization.Proto.Msg.ContainerFormatsReflection">
+      <method signature="System.Void .cctor()" body="stub" />
+      <method signature="Google.Protobuf.Reflection.FileDescriptor get_Descriptor()" body="remove" />
+    </type>
+    <type fullname="Akka.Remote.Serialization.Proto.Msg.SystemMessageFormatsReflection">
+      <method signature="System.Void .cctor()" body="stub" />
+      <method signature="Google.Protobuf.Reflection.FileDescriptor get_Descriptor()" body="remove" />
+    </type>
+    <type fullname="Akka.Remote.Serialization.Proto.Msg.WireFormatsReflection">
+      <method signature="System.Void .cctor()" body="stub" />
+      <method signature="Google.Protobuf.Reflection.FileDescriptor get_Descriptor()" body="remove" />
+    </type>
+  </assembly>
+  <assembly fullname="Akka.Cluster">
+    <type fullname="Akka.Cluster.Serialization.Proto.Msg.ClusterMessagesReflection">
+      <method signature="System.Void .cctor()" body="stub" />
+      <method signature="Google.Protobuf.Reflection.FileDescriptor get_Descriptor()" body="remove" />
+    </type>
+    <type fullname="Akka.Cluster.Serialization.Proto.Msg.ReliableDeliveryReflection">
+      <method signature="System.Void .cctor()" body="stub" />
+      <method signature="Google.Protobuf.Reflection.FileDescriptor get_Descriptor()" body="remove" />
+    </type>
+  </assembly>
+  <assembly fullname="Google.Protobuf">
+    <type fullname="Google.Protobuf.JsonFormatter">
+      <method signature="System.String ToDiagnosticString(Google.Protobuf.IMessage)" body="remove" />
+    </type>
+  </assembly>
+</linker>
