@@ -100,12 +100,13 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node, TableDigest? d
     }
 
     /// <summary>
-    /// The rows of a network that is new to the session, without those that the node has. A bucket with one of the node's own tasks
-    /// differs, because the node has no route to it, unless its number has changed.
+    /// The rows of a network that is new to the session, without those that the node has. A node has no routes to its own tasks, so
+    /// their buckets differ. With a new number it may have some, and keeps no routes.
     /// </summary>
     private (IEnumerable<EndpointRow> Names, IEnumerable<EndpointRow> Locations) Missing(NetworkId id, NetworkRows all)
     {
-        if (header is not null || !getsIpv6 || digest?.Networks.FirstOrDefault(network => network.NetworkId == id) is not { } held)
+        // A null in one node's request must not end the loop that serves all nodes.
+        if (header is not null || !getsIpv6 || digest?.Networks.FirstOrDefault(network => network?.NetworkId == id) is not { } held)
             return (all.Names.Keys, all.Locations.Keys);
         var network = map.FindEndpoints(id)!;
         var names = network.NameBuckets.Compare(held.Names);

@@ -19,7 +19,8 @@ internal readonly record struct JournalHead(HardState HardState, ulong Writes, u
     internal ulong Count => Last + 1 - First;
 
     public override string ToString() =>
-        $"term {HardState.Term}, vote {HardState.Vote}, commit {HardState.Commit}, {Writes} writes, entries {First} to {Last}, snapshot {Snapshot}";
+        $"term {HardState.Term}, vote {HardState.Vote}, commit {HardState.Commit}, {Writes} writes, "
+        + $"entries {First} to {Last}, snapshot {Snapshot}";
 
     /// <summary>Seven numbers of 64 bits, big-endian.</summary>
     internal void Encode(Span<byte> into)

@@ -62,18 +62,28 @@ public sealed class DifferenceTests
         Assert.InRange(resumed.Parts[^1].OverlayChanges!.Added.Endpoints.Count, 1, fresh.Overlay.Endpoints.Count / 5);
     }
 
+    [Fact]
+    public void A_node_offers_no_tables_that_it_got_whole()
+    {
+        var session = new DispatchScene(Deployed())[1];
+        var assembled = session.Next()!;
+
+        Assert.NotNull(FormerTables.None.After(session.Parts[^1], assembled).Digest());
+        Assert.Null(session.Tables.After(assembled, assembled).Digest());
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(7)]
     [InlineData(24)]
     [InlineData(16 * TableDigest.MaxBuckets)]
-    public void A_digest_with_a_wrong_number_of_buckets_gets_all_entries(int bytes)
+    public void A_digest_with_a_null_and_a_wrong_number_of_buckets_gets_all_entries(int bytes)
     {
         var (scene, node) = (Deployed(), new NodeId("node-1"));
         var (dispatch, fresh) = (new DispatchScene(scene), new DispatchScene(scene)[node]);
         fresh.Next();
         var digest = fresh.Tables.Digest()!;
-        digest = digest with { Networks = [digest.Networks[0] with { Names = new byte[bytes], Routes = new byte[bytes] }] };
+        digest = digest with { Networks = [null!, digest.Networks[0] with { Names = new byte[bytes], Routes = new byte[bytes] }] };
         var request = new SessionRequest { NodeId = node, Description = new(), AcceptsDifferences = true, Tables = digest };
         var session = new SceneSession(dispatch, dispatch.Dispatch.Open("s", request));
 
