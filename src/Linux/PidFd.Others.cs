@@ -24,8 +24,10 @@ public static unsafe partial class PidFd
         var fd = syscall(PidFdOpenNumber, pid, 0, 0, 0);
         if (fd >= 0)
             return new SafeFileHandle(fd, ownsHandle: true);
-        // EINVAL: the pid is a thread's, or that of a process whose first thread has ended.
-        return Marshal.GetLastPInvokeError() is Errno.ESRCH or Errno.EINVAL ? null : throw LinuxException.Last($"pidfd_open {pid}");
+        // EINVAL, or ENOENT in newer kernels: the pid is a thread's, or that of a process whose first thread has ended.
+        return Marshal.GetLastPInvokeError() is Errno.ESRCH or Errno.EINVAL or Errno.ENOENT
+            ? null
+            : throw LinuxException.Last($"pidfd_open {pid}");
     }
 
     /// <summary>Duplicates a descriptor of another process, with close-on-exec. Null: the process has closed it.</summary>
