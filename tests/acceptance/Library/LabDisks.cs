@@ -8,7 +8,7 @@ internal sealed class LabDisks : IAsyncDisposable
 {
     private readonly LabCluster lab;
     private readonly ScratchFolder images = new();
-    private readonly HashSet<string> mounted = [];
+    private readonly Dictionary<string, string> devices = [];
 
     private LabDisks(LabCluster lab) => this.lab = lab;
 
@@ -48,11 +48,15 @@ internal sealed class LabDisks : IAsyncDisposable
             await lab.CutAsync(host);
         foreach (var host in hosts)
             await Machine.RunAsync($"xfs_io -x -c shutdown {lab.DataRoot(host)}");
+        // The device's cache still has committed metadata. If another mount namespace holds the device, the kernel would write these
+        // blocks later, over those of the next boot.
+        foreach (var host in hosts)
+            await Machine.RunAsync($"sync {devices[host]}");
         await lab.PowerOffAsync(hosts);
         foreach (var host in hosts)
         {
             await Machine.EventuallyAsync($"umount {lab.DataRoot(host)}");
-            mounted.Remove(host);
+            devices.Remove(host);
         }
     }
 
@@ -65,7 +69,7 @@ internal sealed class LabDisks : IAsyncDisposable
             var mount = await Machine.TryAsync($"mount -o noinit_itable {device} {lab.DataRoot(host)}");
             await Machine.RunAsync($"losetup --detach {device}"); // takes effect with the last unmount
             mount.Succeeded();
-            mounted.Add(host);
+            devices[host] = device;
             await lab.HealAsync(host);
         }
         await lab.PowerOnAsync(hosts);
@@ -74,7 +78,7 @@ internal sealed class LabDisks : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await lab.PowerOffAsync([.. lab.Hosts]);
-        foreach (var host in mounted)
+        foreach (var host in devices.Keys)
             await Machine.RunAsync($"umount --lazy {lab.DataRoot(host)}");
         await Machine.RunAsync($"umount --lazy {lab.Folder}");
         images.Dispose();
