@@ -47,7 +47,7 @@ public sealed class LeanLinqTests
     [Fact]
     public void A_lookup_has_a_group_for_null_and_keeps_keys_with_the_same_hash_apart()
     {
-        var sameHash = EqualityComparer<string?>.Create((a, b) => a == b, _ => 0);
+        var sameHash = new SameHash();
         var (expected, actual) = (Enumerable.ToLookup(Words, First, sameHash), Words.ToLookup(First, sameHash));
 
         Assert.Equal(expected.Select(group => (group.Key, string.Join(' ', group))), actual.Select(g => (g.Key, string.Join(' ', g))));
@@ -126,5 +126,12 @@ public sealed class LeanLinqTests
         }
 
         Assert.Equal(("pear", "pear"), (Words[0], immutable[0]));
+    }
+
+    private sealed class SameHash : IEqualityComparer<string?>
+    {
+        public bool Equals(string? x, string? y) => x == y;
+
+        public int GetHashCode(string? obj) => 0;
     }
 }
