@@ -4,7 +4,7 @@ using Orchestrator.Shared.Lean;
 #pragma warning disable IDE0130 // as LeanLinq
 namespace Orchestrator;
 
-/// <summary>LINQ's groups without arrays of them. Each array type brings ten other types, which cost the binary half a megabyte.</summary>
+/// <summary>LINQ's groups without arrays of them. Each array type brings about ten other types into the native programs.</summary>
 public static class LeanGrouping
 {
     public static ILookup<TKey, T> ToLookup<T, TKey>(
