@@ -8,10 +8,12 @@
 
 # Settings of .NET for the compilers. They run too briefly to gain from profiling themselves, which costs a third of their time, and they
 # allocate so much that few large garbage collections on one thread are the cheapest.
+# They optimise a method only after 1,024 (0x400) calls, which saves a tenth of their CPU time.
 # The native compiler keeps a table for each of its threads whose lookups get slower with every method, so it gets 16 (0x10) at once.
 compile() {
     DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=10000000 \
-        DOTNET_ThreadPool_ForceMinWorkerThreads=10 dotnet "$@" -c Release -p:UseArtifactsOutput=true -v quiet -nologo -p:NuGetAudit=false
+        DOTNET_TC_CallCountThreshold=400 DOTNET_ThreadPool_ForceMinWorkerThreads=10 \
+        dotnet "$@" -c Release -p:UseArtifactsOutput=true -v quiet -nologo -p:NuGetAudit=false
 }
 
 # digest PATH… [FIND-EXPRESSION] hashes the names and contents of the files below the paths, and the settings of every build.
