@@ -1,3 +1,5 @@
+using System.Runtime;
+
 namespace Orchestrator.Linux;
 
 /// <summary>
@@ -27,6 +29,9 @@ public static class IdleMemoryTrimmer
     public static async Task RunAsync(long burst, TimeProvider time, CancellationToken stop)
     {
         ProgramPages.ProtectMethodTables();
+
+        // Otherwise the collector compacts a fragmented heap of any size. Now it does so only when memory runs out.
+        GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
         var detector = new IdleDetector(burst);
         var live = 0L;
         using var timer = new PeriodicTimer(Period, time);

@@ -131,6 +131,7 @@ public static class ProxyHost
             ["DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS"] = "1",
             ["DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"] = threads.ToString(CultureInfo.InvariantCulture),
             ["DOTNET_gcConcurrent"] = "0",
+            ["DOTNET_GCConserveMemory"] = "5",
 
             // The value is hexadecimal, and the runtime of machine code ignores one that begins with "0x".
             ["DOTNET_GCgen0size"] = (Math.Max(threads, MinGen0MiB) << 20).ToString("X", CultureInfo.InvariantCulture),
