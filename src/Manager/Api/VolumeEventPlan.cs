@@ -25,7 +25,7 @@ internal static class VolumeEventPlan
         {
             yield return Event(
                 ActionOf(after.Origin.Kind), after.Primary, ("snapshot", after.Origin.Snapshot), ("data.from", Time(after.Status.DataFrom)),
-                ("copy", after.Origin.Copy), ("missing.until", Time(after.Origin.FencedAt)));
+                ("copy", after.Origin.Copy), ("missing.until", Time(after.MissingUntil())));
         }
 
         if (after.Status.Repair is { } repair && repair != before?.Status.Repair)

@@ -35,7 +35,7 @@ internal sealed class VolumeReportWriter(Cluster cluster, Func<RpcException> not
         {
             Status = status with
             {
-                Damage = null, Verification = null,
+                TakenOverAt = null, Damage = null, Verification = null,
                 Backup = status.Backup is not { } backup ? null : backup with
                 {
                     Repository = null, Node = null, MissingSnapshot = null, Waiting = null, RetentionError = null, RepositoryError = null,

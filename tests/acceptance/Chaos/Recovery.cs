@@ -80,7 +80,7 @@ internal sealed class Recovery(ShopCluster cluster, ShopStack stack, ShopClients
         var records = await cluster.Lab.ListAsync<VolumeOverview>(cluster.Manager, "/orch/volumes");
         foreach (var volume in records.Select(record => record.Volume))
         {
-            if (volume is { IsActive: true, Origin.FencedAt: { } until, Status.DataFrom: { } from })
+            if (volume is { IsActive: true, Status.DataFrom: { } from } && volume.MissingUntil() is { } until)
                 losses.Add(new(volume.Name, new(Period.ToSeconds(from), Period.ToSeconds(until))));
         }
         return records;

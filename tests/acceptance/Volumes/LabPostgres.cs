@@ -136,7 +136,7 @@ internal sealed class LabPostgres(LabCluster lab) : IAsyncDisposable
     {
         var both = await UntilAsync("the instant of the data", one => one.Volume is { IsActive: true, Status.DataFrom: not null });
         var from = Assert.Single(both.Select(one => one.Volume.Status.DataFrom!.Value).Distinct());
-        reportedGaps.Add((from, both[0].Volume.Origin.FencedAt ?? TimeProvider.System.GetUtcNow()));
+        reportedGaps.Add((from, both.Max(one => one.Volume.MissingUntil()) ?? TimeProvider.System.GetUtcNow()));
     }
 
     /// <summary>No row is lost outside of the accepted gaps, no two servers took rows at once, and pg_amcheck finds nothing.</summary>

@@ -51,17 +51,18 @@ internal static class VolumeProblems
     /// <summary>Each occurrence has a key of its own.</summary>
     private static IEnumerable<ClusterProblem> ListEvents(ClusterState state, OwnedVolume volume)
     {
-        if (volume is { Origin: { Kind: VolumeOriginKind.Failover, FencedAt: { } until }, Status.DataFrom: { } from })
+        if (volume is { Origin: { Kind: VolumeOriginKind.Failover, FencedAt: { } fenced }, Status.DataFrom: { } from })
         {
-            var part = ("part", until.ToUnixTimeMilliseconds());
-            var newer = volume.Status.Backup is { } backup && backup.SnapshotTime > from && backup.SnapshotTime < until ? backup : null;
+            var part = ("part", fenced.ToUnixTimeMilliseconds());
+            var newer = volume.Status.Backup is { } backup && backup.SnapshotTime > from && backup.SnapshotTime < fenced ? backup : null;
+            var until = volume.MissingUntil();
             yield return VolumeWritesLost.On(
                 Subject(volume), part, ("from", from), ("until", until), ("snapshot", newer?.Snapshot), ("saved", newer?.SnapshotTime))
-                    with { Since = until };
+                    with { Since = fenced };
             if (volume.Status.Damage is { } damage)
             {
                 yield return VolumeCopyDamaged.On(Subject(volume), part, ("damage", damage), ("node", Hostname(state, volume.Primary)))
-                    with { Since = until };
+                    with { Since = fenced };
             }
         }
 

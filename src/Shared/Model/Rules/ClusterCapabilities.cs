@@ -34,7 +34,10 @@ public static partial class ClusterCapabilities
     public static ClusterCapability BoundedFailover { get; } = Add(new("the control of a volume's failover", Release12, Managers)
     {
         StoredProperties =
-            ["(kind=volume-promote)", "(kind=volumes-adopt)", "Origin.IsRequested", "Origin.Copy", "UnfitStandbys", "CoveredSequence"],
+        [
+            "(kind=volume-promote)", "(kind=volumes-adopt)", "Origin.IsRequested", "Origin.Copy", "UnfitStandbys", "CoveredSequence",
+            "Status.TakenOverAt",
+        ],
     });
 
     /// <summary>The cluster knows which nodes have the images that no registry has.</summary>

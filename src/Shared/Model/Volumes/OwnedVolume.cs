@@ -97,7 +97,7 @@ public sealed record VolumeOrigin
     /// <summary>For a restore: restic's snapshot, or <c>latest</c>.</summary>
     public string? Snapshot { get; init; }
 
-    /// <summary>For a failover: the leader's time by which the former primary had stopped writing.</summary>
+    /// <summary>For a failover: the leader's time of its decision, when its own lease for the former primary had ended.</summary>
     public DateTimeOffset? FencedAt { get; init; }
 
     /// <summary>For a failover: an operator has asked for it with <c>volume promote</c>.</summary>

@@ -30,4 +30,11 @@ public static class VolumeCopies
             : $"the node has the only up-to-date copy of the volume{(names.Count == 1 ? "" : "s")} {list}. Move the data away "
                 + "(\"orch volume move\"), remove it there (\"orch volume rm\"), or use \"--force\" to go on without it";
     }
+
+    /// <summary>
+    /// After a failover: the end of the span of missing writes. A primary that has lost only the leader goes on under its standbys' lease,
+    /// so it can write after the leader's decision. Nodes of release 0.11.0 do not report when they took over.
+    /// </summary>
+    public static DateTimeOffset? MissingUntil(this OwnedVolume volume) =>
+        volume.Status.TakenOverAt > volume.Origin.FencedAt ? volume.Status.TakenOverAt : volume.Origin.FencedAt;
 }

@@ -14,6 +14,9 @@ public sealed record VolumeStatus
     /// <summary>After a failover or a restore: the instant of the data with which the epoch began. Later writes are missing.</summary>
     public DateTimeOffset? DataFrom { get; init; }
 
+    /// <summary>After a failover: the time at which the data was put in place. The lease that this node had granted was over.</summary>
+    public DateTimeOffset? TakenOverAt { get; init; }
+
     /// <summary>After a failover: the first part of the standby copy that was found damaged, such as a path.</summary>
     public string? Damage { get; init; }
 

@@ -44,7 +44,8 @@ internal static class VolumeReportPlan
         var owner = facts.Local!.Volume.Owner!;
         return known with
         {
-            ActiveEpoch = record.Epoch, BeganEmpty = owner.BeganEmpty, DataFrom = owner.DataFrom, Damage = owner.Damage, Error = error,
+            ActiveEpoch = record.Epoch, BeganEmpty = owner.BeganEmpty, DataFrom = owner.DataFrom, TakenOverAt = owner.TakenOverAt,
+            Damage = owner.Damage, Error = error,
             SizeBytes = observed.SizeBytes ?? (facts.Local.IsEmpty ? 0 : known.SizeBytes),
             Move = observed.Move?.Number == record.Move?.Number ? observed.Move : null,
             Standbys =

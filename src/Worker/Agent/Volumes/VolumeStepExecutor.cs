@@ -63,8 +63,11 @@ internal sealed class VolumeStepExecutor(VolumeContext volume, VolumeLease lease
                 Invariant.Assert(
                     facts.Role!.Record.Origin.Kind == VolumeOriginKind.Move || receiver.Granted <= TimeSpan.Zero,
                     "a standby takes over only after the lease that it has granted");
-                if (facts.Staged!.Owner is null)
-                    folder.Staging.Save(NewVolume(facts, dataFrom: null, []));
+                var staged = facts.Staged!.Owner is null ? NewVolume(facts, dataFrom: null, []) : facts.Staged;
+                if (facts.Role.Record.Origin.Kind == VolumeOriginKind.Failover)
+                    staged = staged with { Owner = staged.Owner! with { TakenOverAt = services.Time.GetUtcNow() } };
+                if (!ReferenceEquals(staged, facts.Staged))
+                    folder.Staging.Save(staged);
                 await store.InstallAsync(folder.Staging, folder.Staged!);
                 break;
             case VolumeStepKind.StoreActive:

@@ -9,6 +9,7 @@ internal sealed record VolumeOwner(string Id, ulong Epoch)
 {
     public bool BeganEmpty { get; init; }
     public DateTimeOffset? DataFrom { get; init; }
+    public DateTimeOffset? TakenOverAt { get; init; }
 
     /// <summary>For earlier epochs, the copy with which the next one began. The data has all writes of those copies.</summary>
     public IReadOnlyList<VolumeAncestor> Ancestors { get; init => field = value ?? []; } = [];

@@ -51,6 +51,9 @@ internal sealed class DatabaseLab : ILogger, IDisposable
     /// <summary>The operations, and the nodes' log.</summary>
     internal List<string> History { get; } = [];
 
+    /// <summary>The time of each write, by its number.</summary>
+    internal Dictionary<int, DateTimeOffset> WriteTimes { get; } = [];
+
     /// <summary>Nothing has failed, so the running task has every write and is never frozen.</summary>
     internal bool IsFaultless { get; set; } = true;
 
@@ -126,7 +129,7 @@ internal sealed class DatabaseLab : ILogger, IDisposable
             var rows = SimulatedNode.Volumes.Select(volume => Rows.Read(node.DataOf(volume))).Distinct().ToList();
             Assert.True(rows.Count == 1, $"the volumes on {node.Id} are of different instants");
             Assert.False(IsFaultless && rows[0].AsSpan().Count(' ') != writes, $"the task on {node.Id} lacks a write");
-            writes++;
+            WriteTimes[++writes] = Lab.Now;
             foreach (var volume in SimulatedNode.Volumes)
             {
                 Rows.Write(node.DataOf(volume), $"{rows[0]}{writes} ");

@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Tests.Simulation.Volumes.Nodes;
 
@@ -42,6 +43,20 @@ public sealed class DatabaseTests
         db.Lab.RunFor(TimeSpan.FromSeconds(30));
         db.CheckDisks();
         Assert.Equal(goesBack ? "data.diverged-1" : null, db.Volume.FormerCopies.SingleOrDefault()?.KeptAs);
+    }
+
+    [Theory]
+    [MemberData(nameof(Runs))]
+    public void The_reported_span_has_all_writes_that_a_primary_made_under_its_standbys_lease(ulong seed)
+    {
+        using var db = new DatabaseLab(seed, copies: 1 + (int)(seed % 2)) { IsFaultless = false };
+        db.Rest();
+        db.Lab.CutNode(db.Primary.Number);
+        db.Lab.Until(_ => db.Volume is { Epoch: 2, IsActive: true }, TimeSpan.FromMinutes(5), "a standby has taken over");
+        var kept = Rows.Read(db.Primary.DataOf("data")).Split(' ');
+        var lost = db.WriteTimes.Where(write => !kept.Contains($"{write.Key}")).Select(write => write.Value).ToList();
+        Assert.Contains(lost, time => time > db.Volume.Origin.FencedAt);
+        Assert.All(lost, time => Assert.InRange(time, db.Volume.Status.DataFrom!.Value, db.Volume.MissingUntil()!.Value));
     }
 
     private List<string> Simulate(ulong seed, Action<DatabaseLab, SimulatedNode> step)

@@ -1,6 +1,7 @@
 using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Problems;
@@ -202,6 +203,19 @@ public sealed class TrueProblemTests
             var counts = new ProgressCounts(scene.Scene.State, scene.Scene.State.Services[web]);
             Assert.Equal(counts.CountTasks(), counts.Count());
         }
+    }
+
+    [Theory]
+    [InlineData(7, 7)]
+    [InlineData(-7, 0)]
+    public void Writes_are_missing_until_the_standby_took_over_and_at_least_until_the_leaders_decision(int takenOver, int until)
+    {
+        var scene = FailOver(hasReceiver: false);
+        var decided = scene.Scene.State.Volumes["data"].Origin.FencedAt!.Value;
+        Faults.Report(scene, status => status with { TakenOverAt = decided.AddSeconds(takenOver) });
+        Assert.Contains(
+            VolumeProblems.List(scene.Scene.State, scene.Scene.State.Volumes["data"], scene.Scene.Now),
+            problem => problem.Line.Contains($"{ProblemType.Time(decided.AddSeconds(until))} are missing", StringComparison.Ordinal));
     }
 
     /// <summary>The volume goes on from its standby copy, and has a new standby.</summary>
