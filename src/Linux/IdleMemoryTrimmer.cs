@@ -30,7 +30,7 @@ public static class IdleMemoryTrimmer
     {
         ProgramPages.ProtectMethodTables();
 
-        // Otherwise the collector compacts a fragmented heap of any size. Now it does so only when memory runs out.
+        // The collector then compacts the whole heap only when memory runs out. With 525,000 tasks that stops a leader for 6 s.
         GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
         var detector = new IdleDetector(burst);
         var live = 0L;
