@@ -30,7 +30,7 @@ public static class IdleMemoryTrimmer
     {
         ProgramPages.ProtectMethodTables();
 
-        // The collector then compacts the whole heap only when memory runs out. With 525,000 tasks that stops a leader for 6 s.
+        // The collector then compacts the whole heap only when memory runs out, and not when it is fragmented.
         GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
         var detector = new IdleDetector(burst);
         var live = 0L;
