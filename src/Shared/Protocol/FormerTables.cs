@@ -41,8 +41,9 @@ public sealed record FormerTables(EndpointTable? Endpoints, OverlayTable? Overla
         if (message is not { Kept.Count: > 0, EndpointChanges: { } endpoints, OverlayChanges: { } overlay })
             return message;
         var kept = message.Kept.ToDictionary(network => network.NetworkId);
-        List<NamedEndpoint> names = [.. Names.Where(name => IsKept(kept.GetValueOrDefault(name.NetworkId)?.Names, name.Name))];
-        List<RemoteEndpoint> routes = [.. Routes.Where(route => IsKept(kept.GetValueOrDefault(route.NetworkId)?.Routes, route.Key()))];
+        List<NamedEndpoint> names = [.. Names.Where(name => TableDigest.IsKept(kept.GetValueOrDefault(name.NetworkId)?.Names, name.Name))];
+        List<RemoteEndpoint> routes =
+            [.. Routes.Where(route => TableDigest.IsKept(kept.GetValueOrDefault(route.NetworkId)?.Routes, route.Key()))];
         return message with
         {
             Kept = [],
@@ -55,9 +56,6 @@ public sealed record FormerTables(EndpointTable? Endpoints, OverlayTable? Overla
                 Added = overlay.Added with { Endpoints = SortedLists.Union(routes, overlay.Added.Endpoints, TableOrder.Endpoints) },
             },
         };
-
-        static bool IsKept(byte[]? flags, string key) =>
-            flags is [_, ..] && flags[TableDigest.Bucket(TableDigest.Hash(key), flags.Length)] != 0;
     }
 
     /// <param name="next">The position of the network's first entry, if it has any. It moves past the last.</param>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Numerics;
 using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model;
 
@@ -30,6 +31,13 @@ public sealed record TableDigest
     }
 
     public static int Bucket(ulong keyHash, int buckets) => (int)(keyHash & (uint)(buckets - 1));
+
+    /// <summary>Zero for checksums that no node would send.</summary>
+    public static int CountBuckets(ReadOnlySpan<byte> checksums) =>
+        checksums.Length / sizeof(ulong) is <= MaxBuckets and var count && BitOperations.IsPow2(count) ? count : 0;
+
+    /// <param name="flags">One for each bucket; not zero if the node keeps its entries.</param>
+    public static bool IsKept(ReadOnlySpan<byte> flags, string key) => !flags.IsEmpty && flags[Bucket(Hash(key), flags.Length)] != 0;
 
     public static ulong Checksum(ReadOnlySpan<byte> checksums, int bucket) =>
         BinaryPrimitives.ReadUInt64LittleEndian(checksums[(bucket * sizeof(ulong))..]);

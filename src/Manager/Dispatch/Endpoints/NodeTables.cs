@@ -14,6 +14,7 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node, TableDigest? d
 {
     private readonly Dictionary<NetworkId, NetworkRows> rows = [];
     private readonly Dictionary<BackendPool, BackendSubset> subsets = [];
+    private readonly Dictionary<NetworkId, NetworkBuckets> kept = [];
     private readonly bool getsPortsOnOneAddress = Supports(map, node, ClusterCapabilities.PortsOnOneAddress);
     private readonly bool getsFormerTargets = Supports(map, node, ClusterCapabilities.TargetsByVersion);
 
@@ -30,7 +31,7 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node, TableDigest? d
     internal bool HasPeers => peers.HasPeers;
 
     /// <summary>The buckets that the first tables have left out.</summary>
-    internal List<NetworkBuckets> Kept { get; } = [];
+    internal IReadOnlyList<NetworkBuckets> Kept => [.. kept.Values];
 
     /// <summary>Returns the differences since the last call; null for a table that has none.</summary>
     /// <param name="pools">The pools in which the node's subset may have changed.</param>
@@ -51,6 +52,8 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node, TableDigest? d
         var hasNewRoutes = false;
         foreach (var pool in pools)
             hasNewRoutes |= CompareSubset(pool, former, edits);
+        if (isFirst && getsIpv6 && digest is not null && digest.Address == scope.Address)
+            KeepPortRoutes(digest, edits);
         var nextPeers = (parts & (FeedParts.Peers | FeedParts.Networks)) != FeedParts.None || (hasNewRoutes && map.Nodes.IsLarge)
             ? PeerPlan.Plan(map, node, Networks)
             : peers;
@@ -113,8 +116,22 @@ internal sealed class NodeTables(EndpointMap map, NodeEntry node, TableDigest? d
         var locations = all.Locations.Count > 0 && scope.Address == digest.Address
             ? network.LocationBuckets.Compare(held.Routes)
             : (Kept: [], Missing: all.Locations.Keys);
-        Kept.Add(new() { NetworkId = id, Names = names.Kept, Routes = locations.Kept });
+        kept[id] = new() { NetworkId = id, Names = names.Kept, Routes = locations.Kept };
         return (names.Missing, locations.Missing);
+    }
+
+    /// <summary>Leaves out the routes of published ports that the node has.</summary>
+    private void KeepPortRoutes(TableDigest former, TableEdits edits)
+    {
+        var needed = edits.GroupAddedRoutes();
+        foreach (var network in former.Networks.Where(network => network is not null && !scope.Meshed.Contains(network.NetworkId)))
+        {
+            if (!needed.Remove(network.NetworkId, out var routes))
+                continue;
+            var (flags, held) = PortRouteBuckets.Compare(routes, network.Routes);
+            held.ForEach(edits.OmitRoute);
+            kept[network.NetworkId] = (kept.GetValueOrDefault(network.NetworkId) ?? network with { Names = [] }) with { Routes = flags };
+        }
     }
 
     /// <summary>Returns whether the subset's routes have changed.</summary>

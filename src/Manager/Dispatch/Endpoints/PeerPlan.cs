@@ -83,6 +83,8 @@ internal sealed class PeerPlan
     /// <summary>The peers, keys and paths that the other plan does not have.</summary>
     internal PeerList Except(PeerPlan other)
     {
+        if (this == None)
+            return new([], [], []);
         if (own == other.own)
             return WithoutOwn(new(peers.Except(other.peers), keys.Except(other.keys), paths.Except(other.paths)));
         var (all, less) = (ToList(), other.ToList());

@@ -1,4 +1,3 @@
-using System.Numerics;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Protocol;
 
@@ -26,8 +25,8 @@ internal sealed class RowBuckets
     /// </returns>
     internal (byte[] Kept, IEnumerable<EndpointRow> Missing) Compare(byte[] checksums)
     {
-        var count = checksums.Length / sizeof(ulong);
-        if (rows.Count == 0 || !BitOperations.IsPow2(count) || count > TableDigest.MaxBuckets)
+        var count = TableDigest.CountBuckets(checksums);
+        if (rows.Count == 0 || count == 0)
             return ([], rows.Keys);
         if (divisions.Find(division => division.Length == count) is not { } buckets)
         {

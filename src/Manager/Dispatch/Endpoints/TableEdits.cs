@@ -30,6 +30,21 @@ internal sealed class TableEdits(bool withIpv6)
             routes[route] = routes.GetValueOrDefault(route) + sign;
     }
 
+    /// <summary>The added routes of each network, in no order.</summary>
+    internal Dictionary<NetworkId, List<RemoteEndpoint>> GroupAddedRoutes()
+    {
+        var groups = new Dictionary<NetworkId, List<RemoteEndpoint>>();
+        foreach (var (route, count) in routes)
+        {
+            if (count > 0)
+                (groups.GetValueOrDefault(route.NetworkId) ?? (groups[route.NetworkId] = [])).Add(route);
+        }
+
+        return groups;
+    }
+
+    internal void OmitRoute(RemoteEndpoint route) => routes.Remove(route);
+
     /// <param name="rows">Of names that the node does not have. Those of one name follow each other, in order.</param>
     internal void AddNames(NetworkId network, IEnumerable<EndpointRow> rows)
     {

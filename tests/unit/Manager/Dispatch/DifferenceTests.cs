@@ -63,6 +63,38 @@ public sealed class DifferenceTests
     }
 
     [Fact]
+    public void A_new_leader_sends_only_the_routes_of_published_ports_that_differ()
+    {
+        var (scene, spec) = (new Scene(200), Scene.Spec("web", 100));
+        foreach (var number in Enumerable.Range(1, 200))
+            DispatchScene.Register(scene, number);
+        scene.Network("front", "10.1.0.0/16");
+        scene.Create(spec with
+        {
+            TaskTemplate = spec.TaskTemplate with { Networks = [new() { Target = "front" }] },
+            EndpointSpec = new() { Ports = [new() { TargetPort = 80, PublishedPort = 8080 }] },
+        });
+        scene.Settle();
+        scene.Obey();
+        var node = scene.State.Nodes.Keys.Last(id => !scene.State.Tasks.OnNode(id).Any());
+        var former = new DispatchScene(scene)[node];
+        former.Next();
+        scene.Update(scene.State.Services.Keys.Single(), old => old with { Mode = Scene.Spec("web", 99).Mode });
+        scene.Settle();
+        scene.Obey();
+        scene.Settle();
+
+        var resumed = new DispatchScene(scene).Open(node, acceptsDifferences: true, former.Tables);
+        var fresh = new DispatchScene(scene)[node];
+        resumed.Next();
+        fresh.Next();
+
+        Assert.Equal(former.Overlay.Endpoints.Count * 99 / 100, fresh.Overlay.Endpoints.Count);
+        Assert.Equal(Lines(fresh.Endpoints, fresh.Overlay), Lines(resumed.Endpoints, resumed.Overlay));
+        Assert.InRange(resumed.Parts[^1].OverlayChanges!.Added.Endpoints.Count, 0, fresh.Overlay.Endpoints.Count / 4);
+    }
+
+    [Fact]
     public void A_node_offers_no_tables_that_it_got_whole()
     {
         var session = new DispatchScene(Deployed())[1];
