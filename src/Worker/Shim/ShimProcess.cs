@@ -222,7 +222,7 @@ internal sealed partial class ShimProcess(ShimCommand command, ILogger log) : IS
             all[(string)entry.Key] = (string?)entry.Value ?? "";
         all["DOTNET_gcServer"] = "0";
         all["DOTNET_gcConcurrent"] = "0";
-        all["DOTNET_GCgen0size"] = "0x80000"; // the native runtime ignores a value with "0x"; its shim is no smaller with this one
+        all["DOTNET_GCgen0size"] = "0x80000"; // only for builds with the JIT compiler: the native runtime ignores a value with "0x"
         all["DOTNET_GCConserveMemory"] = "5";
         all["MALLOC_ARENA_MAX"] = "1"; // otherwise glibc keeps an arena for every launching thread
         Put(ShimPaths.ReadyVariable, ready?.ToString(System.Globalization.CultureInfo.InvariantCulture));

@@ -60,7 +60,7 @@ public sealed class ReplicationTests : IDisposable
             Assert.Contains("free some space", failure.Message);
             Assert.Equal(mark, copy.Replica.Mark);
             Assert.True(isFirst || tree == CopyFixture.Describe(copy.Copy));
-            // A process that another test is starting keeps the deleted redo log open until its exec.
+            // A process that another test is starting can keep the deleted redo log open until its exec.
             await Wait.UntilAsync(() => Task.Run(() => Assert.InRange(new DriveInfo(Disk).AvailableFreeSpace, 4 << 20, 5 << 20)));
             copy.Change("seq 9999 >a");
             await copy.SendAsync(CopyKind.Snapshot);
