@@ -15,20 +15,22 @@
   </assembly>
   <!-- Protocol Buffers' reflection, which names every message of a .proto file. Reading and writing do not use it. A message's ToString
        does, and would print the secrets of CSI's requests. -->
-  <assembly fullname="Orchestrator.Worker">
+  <assembly fullname="Orchestrator.Worker.Volumes">
     <type fullname="Csi.V1.CsiReflection">
       <method signature="System.Void .cctor()" body="stub" />
       <method signature="Google.Protobuf.Reflection.FileDescriptor get_Descriptor()" body="remove" />
     </type>
-    <type fullname="Orchestrator.Worker.BuildKit.Messages.ControlReflection">
+  </assembly>
+  <assembly fullname="Orchestrator.Worker.Images">
+    <type fullname="Orchestrator.Worker.Images.BuildKit.Messages.ControlReflection">
       <method signature="System.Void .cctor()" body="stub" />
       <method signature="Google.Protobuf.Reflection.FileDescriptor get_Descriptor()" body="remove" />
     </type>
-    <type fullname="Orchestrator.Worker.BuildKit.Messages.GatewayReflection">
+    <type fullname="Orchestrator.Worker.Images.BuildKit.Messages.GatewayReflection">
       <method signature="System.Void .cctor()" body="stub" />
       <method signature="Google.Protobuf.Reflection.FileDescriptor get_Descriptor()" body="remove" />
     </type>
-    <type fullname="Orchestrator.Worker.BuildKit.Messages.SessionReflection">
+    <type fullname="Orchestrator.Worker.Images.BuildKit.Messages.SessionReflection">
       <method signature="System.Void .cctor()" body="stub" />
       <method signature="Google.Protobuf.Reflection.FileDescriptor get_Descriptor()" body="remove" />
     </type>

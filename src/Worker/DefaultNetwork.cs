@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
-using Orchestrator.Worker.Containers.Plan;
+using Orchestrator.Worker.Engine;
+using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Host;
 

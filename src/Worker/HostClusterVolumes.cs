@@ -3,9 +3,9 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Worker.Agent.ClusterVolumes;
 using Orchestrator.Worker.Agent.Execution;
-using Orchestrator.Worker.Containers;
-using Orchestrator.Worker.Csi;
-using Orchestrator.Worker.ManagedPlugins;
+using Orchestrator.Worker.Engine.Containers;
+using Orchestrator.Worker.Engine.ManagedPlugins;
+using Orchestrator.Worker.Volumes.Csi;
 
 namespace Orchestrator.Worker;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Cgroups;
-using Orchestrator.Worker.Containers.Plan;
+using Orchestrator.Worker.Engine.Containers.Plan;
 
 namespace Orchestrator.Worker;
 

@@ -1,8 +1,8 @@
 using System.Text;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Containers;
-using Orchestrator.Worker.Containers.Plan;
+using Orchestrator.Worker.Engine.Containers;
+using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Network.Tracing;
 
 namespace Orchestrator.Worker;

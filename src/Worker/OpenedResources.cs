@@ -1,12 +1,13 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Runtime.Client;
+using Orchestrator.Runtime.Plugins;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Worker.Build;
-using Orchestrator.Worker.Events;
+using Orchestrator.Worker.Engine;
+using Orchestrator.Worker.Engine.Events;
 using Orchestrator.Worker.Images;
+using Orchestrator.Worker.Images.Build;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Host;
-using Orchestrator.Worker.Plugins;
-using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Worker;
 

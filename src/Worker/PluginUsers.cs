@@ -1,4 +1,4 @@
-using Orchestrator.Worker.ManagedPlugins;
+using Orchestrator.Worker.Engine.ManagedPlugins;
 using Orchestrator.Worker.Network.Host;
 using Orchestrator.Worker.Volumes;
 

@@ -2,8 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
-using Orchestrator.Worker.Containers;
-using Orchestrator.Worker.Containers.Plan;
+using Orchestrator.Worker.Engine.Containers;
+using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Network.Tracing;
 
 namespace Orchestrator.Worker;

@@ -1,6 +1,6 @@
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
-using Orchestrator.Worker.Containers.Plan;
+using Orchestrator.Worker.Engine.Containers.Plan;
 
 namespace Orchestrator.Worker;
 

@@ -1,7 +1,8 @@
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Worker.Containers.Usage;
+using Orchestrator.Worker.Engine;
+using Orchestrator.Worker.Engine.Containers.Usage;
 using Orchestrator.Worker.Metrics;
 
 namespace Orchestrator.Worker;

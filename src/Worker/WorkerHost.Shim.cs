@@ -1,8 +1,9 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Runtime.Client;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Worker.Agent.Stopping;
-using Orchestrator.Worker.Shim;
+using Orchestrator.Worker.Engine;
 
 namespace Orchestrator.Worker;
 

@@ -2,6 +2,8 @@ using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Runtime;
+using Orchestrator.Runtime.Client;
+using Orchestrator.Runtime.Plugins;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
@@ -10,20 +12,20 @@ using Orchestrator.Worker.Agent;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Agent.OneOffs;
 using Orchestrator.Worker.Agent.Volumes;
-using Orchestrator.Worker.Build;
-using Orchestrator.Worker.Build.Steps;
-using Orchestrator.Worker.Containers;
-using Orchestrator.Worker.Containers.AppArmor;
-using Orchestrator.Worker.Containers.Cdi;
-using Orchestrator.Worker.Containers.Logs.Archive;
-using Orchestrator.Worker.Events;
+using Orchestrator.Worker.Engine;
+using Orchestrator.Worker.Engine.Api;
+using Orchestrator.Worker.Engine.Containers;
+using Orchestrator.Worker.Engine.Containers.AppArmor;
+using Orchestrator.Worker.Engine.Containers.Cdi;
+using Orchestrator.Worker.Engine.Containers.Logs.Archive;
+using Orchestrator.Worker.Engine.Events;
+using Orchestrator.Worker.Engine.ManagedPlugins;
 using Orchestrator.Worker.Images;
-using Orchestrator.Worker.ManagedPlugins;
+using Orchestrator.Worker.Images.Build;
+using Orchestrator.Worker.Images.Build.Steps;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Host;
 using Orchestrator.Worker.Network.Overlay;
-using Orchestrator.Worker.Plugins;
-using Orchestrator.Worker.Shim;
 using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Worker;
@@ -334,7 +336,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     private ContainerTaskExecutor Executor(ILogger log, TaskImages images) => new(Containers, networks, images, epoch, log)
     {
         NodeHostname = Environment.MachineName, ClusterVolumes = clusterVolumes.Mounts,
-        Configure = network => Api.HostNetworkList.Configure(network, options.DataRoot, Unreadable),
+        Configure = network => HostNetworkList.Configure(network, options.DataRoot, Unreadable),
     };
 
     private async Task<ulong> VersionInForceAsync(CancellationToken stop) =>

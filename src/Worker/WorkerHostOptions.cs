@@ -1,11 +1,12 @@
 using System.Net;
 using Orchestrator.Runtime;
+using Orchestrator.Runtime.Plugins;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Worker.Containers;
-using Orchestrator.Worker.Containers.Plan;
+using Orchestrator.Worker.Engine;
+using Orchestrator.Worker.Engine.Containers;
+using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Network;
-using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Worker;
 

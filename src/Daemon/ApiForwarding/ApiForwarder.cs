@@ -9,7 +9,7 @@ using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Security;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine.Containers;
 
 namespace Orchestrator.Daemon.ApiForwarding;
 

@@ -9,7 +9,7 @@ using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
 using Orchestrator.Worker.Agent.Volumes;
-using Orchestrator.Worker.Api;
+using Orchestrator.Worker.Engine.Api;
 
 namespace Orchestrator.Daemon.ApiForwarding;
 

@@ -6,9 +6,9 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
-using Orchestrator.Worker.ClusterRegistry;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Archives;
+using Orchestrator.Worker.Images.ClusterRegistry;
 using Orchestrator.Worker.Volumes.Backups;
 
 namespace Orchestrator.Daemon.Backups;

@@ -6,7 +6,7 @@ using Orchestrator.Linux.Netlink;
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Runtime.Launch;
-using Orchestrator.Worker.Containers.AppArmor;
+using Orchestrator.Worker.Engine.Containers.AppArmor;
 using Orchestrator.Worker.Network.Firewalls;
 
 namespace Orchestrator.Daemon.Diagnosis;

@@ -25,9 +25,9 @@ using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker;
-using Orchestrator.Worker.Api;
 using Orchestrator.Worker.Cleanup;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine.Api;
+using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Volumes;
 

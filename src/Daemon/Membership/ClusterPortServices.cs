@@ -12,7 +12,7 @@ using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
 using Orchestrator.Worker.Agent.Volumes;
-using Orchestrator.Worker.Api;
+using Orchestrator.Worker.Engine.Api;
 using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Daemon.Membership;

@@ -8,8 +8,8 @@ using Orchestrator.Proxy;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Worker.Containers;
-using Orchestrator.Worker.Recovery;
+using Orchestrator.Worker.Engine.Containers;
+using Orchestrator.Worker.Engine.Recovery;
 
 namespace Orchestrator.Daemon.Offline;
 

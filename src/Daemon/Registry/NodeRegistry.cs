@@ -7,8 +7,8 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
-using Orchestrator.Worker.ClusterRegistry;
 using Orchestrator.Worker.Images;
+using Orchestrator.Worker.Images.ClusterRegistry;
 
 namespace Orchestrator.Daemon.Registry;
 
@@ -87,7 +87,7 @@ internal sealed class NodeRegistry(SwarmParts parts, CredentialHolder credential
         using var own = new RegistryServer(Images, new()
         {
             Self = credentials.Current.NodeId, Catalog = catalog, Peers = others, Table = () => table,
-            Time = parts.Time, Log = parts.Logs.CreateLogger("Orchestrator.Worker.ClusterRegistry"),
+            Time = parts.Time, Log = parts.Logs.CreateLogger("Orchestrator.Worker.Images.ClusterRegistry"),
             Audit = parts.Logs.CreateLogger(LogFilter.AuditCategory),
         });
         ApiSocket.Clear(Socket);

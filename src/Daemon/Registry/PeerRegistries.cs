@@ -6,7 +6,7 @@ using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Security;
-using Orchestrator.Worker.ClusterRegistry;
+using Orchestrator.Worker.Images.ClusterRegistry;
 
 namespace Orchestrator.Daemon.Registry;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model;
-using Orchestrator.Worker.Recovery;
+using Orchestrator.Worker.Engine.Recovery;
 
 namespace Orchestrator.Daemon.Roots;
 

@@ -1,6 +1,7 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Validation;
-using Orchestrator.Worker.Build.Caches;
+using Orchestrator.Worker.Engine;
+using Orchestrator.Worker.Images.Build.Caches;
 
 namespace Orchestrator.Daemon.Settings;
 

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Streams;
-using Orchestrator.Worker.Containers.Plan;
+using Orchestrator.Worker.Engine.Containers.Plan;
 
 namespace Orchestrator.Daemon.Settings;
 

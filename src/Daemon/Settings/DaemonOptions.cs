@@ -7,7 +7,8 @@ using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Security;
 using Orchestrator.Worker;
-using Orchestrator.Worker.Containers.Plan;
+using Orchestrator.Worker.Engine;
+using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Images.Registry;
 using Orchestrator.Worker.Network;
 

@@ -5,7 +5,7 @@ using System.Net.NetworkInformation;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
-using Orchestrator.Worker.Api;
+using Orchestrator.Worker.Engine.Api;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Plan;
 

@@ -1,7 +1,7 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Validation;
-using Orchestrator.Worker.Containers.Cdi;
+using Orchestrator.Worker.Engine.Containers.Cdi;
 
 namespace Orchestrator.Daemon.Settings;
 

@@ -6,7 +6,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Security;
-using Orchestrator.Worker.Containers.Plan;
+using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Daemon.Settings;

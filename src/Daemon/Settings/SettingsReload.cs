@@ -6,6 +6,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker;
+using Orchestrator.Worker.Engine;
 
 namespace Orchestrator.Daemon.Settings;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Worker.Containers.Logs.Archive;
+using Orchestrator.Worker.Engine.Containers.Logs.Archive;
 
 namespace Orchestrator.Daemon.Settings;
 

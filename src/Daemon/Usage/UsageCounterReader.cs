@@ -2,7 +2,7 @@ using System.Buffers.Text;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Shared.Model;
-using Orchestrator.Worker.Containers.Usage;
+using Orchestrator.Worker.Engine.Containers.Usage;
 
 namespace Orchestrator.Daemon.Usage;
 

@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Worker.Containers.Usage;
+using Orchestrator.Worker.Engine.Containers.Usage;
 
 namespace Orchestrator.Daemon.Usage;
 

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Worker.Agent.ClusterVolumes;
 using Orchestrator.Worker.Agent.Stopping;
 using Orchestrator.Worker.Agent.Volumes;
-using Orchestrator.Worker.Containers.Usage;
+using Orchestrator.Worker.Engine.Containers.Usage;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.WireGuard;
 

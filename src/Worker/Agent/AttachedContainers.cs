@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.Agent.Execution;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Worker.Agent;

@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine.Containers;
 
 namespace Orchestrator.Worker.Agent;
 

@@ -1,5 +1,5 @@
 using Orchestrator.Linux;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Content;
 

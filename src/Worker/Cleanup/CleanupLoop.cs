@@ -4,7 +4,9 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Worker.Engine;
 using Orchestrator.Worker.Images;
+using Orchestrator.Worker.Images.Build.Caches;
 using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Worker.Cleanup;
@@ -129,7 +131,7 @@ public sealed class CleanupLoop(
     private async Task<KeepReason?> RemoveCacheAsync(CleanupItem entry, string reason, CancellationToken stop)
     {
         // With limits, a prune keeps the reserved size and the steps that images have.
-        var limits = new Build.Caches.CacheLimits(host.Settings.BuildCache?.Reserved ?? 0, MaxUsed: 1, Free: 0);
+        var limits = new CacheLimits(host.Settings.BuildCache?.Reserved ?? 0, MaxUsed: 1, Free: 0);
         var freed = (await host.Builds.PruneBuildCacheAsync(entry.LastUsed, stop, limits)).SpaceReclaimed;
         if (freed == 0)
             return KeepReason.CacheSettings;

@@ -1,5 +1,6 @@
 using Orchestrator.Linux;
-using Orchestrator.Worker.Containers.Logs.Archive;
+using Orchestrator.Worker.Engine;
+using Orchestrator.Worker.Engine.Containers.Logs.Archive;
 
 namespace Orchestrator.Worker.Cleanup;
 

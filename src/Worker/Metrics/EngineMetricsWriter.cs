@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Network.Host;
 

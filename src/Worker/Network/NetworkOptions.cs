@@ -1,7 +1,7 @@
 using System.Net;
 using Microsoft.Win32.SafeHandles;
+using Orchestrator.Runtime.Plugins;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Worker.Network;
 

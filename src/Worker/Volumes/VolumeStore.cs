@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Plugins;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Worker.Plugins;
 using Orchestrator.Worker.Volumes.Drivers;
 using Orchestrator.Worker.Volumes.Plan;
 

@@ -1,4 +1,4 @@
-using Orchestrator.Tests.Unit.Worker.Csi;
+using Orchestrator.Tests.Unit.Worker.Volumes.Csi;
 
 namespace Orchestrator.Tests.Acceptance.Volumes;
 

@@ -2,8 +2,8 @@ using System.Diagnostics;
 using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Runtime;
+using Orchestrator.Runtime.Client;
 using Orchestrator.Runtime.Spec;
-using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Tests.Bench.Runtime;
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Worker.Shim;
+using Orchestrator.Runtime.Client;
 
 namespace Orchestrator.Tests.Bench.Runtime;
 

@@ -3,11 +3,11 @@ using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Runtime;
+using Orchestrator.Runtime.Client;
 using Orchestrator.Runtime.Seccomp;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shim.Containers;
 using Orchestrator.Shim.Plan;
-using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Tests.Bench.Runtime;
 

@@ -3,7 +3,7 @@ using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Worker.Recovery;
+using Orchestrator.Worker.Engine.Recovery;
 
 namespace Orchestrator.Tests.Integration.Api;
 

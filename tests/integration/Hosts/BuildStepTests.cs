@@ -2,7 +2,7 @@ using System.Formats.Tar;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Worker.Build;
+using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Tests.Integration.Hosts;
 

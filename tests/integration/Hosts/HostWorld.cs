@@ -7,9 +7,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine;
+using Orchestrator.Worker.Engine.Containers;
+using Orchestrator.Worker.Engine.Recovery;
 using Orchestrator.Worker.Images;
-using Orchestrator.Worker.Recovery;
 
 namespace Orchestrator.Tests.Integration.Hosts;
 

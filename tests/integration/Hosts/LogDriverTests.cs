@@ -5,7 +5,7 @@ using Orchestrator.Runtime;
 using Orchestrator.Runtime.Logs;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shim.Logs;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine.Containers;
 
 namespace Orchestrator.Tests.Integration.Hosts;
 

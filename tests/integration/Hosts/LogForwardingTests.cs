@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine.Containers;
 
 namespace Orchestrator.Tests.Integration.Hosts;
 

@@ -1,7 +1,7 @@
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Worker.Containers;
-using Orchestrator.Worker.Containers.Payloads;
+using Orchestrator.Worker.Engine.Containers;
+using Orchestrator.Worker.Engine.Containers.Payloads;
 
 namespace Orchestrator.Tests.Integration.Hosts;
 

@@ -4,7 +4,7 @@ using Orchestrator.Runtime;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine.Containers;
 
 namespace Orchestrator.Tests.Integration.Hosts;
 

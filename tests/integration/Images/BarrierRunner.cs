@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Worker.Build.Steps;
+using Orchestrator.Worker.Images.Build.Steps;
 
 namespace Orchestrator.Tests.Integration.Images;
 

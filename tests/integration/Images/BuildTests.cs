@@ -1,8 +1,8 @@
 using Orchestrator.Files.Archives;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Streams;
-using Orchestrator.Worker.Build;
 using Orchestrator.Worker.Images;
+using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Tests.Integration.Images;
 

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Worker.Build.Steps;
+using Orchestrator.Worker.Images.Build.Steps;
 
 namespace Orchestrator.Tests.Integration.Images;
 

@@ -2,8 +2,8 @@ using Google.Protobuf;
 using Orchestrator.Files;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Worker.BuildKit;
-using Orchestrator.Worker.BuildKit.Messages;
+using Orchestrator.Worker.Images.BuildKit;
+using Orchestrator.Worker.Images.BuildKit.Messages;
 using Orchestrator.Worker.Images.Unpack;
 
 namespace Orchestrator.Tests.Integration.Images;

@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Integration.Registries;
-using Orchestrator.Worker.Build;
+using Orchestrator.Worker.Images.Build;
 
 namespace Orchestrator.Tests.Integration.Images;
 

@@ -2,7 +2,7 @@ using System.IO.Compression;
 using System.Text;
 using Orchestrator.Files.Archives;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Worker.Build.Dockerfile;
+using Orchestrator.Worker.Images.Build.Dockerfile;
 
 namespace Orchestrator.Tests.Integration.Images;
 

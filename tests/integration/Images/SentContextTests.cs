@@ -1,7 +1,7 @@
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Worker.Build;
-using Orchestrator.Worker.Build.Caches;
-using Orchestrator.Worker.Build.Context;
+using Orchestrator.Worker.Images.Build;
+using Orchestrator.Worker.Images.Build.Caches;
+using Orchestrator.Worker.Images.Build.Context;
 
 namespace Orchestrator.Tests.Integration.Images;
 

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Orchestrator.Files.Archives;
-using Orchestrator.Worker.Build;
-using Orchestrator.Worker.Build.Steps;
 using Orchestrator.Worker.Images;
+using Orchestrator.Worker.Images.Build;
+using Orchestrator.Worker.Images.Build.Steps;
 using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Tests.Integration.Images;

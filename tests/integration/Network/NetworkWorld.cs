@@ -3,7 +3,9 @@ using System.Diagnostics;
 using System.Net;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Runtime.Client;
 using Orchestrator.Runtime.Network;
+using Orchestrator.Runtime.Plugins;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shim;
@@ -11,8 +13,6 @@ using Orchestrator.Shim.Dns;
 using Orchestrator.Shim.Ports;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Host;
-using Orchestrator.Worker.Plugins;
-using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Tests.Integration.Network;
 

@@ -1,5 +1,5 @@
 using Orchestrator.Runtime.Network;
-using Orchestrator.Tests.Unit.Worker.Plugins;
+using Orchestrator.Tests.Unit.Runtime.Plugins;
 using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Tests.Integration.Network;

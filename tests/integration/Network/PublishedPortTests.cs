@@ -1,11 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Orchestrator.Runtime.Client;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shim.Ports;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Overlay;
-using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Tests.Integration.Network;
 

@@ -1,11 +1,11 @@
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Runtime;
+using Orchestrator.Runtime.Client;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Tests.Integration.Hosts;
 using Orchestrator.Tests.Integration.Runtime;
-using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Tests.Integration.Recovery;
 

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Integration.Hosts;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine.Containers;
 
 namespace Orchestrator.Tests.Integration.Recovery;
 

@@ -1,13 +1,13 @@
 using System.Net.Sockets;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Runtime.Client;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shim.Dns;
 using Orchestrator.Tests.Integration.Hosts;
 using Orchestrator.Tests.Integration.Runtime;
-using Orchestrator.Worker.Api;
-using Orchestrator.Worker.Shim;
+using Orchestrator.Worker.Engine.Api;
 
 namespace Orchestrator.Tests.Integration.Recovery;
 

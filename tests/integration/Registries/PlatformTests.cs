@@ -1,7 +1,7 @@
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Tests.Integration.Images;
-using Orchestrator.Worker.Build;
+using Orchestrator.Worker.Images.Build;
 using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Tests.Integration.Registries;

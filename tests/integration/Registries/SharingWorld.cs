@@ -7,7 +7,7 @@ using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Shared.Streams;
 using Orchestrator.Tests.Integration.Images;
-using Orchestrator.Worker.Api;
+using Orchestrator.Worker.Engine.Api;
 using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Tests.Integration.Registries;

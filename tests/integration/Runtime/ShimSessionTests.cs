@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Runtime;
-using Orchestrator.Worker.Shim;
+using Orchestrator.Runtime.Client;
 using static Orchestrator.Tests.Integration.Runtime.ExecHost;
 
 namespace Orchestrator.Tests.Integration.Runtime;

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Runtime;
+using Orchestrator.Runtime.Client;
 using Orchestrator.Runtime.Wire;
-using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Tests.Integration.Runtime;
 

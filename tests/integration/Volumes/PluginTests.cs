@@ -1,8 +1,8 @@
+using Orchestrator.Runtime.Plugins;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Integration.Hosts;
-using Orchestrator.Tests.Unit.Worker.Plugins;
-using Orchestrator.Worker.Plugins;
+using Orchestrator.Tests.Unit.Runtime.Plugins;
 
 namespace Orchestrator.Tests.Integration.Volumes;
 

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orchestrator.Worker.Recovery;
+using Orchestrator.Worker.Engine.Recovery;
 
 namespace Orchestrator.Tests.Support;
 

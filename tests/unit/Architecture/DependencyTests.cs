@@ -16,10 +16,10 @@ public sealed class DependencyTests
     [InlineData("Orchestrator.Lab", "Orchestrator.Linux", "Orchestrator.Runtime", "Orchestrator.Shared")]
     [InlineData("Orchestrator.Proxy", "Orchestrator.Linux", "Orchestrator.Shared")]
     [InlineData("Orchestrator.Dashboard", "Orchestrator.Shared")]
-    [InlineData("Orchestrator.Worker", "Orchestrator.Files", "Orchestrator.Linux", "Orchestrator.Runtime", "Orchestrator.Shared")]
     [InlineData("Orchestrator.Manager", "Orchestrator.Shared")]
     [InlineData("Orchestrator.Daemon", "Orchestrator.Linux", "Orchestrator.Manager", "Orchestrator.Proxy", "Orchestrator.Runtime",
-        "Orchestrator.Shared", "Orchestrator.Worker")]
+        "Orchestrator.Shared", "Orchestrator.Worker", "Orchestrator.Worker.Agent", "Orchestrator.Worker.Engine",
+        "Orchestrator.Worker.Images", "Orchestrator.Worker.Network", "Orchestrator.Worker.Volumes")]
     [InlineData("Orchestrator.Cli", "Orchestrator.Dashboard", "Orchestrator.Files", "Orchestrator.Shared")]
     [InlineData("orch", "Orchestrator.Cli", "Orchestrator.Daemon", "Orchestrator.Files", "Orchestrator.Lab", "Orchestrator.Linux",
         "Orchestrator.Proxy", "Orchestrator.Runtime", "Orchestrator.Shared", "Orchestrator.Shim")]
@@ -29,6 +29,20 @@ public sealed class DependencyTests
         var references = Assembly.Load(project).GetReferencedAssemblies().Select(r => r.Name!).Where(IsOurs);
         Assert.Empty(references.Except(known));
     }
+
+    [Theory]
+    [InlineData("Orchestrator.Worker.Images")]
+    [InlineData("Orchestrator.Worker.Network")]
+    [InlineData("Orchestrator.Worker.Volumes")]
+    [InlineData("Orchestrator.Worker.Engine", "Images", "Network", "Volumes")]
+    [InlineData("Orchestrator.Worker.Agent", "Engine", "Images", "Network", "Volumes")]
+    [InlineData("Orchestrator.Worker", "Agent", "Engine", "Images", "Network", "Volumes")]
+    public void A_project_of_the_worker_depends_only_on(string project, params string[] known) => A_project_depends_only_on(
+        project,
+        [
+            "Orchestrator.Files", "Orchestrator.Linux", "Orchestrator.Runtime", "Orchestrator.Shared",
+            .. known.Select(name => $"Orchestrator.Worker.{name}"),
+        ]);
 
     /// <summary>Without the attribute, the platform analyzer checks a project for every system.</summary>
     [Theory]

@@ -7,7 +7,12 @@ namespace Orchestrator.Tests.Unit.Architecture;
 public sealed class LayeringTests
 {
     private static readonly ImmutableArray<Mention> Manager = CompiledReferences.Load("Orchestrator.Manager");
-    private static readonly ImmutableArray<Mention> Worker = CompiledReferences.Load("Orchestrator.Worker");
+    private static readonly ImmutableArray<Mention> Worker =
+    [
+        .. new[] { "", ".Agent", ".Engine", ".Images", ".Network", ".Volumes" }
+            .SelectMany(project => CompiledReferences.Load($"Orchestrator.Worker{project}")),
+    ];
+
     private static readonly ImmutableArray<Mention> Shared = CompiledReferences.Load("Orchestrator.Shared");
     private static readonly ImmutableArray<Mention> Runtime = CompiledReferences.Load("Orchestrator.Runtime");
     private static readonly ImmutableArray<Mention> Shim = CompiledReferences.Load("Orchestrator.Shim");
@@ -22,20 +27,22 @@ public sealed class LayeringTests
     private static IEnumerable<Mention> BesideLinux =>
         [.. Manager, .. Worker, .. Shared, .. Runtime, .. Shim, .. Daemon, .. Lab, .. Files, .. Dashboard, .. Proxy, .. Cli, .. Server];
 
+    /// <summary>The borders between the worker's projects are in <see cref="DependencyTests"/>. These lie inside one project.</summary>
     [Theory]
-    [InlineData("Orchestrator.Worker.Shim")]
-    [InlineData("Orchestrator.Worker.Network", "Orchestrator.Worker.Plugins", "Orchestrator.Worker.Shim")]
-    [InlineData("Orchestrator.Worker.Images")]
-    [InlineData("Orchestrator.Worker.Build", "Orchestrator.Worker.Images")]
-    [InlineData("Orchestrator.Worker.BuildKit", "Orchestrator.Worker.Build", "Orchestrator.Worker.Images")]
-    [InlineData("Orchestrator.Worker.ClusterRegistry", "Orchestrator.Worker.Images")]
-    [InlineData("Orchestrator.Worker.Plugins")]
-    [InlineData("Orchestrator.Worker.Csi")]
-    [InlineData("Orchestrator.Worker.Volumes", "Orchestrator.Worker.Plugins")]
-    [InlineData("Orchestrator.Worker.Agent", "Orchestrator.Worker.Containers", "Orchestrator.Worker.Network", "Orchestrator.Worker.Images",
-        "Orchestrator.Worker.Events", "Orchestrator.Worker.Volumes", "Orchestrator.Worker.Shim", "Orchestrator.Worker.Csi")]
-    public void A_worker_module_depends_only_on(string module, params string[] known) =>
-        Knows(Worker, "Orchestrator.Worker", module, known);
+    [InlineData("Images.Build", "Images")]
+    [InlineData("Images.BuildKit", "Images", "Images.Build")]
+    [InlineData("Images.ClusterRegistry", "Images")]
+    [InlineData("Volumes.Csi", "Volumes")]
+    [InlineData("Engine.Api", "Agent", "Engine")]
+    public void A_worker_module_is_unknown_to(string module, params string[] others)
+    {
+        string[] users = ["Images.Build", "Images.BuildKit", "Images.ClusterRegistry", "Volumes.Csi", "Engine.Api"];
+        var lower = others.Select(other => $"Orchestrator.Worker.{other}").ToList();
+        var exempt = users.Except(others).Select(user => $"Orchestrator.Worker.{user}").ToList();
+        var uses = Worker.Where(m => m.RefersTo($"Orchestrator.Worker.{module}")).ToList();
+        Assert.NotEmpty(uses);
+        Assert.Empty(uses.Where(m => lower.Any(m.In) && !exempt.Any(m.In)).Select(m => $"{m.From} -> {m.To}").Distinct());
+    }
 
     /// <summary>
     /// In this order, so there are no cycles. Only the model's list of JSON types also names the messages between nodes.

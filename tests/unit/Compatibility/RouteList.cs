@@ -8,7 +8,7 @@ using Orchestrator.Daemon.Tracing;
 using Orchestrator.Daemon.Usage;
 using Orchestrator.Manager.Api;
 using Orchestrator.Shared.Http;
-using Orchestrator.Worker.Api;
+using Orchestrator.Worker.Engine.Api;
 
 namespace Orchestrator.Tests.Unit.Compatibility;
 

@@ -6,13 +6,13 @@ using Orchestrator.Runtime.State;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Api;
-using Orchestrator.Worker.Build;
-using Orchestrator.Worker.Containers;
-using Orchestrator.Worker.Csi;
+using Orchestrator.Worker.Engine.Api;
+using Orchestrator.Worker.Engine.Containers;
+using Orchestrator.Worker.Images.Build;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Network.State;
 using Orchestrator.Worker.Volumes;
+using Orchestrator.Worker.Volumes.Csi;
 
 namespace Orchestrator.Tests.Unit.Compatibility;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Orchestrator.Files;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Worker.Build.Dockerfile;
+using Orchestrator.Worker.Images.Build.Dockerfile;
 
 namespace Orchestrator.Tests.Unit.Files;
 

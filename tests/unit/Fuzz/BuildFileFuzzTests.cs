@@ -2,9 +2,9 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Orchestrator.Files;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Worker.Build;
-using Orchestrator.Worker.Build.Dockerfile;
 using Orchestrator.Worker.Images;
+using Orchestrator.Worker.Images.Build;
+using Orchestrator.Worker.Images.Build.Dockerfile;
 using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Tests.Unit.Fuzz;

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Consoles;
-using Orchestrator.Tests.Unit.Worker.Containers;
+using Orchestrator.Tests.Unit.Worker.Engine.Containers;
 
 namespace Orchestrator.Tests.Unit.Runtime;
 

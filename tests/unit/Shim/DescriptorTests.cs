@@ -3,9 +3,9 @@ using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Win32.SafeHandles;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Client;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shim;
-using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Tests.Unit.Shim;
 

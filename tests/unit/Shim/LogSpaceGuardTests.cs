@@ -5,7 +5,7 @@ using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shim.Logs;
-using Orchestrator.Worker.Containers.Logs;
+using Orchestrator.Worker.Engine.Containers.Logs;
 
 namespace Orchestrator.Tests.Unit.Shim;
 

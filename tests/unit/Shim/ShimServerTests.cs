@@ -1,9 +1,9 @@
 using System.Net.Sockets;
 using System.Text;
+using Orchestrator.Runtime.Client;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shim;
 using Orchestrator.Tests.Doubles;
-using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Tests.Unit.Shim;
 

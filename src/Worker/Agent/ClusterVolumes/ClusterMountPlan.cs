@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Agent.Execution;
-using Orchestrator.Worker.Csi;
+using Orchestrator.Worker.Volumes.Csi;
 
 namespace Orchestrator.Worker.Agent.ClusterVolumes;
 

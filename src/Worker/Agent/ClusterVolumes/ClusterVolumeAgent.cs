@@ -2,7 +2,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Csi;
+using Orchestrator.Worker.Volumes.Csi;
 
 namespace Orchestrator.Worker.Agent.ClusterVolumes;
 

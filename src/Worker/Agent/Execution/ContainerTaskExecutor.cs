@@ -8,12 +8,12 @@ using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent.ClusterVolumes;
-using Orchestrator.Worker.Containers;
-using Orchestrator.Worker.Containers.Health;
-using Orchestrator.Worker.Containers.Payloads;
-using Orchestrator.Worker.Csi;
+using Orchestrator.Worker.Engine.Containers;
+using Orchestrator.Worker.Engine.Containers.Health;
+using Orchestrator.Worker.Engine.Containers.Payloads;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Host;
+using Orchestrator.Worker.Volumes.Csi;
 
 namespace Orchestrator.Worker.Agent.Execution;
 

@@ -2,9 +2,9 @@ using System.Runtime.CompilerServices;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Containers;
-using Orchestrator.Worker.Containers.Logs.Archive;
-using Orchestrator.Worker.Events;
+using Orchestrator.Worker.Engine.Containers;
+using Orchestrator.Worker.Engine.Containers.Logs.Archive;
+using Orchestrator.Worker.Engine.Events;
 
 namespace Orchestrator.Worker.Agent.Execution;
 

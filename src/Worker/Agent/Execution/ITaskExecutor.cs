@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Worker.Agent.Execution;

@@ -5,8 +5,8 @@ using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Containers;
-using Orchestrator.Worker.Containers.Plan;
+using Orchestrator.Worker.Engine.Containers;
+using Orchestrator.Worker.Engine.Containers.Plan;
 
 namespace Orchestrator.Worker.Agent.Execution;
 

@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Containers.Payloads;
+using Orchestrator.Worker.Engine.Containers.Payloads;
 
 namespace Orchestrator.Worker.Agent.Execution;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Containers.Usage;
+using Orchestrator.Worker.Engine.Containers.Usage;
 
 namespace Orchestrator.Worker.Agent.Load;
 

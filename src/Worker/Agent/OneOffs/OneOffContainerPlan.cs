@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent.Execution;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine.Containers;
 
 namespace Orchestrator.Worker.Agent.OneOffs;
 

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Agent.Volumes;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Worker.Agent.OneOffs;

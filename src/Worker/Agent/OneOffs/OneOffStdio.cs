@@ -1,7 +1,7 @@
 using System.Globalization;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine.Containers;
 
 namespace Orchestrator.Worker.Agent.OneOffs;
 

@@ -1,5 +1,5 @@
+using Orchestrator.Runtime.Client;
 using Orchestrator.Worker.Agent.Volumes;
-using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Worker.Agent.Stopping;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Orchestrator.Shared.Model;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine.Containers;
 
 namespace Orchestrator.Worker.Agent.Tasks;
 

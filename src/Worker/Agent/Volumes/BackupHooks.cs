@@ -2,7 +2,7 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Agent.Tasks;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Volumes.Backups;
 
 namespace Orchestrator.Worker.Agent.Volumes;

@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine.Containers;
 
 namespace Orchestrator.Worker.Agent.Volumes;
 

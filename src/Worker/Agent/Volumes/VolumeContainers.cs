@@ -1,5 +1,5 @@
 using Orchestrator.Worker.Agent.OneOffs;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine.Containers;
 
 namespace Orchestrator.Worker.Agent.Volumes;
 

@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Model.Volumes;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Worker.Agent.Volumes;

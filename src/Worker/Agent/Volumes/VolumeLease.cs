@@ -1,7 +1,7 @@
+using Orchestrator.Runtime.Client;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Worker.Agent.Volumes;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Runtime.Client;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Metrics;
-using Orchestrator.Worker.Shim;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Backups;
 using Orchestrator.Worker.Volumes.Replication.Tracking;

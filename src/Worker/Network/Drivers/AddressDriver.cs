@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
+using Orchestrator.Runtime.Plugins;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Worker.Plugins;
 using Json = Orchestrator.Worker.Network.Drivers.AddressMessagesJson;
 
 namespace Orchestrator.Worker.Network.Drivers;

@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
 using System.Text.Json.Serialization;
+using Orchestrator.Runtime.Plugins;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Worker.Network.Drivers;
 

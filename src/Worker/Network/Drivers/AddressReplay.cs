@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Runtime.Plugins;
 using Orchestrator.Worker.Network.State;
-using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Worker.Network.Drivers;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Orchestrator.Worker.Plugins;
+using Orchestrator.Runtime.Plugins;
 using Json = Orchestrator.Worker.Network.Drivers.NetworkMessagesJson;
 
 namespace Orchestrator.Worker.Network.Drivers;

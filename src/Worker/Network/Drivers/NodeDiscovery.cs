@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
+using Orchestrator.Runtime.Plugins;
 using Orchestrator.Worker.Network.Overlay;
-using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Worker.Network.Drivers;
 

@@ -3,10 +3,10 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
+using Orchestrator.Runtime.Plugins;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Network.State;
-using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Worker.Network.Drivers;
 

@@ -1,4 +1,4 @@
-using Orchestrator.Worker.Plugins;
+using Orchestrator.Runtime.Plugins;
 
 namespace Orchestrator.Worker.Network.Drivers;
 

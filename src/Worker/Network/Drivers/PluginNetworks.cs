@@ -2,12 +2,12 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Security.Cryptography;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Plugins;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Network.Setup;
 using Orchestrator.Worker.Network.State;
-using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Worker.Network.Drivers;
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Runtime.Client;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Hosting;
@@ -16,7 +17,6 @@ using Orchestrator.Worker.Network.Services;
 using Orchestrator.Worker.Network.Setup;
 using Orchestrator.Worker.Network.State;
 using Orchestrator.Worker.Network.WireGuard;
-using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Worker.Network.Host;
 

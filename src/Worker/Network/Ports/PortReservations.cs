@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
+using Orchestrator.Runtime.Client;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Worker.Network.Kernel;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Network.State;
-using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Worker.Network.Ports;
 

@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Client;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Worker.Network.Bridge;
 using Orchestrator.Worker.Network.Drivers;
 using Orchestrator.Worker.Network.Ports;
-using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Worker.Network.Sandboxes;
 

@@ -1,8 +1,8 @@
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Client;
 using Orchestrator.Runtime.Network;
 using Orchestrator.Worker.Network.Plan;
 using Orchestrator.Worker.Network.State;
-using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Worker.Network.Services;
 

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Orchestrator.Worker.Plugins;
+using Orchestrator.Runtime.Plugins;
 
 namespace Orchestrator.Worker.Volumes.Drivers;
 

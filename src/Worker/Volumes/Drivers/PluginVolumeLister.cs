@@ -1,5 +1,5 @@
 using System.Globalization;
-using Orchestrator.Worker.Plugins;
+using Orchestrator.Runtime.Plugins;
 using Orchestrator.Worker.Volumes.Plan;
 
 namespace Orchestrator.Worker.Volumes.Drivers;

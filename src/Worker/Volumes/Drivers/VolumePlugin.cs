@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Orchestrator.Worker.Plugins;
+using Orchestrator.Runtime.Plugins;
 using Json = Orchestrator.Worker.Volumes.Drivers.VolumeMessagesJson;
 
 namespace Orchestrator.Worker.Volumes.Drivers;

@@ -1,12 +1,12 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Runtime.Client;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Simulation.Liveness;
 using Orchestrator.Worker.Agent.Stopping;
 using Orchestrator.Worker.Agent.Volumes;
-using Orchestrator.Worker.Containers;
-using Orchestrator.Worker.Shim;
+using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Tests.Simulation.Volumes.Nodes;

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
+using Orchestrator.Runtime.Client;
 using Orchestrator.Runtime.Wire;
-using Orchestrator.Worker.Shim;
 
 namespace Orchestrator.Tests.Simulation.Volumes.Nodes;
 

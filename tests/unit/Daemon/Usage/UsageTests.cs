@@ -5,7 +5,7 @@ using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Worker.Containers.Usage;
+using Orchestrator.Worker.Engine.Containers.Usage;
 
 namespace Orchestrator.Tests.Unit.Daemon.Usage;
 

@@ -7,7 +7,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Users;
-using Orchestrator.Worker.ClusterRegistry;
+using Orchestrator.Worker.Images.ClusterRegistry;
 
 namespace Orchestrator.Tests.Unit.Manager.Users;
 

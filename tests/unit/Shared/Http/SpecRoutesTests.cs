@@ -5,7 +5,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Unit.Manager.Api;
-using Orchestrator.Worker.Api;
+using Orchestrator.Worker.Engine.Api;
 
 namespace Orchestrator.Tests.Unit.Shared.Http;
 

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Shared.Model;
-using Orchestrator.Tests.Unit.Worker.Containers;
+using Orchestrator.Tests.Unit.Worker.Engine.Containers;
 using Orchestrator.Worker.Agent;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent;

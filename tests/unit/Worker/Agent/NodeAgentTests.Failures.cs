@@ -1,7 +1,7 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Doubles;
-using Orchestrator.Tests.Unit.Worker.Containers;
+using Orchestrator.Tests.Unit.Worker.Engine.Containers;
 using Orchestrator.Worker.Agent.Execution;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent;

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Tests.Unit.Worker.Containers;
+using Orchestrator.Tests.Unit.Worker.Engine.Containers;
 using Orchestrator.Worker.Agent.Tasks;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent;

@@ -2,7 +2,7 @@ using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Doubles;
-using Orchestrator.Tests.Unit.Worker.Containers;
+using Orchestrator.Tests.Unit.Worker.Engine.Containers;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Network;
 

@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Tests.Unit.Worker.Containers;
+using Orchestrator.Tests.Unit.Worker.Engine.Containers;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent;
 

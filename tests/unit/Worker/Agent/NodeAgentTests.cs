@@ -2,7 +2,7 @@ using Orchestrator.Runtime;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Tests.Unit.Worker.Containers;
+using Orchestrator.Tests.Unit.Worker.Engine.Containers;
 using Orchestrator.Worker.Network;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent;
@@ -341,7 +341,7 @@ public sealed partial class NodeAgentTests
 
         await using var again = new TestNode(node.Host);
         await FakeHost.UntilAsync(() => again.Host.Containers.Snapshots().Count == 1, "the container is taken over");
-        var refused = await Assert.ThrowsAsync<Orchestrator.Worker.Containers.ContainerStartException>(
+        var refused = await Assert.ThrowsAsync<Orchestrator.Worker.Engine.Containers.ContainerStartException>(
             () => again.Host.Containers.StartAsync(again.ContainerOf(1), default));
         Assert.Contains("its secrets and configs (/run/secrets/token) are not available yet", refused.Message, StringComparison.Ordinal);
         again.Manager.Send(

@@ -1,7 +1,7 @@
 using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Tests.Unit.Worker.Containers;
+using Orchestrator.Tests.Unit.Worker.Engine.Containers;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Agent.Readiness;
 using Orchestrator.Worker.Network;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
-using Orchestrator.Tests.Unit.Worker.Containers;
+using Orchestrator.Tests.Unit.Worker.Engine.Containers;
 using Orchestrator.Worker.Agent;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent;

@@ -93,7 +93,7 @@ public sealed class TaskFilesTests
             new() { Id = "3", Name = "c", Data = template, Template = true }],
     });
 
-    private static Orchestrator.Worker.Containers.Payloads.ContainerFiles Files(string template) =>
+    private static Orchestrator.Worker.Engine.Containers.Payloads.ContainerFiles Files(string template) =>
         TaskFilesPlan.Build(Assignment, Payloads(Encoding.UTF8.GetBytes(template)), "box");
 
     private static string Expand(string template) => Encoding.UTF8.GetString(Files(template).Files[2].Bytes.Span);

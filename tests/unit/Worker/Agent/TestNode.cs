@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Doubles;
-using Orchestrator.Tests.Unit.Worker.Containers;
+using Orchestrator.Tests.Unit.Worker.Engine.Containers;
 using Orchestrator.Worker.Agent;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Images;

@@ -1,4 +1,5 @@
 using Orchestrator.Worker.Cleanup;
+using Orchestrator.Worker.Engine;
 using Orchestrator.Worker.Images;
 
 namespace Orchestrator.Tests.Unit.Worker.Cleanup;

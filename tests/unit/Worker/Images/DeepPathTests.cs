@@ -1,7 +1,7 @@
 using System.Text;
 using Orchestrator.Files.Archives;
 using Orchestrator.Linux;
-using Orchestrator.Worker.Build.Steps;
+using Orchestrator.Worker.Images.Build.Steps;
 using Orchestrator.Worker.Images.Unpack;
 
 namespace Orchestrator.Tests.Unit.Worker.Images;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Tests.Doubles;
-using Orchestrator.Worker.Api;
+using Orchestrator.Worker.Engine.Api;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.State;

@@ -1,6 +1,6 @@
 using Orchestrator.Runtime.Network;
-using Orchestrator.Worker.Containers;
-using Orchestrator.Worker.Containers.Plan;
+using Orchestrator.Worker.Engine.Containers;
+using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Plan;
 

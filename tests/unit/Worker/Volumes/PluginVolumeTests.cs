@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Runtime.Plugins;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Tests.Unit.Worker.Containers;
-using Orchestrator.Tests.Unit.Worker.Plugins;
-using Orchestrator.Worker.Containers;
-using Orchestrator.Worker.Containers.Files;
-using Orchestrator.Worker.Plugins;
+using Orchestrator.Tests.Unit.Runtime.Plugins;
+using Orchestrator.Tests.Unit.Worker.Engine.Containers;
+using Orchestrator.Worker.Engine.Containers;
+using Orchestrator.Worker.Engine.Containers.Files;
 using Orchestrator.Worker.Volumes;
 using Orchestrator.Worker.Volumes.Plan;
 

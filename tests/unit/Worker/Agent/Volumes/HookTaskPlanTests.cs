@@ -1,7 +1,7 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Agent.Volumes;
-using Orchestrator.Worker.Containers;
+using Orchestrator.Worker.Engine.Containers;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent.Volumes;
 

@@ -1,9 +1,9 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Runtime.Client;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Agent.Volumes;
-using Orchestrator.Worker.Shim;
 using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Tests.Unit.Worker.Agent.Volumes;

@@ -1,11 +1,11 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
+using Orchestrator.Runtime.Plugins;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Tests.Unit.Worker.Plugins;
+using Orchestrator.Tests.Unit.Runtime.Plugins;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Drivers;
 using Orchestrator.Worker.Network.State;
-using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Tests.Unit.Worker.Network.Drivers;
 

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using Orchestrator.Runtime.Plugins;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Drivers;
-using Orchestrator.Worker.Plugins;
 
 namespace Orchestrator.Tests.Unit.Worker.Network.Drivers;
 

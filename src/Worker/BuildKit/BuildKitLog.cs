@@ -1,9 +1,0 @@
-using Microsoft.Extensions.Logging;
-
-namespace Orchestrator.Worker.BuildKit;
-
-internal static partial class BuildKitLog
-{
-    [LoggerMessage(1, LogLevel.Warning, "The record of build {Build} cannot be written, so the history lacks it")]
-    public static partial void HistoryNotWritten(this ILogger log, Exception error, string build);
-}

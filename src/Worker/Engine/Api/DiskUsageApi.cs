@@ -1,0 +1,71 @@
+using Orchestrator.Linux;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Worker.Engine.Containers;
+using Orchestrator.Worker.Images.Build.Caches;
+
+namespace Orchestrator.Worker.Engine.Api;
+
+/// <summary><c>GET /system/df</c>: disk usage of images, containers, volumes and the build cache.</summary>
+internal sealed class DiskUsageApi(EngineDependencies parts)
+{
+    internal void Map(ApiRouter router) => router.Map("GET", "/system/df", Permission.ReadCluster, RespondAsync);
+
+    private async Task RespondAsync(ApiRequest request)
+    {
+        var wanted = request.Queries("type");
+        if (wanted.FirstOrDefault(w => w is not ("container" or "image" or "volume" or "build-cache")) is { } unknown)
+            throw new ApiException(400, $"unknown object type: {unknown}; use container, image, volume or build-cache");
+        bool Wants(string type) => wanted.Count == 0 || wanted.Contains(type);
+        var containers = parts.Containers.List(new ContainerQuery { All = true });
+        var images = Wants("image") ? await parts.Images.ListAsync(request.Stop) : [];
+        var layers = images.SelectMany(i => i.DiffIds.Distinct(StringComparer.Ordinal)).CountBy(d => d)
+            .ToDictionary(StringComparer.Ordinal);
+        await request.ReplyAsync(
+            new DiskUsageReply
+            {
+                LayersSize = layers.Keys.Sum(parts.Images.LayerSize),
+                Images = [.. images.Select(i => ImageResponses.Summary(i, request.Version) with
+                {
+                    SharedSize = i.DiffIds.Where(d => layers[d] > 1).Sum(parts.Images.LayerSize),
+                    Containers = containers.Count(c => c.ImageId == i.Id),
+                })],
+                Containers = Wants("container") ? await parts.Containers.Content.WithSizesAsync(containers, request.Stop) : [],
+                Volumes = Wants("volume") ? await Task.Run(() => Volumes(request), request.Stop) : [],
+                BuildCache = Wants("build-cache") ? [.. parts.Builds.BuildCache().Select(Row)] : [],
+                TaskLogs = parts.LogArchive?.List() is [_, ..] logs ? new(logs.Count, logs.Sum(log => log.Bytes)) : null,
+            });
+    }
+
+    private static BuildCacheRow Row(CacheEntry entry) => new()
+    {
+        Id = entry.Id,
+        Type = entry.Type,
+        Description = entry.Description,
+        InUse = entry.InUse || entry.IsShared,
+        Shared = entry.IsShared,
+        Size = entry.Size,
+        CreatedAt = entry.Created,
+        LastUsedAt = entry.Used,
+        UsageCount = 1,
+    };
+
+    /// <summary>
+    /// Internal copies are listed as volumes, so that the sums of every client count them. Beyond Docker's API, <c>volume=NAME</c> selects
+    /// a volume with its copies, and <c>size=0</c> measures nothing.
+    /// </summary>
+    private List<Volume> Volumes(ApiRequest request)
+    {
+        var (name, measures) = (request.Query("volume"), request.Flag("size", otherwise: true));
+        var own = parts.Volumes.List().Where(view => view.Volume.IsLocal).Select(view => (Volume: VolumeApi.Show(view), view.Users.Count));
+        var copies = parts.Volumes.InternalCopies.List().Select(copy => (Volume: VolumeApi.Show(copy), Count: copy.IsInUse ? 1 : 0));
+        return
+        [
+            .. from used in own.Concat(copies)
+               let volume = used.Volume
+               where string.IsNullOrEmpty(name) || volume.Name == name || VolumeCopyNames.FindOriginal(volume) == name
+               select volume with { UsageData = new(measures ? TreeSize.Measure(volume.Mountpoint, request.Stop) : -1, used.Count) },
+        ];
+    }
+}

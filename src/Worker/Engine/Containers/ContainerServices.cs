@@ -1,0 +1,67 @@
+using Microsoft.Extensions.Logging;
+using Orchestrator.Runtime;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Worker.Engine.Containers.AppArmor;
+using Orchestrator.Worker.Engine.Containers.Cdi;
+using Orchestrator.Worker.Engine.Containers.Logs.Archive;
+using Orchestrator.Worker.Engine.Containers.Plan;
+using Orchestrator.Worker.Engine.Events;
+using Orchestrator.Worker.Images;
+using Orchestrator.Worker.Network.Host;
+using Orchestrator.Worker.Volumes;
+
+namespace Orchestrator.Worker.Engine.Containers;
+
+/// <summary>The services that containers use.</summary>
+public sealed record ContainerServices
+{
+    public required IRuntime Runtime { get; init; }
+    public required INetworks Networks { get; init; }
+    public required IClusterNetworks Cluster { get; init; }
+    public required IImageLayers Images { get; init; }
+    public required VolumeStore Volumes { get; init; }
+    public required EngineEvents Events { get; init; }
+    public required HostFacts Facts { get; init; }
+
+    /// <summary>Returns the defaults that are in force now.</summary>
+    public Func<ReloadableDefaults> CurrentDefaults { get; init; } = () => new();
+
+    /// <summary><c>DATA-ROOT/containers</c>.</summary>
+    public required string Root { get; init; }
+
+    /// <summary>Returns the path of the user namespace with these id ranges.</summary>
+    public Func<UserRemap, string>? UserNamespace { get; init; }
+
+    /// <summary>
+    /// The directory below <c>EXEC-ROOT</c> where secrets and configs are mounted while a container starts, each on a file system in
+    /// memory.
+    /// </summary>
+    public required string MemoryRoot { get; init; }
+
+    /// <summary>Decides what a bind of Docker's socket mounts.</summary>
+    public DockerSocket DockerSocket { get; init; } = new(null);
+
+    /// <summary>Receives the logs of tasks' containers that are removed; null: a log ends with its container.</summary>
+    public TaskLogArchive? LogArchive { get; init; }
+
+    /// <summary>Receives records that cannot be read.</summary>
+    public required CorruptRecordStore Unreadable { get; init; }
+
+    public CdiRegistry Cdi { get; init; } = new([], new(TimeProvider.System));
+
+    public AppArmorHost AppArmor { get; init; } = AppArmorHost.Disabled;
+
+    /// <summary>Receives faults that no container's state shows.</summary>
+    public NodeConditions Conditions { get; init; } = new(TimeProvider.System);
+
+    public ContainerMetrics Metrics { get; init; } = new(TimeProvider.System);
+
+    public required TimeProvider Time { get; init; }
+    public required ILogger<ContainerHost> Log { get; init; }
+
+    /// <summary>The path of the user namespace for these id ranges; null when the container uses the host's ids.</summary>
+    internal string? UserPath(UserRemap? remap) => remap is null
+        ? null
+        : (UserNamespace
+            ?? throw new InvalidOperationException("the container needs a user namespace, but this host does not create any"))(remap);
+}

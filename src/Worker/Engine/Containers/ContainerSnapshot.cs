@@ -1,0 +1,43 @@
+namespace Orchestrator.Worker.Engine.Containers;
+
+/// <summary>An immutable view of a container at one moment, for everything except its supervisor.</summary>
+/// <param name="LogEnded">
+/// Completes when the current run has written its last log line. Already complete when the container is not running.
+/// </param>
+public sealed record ContainerSnapshot(StoredContainer Container, StoredState State, Task LogEnded)
+{
+    internal string Id => Container.Id;
+
+    /// <summary>Completes when the container's health changes, or when the container ends.</summary>
+    internal Task HealthChanged { get; init; } = Task.CompletedTask;
+
+    /// <summary>Incomplete while the runtime starts a run, whose cgroup and process may exist before the state shows them.</summary>
+    internal Task Launched { get; init; } = Task.CompletedTask;
+
+    /// <summary>
+    /// The published ports: none while the container runs on no network. The record keeps them for the time when it is connected again.
+    /// </summary>
+    internal IReadOnlyList<StoredPort> Ports => IsRunning && !HasAddress ? [] : State.Ports;
+
+    /// <summary>Whether the container has an address of its own.</summary>
+    internal bool HasAddress => State.Endpoints.Any(e => e.Addresses.Any());
+
+    internal bool IsRunning => State.Status == ContainerStatus.Running;
+
+    /// <summary>The container is running, and its processes are paused.</summary>
+    internal bool IsPaused => IsRunning && State.Paused;
+
+    /// <summary>Refuses work that needs the container's processes to run.</summary>
+    /// <param name="work">As in "unpause the container before exec".</param>
+    /// <param name="reference">The name by which the client knows the container; null: its id.</param>
+    /// <exception cref="ContainerConflictException">The container is not running, or is paused.</exception>
+    internal void RefuseUnlessUsable(string work, string? reference = null)
+    {
+        if (IsPaused)
+            throw new ContainerConflictException($"Container {reference ?? Id} is paused, unpause the container before {work}");
+        if (State.Status == ContainerStatus.Restarting)
+            throw new ContainerConflictException($"Container {Id} is restarting, wait until the container is running");
+        if (!IsRunning)
+            throw new ContainerConflictException($"container {Id} is not running");
+    }
+}

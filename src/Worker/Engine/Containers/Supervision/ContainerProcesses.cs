@@ -1,0 +1,124 @@
+using System.Globalization;
+using Orchestrator.Runtime;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Worker.Engine.Containers.Health;
+using Orchestrator.Worker.Engine.Containers.Plan;
+
+namespace Orchestrator.Worker.Engine.Containers.Supervision;
+
+/// <summary>Signals and pauses the container's processes, and changes their limits while they run.</summary>
+/// <param name="check">Called when the runtime refuses: finds out whether the container has just ended, and then handles its end.</param>
+internal sealed class ContainerProcesses(ContainerServices services, RecordedContainer recorded, HealthMonitor health, Func<Task> check)
+{
+    internal async Task SignalAsync(int signal)
+    {
+        services.Events.Publish(recorded.Container, "kill", ("signal", signal.ToString(CultureInfo.InvariantCulture)));
+        try
+        {
+            await services.Runtime.SignalAsync(recorded.Id, signal, CancellationToken.None);
+        }
+        catch (RuntimeException)
+        {
+            // The container may have just ended, with its exit still on the way, or the runtime has lost it.
+            await check();
+        }
+
+        await ResumeForSignalAsync(signal);
+    }
+
+    internal async Task PauseAsync()
+    {
+        if (recorded.State.Status == ContainerStatus.Restarting)
+            throw new ContainerConflictException($"Container {recorded.Id} is restarting, wait until the container is running");
+        RefuseUnlessRunning();
+        if (recorded.State.Paused)
+            throw new ContainerConflictException($"container {recorded.Id} is already paused");
+        await health.EndAsync(); // a probe would be paused, too, and time out
+        await OnRuntimeAsync(() => services.Runtime.PauseAsync(recorded.Id, CancellationToken.None));
+        recorded.Keep(recorded.State with { Paused = true });
+        services.Events.Publish(recorded.Container, "pause");
+    }
+
+    internal async Task UnpauseAsync()
+    {
+        RefuseUnlessRunning();
+        if (!recorded.State.Paused)
+            throw new ContainerConflictException($"Container {recorded.Id} is not paused");
+        await OnRuntimeAsync(ResumeAsync);
+    }
+
+    /// <summary>Changes the limits, also for later starts. Returns a warning for each limit that this host cannot enforce.</summary>
+    internal async Task<IReadOnlyList<string>> UpdateAsync(ContainerUpdateRequest request)
+    {
+        if (recorded.State.Status is ContainerStatus.Removing or ContainerStatus.Dead)
+            throw new ContainerConflictException(
+                $"Cannot update container {recorded.Id}: container is marked for removal and cannot be \"update\"");
+        var problems = new List<Problem>();
+        var warnings = new List<string>();
+        var plan = ContainerUpdatePlan.Build(recorded.Container.HostConfig, request, services.Facts, problems, warnings);
+        if (problems is [{ Where: ContainerUpdatePlan.RestartPolicyField } conflict])
+            throw new ContainerConflictException(conflict.Message);
+        if (problems.Count > 0)
+            throw new InvalidContainerException(problems);
+        // The kernel first: a recorded limit that the kernel refuses would prevent the next start.
+        if (recorded.State.Status == ContainerStatus.Running && plan.Change is { } change)
+            await OnRuntimeAsync(
+                async () => warnings.AddRange(await services.Runtime.UpdateAsync(recorded.Id, change, CancellationToken.None)));
+        recorded.Set(recorded.Container with { HostConfig = plan.Next });
+        services.Events.Publish(recorded.Container, "update");
+        return warnings;
+    }
+
+    /// <summary>
+    /// Resumes a paused container so that it can handle a signal, because a paused process receives none. As in Docker, this is done for
+    /// the stop signal and SIGKILL, and for every signal if the container sets no stop signal.
+    /// </summary>
+    private async Task ResumeForSignalAsync(int signal)
+    {
+        var stops = recorded.Container.Config.StopSignal;
+        var mustResume = signal == Signals.Kill || string.IsNullOrEmpty(stops) || signal == Signals.Parse(stops);
+        if (!recorded.State.Paused || recorded.State.Status != ContainerStatus.Running || !mustResume)
+            return;
+        try
+        {
+            await ResumeAsync();
+        }
+        catch (RuntimeException)
+        {
+            await check(); // it may have ended by the signal
+        }
+    }
+
+    private async Task ResumeAsync()
+    {
+        await services.Runtime.ResumeAsync(recorded.Id, CancellationToken.None);
+        recorded.Keep(recorded.State with { Paused = false });
+        services.Events.Publish(recorded.Container, "unpause");
+        health.Schedule();
+    }
+
+    private void RefuseUnlessRunning()
+    {
+        if (recorded.State.Status != ContainerStatus.Running)
+            throw new ContainerConflictException($"Container {recorded.Id} is not running");
+    }
+
+    /// <summary>
+    /// Calls the runtime. If the call fails because the container has just ended, the error says that the container is not running.
+    /// </summary>
+    private async Task OnRuntimeAsync(Func<Task> work)
+    {
+        try
+        {
+            await work();
+        }
+        catch (RuntimeException)
+        {
+            await check();
+            RefuseUnlessRunning();
+            throw;
+        }
+    }
+}

@@ -1,0 +1,18 @@
+namespace Orchestrator.Worker.Engine.Containers;
+
+/// <summary>The labels that mark a task's container, the same as Swarm's.</summary>
+internal static class TaskLabels
+{
+    internal const string Task = "com.docker.swarm.task";
+    internal const string TaskId = "com.docker.swarm.task.id";
+    internal const string TaskName = "com.docker.swarm.task.name";
+    internal const string NodeId = "com.docker.swarm.node.id";
+    internal const string ServiceId = "com.docker.swarm.service.id";
+    internal const string ServiceName = "com.docker.swarm.service.name";
+
+    /// <summary>orch's own, on the container of a job's task.</summary>
+    internal const string JobIteration = "com.docker.swarm.task.iteration";
+
+    /// <summary>orch's own, if the slot's last tasks have failed: their number.</summary>
+    internal const string EarlierFailures = "com.docker.swarm.task.earlier-failures";
+}

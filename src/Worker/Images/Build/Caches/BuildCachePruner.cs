@@ -1,0 +1,63 @@
+using Orchestrator.Worker.Images.Build.Context;
+using Orchestrator.Worker.Images.Content;
+
+namespace Orchestrator.Worker.Images.Build.Caches;
+
+/// <summary>Lists and prunes the build cache: results of steps, folders of <c>RUN --mount=type=cache</c>, and build contexts.</summary>
+internal sealed class BuildCachePruner(ImageStorage content, BuildStorage storage)
+{
+    /// <summary>The oldest step first.</summary>
+    internal IReadOnlyList<CacheEntry> List()
+    {
+        var shared = PartsOfImages();
+        CacheEntry Step(string key, CachedStep step) =>
+            new(key, "regular", "", content.Layers.SizeOf(step.DiffId!))
+            {
+                Created = step.Created, Used = step.Used, IsShared = shared.Contains(step.DiffId!),
+            };
+        CacheEntry Context(CachedContext context) =>
+            new(Path.GetFileName(context.Folder), "source.local", "a build context", context.Size)
+            {
+                Created = context.Used, Used = context.Used,
+            };
+        var steps = storage.Cache.Steps.Where(s => s.Value.DiffId is not null);
+        return
+        [
+            .. steps.OrderBy(s => s.Value.Created).ThenBy(s => s.Key, StringComparer.Ordinal).Select(s => Step(s.Key, s.Value)),
+            .. storage.CacheMounts.All,
+            .. storage.Contexts.All.Select(Context),
+        ];
+    }
+
+    /// <summary>
+    /// Removes the entries that no build uses and that were last used until then. Returns the freed bytes. With limits, it removes only as
+    /// much as they demand: the least recently used entry first, and no step that an image has.
+    /// </summary>
+    internal long Prune(DateTimeOffset until, CacheLimits limits)
+    {
+        HashSet<string> staying = [];
+        if (limits != default)
+        {
+            var fitting = limits.Until(List(), new DriveInfo(content.Blobs.Root).AvailableFreeSpace);
+            if (fitting == DateTimeOffset.MinValue)
+                return 0;
+            (until, staying) = (fitting < until ? fitting : until, PartsOfImages());
+        }
+
+        storage.Cache.Clear((key, step) => step.Used <= until && !staying.Contains(key) && !staying.Contains(step.DiffId ?? ""));
+        return storage.Contexts.Clear(until) + storage.CacheMounts.Clear(until) + content.Collect();
+    }
+
+    /// <summary>Prunes to the daemon's limits, or to the default ones if it has none.</summary>
+    internal long Trim(CacheLimits limits)
+    {
+        if (limits == default)
+            limits = CacheLimits.DefaultFor(new DriveInfo(content.Blobs.Root).TotalSize);
+        return limits == default ? 0 : Prune(DateTimeOffset.MaxValue, limits); // some file systems do not report a size
+    }
+
+    /// <summary>Diff IDs and keys of steps. Without a step's time, the same build would give an image with another ID.</summary>
+    private HashSet<string> PartsOfImages() => content.Catalog.State.Images.Values.SelectMany(i => i.Images)
+        .SelectMany(i => i.Document.Rootfs.DiffIds.Concat((i.Document.History ?? []).Select(entry => entry?.Step).OfType<string>()))
+        .ToHashSet(StringComparer.Ordinal);
+}

@@ -1,0 +1,58 @@
+namespace Orchestrator.Worker.Images.Build.Dockerfile;
+
+/// <summary>
+/// Parser directives: the comments <c># NAME=VALUE</c> before anything else in a Dockerfile: <c>escape</c> and <c>check</c>. <c>syntax</c>
+/// names a BuildKit frontend, which is not fetched, because this builder knows the language itself.
+/// </summary>
+internal sealed record Directives
+{
+    public char Escape { get; init; } = '\\';
+
+    /// <summary>The names of lint rules that the author does not want; <c>all</c> means every one.</summary>
+    public IReadOnlyList<string> SkippedChecks { get; init; } = [];
+
+    public bool WarningsAreErrors { get; init; }
+
+    internal static Directives Read(string[] lines, DockerfileProblems problems)
+    {
+        var found = new Directives();
+        var seen = new HashSet<string>(StringComparer.Ordinal);
+        for (var i = lines[0].StartsWith("#!", StringComparison.Ordinal) ? 1 : 0; i < lines.Length; i++)
+        {
+            var line = lines[i].Trim();
+            if (line.Length == 0 || line[0] != '#' || line.IndexOf('=', StringComparison.Ordinal) is not (> 0 and var equals))
+                break;
+            var name = line[1..equals].Trim().ToLowerInvariant();
+            if (name is not ("syntax" or "escape" or "check"))
+                continue;
+            if (!seen.Add(name))
+                problems.Add(i + 1, $"only one {name} parser directive can be used");
+            found = found.With(name, line[(equals + 1)..].Trim(), message => problems.Add(i + 1, message));
+        }
+        return found;
+    }
+
+    private Directives With(string name, string value, Action<string> report)
+    {
+        if (name == "escape" && value is "`" or "\\" && name == "escape")
+            return this with { Escape = value[0] };
+        if (name == "escape")
+            report($"invalid escape token '{value}': use ` or \\");
+        var result = this;
+        foreach (var part in name == "check"
+            ? value.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+            : [])
+        {
+            if (part.Split('=', 2, StringSplitOptions.TrimEntries) is ["skip", var names])
+                result = result with
+                {
+                    SkippedChecks = names.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
+                };
+            else if (part.Split('=', 2, StringSplitOptions.TrimEntries) is ["error", var text] && bool.TryParse(text, out var error))
+                result = result with { WarningsAreErrors = error };
+            else
+                report($"invalid check directive '{part}': use skip=NAME,NAME or error=true");
+        }
+        return result;
+    }
+}
