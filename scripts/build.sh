@@ -24,7 +24,7 @@ digest() {
 
 # The digest of all files from which the binary is built.
 fingerprint() {
-    digest src packaging scripts/record-substitutions examples/stacks/hello.yml examples/stacks/hello.route.yml examples/images/hello \
+    digest src packaging examples/stacks/hello.yml examples/stacks/hello.route.yml examples/images/hello \
         -path src/Journal -prune -o
 }
 

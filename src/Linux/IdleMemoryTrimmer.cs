@@ -28,8 +28,6 @@ public static class IdleMemoryTrimmer
     /// <summary>Checks every two seconds until cancelled.</summary>
     public static async Task RunAsync(long burst, TimeProvider time, CancellationToken stop)
     {
-        ProgramPages.ProtectMethodTables();
-
         // The collector then compacts the whole heap only when memory runs out, and not when it is fragmented.
         GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
         var detector = new IdleDetector(burst);

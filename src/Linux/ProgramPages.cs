@@ -11,32 +11,6 @@ namespace Orchestrator.Linux;
 public static partial class ProgramPages
 {
     private const int MADV_DONTNEED = 4;
-    private const int PROT_READ = 1;
-
-    /// <summary>
-    /// Makes the method tables read-only, so that <see cref="Release"/> takes them too: 10 MiB less for an idle daemon with its shim.
-    /// </summary>
-    /// <remarks>
-    /// The native compiler puts the tables of all types that have instances in one run of its writable section, sorted, with arrays last.
-    /// Nothing writes them in a program at a fixed address. <c>BudgetTests</c> checks that the run between the two types has no other data.
-    /// </remarks>
-    public static void ProtectMethodTables()
-    {
-        var mask = (nuint)Environment.SystemPageSize - 1;
-        var (first, last) = (new IdleDetector(0).GetType().TypeHandle.Value, Array.Empty<byte[]>().GetType().TypeHandle.Value);
-        var (start, end) = (((nuint)first + mask) & ~mask, (nuint)last & ~mask);
-        if (IsInFile(File.ReadLines("/proc/self/maps"), Environment.ProcessPath ?? "", start, end))
-            _ = mprotect(start, end - start, PROT_READ); // a refusal costs memory and nothing else
-    }
-
-    /// <summary>
-    /// Whether the range lies in one mapping of the program's file. A development build has its tables in the runtime's heaps, although it
-    /// reports that it has no dynamic code.
-    /// </summary>
-    /// <param name="maps">As in proc_pid_maps(5).</param>
-    public static bool IsInFile(IEnumerable<string> maps, string program, nuint start, nuint end) => start < end && maps.Any(line =>
-        line.Split(' ', 6, StringSplitOptions.RemoveEmptyEntries) is [var range, _, _, _, _, var file] && file.Trim() == program
-        && Range(range) is var (from, to) && from <= start && end <= to);
 
     /// <summary>
     /// Releases all of them. Pages that are used again come back from the file cache, at the cost of a page fault. Does nothing in a build
@@ -79,7 +53,4 @@ public static partial class ProgramPages
 
     [LibraryImport("libc")]
     private static partial int madvise(nuint address, nuint length, int advice);
-
-    [LibraryImport("libc")]
-    private static partial int mprotect(nuint address, nuint length, int protection);
 }

@@ -1,12 +1,5 @@
 <!-- Removes code of libraries that a release does not need. A call of a removed method would fail with "Linked away". -->
 <linker>
-  <!-- No listener speaks HTTP/3. -->
-  <assembly fullname="Microsoft.AspNetCore.Server.Kestrel.Core">
-    <type fullname="Microsoft.AspNetCore.Server.Kestrel.Core.Internal.Http3.Http3Connection">
-      <method signature="System.Void .ctor(Microsoft.AspNetCore.Server.Kestrel.Core.Internal.HttpMultiplexedConnectionContext)" body="remove" />
-      <method signature="System.Threading.Tasks.Task ProcessRequestsAsync`1(Microsoft.AspNetCore.Hosting.Server.IHttpApplication`1&lt;&gt;)" body="remove" />
-    </type>
-  </assembly>
   <!-- Polly checks its options by their attributes, with converters for every culture. The tests run these checks. -->
   <assembly fullname="Polly.Core">
     <type fullname="Polly.Utils.ValidationHelper">

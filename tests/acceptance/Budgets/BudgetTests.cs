@@ -29,16 +29,6 @@ public sealed class BudgetTests
     public async Task The_binarys_types_are_within_their_budget() =>
         Budget.Named("binary-types").Check(Number(await Machine.RunAsync($"sh -c 'nm --no-sort -j {ObjectFile()} | grep -c ^_ZTV'")));
 
-    /// <summary><c>ProgramPages</c> makes this range read-only, so a write to anything in it would end the process.</summary>
-    [Fact]
-    public async Task Only_method_tables_lie_between_the_two_types_that_bound_the_protected_pages()
-    {
-        const string Range = "/_ZTV.*Orchestrator_Linux_IdleDetector$/,/_ZTV[0-9]*__Array<__Array<UInt8>>$/p";
-        var kinds = await Machine.LinesAsync(
-            $"sh -c 'nm -n {ObjectFile()} | grep \" [dD] \" | sed -n \"{Range}\" | cut -c 20-23 | sort -u'");
-        Assert.Equal(["_ZTV"], kinds);
-    }
-
     [Fact]
     public async Task A_fresh_managers_written_memory_is_within_its_budget()
     {

@@ -27,13 +27,4 @@ public sealed class ProgramPagesTests
     public void Only_read_only_pages_of_the_program_and_its_libraries_that_were_never_written_are_released() => Assert.Equal(
         [(0x404000, 0x1cd6000), (0x1cd6000, 0x2ff6000), (0x7f0000000000, 0x7f0000001000)],
         ProgramPages.Clean(Smaps.Split('\n'), "/opt/my orch").Select(range => ((long)range.Start, (long)range.End)));
-
-    [Theory]
-    [InlineData(0x3000000, 0x4000000, true)]
-    [InlineData(0x4000000, 0x3000000, false)]
-    [InlineData(0x3000000, 0x5000000, false)]
-    [InlineData(0x7f0000000000, 0x7f0000001000, false)]
-    [InlineData(0x7f0000002000, 0x7f0000003000, false)]
-    public void Only_pages_of_the_programs_file_are_protected(long start, long end, bool isInFile) =>
-        Assert.Equal(isInFile, ProgramPages.IsInFile(Smaps.Split('\n'), "/opt/my orch", (nuint)start, (nuint)end));
 }
