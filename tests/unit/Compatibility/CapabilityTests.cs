@@ -43,6 +43,7 @@ public sealed class CapabilityTests
     [InlineData("0.10.0", 7)]
     [InlineData("0.11.0", 8)]
     [InlineData("0.12.0", 9)]
+    [InlineData("0.13.0", 10)]
     public void A_release_keeps_its_rules_number(string release, int rules) =>
         Assert.Equal(rules, ApplyRules.GetNumber(Version.Parse(release)));
 

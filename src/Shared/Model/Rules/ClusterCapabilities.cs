@@ -11,6 +11,7 @@ public static partial class ClusterCapabilities
     private const CapabilityScope AllNodes = CapabilityScope.AllNodes;
 
     private static readonly Version Release12 = new(0, 12, 0);
+    private static readonly Version Release13 = new(0, 13, 0);
 
     // It has no initialiser, because those of the three files run in no defined order. Only the entries' initialisers change it.
     private static List<ClusterCapability>? entries;
