@@ -27,6 +27,7 @@ using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Host;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Volumes;
+using Orchestrator.Worker.Volumes.Csi;
 
 namespace Orchestrator.Worker;
 
@@ -131,7 +132,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     public VolumeStore Volumes { get; }
     public VolumeAgent OwnedVolumes { get; }
     public InstalledPlugins Plugins { get; }
-    public ICsiController CsiController => new Csi.CsiController(clusterVolumes.Plugins);
+    public ICsiController CsiController => new CsiController(clusterVolumes.Plugins);
     public INetworks Networks => networks;
     public NetworkProbeRunner NetworkProbes => new(Containers, networks.Prober);
     public PortConnector Ports => new(Containers, networks.Prober, options.Time);

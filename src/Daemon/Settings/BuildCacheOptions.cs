@@ -27,7 +27,7 @@ public sealed record BuildCacheOptions
         Size(FreeFlag, "defaultMinFreeSpace", "Free disk space below which the build cache shrinks", (c, v) => c with { Free = v }),
     ];
 
-    /// <inheritdoc cref="Worker.EngineSettings.BuildCache"/>
+    /// <inheritdoc cref="EngineSettings.BuildCache"/>
     internal CacheLimits? Limits => IsLimited ? new(Bytes(Reserved.Length > 0 ? Reserved : Keep), Bytes(MaxUsed), Bytes(Free)) : null;
 
     internal IEnumerable<Problem> Check() =>

@@ -32,7 +32,7 @@ public sealed record CleanupOptions
             (o, v) => o with { Cleanup = o.Cleanup with { MinAge = GoDuration.Parse(v[0]) } }) { HelpName = "duration", IsLive = true },
     ];
 
-    /// <inheritdoc cref="Worker.EngineSettings.Cleanup"/>
+    /// <inheritdoc cref="EngineSettings.Cleanup"/>
     internal CleanupMarks? Marks =>
         IsEnabled ? new() { High = Read(High), Low = Read(Low), MinAge = MinAge ?? new CleanupMarks().MinAge } : null;
 

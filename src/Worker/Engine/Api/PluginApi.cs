@@ -8,7 +8,7 @@ namespace Orchestrator.Worker.Engine.Api;
 
 /// <summary>
 /// <c>/plugins</c>: managed plugins, which the engine runs. Plugins that run by themselves are not in its lists: see <see
-/// cref="Plugins.PluginHost"/>.
+/// cref="Runtime.Plugins.PluginHost"/>.
 /// </summary>
 internal sealed class PluginApi(EngineDependencies parts)
 {

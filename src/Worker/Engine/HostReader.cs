@@ -3,7 +3,7 @@ using Orchestrator.Linux;
 using Orchestrator.Runtime.Cgroups;
 using Orchestrator.Worker.Engine.Containers.Plan;
 
-namespace Orchestrator.Worker;
+namespace Orchestrator.Worker.Engine;
 
 /// <summary>Reads the facts about this host that plans need.</summary>
 internal static class HostReader
