@@ -12,8 +12,9 @@ internal sealed class ReleasedCluster(LabCluster lab, ReleasedFixture fixture) :
 
     internal ReleasedFixture Fixture => fixture;
 
+    /// <summary>The logs of ended tasks would expire a week after the fixture was written, so the hosts keep them for 100 years.</summary>
     internal static async Task<ReleasedCluster> CreateAsync(string version, int hosts) =>
-        new(await LabCluster.UpAsync(hosts, "--apart"), new(version));
+        new(await LabCluster.UpAsync(hosts, "--apart", "--daemon-arg=--task-logs-max-age=876000h"), new(version));
 
     /// <summary>A path in a host's data root.</summary>
     internal string At(string host, string path = "") => Path.Combine(new LabPaths(lab.Root, lab.Name).Data(host), path);
@@ -39,6 +40,17 @@ internal sealed class ReleasedCluster(LabCluster lab, ReleasedFixture fixture) :
 
     /// <summary>Runs a command on the manager, which must succeed.</summary>
     internal async Task<string> OrchAsync(params string[] arguments) => (await lab.OrchAsync("host1", arguments)).Succeeded().Output;
+
+    internal async Task<string[]> LinesAsync(params string[] arguments) =>
+        (await OrchAsync(arguments)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>Runs a command outside of the cluster, with the token of the fixture's user of that role.</summary>
+    internal Task<ShellResult> RunAsUserAsync(string role, params string[] arguments) =>
+        lab.InsideAsync(LabPaths.Switch, ["env", $"ORCH_TOKEN={fixture.Id(role)}", "orch", .. arguments]);
+
+    /// <summary>The code, subject and severity of each problem.</summary>
+    internal async Task<string[]> ListProblemsAsync() =>
+        (await lab.OrchAsync("host1", "problems", "--all", "--format", "{{.Code}} {{.Subject}} {{.Severity}}")).Output.Split('\n');
 
     /// <summary>Waits until a host's proxy serves the file to a client that trusts only the fixture's certificates.</summary>
     internal Task ServesAsync(string host, string site, string file, string content) => Shell.EventuallyAsync(

@@ -1,6 +1,7 @@
 namespace Orchestrator.Tests.Integration.Compatibility;
 
 /// <summary>The disks and backups of a released cluster open with all their content. The values are those in <c>cluster.sh</c>.</summary>
+/// <remarks>A lab costs more than its assertions, so new content joins one of these tests.</remarks>
 public sealed class ReleasedClusterTests
 {
     public static TheoryData<string> Versions => ReleasedFixture.Versions(ReleasedCluster.Backups);
@@ -19,6 +20,13 @@ public sealed class ReleasedClusterTests
         Assert.Contains("Encryption: on", await cluster.OrchAsync("info"), StringComparison.Ordinal);
         await AssertUsersAsync(cluster);
         await AssertScheduleAsync(cluster);
+        if (cluster.Fixture.HasDeploys)
+        {
+            await ReleasedDeploys.AssertAsync(cluster);
+            await ReleasedBooks.AssertStateAsync(cluster);
+            await ReleasedBooks.AssertWorkerAsync(cluster);
+        }
+
         await cluster.OrchAsync("stack", "rollback", "--to", "1", "shop");
         await cluster.ServesAsync("host2", "shop.example", "edition", "first");
         foreach (var volume in (string[])["shop_data", "shop_log"])
@@ -62,7 +70,8 @@ public sealed class ReleasedClusterTests
         using var folder = new ScratchFolder();
         await File.WriteAllTextAsync(folder.At("passphrase"), ReleasedFixture.Passphrase);
         await cluster.UnpackBackupsAsync("host1");
-        await cluster.OrchAsync("load", "--input", cluster.Fixture.At(ReleasedFixture.Image));
+        if (!cluster.Fixture.HasImagesInBackup)
+            await cluster.OrchAsync("load", "--input", cluster.Fixture.At(ReleasedFixture.Image));
 
         (await cluster.Lab.InsideAsync(
             "host1", "orch", "swarm", "restore", "--from", "/run/backups/swarm", "--passphrase-file", folder.At("passphrase"),
@@ -74,6 +83,12 @@ public sealed class ReleasedClusterTests
         await AssertVolumeAsync(cluster, "host1", "backed up\n");
         await cluster.ServesAsync("host1", "shop.example", "edition", "second");
         await AssertUsersAsync(cluster);
+        if (cluster.Fixture.HasDeploys)
+        {
+            await ReleasedDeploys.AssertAsync(cluster);
+            await ReleasedBooks.AssertStateAsync(cluster);
+            await ReleasedBooks.AssertBackupsAsync(cluster);
+        }
     }
 
     private static async Task AssertVolumeAsync(ReleasedCluster cluster, string primary, string rows)
@@ -87,12 +102,12 @@ public sealed class ReleasedClusterTests
 
     private static async Task AssertUsersAsync(ReleasedCluster cluster)
     {
-        Task<ShellResult> LabelAsync(string role) => RunAsync(role, "service", "update", "--detach", "--label-add", "a=b", "shop_web");
-        Task<ShellResult> RunAsync(string role, params string[] arguments) =>
-            cluster.Lab.InsideAsync("switch", ["env", $"ORCH_TOKEN={cluster.Fixture.Id(role)}", "orch", .. arguments]);
+        Task<ShellResult> LabelAsync(string role) =>
+            cluster.RunAsUserAsync(role, "service", "update", "--detach", "--label-add", "a=b", "shop_web");
 
         await Shell.EventuallyAsync(
-            "the history, read by the viewer", () => RunAsync("viewer", "service", "history", "--format", "{{.Version}}", "shop_web"),
+            "the history, read by the viewer",
+            () => cluster.RunAsUserAsync("viewer", "service", "history", "--format", "{{.Version}}", "shop_web"),
             history => history.Output == "2\n1\n");
         Assert.Contains("viewer", (await LabelAsync("viewer")).Error, StringComparison.Ordinal);
         Assert.Contains("orch user update ci --grant-add bind", (await LabelAsync("deployer")).Error, StringComparison.Ordinal);

@@ -12,6 +12,7 @@ internal sealed class ReleasedFixture(string version)
     internal const string Image = "image.tar.gz";
 
     private static readonly string Released = Checkout.At("tests/integration/Compatibility/Released");
+    private static readonly Version Release12 = new(0, 12, 0);
 
     /// <summary>The versions whose fixtures have the file.</summary>
     internal static TheoryData<string> Versions(string file) =>
@@ -19,6 +20,11 @@ internal sealed class ReleasedFixture(string version)
         .. Directory.GetDirectories(Released).Where(directory => File.Exists(Path.Combine(directory, file)))
             .Select(directory => Path.GetFileName(directory)).Order(StringComparer.Ordinal),
     ];
+
+    /// <summary>The cluster has the content of <c>deploys.sh</c> and <c>books.sh</c>.</summary>
+    internal bool HasDeploys => Version.Parse(version) >= Release12;
+
+    internal bool HasImagesInBackup => Version.Parse(version) >= Release12;
 
     internal string At(string file) => Path.Combine(Released, version, file);
 

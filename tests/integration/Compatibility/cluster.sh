@@ -22,7 +22,7 @@ start_cluster() {
 deploy_stack() {
     self_sign shop.example site -addext subjectAltName=DNS:shop.example
     cat site.pem site.key | on host1 secret create certificate -
-    printf %s "$passphrase" | on host1 secret create backup_password -
+    printf %s "the volumes' password" | on host1 secret create backup_password -
     EDITION=first on host1 stack deploy --quiet --resolve-image never --compose-file "$here/cluster.yml" shop
     EDITION=second on host1 stack deploy --quiet --resolve-image never --compose-file "$here/cluster.yml" shop
     on host1 service run shop_report
@@ -51,7 +51,12 @@ write_cluster() {
     start_cluster
     deploy_stack
     fill_volumes
-    on host1 swarm update --backup-to /run/backups/swarm --backup-password backup_password
+    if is_at_least 0.12.0; then
+        write_books
+        write_deploys
+    fi
+    printf %s "$passphrase" | on host1 secret create swarm_password -
+    on host1 swarm update --backup-to /run/backups/swarm --backup-password swarm_password
     on host1 swarm backup
     mkdir -p "$out/cluster"
     { on host1 route ca; cat site.pem; } >"$out/cluster/trusted.pem"
