@@ -87,6 +87,8 @@ public sealed partial class WorkerHost : IAsyncDisposable
             Networks = networks,
             Cluster = attached,
             Images = images,
+            FileImages = images.Files,
+            ListContainers = () => Containers!.Snapshots(),
             Events = events,
             Facts = HostReader.Read(InstanceGroup) with
             {
@@ -233,6 +235,7 @@ public sealed partial class WorkerHost : IAsyncDisposable
     {
         var log = logs.CreateLogger<NodeAgent>();
         var taskImages = CreateTaskImages(log, images.PullAsync);
+        Images.Files.Fetch = (image, ends) => images.PullAsync(image, RegistryAuth.Anonymous, ends);
         OneOffs = new(new(Containers, taskImages, Volumes, OwnedVolumes, attached), new(options.Time, log));
         var agent = new NodeAgent(
             dispatcher, Executor(log, taskImages),

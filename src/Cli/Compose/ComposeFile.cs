@@ -1,3 +1,4 @@
+using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
@@ -18,6 +19,12 @@ internal sealed record ComposeFile
     public IReadOnlyList<ComposePayload> Secrets { get; init; } = [];
     public IReadOnlyList<ComposePayload> Configs { get; init; } = [];
     public IReadOnlyList<ComposeVolume> Volumes { get; init; } = [];
+
+    /// <summary>The settings for every volume of the stack that has none of its own.</summary>
+    public IReadOnlyDictionary<string, ComposeSetting> VolumeDefaults { get; init; } = new Dictionary<string, ComposeSetting>();
+
+    /// <summary>The sources of bind mounts, and the anonymous volumes that are written in the long form.</summary>
+    public IReadOnlyDictionary<string, ComposePath> Paths { get; init; } = new Dictionary<string, ComposePath>();
 
     /// <summary>The commit of the file's checkout. Only a deploy looks for it.</summary>
     public GitCommit? Commit { get; init; }

@@ -40,6 +40,11 @@ internal interface ILocalFiles
     /// <param name="name">The file's name in the archive.</param>
     TarEntry Describe(string path, string name);
 
+    /// <summary>
+    /// The numbers of the user and the group. Root's on other systems than Linux, where they mean nothing to a container.
+    /// </summary>
+    (uint Uid, uint Gid) FindOwner(string path);
+
     Stream OpenRead(string path);
 
     /// <summary>Writes a file, or a directory with its content, as a tar archive with the files' owners.</summary>

@@ -57,6 +57,29 @@ internal sealed class PortableFiles : ILocalFiles
         };
     }
 
+    /// <remarks>
+    /// Only the framework's writer of archives reads owners. It gets space for the headers, and for little of the content.
+    /// </remarks>
+    public (uint Uid, uint Gid) FindOwner(string path)
+    {
+        const int headerBytes = 8 << 10;
+        if (!OperatingSystem.IsLinux())
+            return default;
+        using var archive = new MemoryStream(new byte[headerBytes]);
+        try
+        {
+            using var tar = new TarWriter(archive, TarEntryFormat.Gnu, leaveOpen: true);
+            tar.WriteEntry(path, "file");
+        }
+        catch (NotSupportedException)
+        {
+            // The stream is full, and has the headers.
+        }
+
+        archive.Position = 0;
+        return new TarScanner(archive).Next() is { } entry ? (entry.Uid, entry.Gid) : default;
+    }
+
     public Stream OpenRead(string path) => new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, 0);
 
     public void Pack(Stream to, string path, string name, CancellationToken stop)

@@ -3,6 +3,7 @@ using Orchestrator.Manager;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Paths;
 
 namespace Orchestrator.Daemon.Builds;
 
@@ -48,6 +49,7 @@ internal sealed class WatchedBuild(SwarmParts parts)
     internal async Task<string> RunAsync(BuildWatch watch, string commit, CancellationToken stop)
     {
         environment[GitCommit.Variable] = commit; // the fetched folder is not a checkout
+        environment[ProjectPath.ConfineVariable] = "1";
         try
         {
             return await parts.Worker.Builds.WithFetchedAsync(watch.Source, commit, async folder =>

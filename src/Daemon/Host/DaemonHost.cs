@@ -321,6 +321,7 @@ public sealed class DaemonHost
         new SnapshotApi(membership, worker.OwnedVolumes.Restic).Map(router);
         new SwarmSnapshotApi(membership, worker.OwnedVolumes.Restic, worker.Images, time).Map(router);
         new ProxyApi(proxy, time).Map(router);
+        StackPathApi.MapNode(router, new(worker.Containers, worker.Volumes, options.DataRoot));
         new NetworkTraceApi(membership, worker.NetworkProbes, time).Map(router);
         new UsageApi(membership, StartSampling(worker, membership), time).Map(router);
         var entries = new NodeEntryApi(worker, time);
@@ -346,6 +347,7 @@ public sealed class DaemonHost
         new ServiceEntryApi(node, () => membership.Engines, entries, time).Map(router);
         new StorageApi(node, () => membership.Engines, time).Map(router);
         new VolumeRemovalApi(node, () => membership.Engines, worker.Volumes, clusterVolumes, time).Map(router);
+        new StackPathApi(node, () => membership.Engines, worker.Images.Files, time).Map(router);
         new ClusterPruneApi(node, () => membership.Engines, time).Map(router);
         new RouteTrafficApi(node, () => membership.Engines, time).Map(router);
         new RegistryNodesApi(membership, time).Map(router);

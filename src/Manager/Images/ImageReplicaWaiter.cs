@@ -28,7 +28,7 @@ internal sealed class ImageReplicaWaiter(Cluster cluster, NodeId self, INodeImag
         var heldBack = state.Deploys.Values.SelectMany(deploy => deploy.Pending?.Spec.Services ?? [])
             .Where(spec => wanted.Contains(spec.Name));
         var names = wanted.Select(state.ServiceIndex.Named).OfType<Service>().Select(service => service.Spec).Concat(heldBack)
-            .Select(spec => ImageNames.For(spec.TaskTemplate)).Distinct(StringComparer.Ordinal).ToList();
+            .SelectMany(spec => ImageNames.All(spec.TaskTemplate)).Distinct(StringComparer.Ordinal).ToList();
         var found = (await own.CheckAsync(new(names), stop)).Held.Where(image => image.IsLocal)
             .Select(image => new ImageObservation(image.Name, self) { Held = image })
             .Where(seen => ImageSteps.Merge(state, seen) is not null).ToList();

@@ -18,7 +18,8 @@ public static class ImageSourcePlan
     public static ImageLocations? Locate(ClusterState state, ImageLocationQuery query)
     {
         var (image, node) = query;
-        var ofTasks = state.Tasks.OnNode(node).Where(task => task.IsLive && ImageNames.For(task.Spec) == image).Select(t => t.ServiceId);
+        var ofTasks = state.Tasks.OnNode(node).Where(task => task.IsLive && ImageNames.All(task.Spec).Contains(image))
+            .Select(t => t.ServiceId);
         var ofStandbys =
             from name in state.VolumeIndex.OnNode(node)
             where state.Volumes[name].Standbys.Contains(node)
@@ -39,7 +40,7 @@ public static class ImageSourcePlan
         var record = state.Images.GetValueOrDefault(image);
         var ofTasks = services.SelectMany(state.Tasks.OfService).Take(MaxTasks)
             .Where(task => (task.RunningSince is not null || task.Status.State is TaskState.Ready or TaskState.Complete)
-                && ImageNames.For(task.Spec) == image)
+                && ImageNames.All(task.Spec).Contains(image))
             .Select(task => task.NodeId);
         var peers =
             from id in (record?.Holders ?? []).Union(ofTasks)

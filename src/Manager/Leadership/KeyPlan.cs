@@ -106,7 +106,7 @@ internal static class KeyPlan
     /// <summary>A task that reserves nothing changes the order of the nodes, but not whether another task fits.</summary>
     private static bool ChangesCapacity(ClusterState state, ServiceTask task, ServiceTask? before, ServiceTask? after)
     {
-        if (task.Spec.ContainerSpec?.Mounts.Count > 0 && (LocalVolumes.Names(task.Spec).Any() || ClusterMounts.AreIn(task.Spec)))
+        if (task.Spec.ContainerSpec?.Mounts.Count > 0 && (LocalVolumes.MayPin(task.Spec) || ClusterMounts.AreIn(task.Spec)))
             return true;
         if ((before?.RunningSince is null) != (after?.RunningSince is null) && KeepsConflictingNetwork(state, task))
             return true;

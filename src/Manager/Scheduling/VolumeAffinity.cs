@@ -15,15 +15,26 @@ internal sealed record VolumePin(NodeId Node, WaitReason Reason, DateTimeOffset?
 /// <summary>
 /// Keeps a slot on the node that has its local volumes: on another node its next task would find empty ones. If a volume follows its task,
 /// that is the only node, until the volume's plan moves it. Else the task waits while that node is full, paused or briefly down, and goes
-/// elsewhere when the node is drained, lost or removed, or when the service's own placement rules exclude the node.
+/// elsewhere when the node is drained, lost or removed, or when the service's own placement rules exclude the node. A path of the node
+/// that the slot writes counts as such a volume.
 /// </summary>
 internal static class VolumeAffinity
 {
     /// <summary>The pin of a task that has no node yet; null: any node may take it.</summary>
-    internal static VolumePin? Find(ClusterState state, ServiceTask task, DateTimeOffset now)
+    internal static VolumePin? Find(ClusterState state, ServiceTask task, DateTimeOffset now) =>
+        task.Slot > 0 && LocalVolumes.MayPin(task.Spec) ? FindByVolumes(state, task, now) ?? FindByPaths(state, task, now) : null;
+
+    private static VolumePin? FindByPaths(ClusterState state, ServiceTask task, DateTimeOffset now)
     {
-        if (task.Slot == 0 || task.Spec.ContainerSpec is not { Mounts.Count: > 0 } || !LocalVolumes.Names(task.Spec).Any()
-            || !state.Services.TryGetValue(task.ServiceId, out var service))
+        var slot = state.Tasks.InSlot(task.ServiceId, new(task.Slot));
+        return LocalVolumes.FindWrittenPath(task.Spec, slot) is { } written
+            ? Prefer(state, task, slot, (written.Node, $"path {written.Path}"), now)
+            : null;
+    }
+
+    private static VolumePin? FindByVolumes(ClusterState state, ServiceTask task, DateTimeOffset now)
+    {
+        if (!LocalVolumes.Names(task.Spec).Any() || !state.Services.TryGetValue(task.ServiceId, out var service))
             return null;
         var seeds = TaskVolumes.Unrecorded(state, task).Select(m => SeededVolumes.Find(state, task, m)).OfType<VolumeSeed>().ToList();
         if (seeds.Find(seed => seed.Refusal is not null) is { } refused)
@@ -39,13 +50,13 @@ internal static class VolumeAffinity
             // If the users have to leave the primary, they follow the first one that has left.
             return first.Tasks(state).Where(t => t.IsLive && t.OccupiesNode && !slot.Contains(t)).Select(t => t.NodeId)
                 .Prepend(first.Primary)
-                .Select(node => Prefer(state, task, slot, (node, first.Name), now)).FirstOrDefault(pin => pin is not null);
+                .Select(node => Prefer(state, task, slot, (node, $"volume {first.Name}"), now)).FirstOrDefault(pin => pin is not null);
         }
 
         foreach (var (location, _) in LocalVolumes.Locations(service, task.Slot, slot))
         {
             if (LocalVolumes.Names(task.Spec).Intersect(location.Volumes, StringComparer.Ordinal).FirstOrDefault() is { } volume)
-                return Prefer(state, task, slot, (location.NodeId, volume), now);
+                return Prefer(state, task, slot, (location.NodeId, $"volume {volume}"), now);
         }
 
         if (seeds is [var found, ..])
@@ -54,7 +65,8 @@ internal static class VolumeAffinity
         // A slot that only reads makes no record.
         return SlotVolumes.For(task)
             .Where(m => (SlotVolumes.IsSingle(service) || VolumeMounts.IsPerSlot(m.Mount)) && !state.Volumes.ContainsKey(m.Name))
-            .Select(m => SeededVolumes.Find(state, task, m) is { } seed ? Prefer(state, task, slot, (seed.Node, seed.Volume), now) : null)
+            .Select(m => SeededVolumes.Find(state, task, m)).OfType<VolumeSeed>()
+            .Select(seed => Prefer(state, task, slot, (seed.Node, $"volume {seed.Volume}"), now))
             .FirstOrDefault(pin => pin is not null);
     }
 
@@ -79,12 +91,12 @@ internal static class VolumeAffinity
     }
 
     private static VolumePin? Prefer(
-        ClusterState state, ServiceTask task, ImmutableArray<ServiceTask> slot, (NodeId Node, string Volume) data, DateTimeOffset now)
+        ClusterState state, ServiceTask task, ImmutableArray<ServiceTask> slot, (NodeId Node, string Name) data, DateTimeOffset now)
     {
         if (!state.Nodes.TryGetValue(data.Node, out var node) || !MayKeep(state, task, slot, node))
             return null;
         WaitReason explanation =
-            new($"the task stays with its volume {data.Volume} on node {node.Description?.Hostname}, unless that is drained");
+            new($"the task stays with its {data.Name} on node {node.Description?.Hostname}, unless that is drained");
         return node.Status.State != NodeState.Down ? new(node.Id, explanation)
             : NodeLoss.ReplacedAt(state, node) is { } lost && lost > now ? new(node.Id, explanation, lost)
             : null;

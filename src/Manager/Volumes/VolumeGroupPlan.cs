@@ -12,6 +12,7 @@ internal static class VolumeGroupPlan
         .OrElse(() => DownloadPlan.Plan(group, now))
         .OrElse(() => StandbyFitPlan.Plan(group))
         .OrElse(() => FailoverPlan.Plan(group, now))
+        .OrElse(() => PlacementVolumePlan.Plan(group, now))
         .OrElse(() => Place(group, now))
         .OrElse(() => StandbyPlan.Plan(group, now));
 

@@ -17,7 +17,7 @@ internal static class ImageOutcomePlan
             from service in lost.Count == 0 ? [] : state.ServiceIndex.ByName.Values
             from image in ImageNames.For(state, service)
             where lost.Contains(image) && !RunsElsewhere(run, service, image)
-            let isPresent = image == ImageNames.For(service.Spec.TaskTemplate)
+            let isPresent = ImageNames.All(service.Spec.TaskTemplate).Contains(image)
             let nodes = string.Join(", ", state.Images[image].Holders.Select(run.Hostname))
             select new WhatIfFinding(
                 isPresent ? WhatIfVerdict.Fails : WhatIfVerdict.Degraded,
@@ -27,7 +27,7 @@ internal static class ImageOutcomePlan
 
     private static bool RunsElsewhere(WhatIfRun run, Service service, string image) => run.Before.Tasks.OfService(service.Id).Any(
         task => task.IsServing && run.After.Nodes.GetValueOrDefault(task.NodeId) is { Status.State: NodeState.Ready }
-            && ImageNames.For(task.Spec) == image);
+            && ImageNames.All(task.Spec).Contains(image));
 
     private static IEnumerable<WhatIfFinding> MissingAtStandby(WhatIfRun run) =>
         from name in run.Scenario.Lost.SelectMany(run.Before.VolumeIndex.OnNode).Distinct(StringComparer.Ordinal)

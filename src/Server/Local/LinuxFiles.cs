@@ -24,6 +24,8 @@ internal sealed class LinuxFiles : ILocalFiles
         (FileOps.Status(path) is { } status ? HostEntries.Describe(path, name, status) : null)
         ?? throw new IOException($"{path} was removed while it was being archived");
 
+    public (uint Uid, uint Gid) FindOwner(string path) => FileOps.Status(path) is { } status ? (status.Uid, status.Gid) : default;
+
     public Stream OpenRead(string path) => FileOps.OpenForReading(path);
 
     public void Pack(Stream to, string path, string name, CancellationToken stop)

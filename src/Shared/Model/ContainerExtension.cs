@@ -33,6 +33,9 @@ public sealed record ContainerExtension
     public long? MemorySwappiness { get; init; }
     public bool OomKillDisable { get; init; }
 
+    /// <summary>The service of the same stack whose container on the task's node has the network that this one joins.</summary>
+    public string? NetworkOf { get; init; }
+
     /// <summary>While this check fails, the task gets no traffic and runs on. Containers outside of services have none.</summary>
     public HealthConfig? Readiness { get; init; }
 

@@ -35,6 +35,12 @@ public sealed record Service
     /// <summary>Filled in for <c>GET /services?status=true</c> only; never stored.</summary>
     public ServiceStatus? ServiceStatus { get; init; }
 
+    /// <summary>
+    /// Its replicas share the volumes that they write, on one node. False for a service whose replicas were spread before the cluster knew
+    /// that rule. Not in Docker's API.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool SharesVolumes { get; init; }
+
     /// <summary>Set while the service's tasks are being removed; such a service no longer shows in the API.</summary>
     public bool PendingDelete { get; init; }
 

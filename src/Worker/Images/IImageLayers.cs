@@ -24,6 +24,9 @@ public interface IImageLayers
     /// <exception cref="ImageException">No such image, or a layer that cannot be unpacked.</exception>
     ValueTask<LayerStack> AcquireLayersAsync(string imageId, string holderId, CancellationToken stop);
 
-    /// <summary>Releases the holder's layers; does nothing if it has none.</summary>
+    /// <summary>The name under which a holder acquires a further image. The numbers count from 0.</summary>
+    static string FurtherHolder(string holderId, int number) => $"{holderId}+{number}";
+
+    /// <summary>Releases the holder's layers, also those of its further images; does nothing if it has none.</summary>
     ValueTask ReleaseAsync(string holderId, CancellationToken stop);
 }

@@ -5,6 +5,7 @@ using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.Images.Archives;
 using Orchestrator.Worker.Images.Content;
+using Orchestrator.Worker.Images.Paths;
 using Orchestrator.Worker.Images.Registry;
 
 namespace Orchestrator.Worker.Images;
@@ -20,7 +21,11 @@ public sealed class ImageStore : IImageLayers, IDisposable
         Metrics = new(options.Time);
         Registries = new(content, options.Registries, Metrics);
         Damaged = damaged;
+        Files = new(this);
     }
+
+    /// <summary>The images that hold the files of stacks.</summary>
+    public FileImages Files { get; }
 
     /// <summary>An error message for each damaged image. Those images are left out.</summary>
     internal ImmutableArray<string> Damaged { get; }
@@ -91,7 +96,14 @@ public sealed class ImageStore : IImageLayers, IDisposable
         return Stack(imageId, image.Document.Rootfs.DiffIds);
     }
 
-    public ValueTask ReleaseAsync(string holderId, CancellationToken stop)
+    public async ValueTask ReleaseAsync(string holderId, CancellationToken stop)
+    {
+        for (var number = 0; content.Holders.Find(IImageLayers.FurtherHolder(holderId, number)) is { } further; number++)
+            await ReleaseOneAsync(further.HolderId, stop);
+        await ReleaseOneAsync(holderId, stop);
+    }
+
+    private ValueTask ReleaseOneAsync(string holderId, CancellationToken stop)
     {
         if (content.Holders.Find(holderId) is not { } held || !content.Holders.Remove(holderId))
             return ValueTask.CompletedTask;
@@ -109,7 +121,7 @@ public sealed class ImageStore : IImageLayers, IDisposable
     /// </summary>
     internal async Task ReleaseAllButAsync(IReadOnlySet<string> holders, CancellationToken stop)
     {
-        foreach (var stray in content.Holders.All.Select(h => h.HolderId).Where(id => !holders.Contains(id)).ToList())
+        foreach (var stray in content.Holders.All.Select(h => h.HolderId).Where(id => !holders.Contains(id.Split('+')[0])).ToList())
             await ReleaseAsync(stray, stop);
     }
 

@@ -66,6 +66,16 @@ public sealed partial class VolumeStore
         return true;
     }, CancellationToken.None);
 
+    /// <summary>
+    /// Changes the files of a plain volume. No copy takes its instant, and no other container mounts it, in the meantime.
+    /// </summary>
+    internal Task EditAsync(string name, Action<VolumeFolder> edit) => DoAsync(name, entry =>
+    {
+        if (entry.Volume is { IsDirectory: true })
+            VolumeException.Guard($"bring the files to volume {name}", () => edit(entry.Folder));
+        return Task.FromResult(true);
+    }, CancellationToken.None);
+
     /// <summary>Changes the volume's record. Does nothing if there is no such volume.</summary>
     internal Task AmendAsync(string name, Func<StoredVolume, StoredVolume> change) => DoAsync(name, entry =>
     {

@@ -24,6 +24,7 @@ public sealed partial class LimitTableTests
         ["StackLoader.MaxFiles", "IncludeStep.MaxLevels"],
         ["DependencyChecks.MaxCycles"],
         ["ProblemList.MaxProblems"],
+        ["FileManifest.MaxEntries", "FileManifest.MaxBytes"],
         ["StackApi.MaxStackBytes"],
         ["StackEnv.MaxVariables", "StackEnv.MaxCharacters"],
         ["ServiceEntry.TaskTimeout"],
@@ -151,7 +152,7 @@ public sealed partial class LimitTableTests
     private static long Value(Match amount) =>
         long.Parse(amount.Groups["number"].Value, NumberStyles.AllowThousands, CultureInfo.InvariantCulture)
         * amount.Groups["unit"].Value
-            switch { "KiB" => 1 << 10, "MiB" => 1 << 20, "GB" => 1 << 30, "minutes" => 60, "hours" => 3600, "days" => 86_400, _ => 1 };
+            switch { "KiB" => 1 << 10, "MiB" => 1 << 20, "GB" or "GiB" => 1 << 30, "minutes" => 60, "hours" => 3600, "days" => 86_400, _ => 1 };
 
     private static long Constant(string name)
     {
@@ -166,7 +167,7 @@ public sealed partial class LimitTableTests
         return value is TimeSpan time ? (long)time.TotalSeconds : Convert.ToInt64(value, CultureInfo.InvariantCulture);
     }
 
-    [GeneratedRegex("(?<number>[0-9]+(,[0-9]{3})*)( (?<unit>KiB|MiB|GB|minutes|hours|days))?",
+    [GeneratedRegex("(?<number>[0-9]+(,[0-9]{3})*)( (?<unit>KiB|MiB|GiB|GB|minutes|hours|days))?",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Amount();
 }

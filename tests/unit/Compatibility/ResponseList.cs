@@ -6,6 +6,7 @@ using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Json.Contracts;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Users;
@@ -49,6 +50,12 @@ internal static class ResponseList
         ["GET /orch/stacks/{name}"] = typeof(StackSpec),
         ["PUT /orch/stacks/{name}"] = typeof(StackReply),
         ["DELETE /orch/stacks/{name}"] = typeof(StackReply),
+        ["GET /orch/stacks/{name}/mounts"] = typeof(StackMounts),
+        ["POST /orch/stacks/{name}/paths"] = typeof(IReadOnlyList<PathReport>),
+        ["GET /orch/stacks/{name}/files"] = typeof(FileManifest),
+        ["POST /orch/stacks/{name}/files"] = typeof(FileUploadReply),
+        ["POST /orch/node/paths"] = typeof(PathReport),
+        ["GET /orch/images/{name}/volumes"] = typeof(IReadOnlyList<string>),
         ["GET /orch/stacks/{name}/env"] = typeof(StackEnv),
         ["POST /orch/stacks/{name}/preview"] = typeof(StackPreview),
         ["GET /orch/stacks/{name}/deploys"] = typeof(IReadOnlyList<DeployStatus>),

@@ -50,6 +50,8 @@ internal static class RouteList
         new ServiceEntryApi(null!, null!, null!, time).Map(router);
         new StorageApi(null!, null!, time).Map(router);
         new VolumeRemovalApi(null!, null!, null!, null!, time).Map(router);
+        new StackPathApi(null!, null!, null!, time).Map(router);
+        StackPathApi.MapNode(router, null!);
         new SnapshotApi(null!, null!).Map(router);
         new SwarmSnapshotApi(null!, null!, null!, time).Map(router);
         new NetworkTraceApi(null!, null!, time).Map(router);

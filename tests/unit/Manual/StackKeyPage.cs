@@ -108,10 +108,11 @@ internal static class StackKeyPage
         foreach (var (path, keys) in Tables)
         {
             var at = sections.FindIndex(section => section.Paths[0] == path);
+            var same = sections[at].Paths;
             foreach (var mapping in keys.GroupBy(key => key.Parent, StringComparer.Ordinal))
             {
                 if (mapping.Key.Length > 0)
-                    sections.Insert(++at, new([$"{path}.{mapping.Key}"], []));
+                    sections.Insert(++at, new([.. same.Select(one => $"{one}.{mapping.Key}")], []));
                 sections[at].Rows.AddRange(mapping.Select(key => (key.Leaf, key.Meaning!)));
             }
         }

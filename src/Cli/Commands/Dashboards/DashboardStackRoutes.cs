@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Stacks;
+using Orchestrator.Cli.Commands.Stacks.Mounts;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Dashboard;
@@ -54,6 +55,7 @@ internal sealed class DashboardStackRoutes(Invocation call)
             var images = new StackImages(call, "changed", request.Query("auth") == "1");
             var spec = await images.ResolveAsync(
                 StackConversion.Convert(file, stack, request.Query("prune") == "1"), file, stack, request.Stop);
+            spec = await new StackMountResolver(call, project: null).ResolveAsync(spec, file, stack, request.Stop);
             var credentials = await images.CredentialsAsync(spec, request.Stop);
             return await StackDeploy.WithLocationsAsync(file, stack, call.Client.SendAsync<StackSpec, T>(
                 method, $"/orch/stacks/{EngineClient.Name(stack)}{what}", spec, request.Stop, credentials));

@@ -13,25 +13,27 @@ internal sealed record ContextFile(string Path, string Name, LocalFile Status, I
     /// <param name="prefix">The start of the file's name in the archive.</param>
     internal void WriteTo(TarComposer tar, ILocalFiles files, string prefix)
     {
+        var (entry, content) = Open(files, prefix);
+        using (content)
+            tar.Write(entry, content);
+    }
+
+    /// <summary>The archive's entry, and the content of a regular file.</summary>
+    /// <inheritdoc cref="WriteTo" path="/param"/>
+    internal (TarEntry Entry, Stream? Content) Open(ILocalFiles files, string prefix)
+    {
         var entry = files.Describe(Path, prefix + Name);
         if (entry.Kind != TarKind.Regular)
-        {
-            tar.Write(entry);
-            return;
-        }
-
-        using var file = files.OpenRead(Path);
+            return (entry, null);
         if (Indexed is { IsSymlink: true })
         {
             // Without links, Git writes the target into a plain file.
-            var target = Encoding.UTF8.GetString(ReadAll(file));
-            tar.Write(entry with { Kind = TarKind.Symlink, Mode = FileModes.Everybody, Size = 0, LinkName = target });
-            return;
+            var target = Encoding.UTF8.GetString(ReadAll(files));
+            return (entry with { Kind = TarKind.Symlink, Mode = FileModes.Everybody, Size = 0, LinkName = target }, null);
         }
 
-        using var converted = Indexed is { HasConvertedLineEnds: true } ? WithLineFeeds(ReadAll(file)) : null;
-        var content = converted ?? file;
-        tar.Write(entry with { Size = content.Length, Mode = ChooseMode(entry.Mode) }, content);
+        var content = Indexed is { HasConvertedLineEnds: true } ? WithLineFeeds(ReadAll(files)) : files.OpenRead(Path);
+        return (entry with { Size = content.Length, Mode = ChooseMode(entry.Mode) }, content);
     }
 
     /// <summary>A file system without modes shows every file with 0777 to Linux, as Windows' drives do in WSL.</summary>
@@ -43,8 +45,9 @@ internal sealed record ContextFile(string Path, string Name, LocalFile Status, I
         _ => onDisk,
     };
 
-    private static byte[] ReadAll(Stream file)
+    private byte[] ReadAll(ILocalFiles files)
     {
+        using var file = files.OpenRead(Path);
         var bytes = new byte[file.Length];
         file.ReadExactly(bytes);
         return bytes;

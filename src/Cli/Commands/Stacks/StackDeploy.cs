@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Progress;
+using Orchestrator.Cli.Commands.Stacks.Mounts;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Output;
@@ -23,6 +24,9 @@ internal sealed record DeployOptions
 
     /// <summary>Replaces the time for which new tasks are watched.</summary>
     public TimeSpan? Monitor { get; init; }
+
+    /// <summary>The folder from which mounted files are sent; null: none are.</summary>
+    public ProjectFolder? Project { get; init; }
 }
 
 /// <summary>
@@ -50,13 +54,15 @@ internal static class StackDeploy
             var images = new StackImages(call, FlagValues.OneOf(call, resolve, "always", "changed", "never") ?? "always", call.Get(auth));
             var file = await StackFiles.ReadAsync(call, call.Get(files), call.Get(name), stop);
             var stack = Name(call.Get(name) ?? file.Name);
-            await call.WarnAsync(BindWarningPlan.Find(
-                file, StackFiles.FolderOf(shell, call.Get(files)), call.Client.Address is { Tcp: null, Ssh: null } ? Path.Exists : null));
             file = file with { Commit = await StackCommit.FindAsync(call, StackFiles.FolderOf(shell, call.Get(files)), stop) };
-            if (call.Get(dryRun))
-                return await StackDryRun.RunAsync(call, file, stack, images, new() { Prune = call.Get(prune) }, stop);
-            return await RunAsync(
-                call, file, stack, images, new() { Prune = call.Get(prune), Quiet = call.Get(quiet), Detach = call.Get(detach) }, stop);
+            var options = new DeployOptions
+            {
+                Prune = call.Get(prune), Quiet = call.Get(quiet), Detach = call.Get(detach),
+                Project = new(shell, StackFiles.FolderOf(shell, call.Get(files))),
+            };
+            return await (call.Get(dryRun)
+                ? StackDryRun.RunAsync(call, file, stack, images, options, stop)
+                : RunAsync(call, file, stack, images, options, stop));
         });
     }
 
@@ -67,6 +73,8 @@ internal static class StackDeploy
         var wait = new ServiceWaiter(call) { Quiet = options.Quiet, Stack = stack, Period = options.Monitor };
         await images.BuildAsync(file, stack, output, stop);
         var spec = await images.ResolveAsync(StackConversion.Convert(file, stack, options.Prune), file, stack, stop);
+        var mounts = new StackMountResolver(call, options.Project) { Output = output, AsksRegistries = images.AsksRegistries };
+        spec = await mounts.ResolveAsync(spec, file, stack, stop);
         var path = EngineClient.Query(
             images.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}", file, stack), ("steps", "1"),
             ("exclusive", options.Detach ? null : "1"), ("monitor", ClusterWatch.Milliseconds(wait.Monitor)));

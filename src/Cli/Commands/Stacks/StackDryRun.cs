@@ -1,4 +1,5 @@
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Stacks.Mounts;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Shared.Model;
@@ -13,6 +14,11 @@ internal static class StackDryRun
     {
         await images.SkipBuildsAsync(file, stack, stop);
         var spec = await images.ResolveAsync(StackConversion.Convert(file, stack, options.Prune), file, stack, stop);
+        var mounts = new StackMountResolver(call, options.Project)
+        {
+            Output = call.Shell.Out, AsksRegistries = images.AsksRegistries, IsDryRun = true,
+        };
+        spec = await mounts.ResolveAsync(spec, file, stack, stop);
         var path = images.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}/preview", file, stack);
         var preview = await StackDeploy.WithLocationsAsync(file, stack, call.Client.SendAsync<StackSpec, StackPreview>(
             HttpMethod.Post, path, spec, stop, await images.CredentialsAsync(spec, stop)));

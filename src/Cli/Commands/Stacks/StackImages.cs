@@ -1,8 +1,8 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Commands.Registries;
-using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Commands.Routes;
+using Orchestrator.Cli.Commands.Services;
 using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
@@ -28,6 +28,8 @@ internal sealed class StackImages(Invocation call, string resolve, bool sendsCre
 
     /// <summary>The images that a deploy would build, and that do not exist yet. No registry is asked for them.</summary>
     private readonly HashSet<string> unbuilt = new(StringComparer.Ordinal);
+
+    internal bool AsksRegistries => resolve != "never";
 
     /// <summary>For a dry run: the last build of each image that every deploy builds stands for the next one.</summary>
     internal async Task SkipBuildsAsync(ComposeFile file, string stack, CancellationToken stop)

@@ -5,6 +5,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Compose.Conversion;
@@ -26,7 +27,7 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
             .Add("environment", YamlMap.Variables(container.Env))
             .Add("ports", YamlMap.List((service.EndpointSpec?.Ports ?? []).Select(Port)))
             .Add("networks", Networks()).Add("network_mode", Mode())
-            .Add("volumes", YamlMap.List(container.Mounts.Where(m => !HasOptions(m)).Select(Mount)))
+            .Add("volumes", YamlMap.List(container.Mounts.Where(m => !HasOptions(m) && !PathMounts.IsPlacement(m)).Select(Mount)))
             .Add("tmpfs", container.Mounts.Where(HasOptions).Select(Tmpfs))
             .Add("configs", YamlMap.List(container.Configs.Select(c => Reference(file.Config(c.ConfigName), c.File, "/"))))
             .Add("secrets", YamlMap.List(container.Secrets.Select(s => Reference(file.Secret(s.SecretName), s.File, ""))))
@@ -146,7 +147,12 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
 
     private bool HasMode => task.Networks is [{ Target: "host" or "none", Aliases.Count: 0 }];
 
-    private string? Mode() => HasMode ? task.Networks[0].Target : null;
+    private string? Mode()
+    {
+        if (container.Orch?.NetworkOf is { } joined)
+            return $"service:{file.Service(joined)}";
+        return HasMode ? task.Networks[0].Target : null;
+    }
 
     /// <summary>Null if the service has the stack's network alone, which it also gets without the key.</summary>
     private ComposeNode? Networks()
@@ -168,6 +174,8 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
 
     private ComposeNode Mount(Mount mount)
     {
+        if (PathMounts.IsMadeByDeploy(mount))
+            return RecoveredPath.Write(mount, file);
         var isNamed = mount is { Type: "volume" or ClusterMounts.Type, Source.Length: > 0 } && ClusterMounts.GroupOf(mount.Source) is null;
         var source = isNamed ? file.Volume(mount) : mount.Source;
         var (bind, volume, memory) = (mount.BindOptions, mount.VolumeOptions, mount.TmpfsOptions);

@@ -112,6 +112,9 @@ internal static class StackConversion
                 {
                     Image = image,
                     Labels = Labelled(service.Labels, stack),
+                    Orch = service.Container.Orch is { NetworkOf: { } joined } own
+                        ? own with { NetworkOf = $"{stack}_{joined}" }
+                        : service.Container.Orch,
                     Mounts = [.. service.Container.Mounts.Select(m => Mount(m, stack, volumes, payloads))],
                     Env = [.. service.Environment.OrderBy(e => e.Key, StringComparer.Ordinal)
                         .Select(e => e.Value is null ? e.Key : $"{e.Key}={e.Value}")],

@@ -56,11 +56,15 @@ internal sealed class RelativePaths(Func<string, string> absolute)
     private ComposeNode Volume(ComposeNode node) => node switch
     {
         ScalarNode { Text: ['.' or '~', ..] } volume when volume.Text.Split(':', 2) is [var source, var rest] =>
-            volume with { Text = $"{absolute(source)}:{rest}" },
+            volume with { Text = $"{absolute(source)}:{rest}", WasRelative = true },
         MappingNode map when map.Find("type")?.Value is ScalarNode { Text: "bind" } =>
-            map.Change("source", Absolute).Change("src", Absolute),
+            map.Change("source", BindSource).Change("src", BindSource),
         _ => node,
     };
+
+    private ComposeNode BindSource(ComposeNode node) => node is ScalarNode { Text: [not '/', ..] } && Absolute(node) is ScalarNode source
+        ? source with { WasRelative = true }
+        : Absolute(node);
 
     private ComposeNode SecurityOption(ComposeNode node) =>
         node is ScalarNode { Text: ['s', 'e', 'c', 'c', 'o', 'm', 'p', ':' or '=', .. { Length: > 0 } profile] } option

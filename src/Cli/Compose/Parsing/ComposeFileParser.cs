@@ -18,7 +18,7 @@ internal sealed class ComposeFileParser(ParserContext context)
         var top = new MapReader(source, "", problems, context.Types);
         top.TextOrNumber("version");
         var name = top.Text("name");
-        var onFailure = ExtensionParser.ReadStack(top);
+        var (onFailure, volumeDefaults) = ExtensionParser.ReadStack(top);
         top.Refuse("models", "does not work: orch runs containers only");
 
         var networks = top.Map("networks") is { } section ? ReadNetworks(section) : [];
@@ -52,7 +52,7 @@ internal sealed class ComposeFileParser(ParserContext context)
         return new ComposeFile
         {
             Name = name, Services = services, Networks = networks, Volumes = volumes, Secrets = secrets, Configs = configs, Source = source,
-            OnFailure = onFailure,
+            OnFailure = onFailure, VolumeDefaults = volumeDefaults, Paths = context.Paths.All,
         };
     }
 

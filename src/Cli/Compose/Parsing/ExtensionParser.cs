@@ -2,6 +2,7 @@ using Orchestrator.Cli.Compose.Parsing.Services;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Compose.Parsing;
 
@@ -14,14 +15,19 @@ internal static class ExtensionParser
     internal const string Key = "x-orch";
     internal const string BeforeDeploy = "before-deploy";
 
-    /// <summary>The default is left out, so that such a file also deploys while a manager runs an older release.</summary>
-    internal static DeployFailureAction? ReadStack(MapReader top)
+    /// <summary>
+    /// The default of <c>on_failure</c> is left out, so that such a file also deploys while a manager runs an older release.
+    /// </summary>
+    internal static (DeployFailureAction? OnFailure, Dictionary<string, ComposeSetting> Volumes) ReadStack(MapReader top)
     {
         if (top.Map(Key) is not { } map)
-            return null;
+            return (null, []);
         var action = map.OneOf("on_failure", "rollback", "pause");
+        var volumes = VolumeExtensionParser.Read(map, "volumes");
+        foreach (var setting in volumes.Where(pair => VolumeLabels.NamesCommand(pair.Key)).Select(pair => pair.Value))
+            map.Problems.Add(setting.At, $"{setting.Subject} suits one volume only: give it in that volume's own {Key}");
         map.Close();
-        return action == "rollback" ? DeployFailureAction.Rollback : null;
+        return (action == "rollback" ? DeployFailureAction.Rollback : null, volumes);
     }
 
     /// <returns>The service with everything that the key sets.</returns>

@@ -8,6 +8,8 @@ internal sealed record ParserContext(ComposeInputs Inputs, Func<string, string?>
 {
     internal ScalarTypes Types { get; } = new();
 
+    internal PathCollector Paths => field ??= new(this);
+
     internal StackBudget Budget { get; init; } = new();
 
     /// <summary>The value of a variable that becomes part of the stack; null if it is not set.</summary>

@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Compose.Parsing;
@@ -13,9 +14,11 @@ internal static class VolumeChecks
         CheckClusterVolumes(file, ofCluster, problems);
         var volumes = file.Volumes.Where(v => v.Settings.Count > 0).Except(ofCluster)
             .ToDictionary(v => v.Key, StringComparer.Ordinal);
+        var secrets = file.Secrets.Select(s => s.Key).ToHashSet(StringComparer.Ordinal);
+        foreach (var settings in file.Paths.Values.Select(path => path.Settings).Append(file.VolumeDefaults))
+            CheckSettings(new() { Key = "", At = default, Settings = settings }, secrets, problems);
         if (volumes.Count == 0)
             return;
-        var secrets = file.Secrets.Select(s => s.Key).ToHashSet(StringComparer.Ordinal);
         foreach (var volume in volumes.Values)
         {
             CheckSettings(volume, secrets, problems);
@@ -31,7 +34,8 @@ internal static class VolumeChecks
                 unused.Remove(volume.Key);
                 var converted = VolumeConversion.Convert(mount, volume, "stack", secret => secret);
                 // The owner of an external volume may be in another stack, which only the manager knows.
-                if (VolumeMounts.RefuseSettings(converted, service.Mode, () => volume.External || HasOwner(file, volume)) is { } blocker)
+                if (VolumeMounts.RefuseSettings(converted, Placed(file, service), () => volume.External || HasOwner(file, volume))
+                    is { } blocker)
                 {
                     problems.Add(volume.At,
                         $"volumes.{volume.Key} cannot follow the task of services.{service.Name}, or have copies or backups: {blocker}");
@@ -45,7 +49,27 @@ internal static class VolumeChecks
 
     private static bool HasOwner(ComposeFile file, ComposeVolume volume) => file.Services.Any(service => service.Container.Mounts.Any(
         mount => mount.Type == "volume" && mount.Source == volume.Key
-            && VolumeMounts.CanOwn(VolumeConversion.Convert(mount, volume, "stack", secret => secret), service.Mode)));
+            && VolumeMounts.CanOwn(VolumeConversion.Convert(mount, volume, "stack", secret => secret), Placed(file, service))));
+
+    /// <summary>The part of the service's spec that says where its tasks can run.</summary>
+    private static ServiceSpec Placed(ComposeFile file, ComposeService service) => new()
+    {
+        Mode = service.Mode,
+        EndpointSpec = new() { Ports = service.Ports },
+        TaskTemplate = new()
+        {
+            Placement = service.Placement,
+            Networks = service.NetworkMode is { } mode ? [new() { Target = mode }] : [],
+            ContainerSpec = service.Container with
+            {
+                Mounts =
+                [
+                    .. from mount in service.Container.Mounts
+                       select mount with { Source = file.Volumes.FirstOrDefault(volume => volume.Key == mount.Source)?.Name },
+                ],
+            },
+        },
+    };
 
     private static void CheckClusterVolumes(ComposeFile file, IReadOnlyList<ComposeVolume> mounted, ProblemList problems)
     {

@@ -7,10 +7,11 @@ namespace Orchestrator.Cli.Compose.Parsing;
 /// <summary>Parses a volume's <c>x-orch</c> into <see cref="VolumeLabels"/>, and checks them with the manager's own rules.</summary>
 internal static class VolumeExtensionParser
 {
-    internal static Dictionary<string, ComposeSetting> Read(MapReader body)
+    /// <param name="name">The key of the mapping with the settings.</param>
+    internal static Dictionary<string, ComposeSetting> Read(MapReader body, string name = ExtensionParser.Key)
     {
         var settings = new Dictionary<string, ComposeSetting>(StringComparer.Ordinal);
-        if (body.Map(ExtensionParser.Key) is not { } extension)
+        if (body.Map(name) is not { } extension)
             return settings;
         foreach (var setting in SettingParser.Read(extension, VolumeKeys.Table.Keys))
         {

@@ -79,6 +79,9 @@ internal enum ScalarForm
 /// <summary>A single YAML value, kept as text with the form in which it was written.</summary>
 internal sealed record ScalarNode(SourceLocation At, string Text, ScalarForm Form) : ComposeNode(At)
 {
+    /// <summary>The text begins with an absolute path, which its file has as a relative one.</summary>
+    internal bool WasRelative { get; init; }
+
     internal bool IsNull => Form == ScalarForm.Plain && Text is "" or "~" or "null" or "Null" or "NULL";
 
     /// <summary>

@@ -3,6 +3,7 @@ using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Apply;
 
@@ -166,6 +167,7 @@ internal static class ServiceSteps
     internal static void Put(Draft draft, ServiceId id, ServiceSpec spec)
     {
         var service = new Service { Id = id, CreatedAt = draft.At, Spec = spec, SpecVersion = draft.Version };
+        service = service with { SharesVolumes = MayShareVolumes(draft, spec) };
 
         // Stock clients read the iteration of every job, so one that waits for its schedule has one too.
         draft.Put(ScheduleSteps.IsScheduled(draft, spec)
@@ -211,9 +213,13 @@ internal static class ServiceSteps
             // With a schedule, or with only new versions of its secrets and configs, the next run gets the template.
             JobStatus = isKept || runs is not null ? service.JobStatus : Run(draft, spec),
             ScheduleStatus = runs,
+            SharesVolumes = service.SharesVolumes || (MayShareVolumes(draft, spec) && !SlotVolumes.IsSpread(draft.State, service)),
         };
         draft.Put(isKept && SpecEquivalence.HasSamePorts(service.Spec, spec) ? next : AutoscaleSteps.StartOnce(draft, service, next));
     }
+
+    private static bool MayShareVolumes(Draft draft, ServiceSpec spec) => draft.Has(ClusterCapabilities.SharedVolumes)
+        && draft.State.Swarm?.Spec.Orchestration.VolumeData == VolumeDataMode.Follow && ReplicaSharing.Shareable(spec).Any();
 
     private static IReadOnlyList<FormerPort>? FormerPorts(Draft draft, Service service, ServiceSpec next) =>
         draft.Has(ClusterCapabilities.FormerPorts)

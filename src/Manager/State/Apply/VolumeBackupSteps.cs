@@ -98,6 +98,9 @@ internal static class VolumeBackupSteps
             };
     }
 
+    private static bool HasOneOnEachNode(Draft draft, (ServiceId Service, bool IsClaim) use) =>
+        !SlotVolumes.IsSingle(draft.Services[use.Service]) && !(use.IsClaim && draft.Has(ClusterCapabilities.SharedVolumes));
+
     private static string? CheckRestore(Draft draft, RestorePart part, VolumeBackupPolicy? given, NodeId? node)
     {
         var volume = draft.State.Volumes.GetValueOrDefault(part.Name);
@@ -106,7 +109,7 @@ internal static class VolumeBackupSteps
             : VolumeReasons.FindMissingSecret(draft.State, from)
             ?? (node is { } named ? CheckNode(draft, volume is null ? null : new(draft.State, volume), named) : null)
             ?? (volume is not null ? CheckMounts(draft, volume)
-                : draft.ServiceIndex.References.Mounting(part.Name).Any(use => !SlotVolumes.IsSingle(draft.Services[use.Service]))
+                : draft.ServiceIndex.References.Mounting(part.Name).Any(use => HasOneOnEachNode(draft, use))
                     ? "several replicas mount it, each on its own node: scale the service to one replica"
                 : node is null ? "no node is ready, active and of release 0.11.0 or later"
                 : null);

@@ -80,7 +80,8 @@ internal static class VolumeRequestSteps
 
     /// <summary>The reason why a node is removed only by force; null if it has no such data.</summary>
     internal static string? DescribeOnlyCopies(ClusterState state, NodeId node) => VolumeCopies.DescribeOnlyCopies(
-        state.VolumeIndex.OnNode(node).Select(name => state.Volumes[name]).Where(volume => volume.Follows(state)), node);
+        state.VolumeIndex.OnNode(node).Select(name => state.Volumes[name])
+            .Where(volume => volume.Follows(state) && !volume.IsGroupPlacement), node);
 
     /// <summary>The primary can never report again, so nothing is lost if the named node turns out not to have the data.</summary>
     private static void Rejoin(Draft draft, VolumeGroup group, MoveVolume command)
@@ -117,7 +118,9 @@ internal static class VolumeRequestSteps
     internal static string? CheckNode(Draft draft, VolumeGroup? group, NodeId id)
     {
         var name = VolumeReasons.Hostname(draft.State, id);
-        return !draft.Nodes.TryGetValue(id, out var node) ? $"node {name} is not in the cluster"
+        if (draft.Nodes.TryGetValue(id, out var node) && group?.FindPathElsewhere(node) is { } tie)
+            return VolumeReasons.ExplainStay(draft.State, tie);
+        return node is null ? $"node {name} is not in the cluster"
             : !ClusterCapabilities.VolumeRoles.IsSupportedBy(node) ? $"node {name} runs a release before 0.11.0: upgrade it first"
             : !NodeFit.TakesVolumes(node) ? $"node {name} is not ready and active"
             : group?.IsAllowedOn(node) == false ? $"node {name} does not satisfy the constraints of the services that use it"

@@ -29,6 +29,9 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
             .Concat(changed.Exists(VolumeMounts.NeedsOwner)
                 ? ClusterCapabilities.VolumeSettings.Check(state.NodeIndex.Outdated.Values, Where)
                 : [])
+            .Concat(WithSettings(spec).Any(mount => NeedsSharing(spec, mount))
+                ? ClusterCapabilities.SharedVolumes.Check(state.NodeIndex.Outdated.Values, Where)
+                : [])
             .Concat(changed.Exists(mount => VolumeMounts.Labels(mount).Keys.Any(VolumeLabels.IsFailover))
                 ? ClusterCapabilities.BoundedFailover.Check(state.NodeIndex.Outdated.Values, Where)
                 : [])
@@ -37,13 +40,16 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
                 : []);
     }
 
+    private static bool NeedsSharing(ServiceSpec spec, Mount mount) => !mount.ReadOnly && VolumeMounts.NeedsOwner(mount)
+        && VolumeMounts.IsOfSeveralSlots(mount, spec.Mode) && VolumeMounts.FindBlocker(mount, spec) is null;
+
     private IEnumerable<Problem> CheckAlone(ServiceSpec spec)
     {
         foreach (var mount in VolumeMounts.All(spec.TaskTemplate))
         {
             foreach (var problem in VolumeLabelValidation.Check(VolumeMounts.Labels(mount)))
                 yield return new(Where, $"label '{problem.Where}' of the volume at '{mount.Target}': {problem.Message}");
-            if (VolumeMounts.RefuseSettings(mount, spec.Mode, () => HasOwner(spec, mount)) is { } blocker)
+            if (VolumeMounts.RefuseSettings(mount, spec, () => HasOwner(spec, mount)) is { } blocker)
                 yield return new(Where, $"the volume at '{mount.Target}' cannot follow its task, or have copies or backups: {blocker}");
         }
     }
@@ -51,7 +57,7 @@ internal sealed class VolumeSettingChecks(ClusterState state, StackSpec change, 
     /// <summary>The stock client creates a stack's services one by one and in any order, so a new reader's owner may follow.</summary>
     private bool HasOwner(ServiceSpec reader, Mount mount) =>
         (stack is null && reader.Labels.ContainsKey(StackSpec.NamespaceLabel) && state.ServiceIndex.Named(reader.Name) is null)
-        || Mounts[VolumeMounts.Key(reader.Name, mount)].Any(use => VolumeMounts.CanOwn(use.Mount, use.Service.Mode));
+        || Mounts[VolumeMounts.Key(reader.Name, mount)].Any(use => VolumeMounts.CanOwn(use.Mount, use.Service));
 
     /// <summary>The name is not repeated: it may be the password itself.</summary>
     private IEnumerable<Problem> CheckSecrets(Mount mount) => VolumeMounts.Settings(mount)

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Volumes;
@@ -23,7 +24,8 @@ internal static class FailoverRules
 
     /// <summary>The volumes that fail over together with this one, and itself.</summary>
     internal static List<OwnedVolume> Unit(VolumeGroup group, OwnedVolume volume) =>
-        [.. group.Volumes.Where(other => other.Primary == volume.Primary && other.Reset is null && other.Follows(group.State))];
+        [.. group.Volumes.Where(other => other.Primary == volume.Primary && other.Reset is null && other.Follows(group.State)
+            && !other.IsGroupPlacement)];
 
     /// <summary>The reason why no standby takes the volume over by itself; null if one does, or if none has a copy yet.</summary>
     /// <param name="now">Counts as the time of the last write while the primary is up.</param>
@@ -57,6 +59,7 @@ internal static class FailoverRules
     /// <summary>The image of a writer of which the standby has failed to get every version. A reader may wait for its image.</summary>
     private static string? FindMissingImage(ClusterState state, OwnedVolume volume, NodeId standby) => (
         from use in ImageNames.For(state, volume)
+        where !PathMounts.IsImageName(use.Image)
         group use.Image by use.Service.Id into versions
         where versions.All(image => state.Images.GetValueOrDefault(image)?.FailureOn(standby) is not null)
             && new VolumeGroup(state, volume).Writers.Users.Any(user => user.ServiceId == versions.Key)

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Rules;
@@ -9,6 +10,9 @@ internal static class ImageNames
     private const int ShortDigestLength = 20;
 
     internal static string For(TaskSpec template) => RegistryLogin.ImageOf(template.WithPinnedImage());
+
+    /// <summary>The image of the template's container, and those that hold the files of its mounts.</summary>
+    internal static IEnumerable<string> All(TaskSpec template) => PathMounts.Images(template).Prepend(For(template));
 
     /// <summary>Those of the service's spec and tasks, and of the versions that a rollback can bring back.</summary>
     internal static IEnumerable<string> For(ClusterState state, Service service) => For(
@@ -32,23 +36,28 @@ internal static class ImageNames
     internal static IEnumerable<string> ListAll(ClusterState state) => state.Services.Values.SelectMany(service => For(state, service))
         .Union(
             state.StackHistories.Keys.Union(state.Deploys.Keys, StringComparer.Ordinal).SelectMany(stack => ForStack(state, stack)),
-            StringComparer.Ordinal);
+            StringComparer.Ordinal)
+        .Union(state.Volumes.Values.Select(FilesOf).OfType<string>(), StringComparer.Ordinal);
 
     /// <summary>The versions with which the volume's users may go on after a failover.</summary>
     internal static IEnumerable<(string Image, Service Service, TaskSpec Template)> For(ClusterState state, OwnedVolume volume) =>
         from id in volume.Users.Select(user => user.ServiceId).Distinct()
         let service = state.Services.GetValueOrDefault(id)
         where service is { PendingDelete: false }
-        from template in LiveTemplates(state, id).Prepend(service.Spec.TaskTemplate).DistinctBy(For, StringComparer.Ordinal)
-        select (For(template), service, template);
+        from use in LiveTemplates(state, id).Prepend(service.Spec.TaskTemplate)
+            .SelectMany(All, (template, image) => (Template: template, Image: image)).DistinctBy(use => use.Image, StringComparer.Ordinal)
+        select (use.Image, service, use.Template);
 
     /// <summary>The name with twelve digits of its digest, for messages.</summary>
     internal static string Shorten(string image) =>
         image.IndexOf('@', StringComparison.Ordinal) is >= 0 and var at ? image[..Math.Min(image.Length, at + ShortDigestLength)] : image;
 
+    /// <summary>A volume outlasts its stack, and the next deploy compares its folder with these files.</summary>
+    private static string? FilesOf(OwnedVolume volume) => volume.Options?.Labels.GetValueOrDefault(PathMounts.FilesLabel);
+
     private static IEnumerable<TaskSpec> LiveTemplates(ClusterState state, ServiceId service) =>
         state.Tasks.IndexFor(service).Templates.Where(use => use.Tasks.Live > 0).Select(use => use.Template);
 
     private static IEnumerable<string> For(IEnumerable<TaskSpec?> templates) =>
-        templates.OfType<TaskSpec>().Select(For).Where(image => image.Length > 0).Distinct(StringComparer.Ordinal);
+        templates.OfType<TaskSpec>().SelectMany(All).Where(image => image.Length > 0).Distinct(StringComparer.Ordinal);
 }

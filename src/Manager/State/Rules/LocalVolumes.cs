@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.State.Rules;
@@ -12,6 +13,16 @@ internal static class LocalVolumes
 
     /// <summary>The names of the task's volumes whose data stays on its node, for the slot's next task to use.</summary>
     internal static IEnumerable<string> Names(TaskSpec spec) => (spec.ContainerSpec?.Mounts ?? []).Where(IsLocal).Select(m => m.Source!);
+
+    /// <summary>Whether the task's node may depend on where its slot has left data: in a volume, or in a path of the node.</summary>
+    internal static bool MayPin(TaskSpec spec) =>
+        spec.ContainerSpec?.Mounts is { Count: > 0 } mounts && mounts.Any(mount => IsLocal(mount) || NodePaths.WritesData(mount));
+
+    /// <summary>The node on which the slot has last run with one of the template's written paths, and that path.</summary>
+    internal static (NodeId Node, string Path)? FindWrittenPath(TaskSpec spec, IEnumerable<ServiceTask> tasks) => (
+        from task in tasks.Where(HasRun).OrderByDescending(t => t.CreatedAt).ThenByDescending(t => t.Id)
+        from path in NodePaths.Written(task.Spec).Intersect(NodePaths.Written(spec), StringComparer.Ordinal)
+        select ((NodeId, string)?)(task.NodeId, path)).FirstOrDefault();
 
     /// <summary>
     /// The locations where the slot has used local volumes, the most reliable first: those of tasks that ran, newest first; the one that

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Volumes;
@@ -18,6 +19,8 @@ internal static class SeededVolumes
     /// </summary>
     internal static VolumeSeed? Find(ClusterState state, ServiceTask task, SlotVolume mounted)
     {
+        if (PathMounts.Label(mounted.Mount, PathMounts.NodeLabel) is { } named && state.Nodes.ContainsKey(new(named)))
+            return new(new(named), mounted.Name);
         var holders = Holders(state, mounted.Name).ToList();
         if (holders.Count == 0 || VolumeClaims.FindFormerNode(state, task, mounted) is not null)
             return null;

@@ -34,14 +34,23 @@ internal static class SlotVolumes
         For(task).Any(mounted => mounted.Name == volume && !mounted.Mount.ReadOnly);
 
     /// <summary>
-    /// The keys of the service's volumes. It claims one that a slot writes alone, or to which it gives copies or backups.
+    /// The keys of the service's volumes. It claims one that its slots own and write, or to which it gives copies or backups.
     /// </summary>
     internal static IEnumerable<(string Key, bool IsClaim)> Keys(Service? service) =>
         service is not { PendingDelete: false, Spec: { Mode.IsGlobal: false, TaskTemplate.ContainerSpec.Mounts: { Count: > 0 } mounts } }
             ? []
             : mounts.Where(VolumeMounts.IsOwnable).GroupBy(mount => VolumeMounts.Key(service.Id.Value, mount), StringComparer.Ordinal)
                 .Select(same => (same.Key, same.Any(mount =>
-                    (IsSingle(service) || VolumeMounts.IsPerSlot(mount)) && (!mount.ReadOnly || VolumeMounts.NeedsOwner(mount)))));
+                    MayOwn(service, mount) && (!mount.ReadOnly || VolumeMounts.NeedsOwner(mount)))));
+
+    /// <summary>Each slot has the volume alone, or all slots share it.</summary>
+    internal static bool MayOwn(Service service, Mount mount) => IsSingle(service) || VolumeMounts.IsPerSlot(mount)
+        || ((service.SharesVolumes || VolumeMounts.NeedsOwner(mount)) && ReplicaSharing.FindSpreadSetting(service.Spec, mount) is null);
+
+    /// <summary>The service's slots have written volumes of one name on several nodes. No rule can make those one.</summary>
+    internal static bool IsSpread(ClusterState state, Service service) =>
+        !service.SharesVolumes && ServiceIndex.SlotsOf(service) != 1 && ReplicaSharing.Shareable(service.Spec).Any()
+        && state.Tasks.IndexFor(service.Id).LiveByNode.Keys.Union(service.VolumeLocations.Select(known => known.NodeId)).Skip(1).Any();
 
     /// <summary>An autoscaled service is judged by its maximum, so that its load does not change the owner of a volume.</summary>
     internal static bool IsSingle(Service service) =>

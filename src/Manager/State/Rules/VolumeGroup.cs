@@ -57,8 +57,14 @@ internal sealed class VolumeGroup
             ? new(this, writers)
             : this;
 
-    /// <summary>Whether the node satisfies the constraints of all users.</summary>
-    internal bool IsAllowedOn(Node node) => Templates.All(template => NodeFit.Allows(node, template));
+    /// <summary>Whether the node satisfies the constraints of all users, and has their paths.</summary>
+    internal bool IsAllowedOn(Node node) => FindPathElsewhere(node) is null && Templates.All(template => NodeFit.Allows(node, template));
+
+    /// <summary>
+    /// The volume that ties the group to a path of another node. An operator can give that up, and a lost host can join again.
+    /// </summary>
+    internal OwnedVolume? FindPathElsewhere(Node node) => Volumes.FirstOrDefault(volume =>
+        volume is { NodePath: not null, Reset: null } && volume.Primary != node.Id && !volume.MayRejoin(State));
 
     /// <summary>A slot's task on the node that writes a volume of its own with one of the group's names. It would lose that name.</summary>
     internal ServiceTask? FindOtherWriter(NodeId node) => (

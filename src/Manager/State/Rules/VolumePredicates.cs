@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Volumes;
 
@@ -30,6 +31,14 @@ internal static class VolumePredicates
         /// </summary>
         internal bool IsChanging =>
             volume.Move is not null || volume.Reset is not null || (!volume.IsActive && volume.Origin.Kind != VolumeOriginKind.Existing);
+
+        /// <summary>It has no data, and only keeps its users on one node. So it can begin again on any.</summary>
+        internal bool IsGroupPlacement => volume.Options?.Labels.GetValueOrDefault(PathMounts.PlacementLabel) == PathMounts.GroupPlacement;
+
+        /// <summary>The path of the primary with which its users stay; null if it stands for none.</summary>
+        internal string? NodePath => volume.Options?.Labels.GetValueOrDefault(PathMounts.PlacementLabel) == PathMounts.PathPlacement
+            ? volume.Options.Labels.GetValueOrDefault(PathMounts.PathLabel)
+            : null;
 
         internal bool Follows(ClusterState state) => volume.Policy.Follows(state.Swarm?.Spec.Orchestration.VolumeData);
 

@@ -16,7 +16,11 @@ internal static class VolumeProblems
     private static readonly TimeSpan StaleGrace = TimeSpan.FromMinutes(5);
 
     /// <param name="state">The whole state: in a deployer's view, secrets and other stacks' services seem to be missing.</param>
-    internal static List<ClusterProblem> List(ClusterState state, OwnedVolume volume, DateTimeOffset now) =>
+    internal static List<ClusterProblem> List(ClusterState state, OwnedVolume volume, DateTimeOffset now) => volume.IsGroupPlacement
+        ? [.. new[] { FindError(state, volume), FindMoveFailure(state, volume), FindStay(state, volume) }.OfType<ClusterProblem>()]
+        : ListForData(state, volume, now);
+
+    private static List<ClusterProblem> ListForData(ClusterState state, OwnedVolume volume, DateTimeOffset now) =>
     [
         .. new[]
         {
@@ -42,6 +46,8 @@ internal static class VolumeProblems
         if (volume is not { Users.Count: > 0, IsChanging: false } || !volume.Follows(state) || volume.PrimaryIfUp(state) is not { } primary)
             return null;
         var group = new VolumeGroup(state, volume);
+        if (volume.NodePath is null && group.Volumes.Any(other => other.NodePath is not null && other.Primary == volume.Primary))
+            return null; // the path is the cause, and has the problem
         return primary.Spec.Availability == NodeAvailability.Drain || !group.Writers.IsAllowedOn(primary)
             ? VolumeHoldsTasks.On(Subject(volume), ("reason", ExplainStay(state, volume)), ("older", volume.IsOnOlderNode(state)))
             : group.IsAllowedOn(primary) ? null

@@ -77,12 +77,25 @@ internal static class VolumeReasons
     }
 
     /// <summary>The reason why the volume stays on a primary that its tasks have to leave.</summary>
-    internal static string ExplainStay(ClusterState state, OwnedVolume volume) =>
-        $"volume {volume.Name} is on node {Hostname(state, volume.Primary)}" + (volume.IsOnOlderNode(state)
-            ? $", whose release cannot move it: upgrade that node, or "
-                + (volume.Policy.Backup is null ? "" : $"go on from a backup with \"orch volume restore {volume.Name}\", or ")
-                + $"give the data up with \"orch volume abandon {volume.Name}\""
-            : ", and moves only to an active node of release 0.11.0 or later that can take all its tasks");
+    internal static string ExplainStay(ClusterState state, OwnedVolume volume)
+    {
+        var node = Hostname(state, volume.Primary);
+        if (volume.NodePath is { } path)
+        {
+            return $"the path {path} is on node {node}, and cannot move: give its mount \"x-orch: {{data: follow}}\" to make it a volume, "
+                + $"or go on without its files with \"orch volume abandon {volume.Name}\"";
+        }
+
+        if (!volume.IsOnOlderNode(state))
+        {
+            return $"volume {volume.Name} is on node {node}, "
+                + "and moves only to an active node of release 0.11.0 or later that can take all its tasks";
+        }
+
+        var restore = volume.Policy.Backup is null ? "" : $"go on from a backup with \"orch volume restore {volume.Name}\", or ";
+        return $"volume {volume.Name} is on node {node}, whose release cannot move it: upgrade that node, or {restore}"
+            + $"give the data up with \"orch volume abandon {volume.Name}\"";
+    }
 
     /// <summary>The name is not repeated: it may be the password itself.</summary>
     internal static string? FindMissingSecret(ClusterState state, VolumeBackupPolicy policy) =>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.State.Users;
@@ -105,7 +106,7 @@ internal static class ImagePolicy
 
     private static bool IsForeign(DeployerScope scope, ImageReference image)
     {
-        if (HasOtherOwner(scope, image))
+        if (HasOtherOwner(scope, image) || (image.Domain == PathMounts.Registry && !scope.IsInApply))
             return true;
         if (IsPlainName(image))
         {

@@ -1,11 +1,14 @@
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Users;
 
-/// <summary>Decides which mounts a deployer's service may have: memory, and plain volumes with names of its stacks.</summary>
+/// <summary>
+/// Decides which mounts a deployer's service may have: memory, its stack's files, and plain volumes with names of its stacks.
+/// </summary>
 internal static class MountPolicy
 {
     /// <summary>The refusals, with null for each check that passed.</summary>
@@ -13,6 +16,7 @@ internal static class MountPolicy
         mount.Type switch
         {
             "tmpfs" => [],
+            PathMounts.FilesType when !scope.IsInApply => [], // a node mounts only those of the task's stack
             "volume" => [RefuseName(scope, service, mount), .. RefuseOptions(scope, after, mount.VolumeOptions ?? new())],
             "cluster" => [UserGrants.Refuse(scope.User, $"the cluster volume {mount.Source}", $"{UserGrants.Volume}:{mount.Source}")],
             "bind" or "" => RefuseBind(scope.User, mount),
@@ -58,6 +62,8 @@ internal static class MountPolicy
         {
             if (VolumeLabels.NamesSecret(name))
                 yield return ServicePolicy.RefuseUse(scope, after.SecretNamed(value));
+            else if (name == PathMounts.SourceLabel && !scope.IsInApply)
+                yield return RefuseBind(scope.User, new() { Source = value, ReadOnly = true }).FirstOrDefault();
             else if (name == StackSpec.NamespaceLabel ? !scope.User.HasStack(value) : IsReserved(scope, name))
                 yield return $"only an admin can give a volume the label {name}={value}";
         }
@@ -65,5 +71,8 @@ internal static class MountPolicy
 
     private static bool IsReserved(DeployerScope scope, string label) => label.StartsWith("com.docker.volume.", StringComparison.Ordinal)
         || (VolumeLabels.IsFailover(label) && scope.IsInApply)
-        || (label.StartsWith(VolumeLabels.Prefix, StringComparison.Ordinal) && !VolumeLabels.IsPolicy(label));
+        || (label.StartsWith(VolumeLabels.Prefix, StringComparison.Ordinal) && !VolumeLabels.IsPolicy(label) && !IsOfPath(scope, label));
+
+    private static bool IsOfPath(DeployerScope scope, string label) => !scope.IsInApply && label
+        is PathMounts.PathLabel or PathMounts.FilesLabel or PathMounts.NodeLabel or PathMounts.AnonymousLabel or PathMounts.PlacementLabel;
 }

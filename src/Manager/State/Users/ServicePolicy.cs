@@ -45,6 +45,7 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
         .. At($"{Container}.Secrets", Spec.Secrets.Select(used => RefuseUse(scope, after.FindPayload(used.SecretId)))),
         .. At($"{Container}.Configs", Spec.Configs.Select(used => RefuseUse(scope, after.FindPayload(used.ConfigId)))),
         .. At(Networks, service.Spec.TaskTemplate.Networks.Select(RefuseNetwork)),
+        .. At($"{Container}.Orch.NetworkOf", RefuseJoinedNetworks()),
         .. At("TaskTemplate.Placement.Constraints", UserConstraints.ListMissing(scope.User, service.Spec.TaskTemplate)
             .Select(missing => $"the tasks of user {scope.User.Name} need the constraint {missing}, which its next deploy adds")),
     ];
@@ -137,6 +138,11 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
 
         bool IsSame(OwnPort own) => own.Number == number && (own.IsKnownToApply || (!scope.IsInApply && own.Protocol == port.Protocol));
     }
+
+    /// <summary>The container gets the networks of the other service. A node looks for that service only in the task's stack.</summary>
+    private IEnumerable<string?> RefuseJoinedNetworks() => Spec.Orch?.NetworkOf is { } name && after.ServiceIndex.Named(name) is { } other
+        ? other.Spec.TaskTemplate.Networks.Select(RefuseNetwork)
+        : [];
 
     private string? RefuseDependency(ServiceDependency needed) =>
         (after.ServiceIndex.Named(needed.Service) is { } other ? scope.User.Owns(other.Spec.Labels) : scope.OwnsName(needed.Service))

@@ -68,7 +68,7 @@ internal static class SpecPropertyPolicy
         [typeof(LifecycleHook)] = $"Command User Privileged={UserGrants.Privileged} Dir Env",
         [typeof(ContainerExtension)] =
             $"Privileged={UserGrants.Privileged} Devices DeviceCgroupRules={UserGrants.Privileged} ShmSize IpcMode? PidMode? UTSMode? "
-            + "DeviceRequests "
+            + "DeviceRequests NetworkOf? "
             + $"CgroupnsMode? CpusetCpus CpuShares MemorySwap MemorySwappiness OomKillDisable={UserGrants.HostResources} Readiness",
         [typeof(Shared.Model.Engine.DeviceMapping)] = "PathOnHost? PathInContainer CgroupPermissions",
         [typeof(ResourceRequirements)] = "Limits Reservations",

@@ -68,7 +68,8 @@ internal static class VolumeTransferPlan
             var isOwned = copies.Count == 1
                 && source.Services.SelectMany(
                     s => s.Mounts.Where(m => named.Any(use => use.Mount.Source == m.Source)), (s, m) => (s.Spec.Mode, m))
-                    .All(user => VolumeMounts.FindBlocker(user.m, user.Mode) is null);
+                    .All(user => VolumeMounts.FindBlocker(user.m, new() { Mode = user.Mode }) is null
+                        && !VolumeMounts.IsOfSeveralSlots(user.m, user.Mode));
             foreach (var use in copies)
             {
                 var node = sides.Matches.GetValueOrDefault(use.Host.Id);

@@ -40,6 +40,8 @@ namespace Orchestrator.Shared.Model.Json;
     typeof(IReadOnlyList<string>), typeof(IReadOnlyList<Ulimit>), typeof(Dictionary<string, string>), typeof(string),
     typeof(IReadOnlyList<Users.ClusterUser>), typeof(Alerts.AlertOverview), typeof(Problems.ProblemOverview),
     typeof(Problems.ProblemRequest), typeof(Protocol.OneOffRequest), typeof(Protocol.OneOffOrder), typeof(Protocol.ForwardOrder),
+    typeof(Paths.StackMounts), typeof(Paths.PathQuery), typeof(Paths.PathReport), typeof(IReadOnlyList<Paths.PathReport>),
+    typeof(Paths.FileManifest), typeof(Paths.FileUpload), typeof(Paths.FileUploadReply),
     typeof(StackEnv), typeof(StackEnvChange), typeof(Users.UserRequest), typeof(Users.UserCredentials), typeof(RegistrySpec),
     typeof(RegistryStatus), typeof(RegistryNodeStatus), typeof(IReadOnlyList<RegistryNodeStatus>), typeof(RegistryRemoveReply),
     typeof(RegistryToken), typeof(RegistryTokenReply), typeof(IReadOnlyList<RegistryToken>), typeof(IReadOnlyList<RegistryTag>),

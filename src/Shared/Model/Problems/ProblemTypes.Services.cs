@@ -36,6 +36,14 @@ public static partial class ProblemTypes
     public static ProblemType TaskImageMissing { get; } =
         OfTasks("check the image's name and tag. If its registry needs a login, deploy with --with-registry-auth", "image");
 
+    public static ProblemType ServiceDataSplit { get; } = Add(new(
+        Warning, "the data of service {name} is split",
+        "the replicas of service {name} run on {count} nodes, and each node has its own volume {volume}")
+    {
+        Advice = "scale the service to one replica, bring the other nodes' files there with \"orch volume cp\", and scale it up again. "
+            + "If each node may have its own, give the volume \"data: local\"",
+    });
+
     public static ProblemType TaskRejected { get; } = OfTasks("the node cannot prepare the task", "file constraints");
 
     public static ProblemType TaskFailed { get; } = OfTasks("", "log restart", Logs);

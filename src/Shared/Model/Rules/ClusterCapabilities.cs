@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Model.Paths;
+
 namespace Orchestrator.Shared.Model.Rules;
 
 /// <summary>
@@ -18,6 +20,24 @@ public static partial class ClusterCapabilities
 
     /// <summary>In the order of their releases.</summary>
     public static IReadOnlyList<ClusterCapability> All => entries!;
+
+    /// <summary>The replicas of a service run on one node if they write one volume.</summary>
+    public static ClusterCapability SharedVolumes { get; } = Add(new("a volume that several replicas share", Release13, Managers)
+    {
+        StoredProperties = ["Service.SharesVolumes"],
+    });
+
+    /// <summary>An older node would neither mount the files of a version, nor fill a volume with them.</summary>
+    public static ClusterCapability StackPaths { get; } = Add(new("a path that travels with its stack", Release13, AllNodes)
+    {
+        IsUsedBy = spec => spec.TaskTemplate.ContainerSpec?.Mounts.Any(PathMounts.IsMadeByDeploy) ?? false,
+    });
+
+    public static ClusterCapability SharedNetworks { get; } = Add(new("a service in the network of another", Release13, AllNodes)
+    {
+        IsUsedBy = spec => Extension(spec).NetworkOf is not null,
+        StoredProperties = ["Orch.NetworkOf"],
+    });
 
     /// <summary>A node announces its shutdown, and its tasks and volumes leave before it does.</summary>
     public static ClusterCapability PlannedStops { get; } = Add(new("a planned stop of a node", Release12, Managers)

@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Model.Paths;
+
 namespace Orchestrator.Shared.Model.Rules;
 
 /// <summary>Tells a set of members, whose slots depend on each other, from a service whose tasks are interchangeable.</summary>
@@ -10,9 +12,11 @@ public static class MemberSets
     public static bool Includes(ServiceSpec spec) => !spec.Mode.IsJob && spec.TaskTemplate.ContainerSpec is { } container
         && (container.Orch?.Readiness is not null || KeptAddresses.AreStable(spec) || AreNamedBySlot(spec));
 
-    /// <summary>The number of its slot is in each member's hostname or storage.</summary>
+    /// <summary>
+    /// The number of its slot is in each member's hostname or storage. An anonymous volume has it without saying anything.
+    /// </summary>
     public static bool AreNamedBySlot(ServiceSpec spec) => spec.TaskTemplate.ContainerSpec is { } container
-        && (HasSlot(container.Hostname) || container.Mounts.Any(static m => HasSlot(m.Source)));
+        && (HasSlot(container.Hostname) || container.Mounts.Any(static m => HasSlot(m.Source) && !PathMounts.IsAnonymous(m)));
 
     private static bool HasSlot(string? template) => template?.Contains(".Task.Slot", StringComparison.Ordinal) == true;
 }

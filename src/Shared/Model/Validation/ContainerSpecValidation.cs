@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Shared.Model.Validation;
@@ -118,6 +119,9 @@ internal static class ContainerSpecValidation
                 break;
             case "volume":
                 VolumeMountValidation.Check(found, mount, where);
+                break;
+            case PathMounts.FilesType:
+                VolumeMountValidation.CheckFiles(found, mount, where);
                 break;
             case ClusterMounts.Type:
                 ClusterVolumeValidation.CheckMount(found, mount, where);

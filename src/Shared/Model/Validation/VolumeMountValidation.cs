@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Shared.Model.Validation;
@@ -18,9 +19,7 @@ internal static class VolumeMountValidation
         found.When(mount.TmpfsOptions is not null, where, $"the volume at '{mount.Target}' must not have tmpfs options");
         if (mount.VolumeOptions is not { } options)
             return;
-        found.When(
-            options.Subpath is { Length: > 0 } subpath && (subpath[0] == '/' || subpath.Split('/').Contains("..")), where,
-            $"subpath '{options.Subpath}' of the volume at '{mount.Target}' must be relative and stay inside the volume");
+        CheckContent(found, mount, where);
         if (VolumeDrivers.PluginOf(mount) is not null)
             return; // it checks its options itself
         foreach (var option in (options.DriverConfig?.Options ?? Empty.Map).Keys.Where(o => o is not ("type" or "device" or "o")))
@@ -31,7 +30,27 @@ internal static class VolumeMountValidation
         }
     }
 
+    internal static void CheckFiles(ProblemCollector found, Mount mount, string where)
+    {
+        found.When(!mount.ReadOnly, where, $"the files at '{mount.Target}' must be read-only");
+        found.When(
+            mount.Source is null || PathMounts.Label(mount, PathMounts.PathLabel) is null, where,
+            $"only \"orch stack deploy\" makes a mount of type {PathMounts.FilesType}, such as that at '{mount.Target}'");
+        CheckContent(found, mount, where);
+    }
+
     internal static bool IsName(string name) =>
         name.Length is > 1 and <= 255 && char.IsAsciiLetterOrDigit(name[0])
             && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '.' or '-');
+
+    private static void CheckContent(ProblemCollector found, Mount mount, string where)
+    {
+        var subpath = mount.VolumeOptions?.Subpath ?? "";
+        found.When(
+            subpath.StartsWith('/') || subpath.Split('/').Contains(".."), where,
+            $"subpath '{subpath}' of the volume at '{mount.Target}' must be relative and stay inside the volume");
+        found.When(
+            PathMounts.ImageOf(mount) is { } image && !PathMounts.IsImageName(image), where,
+            $"the files at '{mount.Target}' must be an image that \"orch stack deploy\" has made");
+    }
 }

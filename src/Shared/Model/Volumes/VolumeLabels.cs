@@ -27,6 +27,8 @@ public static class VolumeLabels
 
     public static bool NamesService(string label) => label is BackupPrefix + "before.service" or BackupPrefix + "dump.service";
 
+    public static bool NamesCommand(string label) => label.Split('.') is ["orch", "backup", "before" or "dump", ..];
+
     public static bool NamesSecret(string label) => Find(label) is { NamesSecret: true };
 
     /// <summary>An invalid label counts as absent: the validation of a spec refuses it.</summary>

@@ -41,28 +41,34 @@ public static class VolumeMounts
     public static string Key(string service, Mount mount) =>
         IsTemplateWith(mount.Source, ".Service") ? $"{service}/{mount.Source}" : mount.Source ?? "";
 
-    /// <summary>Whether a slot of a service in this mode can own the volume. Readers of other services then need not.</summary>
-    public static bool CanOwn(Mount mount, ServiceMode mode) => FindBlocker(mount, mode) is null && (!mount.ReadOnly || NeedsOwner(mount));
+    /// <summary>Whether the slots of the service can own the volume. Readers of other services then need not.</summary>
+    public static bool CanOwn(Mount mount, ServiceSpec spec) => FindBlocker(mount, spec) is null && (!mount.ReadOnly || NeedsOwner(mount));
 
     /// <summary>The reason why the mount cannot have its settings; null if it can.</summary>
     /// <param name="hasOwner">Whether some mount of the volume <see cref="CanOwn"/> it.</param>
-    public static string? RefuseSettings(Mount mount, ServiceMode mode, Func<bool> hasOwner) =>
-        NeedsOwner(mount) && FindBlocker(mount, mode) is { } blocker && !(mount.ReadOnly && IsOwnable(mount) && hasOwner())
+    public static string? RefuseSettings(Mount mount, ServiceSpec spec, Func<bool> hasOwner) =>
+        NeedsOwner(mount) && FindBlocker(mount, spec) is { } blocker && !(mount.ReadOnly && IsOwnable(mount) && hasOwner())
             ? blocker
             : null;
 
-    /// <summary>The reason why the mount's volume cannot belong to a slot, with what to do; null if it can.</summary>
-    public static string? FindBlocker(Mount mount, ServiceMode mode)
+    /// <summary>The reason why the mount's volume cannot belong to the service's slots, with what to do; null if it can.</summary>
+    public static string? FindBlocker(Mount mount, ServiceSpec spec)
     {
         if (FindBlocker(mount) is { } blocker)
             return blocker;
-        if (mode.IsGlobal)
+        if (spec.Mode.IsGlobal)
             return "a global service has a volume of its own on each node";
-        if (Render(mount.Source!, new("id"), "name", 1) is null)
+        if (!HasFixedName(mount))
             return "its name must depend on nothing but {{.Service.Name}}, {{.Service.ID}} and {{.Task.Slot}}";
-        var slots = mode.ReplicatedJob is { } job ? job.TotalCompletions ?? job.MaxConcurrent : mode.Replicated?.Replicas;
-        return slots > 1 && !IsPerSlot(mount) ? "several replicas mount it: run one, or put {{.Task.Slot}} into the volume's name" : null;
+        return IsOfSeveralSlots(mount, spec.Mode) && ReplicaSharing.FindSpreadSetting(spec, mount) is { } setting
+            ? $"several replicas mount it, and with {setting} each node has its own: remove that setting, or run one replica"
+            : null;
     }
+
+    /// <summary>Whether every task of a slot gets the same name.</summary>
+    public static bool HasFixedName(Mount mount) => Render(mount.Source!, new("id"), "name", 1) is not null;
+
+    public static bool IsOfSeveralSlots(Mount mount, ServiceMode mode) => ReplicaSharing.HasSeveralSlots(mode) && !IsPerSlot(mount);
 
     /// <summary>
     /// Fills in a template for a slot. Null if it fails, or depends on the task, its node or the service's labels: two samples then differ.

@@ -23,16 +23,8 @@ internal sealed class ContainerTaskExecutor(
 {
     private const int CannotStart = 126;
 
-    // The IDs of the cluster's networks that this node needs; null until the manager has sent them.
-    private volatile HashSet<string>? requiredNetworks;
-
     /// <summary>The ports on which each service's last task on this host listened.</summary>
     private readonly ConcurrentDictionary<ServiceId, ImmutableHashSet<ContainerPort>> listened = new();
-
-    /// <summary>
-    /// Networks that could not be created. They are tried again when a task needs them, because the cause may be gone by then.
-    /// </summary>
-    private readonly ConcurrentDictionary<string, Shared.Model.Network> missing = new(StringComparer.Ordinal);
 
     private readonly TaskCompletionSource payloadsKnown = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly OverlayConverter overlay = new();
@@ -44,6 +36,8 @@ internal sealed class ContainerTaskExecutor(
 
     /// <summary>Gives a network the settings of this host's configuration-only network.</summary>
     internal Func<Shared.Model.Network, HostNetwork> Configure { get; init; } = NetworkTables.From;
+
+    private RequiredNetworks Required => LazyInitializer.EnsureInitialized(ref field, () => new(networks, Configure, log));
 
     public void UsePayloads(NodePayloads now)
     {
@@ -62,23 +56,9 @@ internal sealed class ContainerTaskExecutor(
 
     public Task ApplyOverlayAsync(OverlayTable table, CancellationToken stop) => networks.ApplyTunnelsAsync(overlay.Convert(table), stop);
 
-    public async Task EnsureNetworksAsync(IReadOnlyList<Shared.Model.Network> all, CancellationToken stop)
-    {
-        requiredNetworks = [.. all.Select(n => n.Id.Value)];
-        missing.Clear();
-        foreach (var network in all)
-        {
-            try
-            {
-                await EnsureNetworkAsync(network, stop);
-            }
-            catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
-            {
-                missing[network.Id.Value] = network; // tried again for each task on it; the other networks are still created
-                log.NetworkFailed(network.Name, e.Message);
-            }
-        }
-    }
+    public Task EnsureNetworksAsync(IReadOnlyList<Shared.Model.Network> all, CancellationToken stop) => Required.EnsureAsync(all, stop);
+
+    public Task PruneNetworksAsync(CancellationToken stop) => Required.PruneAsync(stop);
 
     public async Task ApplyEndpointsAsync(EndpointTable table, CancellationToken stop)
     {
@@ -123,16 +103,19 @@ internal sealed class ContainerTaskExecutor(
             containers.Claims.ReleaseContainer(task.Task.Id);
     }
 
-    public async Task PrepareAsync(TaskAssignment task, CancellationToken stop)
+    public Task PrepareAsync(TaskAssignment task, CancellationToken stop) =>
+        containers.TryFind(TaskContainerPlan.NameOf(task.Task)) is null ? CreateAsync(task, RequestOf(task), stop) : Task.CompletedTask;
+
+    private ContainerCreateRequest RequestOf(TaskAssignment task) =>
+        ClusterMountPlan.Resolve(TaskContainerPlan.Build(task, NodeHostname), task.Task, ClusterVolumes?.All);
+
+    private async Task CreateAsync(TaskAssignment task, ContainerCreateRequest request, CancellationToken stop)
     {
         var name = TaskContainerPlan.NameOf(task.Task);
-        if (containers.TryFind(name) is not null)
-            return;
-        var request = ClusterMountPlan.Resolve(TaskContainerPlan.Build(task, NodeHostname), task.Task, ClusterVolumes?.All);
         var files = await FilesAsync(task, stop);
         try
         {
-            await CreateMissingNetworksAsync(task.Task, stop);
+            await Required.CreateMissingAsync(task.Task, stop);
             await containers.CreateAsync(request, name, files, stop);
 
             // The slot's old task is stopped on the report that this one is prepared.
@@ -146,40 +129,19 @@ internal sealed class ContainerTaskExecutor(
         }
     }
 
-    private async Task EnsureNetworkAsync(Shared.Model.Network network, CancellationToken stop)
-    {
-        if (network.ConfigFrom is null)
-            await networks.EnsureNetworkAsync(NetworkTables.From(network), stop);
-        else if (!(await networks.ListNetworksAsync(stop)).Any(existing => existing.Id == network.Id.Value))
-            await networks.EnsureNetworkAsync(Configure(network), stop);
-    }
-
-    private async Task CreateMissingNetworksAsync(ServiceTask task, CancellationToken stop)
-    {
-        foreach (var id in task.NetworksAttachments.Select(TaskContainerPlan.IdOf))
-        {
-            if (!missing.TryGetValue(id, out var network))
-                continue;
-            try
-            {
-                await EnsureNetworkAsync(network, stop);
-                missing.TryRemove(id, out _);
-            }
-            catch (Exception e) when (!stop.IsCancellationRequested && !LoopWork.EndsProcess(e))
-            {
-                // A network that could not get further subnets keeps working with those that it has.
-                if (!(await networks.ListNetworksAsync(stop)).Any(n => n.Id == id))
-                    throw new TaskFailedException(
-                        e is NetworkException ? e.Message : $"network {network.Name} cannot be created on this node: {e.Message}", e);
-            }
-        }
-    }
-
     public async Task<TaskStart> StartAsync(TaskAssignment task, CancellationToken stop)
     {
         var found = containers.TryFind(TaskContainerPlan.NameOf(task.Task))
             ?? throw new TaskFailedException("starting container failed: its container was removed");
         var earlier = found.State.Status != ContainerStatus.Created;
+        if (!earlier && task.Task.Spec.ContainerSpec?.Orch?.NetworkOf is { } service)
+        {
+            var joining = JoinedNetwork.Join(RequestOf(task), service, containers.Snapshots());
+            await RemoveAsync(found.Id, stop);
+            await CreateAsync(task, joining, stop);
+            found = containers.TryFind(found.Container.Name) ?? found;
+        }
+
         if (!earlier)
         {
             await RestoreFilesAsync(task, stop);
@@ -229,8 +191,9 @@ internal sealed class ContainerTaskExecutor(
         var name = TaskContainerPlan.NameOf(task.Task);
         try
         {
-            var id = containers.TryFind(name)?.Id ?? throw new ContainerNotFoundException(name);
-            await containers.WaitAsync(id, WaitCondition.NotRunning, stop);
+            var running = containers.TryFind(name) ?? throw new ContainerNotFoundException(name);
+            var id = running.Id;
+            await JoinedNetwork.WaitAsync(containers, running, stop);
 
             // Report the end only after the container has released its address: the manager assigns the address to the next task at once.
             await containers.SettledAsync(id, stop);
@@ -351,25 +314,6 @@ internal sealed class ContainerTaskExecutor(
         var strays = containers.Snapshots()
             .Where(c => c.Container.Config.Labels.TryGetValue(TaskLabels.TaskId, out var id) && !known.Contains(new TaskId(id)));
         await Task.WhenAll(strays.Select(s => RemoveAsync(s.Id, stop))); // a container that cannot be removed does not stop the others
-    }
-
-    public async Task PruneNetworksAsync(CancellationToken stop)
-    {
-        if (requiredNetworks is not { } keep)
-            return;
-        foreach (var network in await networks.ListNetworksAsync(stop))
-        {
-            if (!network.IsOfCluster || keep.Contains(network.Id))
-                continue;
-            try
-            {
-                await networks.RemoveNetworkAsync(network.Id, stop);
-            }
-            catch (NetworkException)
-            {
-                // A container is still attached. This is tried again when the next task is removed.
-            }
-        }
     }
 
     /// <summary>After a daemon's start, waits for the manager: secrets and configs are not stored on disk.</summary>

@@ -3,6 +3,7 @@ using System.Text;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Engine.Containers;
@@ -82,7 +83,7 @@ internal static class TaskContainerPlan
             ],
             StringComparer.Ordinal),
         LogConfig = task.Spec.LogDriver is { } driver ? new LogConfig { Type = driver.Name, Config = driver.Options } : null,
-        Mounts = [.. spec.Mounts.Select(m => Mount(m, expand))],
+        Mounts = [.. spec.Mounts.Where(m => !PathMounts.IsPlacement(m)).Select(m => Mount(m, expand))],
         DeviceRequests = AssignedDevices(task),
         CapAdd = spec.CapabilityAdd,
         CapDrop = spec.CapabilityDrop,

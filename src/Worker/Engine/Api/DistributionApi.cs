@@ -15,6 +15,7 @@ internal sealed class DistributionApi(EngineDependencies parts)
         router.Map("GET", "/images/search", Permission.Admin, SearchAsync);
         router.MapCancellable("POST", "/images/{name*}/push", Permission.Build, PushAsync);
         router.Map("GET", "/distribution/{name*}/json", Permission.Build, DistributionAsync);
+        router.Map("GET", "/orch/images/{name*}/volumes", Permission.Build, ListVolumesAsync);
         router.Map("GET", "/orch/manifests/{name*}", Permission.Admin,
             async r => await r.ReplyAsync(
                 await parts.Images.Registries.DescribeManifestAsync(r.Argument("name"), r.RegistryCredentials(), r.Stop)));
@@ -93,6 +94,13 @@ internal sealed class DistributionApi(EngineDependencies parts)
     {
         await parts.Images.Registries.LogInAsync(await request.BodyAsync<RegistryAuth>(), request.Stop);
         await request.ReplyAsync(new RegistryLoginReply { Status = "Login Succeeded" });
+    }
+
+    private async Task ListVolumesAsync(ApiRequest request)
+    {
+        var name = request.Argument("name");
+        ApiUser.Demand(request.Deployer?.RefuseImageUse(name));
+        await request.ReplyAsync(await parts.Images.Registries.ListVolumesAsync(name, request.RegistryCredentials(), request.Stop));
     }
 
     private async Task DistributionAsync(ApiRequest request)

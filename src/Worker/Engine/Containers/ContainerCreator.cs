@@ -3,8 +3,10 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Worker.Engine.Containers.Paths;
 using Orchestrator.Worker.Engine.Containers.Payloads;
 using Orchestrator.Worker.Engine.Containers.Plan;
+using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Volumes;
 
 namespace Orchestrator.Worker.Engine.Containers;
@@ -33,6 +35,8 @@ internal sealed class ContainerCreator(ContainerServices services, ContainerInde
         var host = services.CurrentDefaults().Fill(request.HostConfig ?? new HostConfig());
         host = defaults.FillModes(LogPlan.Fill(host, services.Facts.DefaultLog));
         var config = ImageDefaults.Merge(request, image.Config) with { StopTimeout = request.StopTimeout ?? defaults.StopTimeout };
+        var sent = await FileMounts.ResolveAsync(services.FileImages, host.Mounts, config, stop);
+        host = host with { Mounts = sent.Mounts };
         var problems = new List<Problem>();
         RequestCheck.Check(config, host, services.Facts, problems);
         CapabilityPlan.Build(host.CapAdd, host.CapDrop, problems);
@@ -83,7 +87,7 @@ internal sealed class ContainerCreator(ContainerServices services, ContainerInde
             MemoryFiles = files.Files.IsEmpty ? null : files.Targets,
             Volumes = VolumePlan.Build(mounts, config.Volumes.Keys, inherited, VolumeStore.GenerateName, services.Volumes.MountpointOf),
         };
-        await MakeAsync(container, stop);
+        await MakeAsync(container, sent.ImageIds, stop);
         return (container, warnings);
     }
 
@@ -97,13 +101,15 @@ internal sealed class ContainerCreator(ContainerServices services, ContainerInde
     /// <summary>
     /// Claims the image, and makes the container's directory, record and volumes. After a failure nothing of them is left.
     /// </summary>
-    private async Task MakeAsync(StoredContainer container, CancellationToken stop)
+    private async Task MakeAsync(StoredContainer container, IReadOnlyList<string> fileImages, CancellationToken stop)
     {
         var directory = new ContainerDirectory(services.Root, container.Id);
         try
         {
             // Claim the image now, so that it cannot be removed before the container starts.
             var layers = await services.Images.AcquireLayersAsync(container.ImageId, container.Id, stop);
+            for (var number = 0; number < fileImages.Count; number++)
+                await services.Images.AcquireLayersAsync(fileImages[number], IImageLayers.FurtherHolder(container.Id, number), stop);
             directory.Create();
             DockerLayerIds.Write(directory, container.Id);
             DockerEnvFile.Put(directory.Upper, layers.LowerDirs, container.Remap);

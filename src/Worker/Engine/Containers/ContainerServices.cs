@@ -7,6 +7,7 @@ using Orchestrator.Worker.Engine.Containers.Logs.Archive;
 using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Engine.Events;
 using Orchestrator.Worker.Images;
+using Orchestrator.Worker.Images.Paths;
 using Orchestrator.Worker.Network.Host;
 using Orchestrator.Worker.Volumes;
 
@@ -20,6 +21,13 @@ public sealed record ContainerServices
     public required IClusterNetworks Cluster { get; init; }
     public required IImageLayers Images { get; init; }
     public required VolumeStore Volumes { get; init; }
+
+    /// <summary>Null: containers cannot have the files of a stack.</summary>
+    public FileImages? FileImages { get; init; }
+
+    /// <summary>Lists the host's containers.</summary>
+    public Func<IEnumerable<ContainerSnapshot>> ListContainers { get; init; } = () => [];
+
     public required EngineEvents Events { get; init; }
     public required HostFacts Facts { get; init; }
 

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Worker.Engine.Containers.Paths;
 using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Volumes;
 
@@ -11,6 +12,9 @@ namespace Orchestrator.Worker.Engine.Containers;
 /// <summary>A container's use of volumes: it is their user while it exists, and they are mounted while it runs.</summary>
 internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
 {
+    /// <summary>Null if the owner starts no container.</summary>
+    internal FolderVolumes? Folders { get; init; }
+
     /// <summary>
     /// Creates missing volumes, registers the container as a user of all, and copies image content into empty ones. Repeating it does no
     /// harm.
@@ -51,6 +55,7 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
                         mount.Name, container.Id, new VolumeUse(mount.Destination, mount.ReadOnly), mount.NoCopy
                             ? null
                             : Fill(mount, layers));
+                    await (Folders?.PrepareAsync(container, mount, layers) ?? Task.CompletedTask);
                     if (mount.Subpath is not null)
                     {
                         source = store.Pin(mount.Name, source, mount.Subpath, container.Id, pins.Count);

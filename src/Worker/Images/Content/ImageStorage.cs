@@ -172,7 +172,8 @@ internal sealed class ImageStorage(
 
     /// <summary>The holders (container ids) that use an image.</summary>
     internal ImmutableArray<string> HoldersOf(string imageId) =>
-        [.. Holders.All.Where(h => h.ImageId == imageId).Select(h => h.HolderId).Order(StringComparer.Ordinal)];
+        [.. Holders.All.Where(h => h.ImageId == imageId).Select(h => h.HolderId.Split('+')[0]).Distinct(StringComparer.Ordinal)
+            .Order(StringComparer.Ordinal)];
 
     /// <summary>Deletes the layers and blobs that nothing uses. Returns the size of the blobs.</summary>
     internal long Collect()

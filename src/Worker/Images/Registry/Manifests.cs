@@ -2,6 +2,7 @@ using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Json;
 using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images.Registry;
@@ -72,14 +73,17 @@ internal sealed class Manifests(RegistrySession session, ImageReference name)
     }
 
     /// <summary>Reads the platform of a manifest in its image's config.</summary>
-    internal async Task<OciPlatform> PlatformAsync(RemoteManifest manifest, CancellationToken stop)
+    internal Task<OciPlatform> PlatformAsync(RemoteManifest manifest, CancellationToken stop) =>
+        ConfigAsync(manifest, OciContentJson.OciPlatform, stop);
+
+    internal async Task<T> ConfigAsync<T>(RemoteManifest manifest, JsonType<T> type, CancellationToken stop) where T : class
     {
         var what = $"the config of {name.Familiar}";
         var config = RegistryResponseReader.Parse(manifest.Bytes, $"the manifest of {name.Familiar}",
             OciContentJson.OciManifest).Config.Digest;
         using var response = await session.SendAsync(HttpMethod.Get, $"v2/{name.Path}/blobs/{config}", null, stop);
         await session.CheckAsync(response, what, stop);
-        return RegistryResponseReader.Parse(await session.BytesAsync(response, what, stop), what, OciContentJson.OciPlatform);
+        return RegistryResponseReader.Parse(await session.BytesAsync(response, what, stop), what, type);
     }
 
     /// <summary>Uploads a manifest, whose content the registry must have.</summary>

@@ -211,6 +211,19 @@ internal sealed class Registries(ImageStorage content, RegistryClientSettings at
         }, stop);
     }
 
+    /// <summary>The paths that an image declares as volumes. The registry is asked only for an image that this host lacks.</summary>
+    internal async Task<IReadOnlyList<string>> ListVolumesAsync(string reference, RegistryAuth credentials, CancellationToken stop)
+    {
+        var name = ImageReference.Parse(reference);
+        var document = content.Find(reference)?.Here.Document ?? await ForPull(name, credentials).RunAsync(async session =>
+        {
+            var manifests = new Manifests(session, name);
+            var own = await manifests.ForAsync(Platforms.Host, await manifests.HeadAsync(stop), stop);
+            return await manifests.ConfigAsync(own, ImageJson.ImageDocument, stop);
+        }, stop);
+        return [.. document.Config?.Volumes?.Keys ?? []];
+    }
+
     /// <summary>Asks whether a name with a digest can be pulled, from one of the managers or else from its registry.</summary>
     /// <exception cref="ImageException">It cannot.</exception>
     internal Task DemandAvailableAsync(ImageReference name, ImmutableArray<RegistryEndpoint> managers, CancellationToken stop)

@@ -19,7 +19,7 @@ internal sealed class LayerStore(string root, Pins pins)
     private const string TemporaryPrefix = "tmp-";
 
     private readonly Lock gate = new();
-    private readonly Lock restoring = new();
+    private readonly Lock deriving = new();
     private readonly Dictionary<string, Task> unpacking = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, long> sizes = new(StringComparer.Ordinal);
     private int next;
@@ -121,37 +121,53 @@ internal sealed class LayerStore(string root, Pins pins)
             FileTree.Delete(path);
     }
 
-    /// <summary>
-    /// The layer of <see cref="ImplicitDirectories"/> for an image; null: it needs none. It is made once and stored in the top layer's
-    /// folder, with which it is deleted.
-    /// </summary>
+    /// <summary>A folder that is made once from an image's layers. It is stored in the top layer's folder, and deleted with that.</summary>
+    /// <param name="diffIds">Bottom layer first.</param>
+    /// <param name="make">Fills an empty folder.</param>
+    internal string Derive(IEnumerable<string> diffIds, string kind, Action<string> make) =>
+        DeriveFrom([.. diffIds.Reverse().Select(DiffOf)], $"-{kind}", make);
+
+    /// <summary>The layer of <see cref="ImplicitDirectories"/> for an image; null: it needs none.</summary>
     private string? Restoring(ImmutableArray<string> diffs)
     {
-        var restoringPath = $"{diffs[0]}-{Convert.ToHexStringLower(SHA256.HashData(FileNames.Bytes(string.Join(':', diffs))), 0, 16)}";
-        if (!Directory.Exists(restoringPath))
+        var restoringPath = DeriveFrom(diffs, "", into =>
         {
-            lock (restoring)
-            {
-                if (!Directory.Exists(restoringPath))
-                    MakeRestoring(diffs, restoringPath);
-            }
-        }
-
+            using var unpacker = new LayerUnpacker(into, WhiteoutMode.Keep);
+            ImplicitDirectories.Restoring(diffs).ForEach(entry => unpacker.Apply(entry, Stream.Null));
+            unpacker.Finish();
+        });
         return FileTree.Names(restoringPath).Count > 0 ? restoringPath : null;
     }
 
-    private void MakeRestoring(ImmutableArray<string> diffs, string restoringPath)
+    private string DeriveFrom(ImmutableArray<string> diffs, string suffix, Action<string> make)
     {
-        var entries = ImplicitDirectories.Restoring(diffs);
-        var temporary = Directory.CreateDirectory(Temporary()).FullName;
-        using (var unpacker = new LayerUnpacker(temporary, WhiteoutMode.Keep))
+        var path = $"{diffs[0]}-{Convert.ToHexStringLower(SHA256.HashData(FileNames.Bytes(string.Join(':', diffs))), 0, 16)}{suffix}";
+        if (Directory.Exists(path))
+            return path;
+        lock (deriving)
         {
-            entries.ForEach(entry => unpacker.Apply(entry, Stream.Null));
-            unpacker.Finish();
+            if (!Directory.Exists(path))
+                Make(path, make);
         }
-        if (entries.Count > 0)
-            FileOps.SyncFileSystem(temporary);
-        Directory.Move(temporary, restoringPath);
+
+        return path;
+    }
+
+    private void Make(string path, Action<string> make)
+    {
+        var temporary = Directory.CreateDirectory(Temporary()).FullName;
+        try
+        {
+            make(temporary);
+            if (FileTree.Names(temporary).Count > 0)
+                FileOps.SyncFileSystem(temporary);
+            Directory.Move(temporary, path);
+        }
+        finally
+        {
+            if (Directory.Exists(temporary))
+                FileTree.Delete(temporary);
+        }
     }
 
     private void Unpack(string diffId, Func<Stream> openBlob)

@@ -143,7 +143,7 @@ public sealed class TerminalOutputTests
     }
 
     [Fact]
-    public async Task A_deploy_warns_of_a_relative_bind_mount_that_does_not_exist()
+    public async Task A_deploy_to_an_older_cluster_warns_of_a_relative_bind_mount_that_does_not_exist()
     {
         await using var engine = (await StartAsync()).On("PUT /orch/stacks/shop", """{"Changes":[]}""");
         var ran = await Run.OrchAsync(
@@ -151,7 +151,7 @@ public sealed class TerminalOutputTests
             "services: {web: {image: web, volumes: ['./not-there:/a', './lib:/b', '/elsewhere:/c']}}");
         Assert.Equal(0, ran.Code);
         Assert.StartsWith(
-            "WARNING: service web mounts /usr/not-there, which does not exist on this host. The source of a bind mount is a path",
+            "WARNING: service web mounts /usr/not-there, which does not exist on this host. Sending it needs orch 0.13.0",
             Assert.Single(ran.Error.Split('\n', StringSplitOptions.RemoveEmptyEntries)), StringComparison.Ordinal);
     }
 

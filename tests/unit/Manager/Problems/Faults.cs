@@ -86,6 +86,15 @@ internal static class Faults
             scene.RunFor(300);
             return () => scene.Register(1);
         }),
+        ["replicas that have a volume on each node"] = new(["ServiceDataSplit web"], null, scene =>
+        {
+            // As a release before 0.13.0 created it.
+            var spec = Scheduling.VolumeAffinityTests.WithMount(Scene.Spec("web", 2), new() { Type = "volume", Source = "d", Target = "/d" });
+            scene.Do(new CreateService(Web, Scene.Spec("web", 0)) { At = scene.Scene.Now });
+            scene.Scene.Update(Web, _ => spec);
+            scene.Obey(15);
+            return () => scene.Update(Web, old => old with { Mode = Scene.Spec("web").Mode });
+        }),
         ["a failing backup"] = new(["BackupFailed data"], null, scene =>
         {
             Deploy(scene, "orch.backup.to=/backups,orch.backup.password=password");

@@ -29,7 +29,7 @@ internal static class AttachmentParser
     /// </summary>
     internal static string? Mode(MapReader body, ContainerSpec container)
     {
-        if (body.Take("network_mode") is not { } node)
+        if (body.Take("network_mode") is not { } node || JoinedNetworkParser.IsJoining(node))
             return null;
         if (node is ScalarNode { Text: "host" or "none" } mode && body.Take("networks") is null && body.Take("ports") is null
             && !container.Sysctls.Keys.Any(name => name.StartsWith("net.", StringComparison.Ordinal)))

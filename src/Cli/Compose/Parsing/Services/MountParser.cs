@@ -1,6 +1,5 @@
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Compose.Values;
-using Orchestrator.Cli.Local;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Formats;
@@ -35,7 +34,7 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
     }
 
     /// <summary>
-    /// <c>SOURCE:TARGET[:OPTION,…]</c>. A source that begins with '.', '/' or '~' is a path of the host; any other is the name of a volume.
+    /// <c>SOURCE:TARGET[:OPTION,…]</c>. A source that begins with '.', '/' or '~' is a path of the host; any other is a volume's name.
     /// </summary>
     private Mount? Short(ScalarNode node)
     {
@@ -55,7 +54,7 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
             return Fail(node.At, $"{subject}: '{target}' is not an absolute path of the container");
         var isPath = source is ['.' or '/' or '~', ..];
         var mount = isPath
-            ? new Mount { Type = "bind", Source = ServerPaths.Resolve(source, context.Absolute), Target = target }
+            ? new Mount { Type = "bind", Source = ShortSource(node, source), Target = target }
             : new Mount { Type = "volume", Source = source, Target = target };
         foreach (var option in parts.Length == 3 ? parts[2].Split(',') : [])
         {
@@ -67,6 +66,9 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
         }
         return isPath ? mount : Named(node.At, source, mount);
     }
+
+    private string ShortSource(ScalarNode node, string source) =>
+        context.Paths.AddBind(source, node.WasRelative, new(node.At) { MayCreate = true });
 
     private static Mount? BindWith(Mount mount, string option) => option switch
     {
@@ -97,6 +99,7 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
         var bind = map.Map("bind") is { } b ? Bind(b) : null;
         var tmpfs = map.Map("tmpfs") is { } t ? Tmpfs(t) : null;
         var volume = map.Map("volume") is { } v ? Volume(v) : null;
+        var path = new ComposePath(map.At) { Settings = VolumeExtensionParser.Read(map), MayCreate = bind is { CreateMountpoint: true } };
         map.Refuse("image", "does not work yet: an image cannot be mounted");
         map.Close();
         if (type is null || map.IsRefused("source", "src", "target", "dst", "destination"))
@@ -111,7 +114,13 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
                 context.Problems.Add(map.At, $"{subject} is of type {type}, so the key '{key}' has no effect");
         }
 
+        if ((type, source) is ("volume", null))
+            context.Paths.Add($"{body.Subject}:{target}", path);
+        else if (type != "bind" && path.Settings.Count > 0)
+            context.Problems.Add(map.At, $"{subject}: only a bind mount or an anonymous volume has an x-orch here; a named one has it in 'volumes'");
+
         var mount = new Mount { Type = type, Target = target, ReadOnly = readOnly };
+        var isRelative = source is [not '/', ..] || (map.Take("source") ?? map.Take("src")) is ScalarNode { WasRelative: true };
         return (type, source) switch
         {
             ("volume", null) => mount with { VolumeOptions = volume },
@@ -122,7 +131,7 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
             ("tmpfs", null) => mount with { TmpfsOptions = tmpfs },
             ("tmpfs", _) => Fail(map.At, $"{subject}: a tmpfs has no 'source'"),
             (_, null) => Fail(map.At, $"{subject} needs a 'source', a path of the host"),
-            _ => mount with { Source = ServerPaths.Resolve(source, context.Absolute), BindOptions = bind },
+            _ => mount with { Source = context.Paths.AddBind(source, isRelative, path), BindOptions = bind },
         };
     }
 

@@ -38,7 +38,7 @@ internal sealed class ServiceParser(ParserContext context, HashSet<string> decla
             Logging = Logging(body),
             DependsOn = DependencyParser.Read(body),
         };
-        service = ExtensionParser.ReadService(body, service);
+        service = ExtensionParser.ReadService(body, JoinedNetworkParser.Read(body, service));
         body.Close();
         return service;
     }

@@ -1,0 +1,83 @@
+using System.Security.Cryptography;
+using System.Text;
+using Orchestrator.Cli.Compose;
+using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Cli.Compose.Parsing;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Cli.Commands.Stacks.Mounts;
+
+/// <summary>The inputs that all plans for the mounts of one deploy share, and the messages that they leave for the user.</summary>
+internal sealed class MountContext(string stack, ComposeFile file, StackMounts deployed)
+{
+    private const int MaxSlugLength = 60;
+
+    internal string Stack => stack;
+
+    internal ComposeFile File => file;
+
+    internal StackMounts Deployed => deployed;
+
+    /// <summary>Each says what a path or a service has become.</summary>
+    internal List<string> Lines { get; } = [];
+
+    internal List<string> Warnings { get; } = [];
+
+    /// <summary>Each refuses the deploy.</summary>
+    internal List<string> Problems { get; } = [];
+
+    /// <summary>The mounts of the deployed services, and then the volumes that outlast them.</summary>
+    internal IEnumerable<Mount> KnownMounts => deployed.Services.SelectMany(service => service.Mounts).Concat(deployed.Volumes);
+
+    internal static IReadOnlyList<Mount> MountsOf(ServiceSpec service) => service.TaskTemplate.ContainerSpec?.Mounts ?? [];
+
+    internal static ServiceSpec WithMounts(ServiceSpec service, IEnumerable<Mount> mounts) => service with
+    {
+        TaskTemplate = service.TaskTemplate with { ContainerSpec = service.TaskTemplate.ContainerSpec! with { Mounts = [.. mounts] } },
+    };
+
+    /// <summary>An autoscaled service has to be free to start anywhere.</summary>
+    internal static bool IsAutoscaled(ServiceSpec service) => AutoscaleOptions.Effective(service)?.Max > 1;
+
+    internal static bool CanStayOnOneNode(ServiceSpec service) => ReplicaSharing.FitsOneNode(service) && !IsAutoscaled(service);
+
+    /// <summary>A path as a part of a volume's name: <c>./data/db</c> gives <c>data-db</c>.</summary>
+    internal static string Slug(string path)
+    {
+        var words = path.Split('/').Select(part => part switch { "~" => "home", ".." => "parent", _ => part.Trim('.') })
+            .Select(part => string.Concat(part.Select(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' ? letter : '-')));
+        var slug = string.Join('-', words.Where(word => word.Length > 0));
+        return slug.Length == 0 ? "project" : slug[Math.Max(0, slug.Length - MaxSlugLength)..];
+    }
+
+    /// <summary>Tells apart the names of two paths with the same <see cref="Slug"/>.</summary>
+    internal static string Suffix(string path) => "-" + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(path)), 0, 3);
+
+    /// <summary>Null if the service is new.</summary>
+    internal ServiceMounts? FindDeployed(ServiceSpec service) => deployed.Services.FirstOrDefault(known => known.Name == service.Name);
+
+    /// <summary>The service's key in the file.</summary>
+    internal string KeyOf(ServiceSpec service) => service.Name[(stack.Length + 1)..];
+
+    /// <summary>A volume of the stack. A label without a value is left out.</summary>
+    internal Mount Volume(string name, string target, params IEnumerable<(string Name, string? Value)> labels)
+    {
+        var given = labels.Where(label => label.Value is not null).ToDictionary(label => label.Name, label => label.Value!);
+        return new() { Type = "volume", Source = name, Target = target, VolumeOptions = new() { Labels = StackConversion.Labelled(given, stack) } };
+    }
+
+    /// <summary>The mount of a volume that keeps its users on one node. It is read-only, so it changes no order of an update.</summary>
+    internal Mount Placement(string name, string kind, string? path = null, string? node = null) => Volume(
+        name, $"/.orch/{name}",
+        (VolumeLabels.Data, "follow"), (PathMounts.PlacementLabel, kind), (PathMounts.PathLabel, path), (PathMounts.NodeLabel, node))
+        with { ReadOnly = true };
+
+    /// <summary>The settings as a volume's labels, with the full names of their secrets.</summary>
+    internal IEnumerable<(string Name, string? Value)> Labels(IReadOnlyDictionary<string, ComposeSetting> settings) =>
+        from setting in settings
+        let secret = VolumeLabels.NamesSecret(setting.Key) ? file.Secrets.FirstOrDefault(known => known.Key == setting.Value.Text) : null
+        select (setting.Key, (string?)(secret is null ? setting.Value.Text : StackConversion.Name(secret, stack)));
+}

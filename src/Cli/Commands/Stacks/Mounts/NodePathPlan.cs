@@ -1,0 +1,134 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
+
+namespace Orchestrator.Cli.Commands.Stacks.Mounts;
+
+/// <summary>
+/// Plans the bind mounts that stay paths of a node. The services that write one, or need one that only some nodes have, get a placement
+/// volume that ties them to that node. A service that has its mount already stays as it is, because its path may be on shared storage.
+/// </summary>
+internal static class NodePathPlan
+{
+    /// <summary>The nodes that have the path, the likeliest owner of its data first.</summary>
+    internal static IEnumerable<(PathReport Node, PathStatus Status)> Rank(BoundPath path) => path.Holders
+        .OrderByDescending(holder => Weight(holder.Status)).ThenBy(holder => holder.Node.Hostname, StringComparer.Ordinal);
+
+    /// <summary>If every node has files there, the path is probably on shared storage.</summary>
+    internal static void WarnOfSplit(BoundPath path, IReadOnlyList<PathReport> filled, MountContext context)
+    {
+        if (filled.Count > 1 && filled.Count < path.Responses)
+        {
+            context.Warnings.Add($"{path.NodeSource} has files on the nodes {string.Join(", ", filled.Select(node => node.Hostname))}, "
+                + $"and only those on {filled[0].Hostname} are used");
+        }
+    }
+
+    /// <summary>A missing folder is made only where that hides no file that another node has.</summary>
+    internal static Mount Convert(BoundPath path, PathUse use)
+    {
+        var isMissing = path.Holders.Count == 0
+            || (path.IsWritten && path.Holders.Count < path.Responses && !path.Holders[0].Status.IsFile);
+        var creates = use.Deployed is { } deployed
+            ? deployed.BindOptions is { CreateMountpoint: true }
+            : isMissing && !NodePaths.IsEngineSocket(path.Source);
+        var options = creates && path.Written.MayCreate
+            ? (use.Mount.BindOptions ?? new()) with { CreateMountpoint = true }
+            : use.Mount.BindOptions;
+        return use.Mount with { Source = use.Deployed?.Source ?? path.NodeSource, BindOptions = options };
+    }
+
+    /// <summary>
+    /// Services that share a path or a volume get one placement volume. Two of them could be put on different nodes, and neither can move.
+    /// </summary>
+    internal static List<ServiceSpec> Tie(List<ServiceSpec> services, IReadOnlyList<BoundPath> paths, MountContext context)
+    {
+        var data = paths.Where(path => !path.Written.IsLocal && !NodePaths.IsOfSystem(path.NodeSource)).ToList();
+        var placements = new Dictionary<string, Mount>(StringComparer.Ordinal);
+        foreach (var group in ServiceGroups.Connect(services, service => Keys(service, data)))
+        {
+            var uses = data.SelectMany(path => path.Uses, (path, use) => (Path: path, Use: use))
+                .Where(one => group.Exists(service => service.Name == one.Use.Service.Name) && NeedsTie(one.Path, one.Use, data, context))
+                .ToList();
+            if (uses.Count == 0)
+                continue;
+            var shared = group.Select(service => FindTie(service, context)).FirstOrDefault(tie => tie is not null)
+                ?? NewTie([.. uses.Select(one => one.Path).Distinct()], context);
+            foreach (var service in uses.Select(one => one.Use.Service))
+                placements[service.Name] = FindTie(service, context) ?? shared;
+        }
+
+        foreach (var path in paths.Where(path => path is { IsOnNoNode: true, IsDeployedAsBind: false, Written.MayCreate: false }))
+            context.Problems.Add($"{path.Written.At}: no node has the path {path.NodeSource}: create it there, or set bind.create_host_path");
+        foreach (var path in paths.Where(path => !NodePaths.IsOfSystem(path.NodeSource)))
+            Describe(path, placements, context);
+        return services.ConvertAll(service => placements.TryGetValue(service.Name, out var tie)
+            ? MountContext.WithMounts(service, [.. MountContext.MountsOf(service), tie])
+            : service);
+    }
+
+    private static int Weight(PathStatus status) => (status.HasContent ? 2 : 0) + (status.IsMounted ? 1 : 0);
+
+    private static IEnumerable<BoundPath> Overlapping(BoundPath path, List<BoundPath> all) => all.Where(other =>
+        (ProjectPath.Below(other.NodeSource, path.NodeSource) ?? ProjectPath.Below(path.NodeSource, other.NodeSource)) is not null);
+
+    private static IEnumerable<string> Keys(ServiceSpec service, List<BoundPath> data) => !MountContext.CanStayOnOneNode(service)
+        ? []
+        : data.Where(path => path.Uses.Any(use => use.Service.Name == service.Name)).SelectMany(path => Overlapping(path, data))
+            .Where(path => path.IsWritten).Select(path => path.NodeSource).Concat(ServiceGroups.VolumesOf(service));
+
+    private static bool NeedsTie(BoundPath path, PathUse use, List<BoundPath> data, MountContext context)
+    {
+        if (!MountContext.CanStayOnOneNode(use.Service))
+            return false;
+        if (use.Deployed is not null)
+            return FindTie(use.Service, context) is not null;
+        return Overlapping(path, data).Any(other => other.IsWritten) || (path.Holders.Count > 0 && path.Holders.Count < path.Responses);
+    }
+
+    private static Mount? FindTie(ServiceSpec service, MountContext context) =>
+        context.FindDeployed(service)?.Mounts.FirstOrDefault(IsTie) is { } known ? Repeat(known, context) : null;
+
+    private static bool IsTie(Mount mount) => PathMounts.Label(mount, PathMounts.PlacementLabel) == PathMounts.PathPlacement;
+
+    private static Mount Repeat(Mount known, MountContext context) => context.Placement(
+        known.Source!, PathMounts.PathPlacement,
+        PathMounts.Label(known, PathMounts.PathLabel), PathMounts.Label(known, PathMounts.NodeLabel));
+
+    private static Mount NewTie(List<BoundPath> paths, MountContext context)
+    {
+        var first = paths.Find(path => path.IsWritten) ?? paths[0];
+        var name = $"{context.Stack}_path-{MountContext.Slug(first.NodeSource)}";
+        var choices = paths.Select(path => (Path: path, Nodes: Best(path)))
+            .Where(one => one.Nodes.Count > 0 && one.Nodes.Count < one.Path.Responses).ToList();
+        var node = choices.SelectMany(one => one.Nodes).FirstOrDefault(one => choices.TrueForAll(other => other.Nodes.Contains(one)));
+        if (choices.Count > 0 && node is null)
+        {
+            var holders = choices.Select(one => $"{one.Path.NodeSource} ({string.Join(", ", one.Nodes.Select(holder => holder.Hostname))})");
+            context.Problems.Add($"{first.Written.At}: services that run together need these paths, and no node has them all: "
+                + string.Join(", ", holders));
+        }
+
+        var filled = choices.Where(one => node is not null && one.Path.IsWritten && Rank(one.Path).First().Status.HasContent);
+        foreach (var (path, nodes) in filled)
+            WarnOfSplit(path, [.. nodes.OrderBy(other => other != node)], context);
+        return context.Placement(name, PathMounts.PathPlacement, first.NodeSource, node?.NodeId);
+    }
+
+    private static List<PathReport> Best(BoundPath path) =>
+        [.. Rank(path).GroupBy(holder => Weight(holder.Status), holder => holder.Node).FirstOrDefault() ?? Enumerable.Empty<PathReport>()];
+
+    private static void Describe(BoundPath path, Dictionary<string, Mount> placements, MountContext context)
+    {
+        var isTied = path.Uses.All(use => placements.ContainsKey(use.Service.Name));
+        if (!path.IsDeployedAsBind)
+        {
+            var stay = path.IsWritten ? "; its users stay on that node, or with \"x-orch: {data: follow}\" it becomes a volume" : "";
+            context.Lines.Add($"Path {path.Place} is {path.NodeSource} of {(isTied ? $"one node{stay}" : "each node that runs its users")}");
+        }
+        else if (path.IsWritten && !isTied && !path.Written.IsLocal && path.Uses.All(use => MountContext.CanStayOnOneNode(use.Service)))
+        {
+            context.Lines.Add($"Path {path.Place} stays {path.NodeSource} of each node, so a task that moves leaves its data behind: give "
+                + "the mount \"x-orch: {data: follow}\" to make it a volume, or \"data: local\" if every node has the data");
+        }
+    }
+}

@@ -1,0 +1,29 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Cli.Commands.Stacks.Mounts;
+
+/// <summary>Finds the services that run on one node because they share something.</summary>
+internal static class ServiceGroups
+{
+    /// <summary>The groups of the services that a chain of common keys connects.</summary>
+    internal static List<List<ServiceSpec>> Connect(IEnumerable<ServiceSpec> services, Func<ServiceSpec, IEnumerable<string>> keysOf)
+    {
+        var groups = new List<(List<ServiceSpec> Members, HashSet<string> Keys)>();
+        foreach (var service in services)
+        {
+            var keys = keysOf(service).ToHashSet(StringComparer.Ordinal);
+            var joined = groups.FindAll(group => group.Keys.Overlaps(keys));
+            groups.RemoveAll(joined.Contains);
+            keys.UnionWith(joined.SelectMany(group => group.Keys));
+            groups.Add(([.. joined.SelectMany(group => group.Members), service], keys));
+        }
+
+        return groups.ConvertAll(group => group.Members);
+    }
+
+    /// <summary>The volumes by which a service is tied to others.</summary>
+    internal static IEnumerable<string> VolumesOf(ServiceSpec service) => service.Mode.IsGlobal
+        ? []
+        : MountContext.MountsOf(service).Where(VolumeMounts.IsOwnable).Select(mount => VolumeMounts.Key(service.Name, mount));
+}

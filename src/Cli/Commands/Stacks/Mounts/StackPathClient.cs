@@ -1,0 +1,59 @@
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Registries;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Paths;
+
+namespace Orchestrator.Cli.Commands.Stacks.Mounts;
+
+/// <summary>The calls by which a deploy learns about a stack's paths, and sends their files.</summary>
+internal sealed class StackPathClient(Invocation call, string stack)
+{
+    private string Root => $"/orch/stacks/{EngineClient.Name(stack)}";
+
+    /// <summary>Null if the manager's release is older.</summary>
+    internal Task<StackMounts?> GetMountsAsync(CancellationToken stop) => FindAsync<StackMounts>($"{Root}/mounts", stop);
+
+    internal async Task<IReadOnlyList<PathReport>> AskNodesAsync(PathQuery query, CancellationToken stop) =>
+        query.Paths.Count + query.Volumes.Count == 0
+            ? []
+            : await call.Client.SendAsync<PathQuery, IReadOnlyList<PathReport>>(HttpMethod.Post, $"{Root}/paths", query, stop);
+
+    /// <summary>Null if no node can provide the image.</summary>
+    internal async Task<FileManifest?> GetManifestAsync(string? image, CancellationToken stop) =>
+        image is null ? null : await FindAsync<FileManifest>(EngineClient.Query($"{Root}/files", ("image", image)), stop);
+
+    internal async Task<string> UploadAsync(FolderArchive archive, CancellationToken stop)
+    {
+        using var response = await call.Client.OpenAsync(HttpMethod.Post, $"{Root}/files", archive, stop);
+        return ModelJson.Read<FileUploadReply>(await response.Content.ReadAsByteArrayAsync(stop)).Image;
+    }
+
+    /// <summary>The paths that an image declares as volumes; null if it cannot be read, of which resolving it has warned.</summary>
+    /// <param name="asksRegistry">Whether an image that the daemon lacks is looked up in its registry.</param>
+    internal async Task<IReadOnlyList<string>?> ListVolumesAsync(string image, bool asksRegistry, CancellationToken stop)
+    {
+        try
+        {
+            if (!asksRegistry)
+                return await call.FindLocalAsync(image, stop) is { } here ? [.. here.Config.Volumes.Keys] : null;
+            var credentials = RegistryHeader.From(await call.CredentialsAsync(image, stop));
+            return await call.Client.GetAsync<IReadOnlyList<string>>($"/orch/images/{EngineClient.Name(image)}/volumes", stop, credentials);
+        }
+        catch (EngineException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<T?> FindAsync<T>(string path, CancellationToken stop) where T : class
+    {
+        try
+        {
+            return await call.Client.GetAsync<T>(path, stop);
+        }
+        catch (EngineException missing) when (missing.Status == 404)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Cli.Commands.Stacks.Mounts;
+
+/// <summary>Gives the stack's settings to each of its volumes that has none, and names the data that they cannot cover.</summary>
+internal static class VolumeDefaultsPlan
+{
+    internal static List<ServiceSpec> Plan(List<ServiceSpec> services, MountContext context)
+    {
+        var defaults = context.Labels(context.File.VolumeDefaults).ToDictionary(label => label.Name, label => label.Value!);
+        if (defaults.Count == 0)
+            return services;
+        var tied = ServiceGroups.Connect(services, ServiceGroups.VolumesOf)
+            .Where(group => group.SelectMany(MountContext.MountsOf).Any(IsTie)).SelectMany(group => group).Select(service => service.Name)
+            .ToHashSet(StringComparer.Ordinal);
+        var own = services.SelectMany(MountContext.MountsOf).Where(HasOwnSettings).Select(mount => mount.Source).ToHashSet();
+        var gaps = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        var planned = services.ConvertAll(service => MountContext.WithMounts(service, MountContext.MountsOf(service).Select(mount =>
+            own.Contains(mount.Source) ? mount : Apply(service, mount))));
+        if (VolumeLabels.Parse(defaults) is { Copies: > 0 } or { Backup: not null })
+            context.Warnings.AddRange(gaps.Select(gap => $"x-orch.volumes does not cover {gap.Key}: {gap.Value}"));
+        return planned;
+
+        Mount Apply(ServiceSpec service, Mount mount)
+        {
+            if (NodePaths.WritesData(mount))
+                gaps[$"the path {mount.Source}"] = "it belongs to a node; \"x-orch: {data: follow}\" on its mount makes it a volume";
+            if (mount.Type != "volume" || PathMounts.IsPlacement(mount))
+                return mount;
+            var subject = mount.Source is null ? $"the anonymous volume at {mount.Target} of {service.Name}" : $"volume {mount.Source}";
+            if (FindBlocker(service, mount, context) is { } blocker)
+            {
+                if (!mount.ReadOnly)
+                    gaps[subject] = blocker;
+                return mount;
+            }
+
+            var labels = new SortedDictionary<string, string>(VolumeMounts.Labels(mount).ToDictionary(), StringComparer.Ordinal);
+            foreach (var (name, value) in defaults.Where(label => !tied.Contains(service.Name) || !IsOfCopies(label.Key)))
+                labels.TryAdd(name, value);
+            if (tied.Contains(service.Name) && VolumeLabels.Parse(defaults).Copies > 0)
+                gaps[$"{subject} with standby copies"] = "its users stay with a path of their node";
+            return mount with { VolumeOptions = mount.VolumeOptions! with { Labels = labels } };
+        }
+    }
+
+    private static bool IsTie(Mount mount) => PathMounts.Label(mount, PathMounts.PlacementLabel) == PathMounts.PathPlacement;
+
+    private static bool IsOfCopies(string label) => label is VolumeLabels.Copies or VolumeLabels.Every || VolumeLabels.IsFailover(label);
+
+    /// <summary>A path says <c>data: follow</c> to become a volume, which is no reason to leave it unprotected.</summary>
+    private static bool HasOwnSettings(Mount mount) =>
+        mount.Source is not null && VolumeMounts.Settings(mount).Any(label => (label.Key, label.Value) != (VolumeLabels.Data, "follow"));
+
+    private static string? FindBlocker(ServiceSpec service, Mount mount, MountContext context)
+    {
+        if (VolumeMounts.FindBlocker(mount, service) is { } blocker)
+            return blocker;
+        if (PathMounts.Label(mount, StackSpec.NamespaceLabel) != context.Stack)
+            return "it is external, so give it an x-orch of its own";
+        if (MountContext.IsAutoscaled(service))
+            return $"the autoscaled service {service.Name} has one on each node";
+        return context.FindDeployed(service) is { IsSpread: true } && !VolumeMounts.IsPerSlot(mount)
+            ? $"the replicas of {service.Name} have one on each node already"
+            : null;
+    }
+}

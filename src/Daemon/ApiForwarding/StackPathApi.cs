@@ -1,0 +1,79 @@
+using Microsoft.AspNetCore.Http.Features;
+using Orchestrator.Manager.Api;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Streams;
+using Orchestrator.Worker.Engine.Containers.Paths;
+using Orchestrator.Worker.Images.Paths;
+
+namespace Orchestrator.Daemon.ApiForwarding;
+
+/// <summary>
+/// The routes by which a deploy learns what the paths of a stack are, and sends their files. None of them changes a service.
+/// </summary>
+internal sealed class StackPathApi(ISwarmNode node, Func<RemoteEngineClient?> engines, FileImages images, TimeProvider time)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>A node reads every file that a deploy would replace.</summary>
+    private static readonly TimeSpan CompareTimeout = TimeSpan.FromMinutes(10);
+
+    private readonly StackPathAccess cluster = new(node, time);
+
+    /// <summary>The route at which each node responds for itself.</summary>
+    internal static void MapNode(ApiRouter router, PathInspector inspector) =>
+        router.MapCancellable("POST", PathQuery.NodeRoute, Permission.Admin, async request =>
+        {
+            var query = await ReadQueryAsync(request);
+            await request.ReplyAsync(await Task.Run(() => inspector.Inspect(query), request.Stop));
+        });
+
+    internal void Map(ApiRouter router)
+    {
+        router.Map("GET", "/orch/stacks/{name}/mounts", Permission.Deploy, ListMountsAsync);
+        router.MapCancellable("POST", "/orch/stacks/{name}/paths", Permission.Deploy, AskNodesAsync);
+        router.Map("GET", "/orch/stacks/{name}/files", Permission.Deploy, SendManifestAsync);
+        router.MapCancellable("POST", "/orch/stacks/{name}/files", Permission.Deploy, ReceiveAsync);
+    }
+
+    private static Task<PathQuery> ReadQueryAsync(ApiRequest request)
+    {
+        request.BodyLimit = FileManifest.MaxJsonBytes;
+        return request.BodyAsync<PathQuery>();
+    }
+
+    private async Task ListMountsAsync(ApiRequest request) => await request.ReplyAsync(await cluster.ListMountsAsync(request));
+
+    private async Task AskNodesAsync(ApiRequest request)
+    {
+        cluster.Admit(request);
+        var wanted = await ReadQueryAsync(request);
+        var (query, nodes) = cluster.Plan(request, wanted);
+        List<string> withheld = [.. wanted.Paths.Except(query.Paths, StringComparer.Ordinal)];
+        if (node.Manager is not { Cluster.Current: var state } || engines() is not { } proxy)
+            throw new ApiException(503, node.NoManagerReason);
+        var body = ModelJson.Write(query);
+        var fanOut = new NodeFanOut(query.Volumes.Any(volume => volume.Changes.Count > 0) ? CompareTimeout : Timeout, time);
+        await request.ReplyAsync(await fanOut.AskAsync(
+            nodes, AskAsync, (asked, problem) => Named(asked, new() { Problem = problem }), request.Stop));
+
+        async Task<PathReport> AskAsync(Node asked, CancellationToken ends) =>
+            Named(asked, (await proxy.AskAsync(state, asked.Id, HttpMethod.Post, PathQuery.NodeRoute, body, ends)).Read<PathReport>());
+
+        PathReport Named(Node asked, PathReport report) =>
+            report with { NodeId = asked.Id.Value, Hostname = asked.Description?.Hostname ?? asked.Id.Value, Withheld = withheld };
+    }
+
+    private async Task SendManifestAsync(ApiRequest request) =>
+        await request.ReplyAsync(await images.ReadManifestAsync(request.Query("image") ?? "", cluster.Admit(request), request.Stop));
+
+    private async Task ReceiveAsync(ApiRequest request)
+    {
+        var stack = cluster.Admit(request);
+        request.Http.Features.GetRequiredFeature<IHttpBodyControlFeature>().AllowSynchronousIO = true;
+        await using var archive = new BufferedStream(request.Http.Request.Body, CopyBuffer.Size);
+        await request.ReplyAsync(new FileUploadReply(await images.WriteAsync(archive, stack, request.Stop)));
+    }
+}

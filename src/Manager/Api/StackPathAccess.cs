@@ -1,0 +1,93 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Users;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Api;
+
+/// <summary>The control plane's part in a deploy's questions about paths. The daemon makes the calls to the nodes.</summary>
+public sealed class StackPathAccess(ISwarmNode node, TimeProvider time)
+{
+    private readonly ClusterAccess access = new(node, time);
+
+    /// <summary>The stack in the request's path.</summary>
+    /// <exception cref="ApiException">This node is not a manager, or the caller is a deployer of other stacks.</exception>
+    public string Admit(ApiRequest request)
+    {
+        _ = access.Manager;
+        return StackApi.Name(request);
+    }
+
+    public async Task<StackMounts> ListMountsAsync(ApiRequest request)
+    {
+        var stack = Admit(request);
+        await access.FreshAsync(request.Stop);
+        return ListMounts(access.State, stack);
+    }
+
+    /// <summary>The part of the query that the caller may ask, and the nodes that it concerns.</summary>
+    public (PathQuery Query, IReadOnlyList<Node> Nodes) Plan(ApiRequest request, PathQuery query)
+    {
+        var stack = Admit(request);
+        var state = access.State;
+        if (request.Deployer is { } deployer)
+            query = Restrict(new(state, deployer.Spec), stack, query);
+
+        // Without a path, only the primaries of volumes that have one are asked.
+        var primaries = query.Volumes.Select(volume => state.Volumes.GetValueOrDefault(volume.Name)?.Primary).ToList();
+        var asksAll = query.Paths.Count > 0 || primaries.Contains(null);
+        return (query, [.. state.Nodes.Values.Where(asked => asksAll || primaries.Contains(asked.Id))]);
+    }
+
+    /// <summary>A spec that a migration holds back is the service's next one, so it counts. This passes over the owned volumes.</summary>
+    internal static StackMounts ListMounts(ClusterState state, string stack)
+    {
+        var heldBack = state.Deploys.GetValueOrDefault(stack)?.Pending?.Spec.Services ?? [];
+        var specs = heldBack.UnionBy(state.ServiceIndex.InStack(stack).Select(service => service.Spec), spec => spec.Name);
+        return new()
+        {
+            OutdatedNodes = ClusterCapabilities.StackPaths.ListOutdated(state.NodeIndex.Outdated.Values),
+            VolumesFollow = state.Swarm?.Spec.Orchestration.VolumeData == VolumeDataMode.Follow,
+            Services =
+            [
+                .. specs.Select(spec => new ServiceMounts(spec.Name, ImageNames.For(spec.TaskTemplate))
+                {
+                    Mounts = VolumeMounts.WithoutSettings(spec.TaskTemplate).ContainerSpec?.Mounts ?? [],
+                    IsSpread = state.ServiceIndex.Named(spec.Name) is { } service && SlotVolumes.IsSpread(state, service),
+                }),
+            ],
+            Volumes =
+            [
+                .. from volume in state.Volumes.Values
+                   where volume.Options is { } options && StackNames.FromLabels(options.Labels) == stack
+                   let labels = volume.Options!.Labels.Where(label => !VolumeLabels.IsPolicy(label.Key))
+                   select new Mount
+                   {
+                       Type = "volume", Source = volume.Name, VolumeOptions = new() { Labels = labels.ToDictionary(StringComparer.Ordinal) },
+                   },
+            ],
+        };
+    }
+
+    /// <summary>
+    /// A deployer learns nothing of a path or a volume that it could not mount, or that its stack does not mount already.
+    /// </summary>
+    internal static PathQuery Restrict(DeployerScope scope, string stack, PathQuery query)
+    {
+        var mounted = ListMounts(scope.State, stack).Services.SelectMany(service => service.Mounts).Where(mount => mount.Type == "bind")
+            .Select(mount => mount.Source).ToHashSet(StringComparer.Ordinal);
+        return new()
+        {
+            Paths = [.. query.Paths.Where(path => mounted.Contains(path) || MayMount("bind", path))],
+            Volumes = [.. query.Volumes.Where(volume => MayMount("volume", volume.Name))],
+        };
+
+        bool MayMount(string type, string source) => MountPolicy
+            .Refuse(scope, scope.State, new() { Name = stack }, new() { Type = type, Source = source, ReadOnly = true })
+            .All(refusal => refusal is null);
+    }
+}

@@ -1,0 +1,113 @@
+using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Json;
+
+namespace Orchestrator.Shared.Model.Paths;
+
+/// <summary>The kinds of files that travel with a deploy.</summary>
+[JsonNames]
+public enum FileEntryKind
+{
+    [JsonStringEnumMemberName("file")] File,
+    [JsonStringEnumMemberName("directory")] Directory,
+    [JsonStringEnumMemberName("link")] Link,
+}
+
+/// <summary>Decides what later deploys do with a file.</summary>
+[JsonNames]
+public enum FileOrigin
+{
+    /// <summary>It follows the checkout.</summary>
+    [JsonStringEnumMemberName("project")] Project,
+
+    /// <summary>Another user than the project's owner has written it, such as a container. No deploy deletes it.</summary>
+    [JsonStringEnumMemberName("application")] Application,
+
+    /// <summary>Git ignores it, or it is a folder that was empty. No deploy deletes it, and a volume gets it only once.</summary>
+    [JsonStringEnumMemberName("ignored")] Ignored,
+}
+
+/// <summary>One file of a <see cref="FileManifest"/>. Its owner and its time are left out: they differ between checkouts.</summary>
+/// <param name="Name">Its path below the top folder, whose own name is empty.</param>
+public sealed record FileEntry(string Name, FileEntryKind Kind)
+{
+    /// <summary>The umask of one checkout sets this bit, and that of another does not.</summary>
+    private const uint GroupWrite = 0b000_010_000;
+
+    public uint Mode { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public long Size { get; init; }
+
+    /// <summary>A file's SHA-256 in hexadecimal, or a link's target. Null: a directory, or a file that has not been read.</summary>
+    public string? Content { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public FileOrigin Origin { get; init; }
+
+    public bool HasContentOf(FileEntry? other) => other is not null && Kind == other.Kind && Size == other.Size && Content == other.Content;
+
+    public bool IsSameAs(FileEntry? other) => HasContentOf(other) && (Mode | GroupWrite) == (other!.Mode | GroupWrite);
+}
+
+/// <summary>A file that differs between two manifests. Null: that manifest lacks it.</summary>
+public sealed record FileChange(string Name, FileEntry? Before, FileEntry? After);
+
+/// <summary>The list of the files of one path. Its image holds the list beside the files.</summary>
+public sealed record FileManifest
+{
+    public const int MaxEntries = 200_000;
+
+    public const long MaxBytes = 20L << 30;
+
+    /// <summary>For a request or a response that lists every file twice.</summary>
+    public const long MaxJsonBytes = 256 << 20;
+
+    /// <summary>In ordinal order, so a directory comes before its content.</summary>
+    public IReadOnlyList<FileEntry> Entries { get; init => field = value ?? []; } = [];
+
+    public static FileManifest From(IEnumerable<FileEntry> entries) =>
+        new() { Entries = [.. entries.OrderBy(entry => entry.Name, StringComparer.Ordinal)] };
+
+    /// <summary>The name of the directory that holds an entry.</summary>
+    public static string ParentOf(string name) => name[..Math.Max(0, name.LastIndexOf('/'))];
+
+    public Dictionary<string, FileEntry> ByName() => Entries.ToDictionary(entry => entry.Name, StringComparer.Ordinal);
+
+    /// <summary>In ordinal order.</summary>
+    public List<FileChange> ChangesSince(FileManifest before)
+    {
+        var (old, now) = (before.ByName(), ByName());
+        return
+        [
+            .. from name in old.Keys.Union(now.Keys, StringComparer.Ordinal).Order(StringComparer.Ordinal)
+               let change = new FileChange(name, old.GetValueOrDefault(name), now.GetValueOrDefault(name))
+               where change.Before?.IsSameAs(change.After) != true
+               select change,
+        ];
+    }
+
+    /// <summary>The changes for a volume that has had its first files. Only those include what Git ignores.</summary>
+    /// <param name="applied">The files that the volume has got last; null if no node has their list any longer.</param>
+    public List<FileChange> ChangesForVolume(FileManifest? applied) =>
+        ChangesSince(applied ?? new()).FindAll(change => (change.After ?? change.Before)!.Origin != FileOrigin.Ignored);
+}
+
+/// <summary>The first entry of the archive that <c>POST /orch/stacks/{name}/files</c> takes. The changed files follow it.</summary>
+public sealed record FileUpload
+{
+    /// <summary>This entry's name in the archive.</summary>
+    public const string EntryName = "upload.json";
+
+    /// <summary>The name of the top folder, in the archive and in the image.</summary>
+    public const string Top = "files";
+
+    /// <summary>The image that has the other files; null: the archive has all.</summary>
+    public string? Base { get; init; }
+
+    public IReadOnlyList<string> Deleted { get; init => field = value ?? []; } = [];
+
+    /// <summary>The origins of the archive's files, without those of the project.</summary>
+    public IReadOnlyDictionary<string, FileOrigin> Origins { get; init => field = value ?? new Dictionary<string, FileOrigin>(); } =
+        new Dictionary<string, FileOrigin>();
+}
+
+/// <summary>The response to a <see cref="FileUpload"/>.</summary>
+public sealed record FileUploadReply(string Image);

@@ -1,0 +1,30 @@
+namespace Orchestrator.Shared.Model.Paths;
+
+/// <summary>Tells the paths of a node in which an application keeps data from those that belong to the node's system.</summary>
+public static class NodePaths
+{
+    /// <summary>With everything below them.</summary>
+    private static readonly string[] SystemTrees =
+    [
+        "/dev", "/proc", "/sys", "/boot", "/lib/modules", "/usr/src", "/var/lib/docker", "/run/dbus", "/var/run/dbus", "/run/udev",
+        "/run/systemd", "/tmp/.X11-unix", "/etc/ssl/certs", "/usr/share/zoneinfo",
+    ];
+
+    private static readonly string[] SystemPaths =
+    [
+        "", "/bin", "/etc", "/lib", "/lib64", "/run", "/tmp", "/usr", "/var", "/var/log", "/var/run", "/etc/group", "/etc/hostname",
+        "/etc/hosts", "/etc/localtime", "/etc/machine-id", "/etc/passwd", "/etc/resolv.conf", "/etc/timezone",
+    ];
+
+    public static bool IsEngineSocket(string? source) => source is "/var/run/docker.sock" or "/run/docker.sock";
+
+    public static bool IsOfSystem(string source) => source.EndsWith(".sock", StringComparison.Ordinal)
+        || SystemPaths.Contains(source.TrimEnd('/'), StringComparer.Ordinal)
+        || SystemTrees.Any(tree => ProjectPath.Below(tree, source) is not null);
+
+    public static bool WritesData(Mount mount) => mount is { Type: "bind", ReadOnly: false, Source: { } source } && !IsOfSystem(source);
+
+    /// <summary>The paths in which a task with this template can leave data on its node.</summary>
+    public static IEnumerable<string> Written(TaskSpec template) =>
+        (template.ContainerSpec?.Mounts ?? []).Where(WritesData).Select(mount => mount.Source!);
+}

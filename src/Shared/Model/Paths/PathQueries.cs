@@ -1,0 +1,87 @@
+using System.Text.Json.Serialization;
+
+namespace Orchestrator.Shared.Model.Paths;
+
+/// <summary>Response of <c>GET /orch/stacks/{name}/mounts</c>: what the paths of a stack have become so far.</summary>
+public sealed record StackMounts
+{
+    /// <summary>The nodes that have to be upgraded before a deploy can send files; null if there are none.</summary>
+    public string? OutdatedNodes { get; init; }
+
+    /// <summary>The cluster's default for volumes is <c>follow</c>.</summary>
+    public bool VolumesFollow { get; init; }
+
+    public IReadOnlyList<ServiceMounts> Services { get; init => field = value ?? []; } = [];
+
+    /// <summary>The stack's owned volumes with their labels, as mounts without a target. They outlast the services.</summary>
+    public IReadOnlyList<Mount> Volumes { get; init => field = value ?? []; } = [];
+}
+
+/// <summary>The image and the mounts of a deployed service.</summary>
+public sealed record ServiceMounts(string Name, string Image)
+{
+    public IReadOnlyList<Mount> Mounts { get; init => field = value ?? []; } = [];
+
+    /// <summary>Its replicas run on several nodes already, each with its own volumes.</summary>
+    public bool IsSpread { get; init; }
+}
+
+/// <summary>Body of <c>POST /orch/stacks/{name}/paths</c>, which a manager passes on to the nodes.</summary>
+public sealed record PathQuery
+{
+    public const string NodeRoute = "/orch/node/paths";
+
+    /// <summary>Absolute paths that a node may have.</summary>
+    public IReadOnlyList<string> Paths { get; init => field = value ?? []; } = [];
+
+    public IReadOnlyList<VolumeQuery> Volumes { get; init => field = value ?? []; } = [];
+}
+
+/// <summary>Asks for the state of a volume that stands for a path.</summary>
+public sealed record VolumeQuery(string Name)
+{
+    /// <summary>The changes that a deploy wants to make in it.</summary>
+    public IReadOnlyList<FileChange> Changes { get; init => field = value ?? []; } = [];
+}
+
+/// <summary>One node's response to a <see cref="PathQuery"/>. It lists only the paths and volumes that the node has.</summary>
+public sealed record PathReport
+{
+    [JsonPropertyName("NodeID")] public string NodeId { get; init => field = value ?? ""; } = "";
+
+    public string Hostname { get; init => field = value ?? ""; } = "";
+
+    /// <summary>The reason why the node has not responded.</summary>
+    public string? Problem { get; init; }
+
+    /// <summary>The paths about which the caller may not ask.</summary>
+    public IReadOnlyList<string> Withheld { get; init => field = value ?? []; } = [];
+
+    public IReadOnlyList<PathStatus> Paths { get; init => field = value ?? []; } = [];
+
+    public IReadOnlyList<FolderVolumeStatus> Volumes { get; init => field = value ?? []; } = [];
+}
+
+/// <summary>A path that exists on a node.</summary>
+public sealed record PathStatus(string Path)
+{
+    public bool IsFile { get; init; }
+
+    /// <summary>It is a file, or a directory that is not empty.</summary>
+    public bool HasContent { get; init; }
+
+    /// <summary>A running container mounts it.</summary>
+    public bool IsMounted { get; init; }
+}
+
+/// <summary>A volume that exists on a node.</summary>
+public sealed record FolderVolumeStatus(string Name)
+{
+    public bool HasContent { get; init; }
+
+    /// <summary>The image whose files it has got last; null if no deploy has filled it.</summary>
+    public string? Image { get; init; }
+
+    /// <summary>The first files that the application has written, and that the query's changes would replace or delete.</summary>
+    public IReadOnlyList<string> Conflicts { get; init => field = value ?? []; } = [];
+}

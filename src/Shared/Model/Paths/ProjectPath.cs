@@ -1,0 +1,27 @@
+namespace Orchestrator.Shared.Model.Paths;
+
+/// <summary>
+/// A path by its place in the project, which is the same in every checkout: <c>./data</c>, <c>../certs</c> or <c>~/conf</c>.
+/// </summary>
+/// <param name="Place">Without a slash at its end. A node's path that has become a volume is absolute.</param>
+public readonly record struct ProjectPath(string Place, bool IsFile)
+{
+    /// <summary>If it is set, a deploy sends no file from outside its working directory. A manager sets it for a watched branch.</summary>
+    public const string ConfineVariable = "ORCH_CONFINE_PATHS";
+
+    /// <summary>The name under which a single file lies in its image or volume.</summary>
+    public string FileName => Place[(Place.LastIndexOf('/') + 1)..];
+
+    public static ProjectPath Parse(string text) => new(text.TrimEnd('/'), IsFile: !text.EndsWith('/'));
+
+    /// <summary>The inner path relative to the outer one: empty for the same path, and null if it lies elsewhere.</summary>
+    public static string? Below(string outer, string inner)
+    {
+        if (inner == outer)
+            return "";
+        return inner.StartsWith(outer + "/", StringComparison.Ordinal) ? inner[(outer.Length + 1)..] : null;
+    }
+
+    /// <summary>A folder ends with a slash.</summary>
+    public override string ToString() => IsFile ? Place : Place + "/";
+}

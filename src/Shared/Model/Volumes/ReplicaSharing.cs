@@ -1,0 +1,36 @@
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Shared.Model.Volumes;
+
+/// <summary>Decides whether the replicas of a service can share a volume, for which they have to run on one node.</summary>
+/// <remarks>Apply depends on the results, so a change here needs a <see cref="ClusterCapability"/>.</remarks>
+public static class ReplicaSharing
+{
+    /// <summary>The setting by which the service asks to be spread, or cannot run on one node; null if it has none.</summary>
+    public static string? FindSpreadSetting(ServiceSpec spec) => spec switch
+    {
+        { Mode.IsGlobal: true } => "the mode global",
+        { TaskTemplate.Placement.MaxReplicas: > 0 } => "max_replicas_per_node",
+        { TaskTemplate.Placement.Preferences.Count: > 0 } => "a placement preference",
+        _ when spec.EndpointSpec?.Ports.Any(port => port is { PublishMode: "host", PublishedPort: > 0 }) == true => "a port of the host",
+        _ when spec.TaskTemplate.Networks.Any(network => network.Target == "host") => "the host's network",
+        _ when MemberSets.AreNamedBySlot(spec) => "{{.Task.Slot}} in its hostname or in a volume's name",
+        _ => null,
+    };
+
+    /// <summary>As <see cref="FindSpreadSetting(ServiceSpec)"/>, for one of the service's volumes.</summary>
+    public static string? FindSpreadSetting(ServiceSpec spec, Mount mount) =>
+        VolumeMounts.Labels(mount).GetValueOrDefault(VolumeLabels.Data) == "local" ? "\"data: local\"" : FindSpreadSetting(spec);
+
+    public static bool HasSeveralSlots(ServiceMode mode) =>
+        (mode.ReplicatedJob is { } job ? job.TotalCompletions ?? job.MaxConcurrent : mode.Replicated?.Replicas) > 1;
+
+    /// <summary>Whether all tasks of the service can be kept on one node.</summary>
+    public static bool FitsOneNode(ServiceSpec spec) =>
+        !spec.Mode.IsGlobal && (!HasSeveralSlots(spec.Mode) || FindSpreadSetting(spec) is null);
+
+    /// <summary>The volumes that all replicas of the service write under one name, and could share.</summary>
+    public static IEnumerable<Mount> Shareable(ServiceSpec spec) => VolumeMounts.All(spec.TaskTemplate).Where(mount =>
+        !mount.ReadOnly && VolumeMounts.IsOwnable(mount) && !VolumeMounts.IsPerSlot(mount) && VolumeMounts.HasFixedName(mount)
+        && FindSpreadSetting(spec, mount) is null);
+}

@@ -1,0 +1,62 @@
+using System.Security.Cryptography;
+using Microsoft.Win32.SafeHandles;
+using Orchestrator.Linux;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Worker.Images.Paths;
+
+namespace Orchestrator.Worker.Engine.Containers.Paths;
+
+/// <summary>The files of a volume, which a container may change at any time. No link is followed.</summary>
+internal sealed class FolderTree(string top)
+{
+    /// <summary>Null if the directory is missing, or if it or one above it is something else.</summary>
+    internal SafeFileHandle? OpenDirectory(string name)
+    {
+        var directory = FileOps.OpenDirectory(top);
+        foreach (var part in name.Split('/', StringSplitOptions.RemoveEmptyEntries))
+        {
+            using var parent = directory;
+            if (part == ".." || FileOps.Status(parent, part)?.Kind != FileKind.Directory)
+                return null;
+            directory = FileOps.OpenDirectory(parent, part);
+        }
+
+        return directory;
+    }
+
+    /// <summary>The name by which the entry's parent knows it.</summary>
+    internal static string LeafOf(string name) => name.Length == 0 ? "." : Path.GetFileName(name);
+
+    internal FileStatus? Status(string name)
+    {
+        using var parent = OpenDirectory(FileManifest.ParentOf(name));
+        return parent is null ? null : FileOps.Status(parent, LeafOf(name));
+    }
+
+    /// <summary>Whether the entry is there with this content. A file of another size is not read.</summary>
+    internal bool Has(FileEntry? entry)
+    {
+        using var parent = entry is null ? null : OpenDirectory(FileManifest.ParentOf(entry.Name));
+        if (parent is null || FileOps.Status(parent, LeafOf(entry!.Name)) is not { } status || FileTreeLinker.KindOf(status) != entry.Kind)
+            return false;
+        return entry.Kind switch
+        {
+            FileEntryKind.Link => FileOps.ReadLink($"{FileOps.PathOf(parent)}/{LeafOf(entry.Name)}") == entry.Content,
+            FileEntryKind.File => status.Size == entry.Size && Hash(parent, LeafOf(entry.Name)) == entry.Content,
+            _ => true,
+        };
+    }
+
+    /// <summary>The full names of a directory's entries; none if it is not a directory.</summary>
+    internal List<string> List(string name)
+    {
+        using var directory = OpenDirectory(name);
+        return directory is null ? [] : FileTree.Names(directory).ConvertAll(leaf => Path.Join(name, leaf));
+    }
+
+    private static string Hash(SafeFileHandle parent, string leaf)
+    {
+        using var file = new FileStream(FileOps.OpenForReading(parent, leaf), FileAccess.Read, 0);
+        return Convert.ToHexStringLower(SHA256.HashData(file));
+    }
+}

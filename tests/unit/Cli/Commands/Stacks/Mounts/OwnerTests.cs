@@ -1,0 +1,97 @@
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Tests.Unit.Cli.Commands.Stacks.Mounts;
+
+/// <summary>The owners that a deploy gives to paths of a node and to anonymous volumes.</summary>
+public sealed class OwnerTests : MountScene
+{
+    private const string Socket = "volumes: ['/var/run/docker.sock:/var/run/docker.sock']";
+
+    [Fact]
+    public async Task The_users_of_a_written_path_are_tied_to_the_node_that_has_its_files()
+    {
+        Nodes[0] = Nodes[0] with { Paths = [new("/srv/db")] };
+        Nodes[1] = Nodes[1] with { Paths = [new("/srv/db") { HasContent = true }] };
+        await DeployAsync("""
+            services:
+              db: {image: web, volumes: ['/srv/db:/db']}
+              dump: {image: web, volumes: ['/srv/db:/db:ro']}
+              clock: {image: web, volumes: ['/etc/localtime:/etc/localtime']}
+              logs: {image: web, volumes: [{type: bind, source: /srv/db, target: /db}], deploy: {mode: global}}
+            """);
+        Assert.All(["db", "dump"], service => Assert.Equal(
+            ("app_path-srv-db", "b"), (MountsOf(service)[1].Source, PathMounts.Label(MountsOf(service)[1], PathMounts.NodeLabel))));
+        Assert.All(["clock", "logs"], service => Assert.Single(MountsOf(service)));
+    }
+
+    [Fact]
+    public async Task A_relative_path_that_a_node_has_stays_that_node_s_and_follow_fills_a_volume_from_it()
+    {
+        Nodes[1] = Nodes[1] with { Paths = [new(At("data")) { HasContent = true }] };
+        await DeployAsync("services: {db: {image: web, volumes: ['./data:/db']}}");
+        Assert.Equal($"/db=bind:{At("data")}", Describe("db").First());
+
+        await DeployAsync("services: {db: {image: web, volumes: [{type: bind, source: ./data, target: /db, x-orch: {data: follow}}]}}");
+        var mount = Assert.Single(MountsOf("db"));
+        Assert.Equal(
+            ("app_data", At("data"), "b", 0),
+            (mount.Source, PathMounts.Label(mount, PathMounts.SourceLabel), PathMounts.Label(mount, PathMounts.NodeLabel), Uploads));
+    }
+
+    [Fact]
+    public async Task A_service_of_an_older_release_keeps_its_mounts()
+    {
+        const string Compose = $"services: {{db: {{image: db, volumes: ['./data:/db', /cache]}}, proxy: {{image: web, {Socket}}}}}";
+        OutdatedNodes = "host-b";
+        await DeployAsync(Compose);
+        List<string> before = [.. Describe("db"), .. Describe("proxy")];
+        OutdatedNodes = null;
+        Nodes[0] = Nodes[0] with { Paths = [new(At("data")) { HasContent = true }] };
+        Assert.Contains("Path ./data stays", await DeployAsync(Compose), StringComparison.Ordinal);
+        Assert.Equal(before, [.. Describe("db"), .. Describe("proxy")]);
+    }
+
+    [Fact]
+    public async Task Anonymous_volumes_and_those_of_the_image_belong_to_their_replica()
+    {
+        const string Compose = "services: {db: {image: db, volumes: [/cache]}, job: {image: db, deploy: {mode: replicated-job}}}";
+        string[] expected = ["/cache=volume:app_db_cache_{{.Task.Slot}}", "/var/lib/db=volume:app_db_var-lib-db_{{.Task.Slot}}"];
+        await DeployAsync(Compose);
+        Assert.Equal(expected, Describe("db"));
+        Assert.Empty(MountsOf("job"));
+        Assert.Equal("", await DeployAsync(Compose));
+        Assert.Equal(expected, Describe("db"));
+    }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData(", deploy: {placement: {constraints: [node.role==manager]}}", false)]
+    public async Task A_stack_with_the_engine_s_socket_stays_together_unless_it_was_written_for_a_cluster(string keys, bool isTogether)
+    {
+        await DeployAsync($"services: {{proxy: {{image: web, {Socket}{keys}}}, web: {{image: web}}}}");
+        Assert.Equal(isTogether ? ["app_engine-group"] : [], MountsOf("web").Select(mount => mount.Source));
+        Assert.Equal(isTogether, Spec.Services[0].TaskTemplate.ContainerSpec!.Labels.ContainsKey("com.docker.compose.service"));
+    }
+
+    [Fact]
+    public async Task Services_that_share_a_network_must_fit_one_node()
+    {
+        var ran = await TryAsync("services: {vpn: {image: web}, web: {image: web, network_mode: 'service:vpn', deploy: {mode: global}}}");
+        Assert.Contains("services.web shares the network of vpn, so its tasks have to run on one node", ran.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_stack_s_settings_cover_all_its_volumes_and_the_deploy_names_the_rest()
+    {
+        var output = await DeployAsync("""
+            x-orch: {volumes: {copies: 1}}
+            services:
+              db: {image: db, volumes: ['./data:/data', 'plain:/plain', 'own:/own']}
+              logs: {image: web, volumes: ['/srv/logs:/logs']}
+            volumes: {plain: , own: {x-orch: {copies: 2}}}
+            """);
+        Assert.Equal(["1", "1", "2", "1"], MountsOf("db").Select(mount => PathMounts.Label(mount, VolumeLabels.Copies)));
+        Assert.Contains("WARNING: x-orch.volumes does not cover the path /srv/logs", output, StringComparison.Ordinal);
+    }
+}

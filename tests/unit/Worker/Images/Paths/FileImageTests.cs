@@ -1,0 +1,52 @@
+using Orchestrator.Files.Archives;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Paths;
+using static Orchestrator.Tests.Support.TestImages;
+
+namespace Orchestrator.Tests.Unit.Worker.Images.Paths;
+
+public sealed class FileImageTests
+{
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(5 << 20)]
+    public async Task An_upload_on_a_base_has_the_other_files_of_that_base_and_leaves_it_as_it_is(int size)
+    {
+        using var scene = await FileImageScene.OpenAsync();
+        var kept = new string('k', size);
+        var first = await UploadAsync(scene, new(), TextFile("files/a", "1"), TextFile("files/b", "1"), TextFile("files/kept", kept));
+        var second = await UploadAsync(scene, new() { Base = first, Deleted = ["a"] }, TextFile("files/b", "2"));
+        Assert.Equal(["b=2", $"kept={kept}"], await scene.ListAsync(second));
+        Assert.Equal(["a=1", "b=1", $"kept={kept}"], await scene.ListAsync(first));
+    }
+
+    [Fact]
+    public async Task No_other_stack_reads_the_files_even_if_its_images_have_the_same_repository()
+    {
+        using var scene = await FileImageScene.OpenAsync();
+        var image = await UploadAsync(scene, new(), TextFile("files/password", "secret"));
+        await Assert.ThrowsAsync<ImageException>(() => scene.Files.OpenAsync(image, "a-pp", Stop));
+        await Assert.ThrowsAsync<ImageException>(() => scene.Files.ReadManifestAsync(image, "a-pp", Stop));
+    }
+
+    [Theory]
+    [InlineData("files/link/passwd", "lacks the directory of 'link/passwd'")]
+    [InlineData("files/../etc/passwd", "leaves its root")]
+    [InlineData("etc/passwd", "is not below files")]
+    [InlineData("files/.wh.a", "reserve the names")]
+    [InlineData("files/link", "has 'link' twice")]
+    public async Task An_archive_that_is_no_plain_tree_is_refused(string name, string reason)
+    {
+        using var scene = await FileImageScene.OpenAsync();
+        var refusal = await Assert.ThrowsAsync<ImageException>(
+            () => UploadAsync(scene, new(), Symlink("files/link", "/etc"), TextFile(name, "")));
+        Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
+    }
+
+    private static Task<string> UploadAsync(FileImageScene scene, FileUpload upload, params (TarEntry, byte[])[] files) =>
+        scene.Files.WriteAsync(
+            new MemoryStream(Tar([BinaryFile(FileUpload.EntryName, ModelJson.Write(upload)), Folder(FileUpload.Top), .. files])), "app", Stop);
+}
