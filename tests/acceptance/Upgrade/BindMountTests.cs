@@ -1,0 +1,33 @@
+using Orchestrator.Tests.Acceptance.Apps;
+
+namespace Orchestrator.Tests.Acceptance.Upgrade;
+
+public sealed class BindMountTests
+{
+    private const string Compose = $$"""
+        services:
+          db: {{{AppFolder.Idle}}, volumes: ["./data:/data", "./db.conf:/db.conf:ro", "/anonymous"]}
+          web: {{{AppFolder.Idle}}, volumes: ["uploads:/uploads", "/var/run/docker.sock:/var/run/docker.sock"], deploy: {replicas: 2} }
+        volumes: {uploads: }
+        """;
+
+    [Fact]
+    public async Task A_stack_of_the_last_release_is_deployed_again_from_another_checkout_and_no_task_restarts()
+    {
+        await using var lab = await LabCluster.PlanAsync();
+        await lab.Control(ReleasedBinary.Path, "up").RunAsync("2 --managers 1");
+        using var first = new AppFolder(lab, Compose);
+        foreach (var host in lab.Hosts)
+            await lab.ScriptAsync(host, $"mkdir -p {first.At("data")}; echo {host} >{first.At("db.conf")}");
+        await first.Local.RunAsync($"'{ReleasedBinary.Path}' -H unix://{lab.Socket("host1")} stack deploy -c compose.yml app");
+        await first.ExecAsync("db", "echo rows >/data/db");
+        var tasks = await lab.TaskIdsAsync();
+
+        await lab.RestartDaemonsAsync("host2", "host1");
+        using var second = new AppFolder(lab, Compose);
+        second.Write("data/db", "the laptop's\n");
+        await Wait.UntilAsync(() => second.DeployAsync("Path ./data stays .* of each node"));
+        Assert.Equal(tasks, await lab.TaskIdsAsync());
+        Assert.Equal("rows", await second.ExecAsync("db", "cat /data/db"));
+    }
+}
