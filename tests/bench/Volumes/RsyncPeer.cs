@@ -8,6 +8,12 @@ internal sealed class RsyncPeer(BenchLab lab, string from, string to, string add
 {
     private const int Port = 2222;
 
+    /// <summary>The command that reaches the server, without the <see cref="Login"/>.</summary>
+    internal string Ssh =>
+        $"ssh -F /dev/null -p {Port} -i {Folder}/key -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=error";
+
+    internal string Login => $"root@{address}";
+
     private string Folder => Path.Combine(lab.Data(to), "rsync");
 
     internal static async Task<RsyncPeer> StartAsync(BenchLab lab, string from, string to)
@@ -16,7 +22,8 @@ internal sealed class RsyncPeer(BenchLab lab, string from, string to, string add
         await lab.RunAsync("exec", to, "--", "sh", "-ec", $"""
             [ -d {peer.Folder} ] && exit
             mkdir -p {peer.Folder} /run/sshd; cd {peer.Folder}; ssh-keygen -q -t ed25519 -N '' -f key
-            /usr/sbin/sshd -f /dev/null -p {Port} -h $PWD/key -o AuthorizedKeysFile=$PWD/key.pub -o StrictModes=no -o PidFile=none
+            /usr/sbin/sshd -f /dev/null -p {Port} -h $PWD/key -o AuthorizedKeysFile=$PWD/key.pub -o StrictModes=no -o PidFile=none \
+                -o "SetEnv=PATH=$PATH"
             """);
         return peer;
     }
@@ -25,10 +32,8 @@ internal sealed class RsyncPeer(BenchLab lab, string from, string to, string add
     internal async Task<(double Copied, double Synced)> CopyAsync(string data)
     {
         var volume = Path.GetFileName(Path.GetDirectoryName(data));
-        var ssh = $"ssh -F /dev/null -p {Port} -i {Folder}/key "
-            + "-o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=error";
         var began = Stopwatch.GetTimestamp();
-        await lab.RunAsync("exec", from, "--", "rsync", "-aHAXS", "-e", ssh, $"{data}/", $"root@{address}:{Folder}/{volume}");
+        await lab.RunAsync("exec", from, "--", "rsync", "-aHAXS", "-e", Ssh, $"{data}/", $"{Login}:{Folder}/{volume}");
         var copied = Stopwatch.GetElapsedTime(began);
         await lab.RunAsync("exec", to, "--", "sync", "-f", Folder);
         return (copied.TotalSeconds, Stopwatch.GetElapsedTime(began).TotalSeconds);

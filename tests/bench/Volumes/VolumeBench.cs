@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Orchestrator.Tests.Bench.Volumes;
 
-/// <summary>The figures of volumes. Each row has a lab of two hosts (<c>orch lab</c>), and measures both sides of its comparison.</summary>
+/// <summary>The figures of volumes. Each row has a lab of its own (<c>orch lab</c>), and measures both sides of its comparison.</summary>
 internal static class VolumeBench
 {
     private static readonly (string Name, int Size, Func<int, Task> Measure)[] Rows =
@@ -11,6 +11,7 @@ internal static class VolumeBench
         ("first-small", 200_000, files => CopyBench.MeasureFirstAsync(FileSet.Small(files))),
         ("next-large", 2000, megabytes => CopyBench.MeasureNextAsync(FileSet.Large(megabytes))),
         ("next-small", 200_000, files => CopyBench.MeasureNextAsync(FileSet.Small(files))),
+        ("folder", 20_000, FolderBench.MeasureAsync),
         ("freeze", 20_000, FreezeBench.MeasureAsync),
         ("drain", 1000, DatabaseBench.MeasureDrainAsync),
         ("standby", 1000, megabytes => DatabaseBench.MeasureStandbyAsync(megabytes, StandbyStorage.Disk)),
