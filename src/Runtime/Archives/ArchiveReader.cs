@@ -26,6 +26,12 @@ public sealed record ExtractOptions
     /// <summary>All files belong to the process that unpacks them, and attributes that only root may set are left out.</summary>
     public bool OwnerIsCaller { get; init; }
 
+    /// <summary>Refuses character and block devices.</summary>
+    public bool RefusesDevices { get; init; }
+
+    /// <summary>The archive's own root gives its owner and mode to the target directory.</summary>
+    public bool AppliesRoot { get; init; }
+
     /// <summary>Replaces the first component of every entry's name; null: the names stay as they are.</summary>
     public string? TopName { get; init; }
 }
@@ -43,8 +49,12 @@ public sealed class ArchiveReader(RootedPaths paths, string into, ExtractOptions
         {
             stop.ThrowIfCancellationRequested();
             var name = EntryPath.Rename(EntryPath.Clean(entry.Name), options.TopName);
+            if (options.RefusesDevices && entry.Kind is TarKind.Character or TarKind.Block)
+                throw new InvalidContainerException("path", $"{entry.Name} is a device, which cannot be copied here");
             if (name.Length > 0) // the archive's own root is the target directory, which exists
                 Put(name, entry, tar.Content);
+            else if (options.AppliesRoot && entry.Kind == TarKind.Directory)
+                ApplyMetadata(parents.Open(into), ".", entry);
         }
 
         // Last, because creating the entries of a directory changed its time.
@@ -125,7 +135,7 @@ public sealed class ArchiveReader(RootedPaths paths, string into, ExtractOptions
         }
 
         if (entry.Kind != TarKind.Symlink)
-            FileOps.ChangeMode(parent, leaf, entry.Mode);
+            EntryMode.Set(parent, leaf, entry.Mode);
         foreach (var (name, value) in entry.Xattrs.Where(
             x => options.OwnerIsCaller
                 ? x.Key.StartsWith("user.", StringComparison.Ordinal)
@@ -155,7 +165,7 @@ public sealed class ArchiveReader(RootedPaths paths, string into, ExtractOptions
     }
 
     private static InvalidContainerException NotADirectory(string path) =>
-        new("path", $"/{path} is not a directory in the container, so nothing can be unpacked below it");
+        new("path", $"/{path} is not a directory, so nothing can be unpacked below it");
 
     public void Dispose() => parents.Dispose();
 }

@@ -13,6 +13,9 @@ public sealed class ParentFolders(Func<string, SafeFileHandle?> find, Func<strin
 {
     private (string Path, SafeFileHandle Handle)? last;
 
+    /// <summary>The owner of the folders that it creates; null: this process.</summary>
+    public (uint Uid, uint Gid)? Owner { get; init; }
+
     /// <summary>Returns the folder, which stays open until the next call for another one.</summary>
     public SafeFileHandle Open(string path)
     {
@@ -35,7 +38,9 @@ public sealed class ParentFolders(Func<string, SafeFileHandle?> find, Func<strin
             if (FileOps.Status(above, part) is null)
             {
                 FileOps.MakeDirectory(above, part, 0x1ed);
-                FileOps.ChangeMode(above, part, 0x1ed);
+                EntryMode.Set(above, part, 0x1ed);
+                if (Owner is var (uid, gid))
+                    FileOps.ChangeOwner(above, part, uid, gid);
             }
         }
 
