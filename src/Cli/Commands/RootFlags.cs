@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Security;
 
@@ -44,12 +45,15 @@ internal static class RootFlags
             Debug = Switch("--debug") is true || level == "debug",
         };
 
-        string? Text(string name) =>
-            options.OfType<Option<string?>>().FirstOrDefault(o => o.Name == name) is { } option ? parsed.GetValue(option) : null;
+        // The parser does not report a repeated option of the root. The last one counts, so that it can replace that of an alias.
+        string? Text(string name) => Given(name)?.Tokens is [.., var last] ? last.Value : null;
 
-        bool? Switch(string name) => options.OfType<Option<bool>>().FirstOrDefault(o => o.Name == name) is { } option
-            && parsed.GetResult(option) is { Implicit: false }
-            ? parsed.GetValue(option)
-            : null;
+        bool? Switch(string name) =>
+            Given(name) is null ? null : !string.Equals(Text(name), bool.FalseString, StringComparison.OrdinalIgnoreCase);
+
+        OptionResult? Given(string name) =>
+            options.FirstOrDefault(o => o.Name == name) is { } option && parsed.GetResult(option) is { Implicit: false } result
+                ? result
+                : null;
     }
 }

@@ -19,6 +19,9 @@ internal sealed record ComposeInputs
     /// <summary>Looks up a variable that the cluster keeps for the stack; null if it keeps none of that name.</summary>
     public Func<string, string?> Stored { get; init; } = static _ => null;
 
+    /// <summary>Null if the files are not read for a deploy.</summary>
+    public DeployedStack? Deployed { get; init; }
+
     /// <summary>Leaves variables as they are in the files.</summary>
     public bool KeepsVariables { get; init; }
 

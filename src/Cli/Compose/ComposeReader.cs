@@ -17,7 +17,7 @@ internal static class ComposeReader
         var problems = new ProblemList();
         var file = Load(inputs, problems, (source, context) =>
         {
-            var read = new ComposeFileParser(context).Read(source);
+            var read = new ComposeFileParser(context).Read(MountExpansion.Apply(source, problems, context.Budget));
             VolumeChecks.Check(read, problems);
             RouteFileChecks.Check(read, problems);
             SpecChecks.Check(read, problems);
@@ -59,6 +59,19 @@ internal static class ComposeReader
         }
 
         return null;
+    }
+
+    /// <summary>Whether the shell or <c>.env</c> gives the variable a value. <see cref="Read"/> reports their problems.</summary>
+    internal static bool HasVariable(ComposeInputs inputs, string name)
+    {
+        try
+        {
+            return Variables(inputs, new ProblemList(), new StackBudget())(name) is { Length: > 0 };
+        }
+        catch (StackLimitException)
+        {
+            return false; // reading the files in full meets the same limit
+        }
     }
 
     /// <summary>Merges the files and interprets the document. Returns null if the files give no result or exceed a limit.</summary>

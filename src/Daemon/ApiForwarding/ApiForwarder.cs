@@ -211,12 +211,12 @@ internal sealed class ApiForwarder(
     /// Forwards a call to another node. Every step that can fail comes before the client's connection is taken over, because the router
     /// cannot respond after that.
     /// </summary>
-    private async Task ForwardAsync(ApiRequest request, RemoteEngineClient proxy, ClusterState state, ProxiedCall call)
+    internal async Task ForwardAsync(ApiRequest request, RemoteEngineClient proxy, ClusterState state, ProxiedCall call)
     {
-        var (to, what, _, _) = call;
+        var (to, what, _, _, _) = call;
         var hijack = request.Http.Features.Get<IHijackFeature>() ?? throw new ApiException(
             501, $"{request.Http.Request.Path} is not available on this socket, because its connections cannot be taken over");
-        await using var connection = await ConnectAsync(proxy, state, to, what, request.Stop);
+        await using var connection = await ConnectAsync(proxy, state, call, request.Stop);
         var head = RequestHead.Build(request.Http.Request, Path(request, call.Path));
         var client = hijack.Take();
         try
@@ -239,24 +239,25 @@ internal sealed class ApiForwarder(
     }
 
     private static async Task<HalfCloseTlsStream> ConnectAsync(
-        RemoteEngineClient proxy, ClusterState state, NodeId to, string what, CancellationToken stop)
+        RemoteEngineClient proxy, ClusterState state, ProxiedCall call, CancellationToken stop)
     {
         try
         {
-            return await proxy.Links.EngineAsync(state, to, stop);
+            return await proxy.Links.EngineAsync(state, call.To, stop);
         }
         catch (NodeUnreachableException silent)
         {
-            throw Unreachable(silent, what);
+            throw Unreachable(silent, call.What, call.Verb);
         }
     }
 
     private static string Path(ApiRequest request, string path) => $"/v{request.Version}{path}";
 
-    private static ApiException Unreachable(NodeUnreachableException silent, string what) =>
-        new(503, $"{silent.Message}: {what} runs there", inner: silent);
+    private static ApiException Unreachable(NodeUnreachableException silent, string what, string verb = "runs") =>
+        new(503, $"{silent.Message}: {what} {verb} there", inner: silent);
 
     /// <param name="What">The target of the call, for error messages.</param>
     /// <param name="Hijacks">The connection becomes a stream in both directions.</param>
-    private sealed record ProxiedCall(NodeId To, string What, bool Hijacks, string Path);
+    /// <param name="Verb">Says in error messages that the target is on the node.</param>
+    internal sealed record ProxiedCall(NodeId To, string What, bool Hijacks, string Path, string Verb = "runs");
 }

@@ -25,7 +25,7 @@ internal sealed class ApiForwardingServer(ApiRouter engine, SharedImages images,
 
     private readonly ApiRouter own = engine.Part(
         ApiForwardingRoutes.Containers.Concat(ApiForwardingRoutes.Execs).Concat(ApiForwardingRoutes.Node)
-            .Select(r => (r.Method, r.Template)));
+            .Concat(ApiForwardingRoutes.Volumes).Select(r => (r.Method, r.Template)));
 
     /// <summary>Handles a manager's call to this host's containers.</summary>
     /// <param name="rpc">Checks the caller's certificate.</param>

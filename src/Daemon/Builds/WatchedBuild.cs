@@ -3,6 +3,7 @@ using Orchestrator.Manager;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Daemon.Builds;
 
@@ -58,7 +59,8 @@ internal sealed class WatchedBuild(SwarmParts parts)
                     return "failed to push";
                 if (watch.Stack.Length == 0)
                     return watch.Push ? "pushed" : "built";
-                return await OrchAsync(folder, stop, "stack", "deploy", "--compose-file", watch.Stack, "--", watch.Name)
+                var files = FileArguments(watch.Stack, name => File.Exists(Path.Combine(folder, name)));
+                return await OrchAsync(folder, stop, ["stack", "deploy", .. files, "--", watch.Name])
                     ? "deployed"
                     : "failed to deploy";
             }, stop);
@@ -69,6 +71,13 @@ internal sealed class WatchedBuild(SwarmParts parts)
             return "failed to fetch";
         }
     }
+
+    /// <summary>Only a deploy that finds its file by itself looks for the override file.</summary>
+    /// <param name="exists">Tests a name in the fetched folder.</param>
+    internal static string[] FileArguments(string file, Func<string, bool> exists) =>
+        StackFileNames.Defaults.FirstOrDefault(exists) == file && StackFileNames.FindOverride(file, exists) is not null
+            ? []
+            : ["--compose-file", file];
 
     private async Task<bool> OrchAsync(string folder, CancellationToken stop, params string[] arguments)
     {

@@ -341,7 +341,9 @@ public sealed class DaemonHost
             membership);
         ClusterApi.Map(router, node, new(networks, worker.Images.PinAsync), time, logs);
         (clusterVolumes = new(node, time)).Map(router);
-        new ApiForwarder(node, () => membership.Engines, worker.Containers, time, log).Wrap(router);
+        var forwarder = new ApiForwarder(node, () => membership.Engines, worker.Containers, time, log);
+        forwarder.Wrap(router);
+        new VolumeCopyApi(node, () => membership.Engines, forwarder, clusterVolumes, time).Wrap(router);
         new ContainerGuard(node).Wrap(router);
         new ServiceEntryApi(node, () => membership.Engines, entries, time).Map(router);
         new StorageApi(node, () => membership.Engines, time).Map(router);

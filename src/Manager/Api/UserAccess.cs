@@ -54,6 +54,19 @@ public static class UserAccess
         return TaskText.Name(task);
     }
 
+    /// <summary>The deployer's stack that a volume belongs to. A grant to mount another's volume does not count.</summary>
+    /// <exception cref="ApiException">403: the volume is not one of the deployer's stacks.</exception>
+    public static string DemandVolume(ClusterState state, UserSpec user, string name)
+    {
+        var scope = new DeployerScope(state, user);
+        if (!scope.HasVolume(name))
+            throw new ApiException(403, scope.Foreign($"volume {name}").Message);
+        return scope.OwnsName(name) ? scope.StackOf(name)! : user.Stacks[0];
+    }
+
+    /// <summary>Whether the node meets the deployer's constraints.</summary>
+    public static bool MayUse(UserSpec user, Node node) => UserConstraints.FindUnmet(user, node) is null;
+
     /// <exception cref="ApiException">403: a container of the template has more rights than the deployer.</exception>
     internal static void DemandEntry(ClusterState state, UserSpec user, Service service, TaskSpec template, string subject)
     {

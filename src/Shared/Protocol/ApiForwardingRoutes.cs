@@ -35,6 +35,14 @@ public static class ApiForwardingRoutes
         new("GET", "/exec/{id}/json"),
     ];
 
+    /// <summary>Routes for the files of a volume. Only nodes of release 0.13.0 and later are asked.</summary>
+    public static IReadOnlyList<ApiForwardingRoute> Volumes { get; } =
+    [
+        new("GET", "/orch/volumes/{name}/stat"),
+        new("GET", "/orch/volumes/{name}/archive"),
+        new("PUT", "/orch/volumes/{name}/archive"),
+    ];
+
     /// <summary>Routes for the node itself. Managers ask every node, and the responses are put together.</summary>
     public static IReadOnlyList<ApiForwardingRoute> Node { get; } =
     [

@@ -64,13 +64,13 @@ public sealed partial class ExampleTests : IAsyncLifetime
             services:
               web:
                 environment: {V: "2"}
-                container_name: mine
+                expose: ["80"]
                 deploy: {replicas: 2}
             """);
         (await host.OrchAsync("stack", "deploy", "-c", one, "s")).Succeeded();
         var before = await host.TaskPidsAsync("s_web");
         var again = (await host.OrchAsync("stack", "deploy", "-c", one, "-c", two, "s")).Succeeded();
-        Assert.Contains("container_name: Setting the container name is not supported.", again.Error, StringComparison.Ordinal);
+        Assert.Contains("expose: Exposing ports is unnecessary", again.Error, StringComparison.Ordinal);
         Assert.Contains("Unchanged service s_extra", again.Output, StringComparison.Ordinal);
         Assert.Contains("s_web    2/2 running\n", again.Output, StringComparison.Ordinal);
         var after = await host.TaskPidsAsync("s_web");

@@ -86,7 +86,7 @@ public sealed class HealthTests : IAsyncLifetime
                 deploy: { restart_policy: { condition: none } }
             """);
         Assert.Equal(
-            (1, "sick_db.1: unhealthy container: no database here\n"
+            (1, "sick_db.1: unhealthy container: no database here (if it starts slowly, raise start_period)\n"
                 + "sick_db is DOWN (0/1). It has no earlier version. Remove it: orch service rm sick_db\n"),
             (ran.ExitCode, ran.Error));
         Assert.Contains("unhealthy container: no database here", (await host.OrchAsync("stack", "ps", "--no-trunc", "sick")).Output,
@@ -176,7 +176,8 @@ public sealed class HealthTests : IAsyncLifetime
         await stop.CancelAsync();
         var failed = await load;
         Assert.Equal(
-            (1, "roll_web: the update failed and was rolled back: unhealthy container: broken on purpose\n"
+            (1, "roll_web: the update failed and was rolled back: unhealthy container: broken on purpose "
+                + "(if it starts slowly, raise start_period)\n"
                 + "roll_web serves its previous version (3/3). See: orch service ps roll_web\n"),
             (ran.ExitCode, ran.Error));
         Assert.Equal("rollback_completed", after.GetProperty("UpdateStatus").GetProperty("State").GetString());

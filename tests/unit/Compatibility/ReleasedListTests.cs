@@ -23,7 +23,7 @@ public sealed class ReleasedListTests
     [Fact]
     public void Every_GET_route_with_JSON_has_its_response_listed()
     {
-        string[] withoutJson = ["_ping", "archive", "ca", "export", "file", "get", "healthz", "logs", "metrics", "readyz", "ws"];
+        string[] withoutJson = ["_ping", "archive", "ca", "export", "file", "get", "healthz", "logs", "metrics", "readyz", "stat", "ws"];
         Assert.Empty(
             RouteList.Routes().Where(route => route.StartsWith("GET ", StringComparison.Ordinal))
                 .Where(route => !withoutJson.Contains(route.Split('/')[^1]))

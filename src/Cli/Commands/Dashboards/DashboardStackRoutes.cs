@@ -50,7 +50,8 @@ internal sealed class DashboardStackRoutes(Invocation call)
                 throw new ApiException(403, "the registry logins on the dashboard's host are not this user's: deploy with \"orch stack deploy\"");
             using var text = new MemoryStream();
             await request.Http.Request.Body.CopyToAsync(text, request.Stop);
-            var file = Read(text.ToArray(), StackEnvCommands.FetchLazily(call, stack, request.Stop));
+            var deployed = await StackFiles.FetchAsync(call.Client, stack, request.Stop);
+            var file = Read(text.ToArray(), StackEnvCommands.FetchLazily(call, stack, request.Stop), deployed);
             var images = new StackImages(call, "changed", request.Query("auth") == "1");
             var spec = await images.ResolveAsync(
                 StackConversion.Convert(file, stack, request.Query("prune") == "1"), file, stack, request.Stop);
@@ -65,10 +66,10 @@ internal sealed class DashboardStackRoutes(Invocation call)
     }
 
     /// <exception cref="ApiException">Has every problem of the file, with its location.</exception>
-    private static ComposeFile Read(byte[] text, Func<string, string?> stored)
+    private static ComposeFile Read(byte[] text, Func<string, string?> stored, DeployedStack deployed)
     {
         var result = ComposeReader.Read(
-            new ComposeInputs { Files = [new ComposeText(FileName, text, null)], Folder = "/", Stored = stored });
+            new ComposeInputs { Files = [new ComposeText(FileName, text, null)], Folder = "/", Stored = stored, Deployed = deployed });
         var problems = result.Problems.Concat((result.File?.Services ?? []).Where(s => s.Build is not null)
             .Select(s => new Problem(s.Build!.At.ToString(),
                 $"service {s.Name}: the dashboard builds no images: build it with \"orch build\", and name the image here")))

@@ -39,9 +39,10 @@ internal static class CopyCommand
             var options = new CopyOptions { Follows = call.Get(follow), KeepsOwners = call.Get(archive) };
             using (var meter = call.Get(quiet) ? null : new TransferMeter(shell, "Copying"))
             {
-                copied = from.Container is { } container
-                    ? await CopyOut.RunAsync(call, container, from.Path, to.Path, options with { Progress = meter }, stop)
-                    : await CopyIn.RunAsync(call, from.Path, to.Container!, to.Path, options with { Progress = meter }, stop);
+                var remote = new ContainerArchive(from.Container ?? to.Container!);
+                copied = from.Container is not null
+                    ? await CopyOut.RunAsync(call, remote, from.Path, to.Path, options with { Progress = meter }, stop)
+                    : await CopyIn.RunAsync(call, from.Path, remote, to.Path, options with { Progress = meter }, stop);
             }
 
             if (!call.Get(quiet) && to.Path != "-")

@@ -3,27 +3,27 @@ using Orchestrator.Cli.Local;
 
 namespace Orchestrator.Cli.Commands.Files;
 
-/// <summary>Copies from the host to a container.</summary>
+/// <summary>Copies from the host to a container or a volume.</summary>
 internal static class CopyIn
 {
     /// <returns>The length of the archive in bytes.</returns>
     internal static async Task<long> RunAsync(
-        Invocation call, string source, string container, string destination, CopyOptions options, CancellationToken stop)
+        Invocation call, string source, IRemoteFiles remote, string destination, CopyOptions options, CancellationToken stop)
     {
-        var stat = await ContainerPath.FindAsync(call.Client, container, destination, stop);
+        var stat = await remote.FindAsync(call.Client, destination, stop);
         if (stat is { LinkTarget: { Length: > 0 } target })
         {
             destination = target;
-            stat = await ContainerPath.FindAsync(call.Client, container, destination, stop);
+            stat = await remote.FindAsync(call.Client, destination, stop);
         }
 
         var end = new CopyEnd(destination, stat is not null, stat is not null && ContainerPath.IsDirectory(stat));
         if (source == "-")
         {
             if (!end.IsDirectory)
-                throw new CommandException($"destination \"{container}:{destination}\" must be a directory");
+                throw new CommandException($"destination \"{remote.Name}:{destination}\" must be a directory");
             await using var input = new CountingStream(call.Shell.OpenInput(), options.Progress);
-            await PutAsync(call, container, destination, options.KeepsOwners, new StreamContent(input), stop);
+            await PutAsync(call, remote, destination, options.KeepsOwners, new StreamContent(input), stop);
             return input.Count;
         }
 
@@ -42,17 +42,14 @@ internal static class CopyIn
         var contentOnly = isDirectory && (source == "." || source.EndsWith("/.", StringComparison.Ordinal));
         var name = plan.TopName ?? (contentOnly ? "." : top.Length > 0 && top != ".." ? top : Path.GetFileName(path));
         var content = new TarContent(call.Shell.Files, options.Progress, path, name);
-        await PutAsync(call, container, plan.Directory, options.KeepsOwners, content, stop);
+        await PutAsync(call, remote, plan.Directory, options.KeepsOwners, content, stop);
         return content.Written;
     }
 
     private static async Task PutAsync(
-        Invocation call, string container, string folder, bool keepOwners, HttpContent content, CancellationToken stop)
+        Invocation call, IRemoteFiles remote, string folder, bool keepOwners, HttpContent content, CancellationToken stop)
     {
         content.Headers.ContentType = new MediaTypeHeaderValue("application/x-tar");
-        using var response = await call.Client.OpenAsync(
-            HttpMethod.Put,
-            CopyCommand.ArchivePath(container, folder, ("noOverwriteDirNonDir", "true"), ("copyUIDGID", keepOwners ? "true" : null)),
-            content, stop);
+        using var response = await call.Client.OpenAsync(HttpMethod.Put, remote.WriteRoute(folder, keepOwners), content, stop);
     }
 }

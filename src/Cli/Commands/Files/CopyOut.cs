@@ -4,21 +4,20 @@ using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Files;
 
-/// <summary>Copies from a container to the host.</summary>
+/// <summary>Copies from a container or a volume to the host.</summary>
 internal static class CopyOut
 {
     /// <returns>The length of the archive in bytes.</returns>
     internal static async Task<long> RunAsync(
-        Invocation call, string container, string source, string destination, CopyOptions options, CancellationToken stop)
+        Invocation call, IRemoteFiles remote, string source, string destination, CopyOptions options, CancellationToken stop)
     {
         string? rebased = null;
-        if (options.Follows
-            && await ContainerPath.FindAsync(call.Client, container, source, stop) is { LinkTarget: { Length: > 0 } target })
+        if (options.Follows && await remote.FindAsync(call.Client, source, stop) is { LinkTarget: { Length: > 0 } target })
             (rebased, source) = (CopyPlan.Split(source).Name, target);
         if (destination != "-")
             CheckParent(Local(call, destination), destination);
 
-        using var response = await call.Client.OpenAsync(HttpMethod.Get, CopyCommand.ArchivePath(container, source), null, stop);
+        using var response = await call.Client.OpenAsync(HttpMethod.Get, remote.ReadRoute(source), null, stop);
         await using var body = await response.Content.ReadAsStreamAsync(stop);
         if (destination == "-")
         {

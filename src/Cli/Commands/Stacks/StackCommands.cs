@@ -33,7 +33,7 @@ internal static class StackCommands
         {
             // Outside of a terminal the text is a file, which must keep its meaning.
             await (shell.IsTerminal ? shell.Out : shell.Out.Raw).WriteAsync(call.Get(skip)
-                ? StackFiles.Template(shell, call.Get(files))
+                ? await StackFiles.TemplateAsync(shell, call.Get(files))
                 : ComposeWriter.Write((await StackFiles.ReadAsync(shell, call.Get(files))).Source));
             return 0;
         });

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Security.Cryptography;
 using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
@@ -9,6 +10,9 @@ namespace Orchestrator.Cli.Commands.Stacks;
 /// <summary><c>orch stack env …</c>: the variables that the cluster keeps for a stack's file.</summary>
 internal static class StackEnvCommands
 {
+    /// <summary>Hexadecimal digits need no quoting anywhere, and 64 of them are what programs ask for as a key.</summary>
+    private const int GeneratedLength = 64;
+
     internal static Command Create(Shell shell) =>
         Flags.Group("env", "Manage the variables that a stack's file can use", List(shell), Set(shell), Remove(shell));
 
@@ -55,14 +59,32 @@ internal static class StackEnvCommands
         {
             Arity = ArgumentArity.ZeroOrMore, Description = "NAME=VALUE, or NAME for the value that this shell exports",
         };
-        return new Command("set", "Set variables for the stack's next deploys").WithAction(shell, [files, stack, variables], (call, stop) =>
+        var generate = Flags.Switch("--generate", "Give each NAME that has no value yet a random one, for a password or a key");
+        return new Command("set", "Set variables for the stack's next deploys")
+            .WithAction(shell, [files, generate, stack, variables], (call, stop) =>
         {
+            if (call.Get(generate) && call.Has(files))
+                throw new CommandException("conflicting options: --generate cannot be used with --env-file");
+            if (call.Get(generate))
+                return GenerateAsync(call, call.Get(stack), call.Get(variables), stop);
             List<string> given = [.. EnvFileFlag.Read(call, call.Get(files)), .. call.Get(variables)];
             var unset = given.FindAll(text => !text.Contains('=', StringComparison.Ordinal) && !shell.Environment.ContainsKey(text));
             if (unset.Count > 0)
                 throw new CommandException($"this shell does not export {string.Join(", ", unset)}: write NAME=VALUE");
             return ChangeAsync(call, call.Get(stack), new() { Set = FlagValues.Variables([], given, shell.Environment) }, stop);
         });
+    }
+
+    /// <summary>A value that exists stays, so a script can run the command before every deploy.</summary>
+    private static async Task<int> GenerateAsync(Invocation call, string stack, string[] names, CancellationToken stop)
+    {
+        if (names.Length == 0 || names.Any(name => name.Contains('=', StringComparison.Ordinal)))
+            throw new CommandException("--generate takes the names of variables, without values");
+        var stored = EnvironmentList.ByName((await call.Client.GetAsync<StackEnv>(PathOf(stack), stop)).Env);
+        var isSet = names.Distinct(StringComparer.Ordinal).ToLookup(name => stored.GetValueOrDefault(name) is { Length: > 0 });
+        await call.WarnAsync([.. isSet[true].Select(name => $"{name} has a value, and keeps it.")]);
+        string[] made = [.. isSet[false].Select(name => $"{name}={RandomNumberGenerator.GetHexString(GeneratedLength, lowercase: true)}")];
+        return made.Length == 0 ? 0 : await ChangeAsync(call, stack, new() { Set = made }, stop);
     }
 
     private static Command Remove(Shell shell)

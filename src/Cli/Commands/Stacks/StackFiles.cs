@@ -1,38 +1,61 @@
+using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
 /// <summary>Finds and reads the files of a stack, and reports all their problems.</summary>
 internal static class StackFiles
 {
-    /// <summary>Looked for, in this order, when no file is named.</summary>
-    private static readonly string[] DefaultNames = ["compose.yaml", "compose.yml", "stack.yml", "stack.yaml", "docker-compose.yml",
-        "docker-compose.yaml"];
-
     /// <exception cref="CommandException">A file cannot be read, or there are problems: all of them are in the message.</exception>
-    internal static Task<ComposeFile> ReadAsync(Shell shell, string[]? given) => ReadAsync(shell, Inputs(shell, given));
+    internal static async Task<ComposeFile> ReadAsync(Shell shell, string[]? given) =>
+        await ReadAsync(shell, await WithOverrideAsync(shell, given, Inputs(shell, given)));
 
-    /// <summary>Reads the files with the variables that the cluster keeps for the stack. Files without variables need no daemon.</summary>
+    /// <summary>
+    /// Reads the files for a deploy: with the variables that the cluster keeps for the stack, and by the rules that its services have.
+    /// </summary>
     /// <param name="stack">Null: the name in the files.</param>
     /// <exception cref="CommandException">A file cannot be read, or there are problems: all of them are in the message.</exception>
     internal static async Task<ComposeFile> ReadAsync(Invocation call, string[]? given, string? stack, CancellationToken stop)
     {
         var inputs = Inputs(call.Shell, given);
-        if ((stack ?? ComposeReader.ReadName(inputs)) is not { Length: > 0 } name)
+        var name = stack ?? ComposeReader.ReadName(inputs);
+        var deployed = await FetchAsync(call, name, inputs, stop);
+        if (deployed?.ReadsOverride != false)
+            inputs = await WithOverrideAsync(call.Shell, given, inputs);
+        else if (given is not { Length: > 0 } && OverrideFile.Find(inputs) is { } unread)
+            await call.WarnAsync([OverrideFile.DescribeUnread(inputs, unread, deployed.Name)]);
+        if ((stack ?? ComposeReader.ReadName(inputs)) is not { Length: > 0 } final)
             return await ReadAsync(call.Shell, inputs);
-        return await ReadAsync(call.Shell, inputs with { Stored = StackEnvCommands.FetchLazily(call, name, stop) }) with { Name = name };
+        if (final != name)
+            deployed = await FetchAsync(call, final, inputs, stop);
+        inputs = inputs with { Stored = StackEnvCommands.FetchLazily(call, final, stop) };
+        return await ReadAsync(call.Shell, inputs with { Deployed = OverrideFile.Record(deployed!, inputs) }) with { Name = final };
+    }
+
+    /// <summary>The stack as the cluster has it; without services if it is new.</summary>
+    internal static async Task<DeployedStack> FetchAsync(EngineClient client, string stack, CancellationToken stop)
+    {
+        try
+        {
+            return new(stack, (await client.GetAsync<StackSpec>($"/orch/stacks/{EngineClient.Name(stack)}", stop)).Services);
+        }
+        catch (EngineException e) when (e.Status == 404)
+        {
+            return new(stack, []);
+        }
     }
 
     /// <summary>The merged files as YAML, with their variables.</summary>
     /// <exception cref="CommandException">A file cannot be read, or is not a stack file.</exception>
-    internal static string Template(Shell shell, string[]? given)
+    internal static async Task<string> TemplateAsync(Shell shell, string[]? given)
     {
-        var (source, problems) = ComposeReader.Merge(Inputs(shell, given) with { KeepsVariables = true });
-        return source is null
-            ? throw new CommandException(string.Join('\n', problems.Select(p => p.ToString())))
-            : ComposeWriter.WriteTemplate(source);
+        var inputs = await WithOverrideAsync(shell, given, Inputs(shell, given));
+        var (source, problems) = ComposeReader.Merge(inputs with { KeepsVariables = true });
+        return source is null ? throw Refuse(problems) : ComposeWriter.WriteTemplate(source);
     }
 
     /// <summary>The folder that the files' relative paths refer to.</summary>
@@ -45,15 +68,66 @@ internal static class StackFiles
         var result = ComposeReader.Read(inputs);
         foreach (var warning in result.Warnings)
             await shell.Error.WriteLineAsync(warning + "\n");
-        return result.File ?? throw new CommandException(string.Join('\n', result.Problems.Select(p => p.ToString())));
+        return result.File ?? throw Refuse(result.Problems);
+    }
+
+    private static CommandException Refuse(IReadOnlyList<Problem> problems) => new(string.Join('\n', problems.Select(p => p.ToString())));
+
+    /// <summary>Null without a name.</summary>
+    private static async Task<DeployedStack?> FetchAsync(Invocation call, string? stack, ComposeInputs inputs, CancellationToken stop)
+    {
+        if (string.IsNullOrEmpty(stack))
+            return null;
+        try
+        {
+            return await FetchAsync(call.Client, StackDeploy.Name(stack), stop);
+        }
+        catch (Exception e) when (e is EngineException or EngineUnreachableException && !NeedsVariables(inputs))
+        {
+            await ReadAsync(call.Shell, inputs); // the mistakes of a file are reported without a manager too
+            throw;
+        }
+    }
+
+    /// <summary>Whether the files ask for a variable, which the cluster may keep.</summary>
+    private static bool NeedsVariables(ComposeInputs inputs)
+    {
+        var asked = false;
+        ComposeReader.Read(inputs with
+        {
+            Stored = _ =>
+            {
+                asked = true;
+                return null;
+            },
+        });
+        return asked;
+    }
+
+    /// <summary>Adds the override file if no file was named, as Compose does, and says so.</summary>
+    private static async Task<ComposeInputs> WithOverrideAsync(Shell shell, string[]? given, ComposeInputs inputs)
+    {
+        if (given is { Length: > 0 } || !StackFileNames.IsOfCompose(inputs.Files[0].Name))
+            return inputs;
+        if (ComposeReader.HasVariable(inputs, "COMPOSE_FILE"))
+        {
+            await shell.Error.WriteLineAsync($"WARNING: only {inputs.Files[0].Name} is read: name each file of COMPOSE_FILE with -c");
+            return inputs;
+        }
+
+        if (OverrideFile.Find(inputs) is not { } found)
+            return inputs;
+        await shell.Error.WriteLineAsync($"Reading {inputs.Files[0].Name} and {found}");
+        return inputs with { Files = [.. inputs.Files, Text(shell, found)] };
     }
 
     private static ComposeInputs Inputs(Shell shell, string[]? given)
     {
         string[] paths = given is { Length: > 0 } ? given
-            : DefaultNames.FirstOrDefault(f => File.Exists(Path.Combine(shell.Folder, f))) is { } found ? [found]
+            : StackFileNames.Defaults.FirstOrDefault(f => File.Exists(Path.Combine(shell.Folder, f))) is { } found ? [found]
             : throw new CommandException(
-                $"no stack file: name one with -c, or run the command in a folder with one of {string.Join(", ", DefaultNames)}");
+                "no stack file: name one with -c, or run the command in a folder with one of "
+                + string.Join(", ", StackFileNames.Defaults));
         return new ComposeInputs
         {
             Files = [.. paths.Select(path => Text(shell, path))],

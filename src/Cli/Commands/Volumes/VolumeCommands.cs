@@ -15,7 +15,7 @@ internal static class VolumeCommands
         ClusterVolumeCommands.Update(shell), ClusterVolumeCommands.Release(shell),
         VolumeMoveCommand.Create(shell), VolumePromoteCommand.Create(shell), VolumeAbandonCommand.Create(shell),
         VolumeBackupCommand.Create(shell), VolumeSnapshotsCommand.Create(shell), VolumeRestoreCommand.Create(shell),
-        VolumeVerifyCommand.Create(shell), VolumeCatCommand.Create(shell));
+        VolumeVerifyCommand.Create(shell), VolumeCatCommand.Create(shell), VolumeCopyCommand.Create(shell));
 
     private static Listing<Volume> Listing() => new(
         [

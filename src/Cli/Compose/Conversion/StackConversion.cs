@@ -114,7 +114,7 @@ internal static class StackConversion
                     Labels = Labelled(service.Labels, stack),
                     Mounts = [.. service.Container.Mounts.Select(m => Mount(m, stack, volumes, payloads))],
                     Env = [.. service.Environment.OrderBy(e => e.Key, StringComparer.Ordinal)
-                        .Select(e => e.Value is null ? e.Key : $"{e.Key}={e.Value}")],
+                        .Select(e => e.Value is null ? e.Key : $"{e.Key}={ForeignTemplates.Escape(e.Value)}")],
                 },
                 Resources = service.Resources,
                 RestartPolicy = service.RestartPolicy,

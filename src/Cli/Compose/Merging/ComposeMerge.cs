@@ -117,14 +117,14 @@ internal static class ComposeMerge
         _ => null,
     };
 
-    private static string? VolumeIdentity(ComposeNode node) => node switch
+    internal static string? VolumeIdentity(ComposeNode node) => node switch
     {
         ScalarNode scalar => scalar.Text.Split(':') is [_, var target, ..] ? target : scalar.Text,
         MappingNode map => Text(map, "target"),
         _ => null,
     };
 
-    private static string? PayloadIdentity(ComposeNode node) => node switch
+    internal static string? PayloadIdentity(ComposeNode node) => node switch
     {
         ScalarNode scalar => scalar.Text,
         MappingNode map => Text(map, "target") ?? Text(map, "source"),

@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Compose.Parsing.Services;
 using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Compose.Parsing;
 
@@ -29,7 +30,7 @@ internal sealed class ComposeFileParser(ParserContext context)
         IReadOnlyList<ComposeService> services = [];
         if (top.Map("services") is { } all)
         {
-            services = ReadServices(all, declared);
+            services = ReadServices(all, declared, onFailure);
             CheckNetworks(services, networks);
             CountUses(services, volumes, networks, [.. secrets, .. configs]);
             services = MigrationDependencies.Add(new DependencyChecks(leftOut, problems).Check(services));
@@ -56,10 +57,12 @@ internal sealed class ComposeFileParser(ParserContext context)
         };
     }
 
-    private List<ComposeService> ReadServices(MapReader section, HashSet<string> volumes)
+    private List<ComposeService> ReadServices(MapReader section, HashSet<string> volumes, DeployFailureAction? onFailure)
     {
         var services = new List<ComposeService>();
         var parser = new ServiceParser(context, volumes);
+        var names = section.Entries.Select(entry => entry.Key).ToHashSet(StringComparer.Ordinal);
+        var deploying = context.Inputs.Deployed is { } stack ? new ComposeKeyParser(parser, stack, names) { OnFailure = onFailure } : null;
         foreach (var entry in section.WithoutExtensions())
         {
             if (!IsName(entry.Key))
@@ -68,12 +71,10 @@ internal sealed class ComposeFileParser(ParserContext context)
             if (entry.Value is MappingNode body)
             {
                 var reader = section.Nested(body, entry.Key);
-                var enabled = IsEnabled(reader.Texts("profiles"));
-                var service = parser.Read(reader, entry);
-                if (enabled)
-                    services.Add(service);
+                if (IsEnabled(reader.TextsOrEmpty("profiles")))
+                    services.Add(deploying?.Read(section, body, entry) ?? parser.Read(reader, entry));
                 else
-                    leftOut.Add(entry.Key);
+                    leftOut.Add(parser.Check(section, body, entry));
             }
             else
             {
@@ -89,14 +90,14 @@ internal sealed class ComposeFileParser(ParserContext context)
 
     /// <summary>
     /// Whether the service is enabled. One without profiles always is; one with profiles is if <c>COMPOSE_PROFILES</c> names one of them or
-    /// <c>*</c>.
+    /// <c>*</c>. An empty or unset variable names the empty profile.
     /// </summary>
     private bool IsEnabled(IReadOnlyList<string> profiles)
     {
         if (profiles.Count == 0)
             return true;
         var wanted = enabledProfiles ??= (context.Variable("COMPOSE_PROFILES") ?? "")
-            .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).ToHashSet(StringComparer.Ordinal);
+            .Split(',', StringSplitOptions.TrimEntries).ToHashSet(StringComparer.Ordinal);
         return wanted.Contains("*") || profiles.Any(wanted.Contains);
     }
 
@@ -183,7 +184,8 @@ internal sealed class ComposeFileParser(ParserContext context)
     /// <summary>Warns in Docker's own words, once for the whole file (docker/cli, cli/command/stack/loader).</summary>
     private void WarnOfIgnored(MappingNode source)
     {
-        if (source.Find("services")?.Value is not MappingNode services)
+        // A deploy refuses some of these keys, and must not say that it ignores them.
+        if (source.Find("services")?.Value is not MappingNode services || (problems.Any && context.Inputs.Deployed is not null))
             return;
         var used = services.Entries.Select(e => e.Value).OfType<MappingNode>()
             .SelectMany(s => s.Entries.Select(e => e.Key)).ToHashSet(StringComparer.Ordinal);

@@ -1,3 +1,5 @@
+using Orchestrator.Cli.Compose.Syntax;
+
 namespace Orchestrator.Cli.Compose.Parsing;
 
 /// <summary>
@@ -5,10 +7,8 @@ namespace Orchestrator.Cli.Compose.Parsing;
 /// </summary>
 internal static class IgnoredKeys
 {
-    internal static readonly string[] Unsupported =
-    [
-        "attach", "cgroup_parent", "develop", "domainname", "external_links", "links", "mac_address",
-    ];
+    /// <summary>A deploy refuses those that change what runs, unless the service exists and has always ignored them.</summary>
+    internal static readonly string[] Unsupported = ["annotations", "attach", "cgroup_parent", "develop", "mac_address"];
 
     /// <summary>
     /// Keys of a service's attachment to a network for which Swarm has no field. A container's default route goes through the network
@@ -18,7 +18,6 @@ internal static class IgnoredKeys
 
     internal static readonly KeyValuePair<string, string>[] Deprecated =
     [
-        new("container_name", "Setting the container name is not supported."),
         new("expose", "Exposing ports is unnecessary - services on the same network can access each other's containers on any port."),
     ];
 
@@ -27,23 +26,30 @@ internal static class IgnoredKeys
     /// </summary>
     internal static readonly KeyValuePair<string, string>[] Refused =
     [
-        new("annotations", "does not work yet"),
         new("blkio_config", "does not work: it names devices of one host, and a service may run on any"),
         new("cpu_count", "does not work: set deploy.resources.limits.cpus"),
         new("cpu_percent", "does not work: set deploy.resources.limits.cpus"),
-        new("cpu_period", "does not work: set deploy.resources.limits.cpus"),
-        new("cpu_quota", "does not work: set deploy.resources.limits.cpus"),
         new("cpu_rt_period", "does not work: real-time scheduling cannot be given to a service"),
         new("cpu_rt_runtime", "does not work: real-time scheduling cannot be given to a service"),
         new("credential_spec", "does not work: it is for Windows containers"),
         new("isolation", "does not work: it is for Windows containers"),
+        new("models", "does not work: orch runs containers only"),
         new("pre_start",
             "does not work yet: make it a separate service, and wait for that service with depends_on (service_completed_successfully)"),
         new("provider", "does not work: orch runs containers only"),
-        new("runtime", "does not work: orch has one runtime, its own"),
-        new("storage_opt", "does not work yet"),
+        new("runtime", "does not work, unless it is runc: orch has one runtime, its own"),
+        new("storage_opt", "does not work: the size of a container's own files has no limit"),
         new("use_api_socket", "does not work: mount the daemon's socket as a volume"),
         new("volume_driver", "does not work: name the driver with the volume, in 'volumes' at the top of the file"),
-        new("volumes_from", "does not work: give each service its own 'volumes'"),
     ];
+
+    /// <summary>Whether the value of a refused key only states what orch does anyway.</summary>
+    internal static bool IsDefault(string key, ComposeNode? value) => value is ScalarNode { Text: var text } && key switch
+    {
+        "runtime" => text is "runc" or "io.containerd.runc.v2" or "orch",
+        "isolation" => text == "default",
+        "use_api_socket" => MapReader.Boolean(text) == false,
+        "volume_driver" => text == "local",
+        _ => key.StartsWith("cpu_", StringComparison.Ordinal) && text == "0",
+    };
 }

@@ -8,6 +8,10 @@ internal sealed partial class MapReader
 {
     internal IReadOnlyList<string> Texts(string key) => [.. Scalars(key, oneIsAList: false).Select(s => s.Text)];
 
+    /// <summary>Like <see cref="Texts"/>, and keeps the strings that are empty because of their variables.</summary>
+    internal IReadOnlyList<string> TextsOrEmpty(string key) =>
+        Take(key, ScalarType.Text) is SequenceNode list ? [.. Scalars(list, key).Select(s => s.Text)] : Texts(key);
+
     internal IReadOnlyList<string> TextOrTexts(string key) => [.. Scalars(key, oneIsAList: true).Select(s => s.Text)];
 
     internal IReadOnlyList<ScalarNode> ScalarOrScalars(string key) => Scalars(key, oneIsAList: true);

@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Cli.Compose.Parsing;
@@ -31,8 +32,54 @@ internal static class NetworkParser
             Labels = body.Labels("labels"),
         };
         body.Close();
+        network = network with { DriverOpts = WithoutHarmless(body, network), Ipam = WithoutUnusedSubnets(body, network) };
         CheckOptions(body, network.Driver, network.DriverOpts);
         return network;
+    }
+
+    /// <summary>Drops the options of one host's bridge that its containers cannot notice.</summary>
+    private static Dictionary<string, string> WithoutHarmless(MapReader body, ComposeNetwork network)
+    {
+        var options = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var (name, value) in network.DriverOpts)
+        {
+            if (IsHarmless(name, value) && NetworkValidation.Option(network.Driver, name, value) is not null)
+            {
+                body.Problems.Warn(
+                    $"{body.LocationWithin("driver_opts", name)}: {body.Subject}.driver_opts: {name} has no effect in a cluster");
+            }
+            else
+            {
+                options[name] = value;
+            }
+        }
+
+        return options;
+    }
+
+    private static bool IsHarmless(string option, string value) => option switch
+    {
+        "com.docker.network.bridge.name" => true,
+        "com.docker.network.bridge.enable_icc" or "com.docker.network.bridge.enable_ip_masquerade" => MapReader.Boolean(value) == true,
+        "com.docker.network.bridge.default_bridge" or "com.docker.network.enable_ipv6" => MapReader.Boolean(value) == false,
+        "com.docker.network.bridge.host_binding_ipv4" => value == "0.0.0.0",
+        _ => false,
+    };
+
+    /// <summary>Files list the subnets of both families, and switch one off by a variable.</summary>
+    private static Ipam? WithoutUnusedSubnets(MapReader body, ComposeNetwork network)
+    {
+        if (network.Ipam is not { } ipam)
+            return null;
+        var unused = ipam.Config.Where(config => IpSubnet.Parse(config.Subnet) is { } subnet
+            && (subnet.IsV6 ? network.EnableIpv6 != true : network.EnableIpv4 == false)).ToList();
+        foreach (var config in unused)
+        {
+            var key = NetworkFamilies.IsV6(config.Subnet!) ? "enable_ipv6" : "enable_ipv4";
+            body.Problems.Warn($"{body.LocationOf("ipam")}: {body.Subject}.ipam: subnet {config.Subnet} is not used without {key}");
+        }
+
+        return ipam with { Config = [.. ipam.Config.Except(unused)] };
     }
 
     private static void CheckOptions(MapReader body, string? driver, IReadOnlyDictionary<string, string> options)

@@ -50,6 +50,28 @@ internal static class EnvFile
         return found;
     }
 
+    /// <summary>Compose's <c>format: raw</c>: a value is the rest of its line, with quotes, spaces and dollar signs.</summary>
+    internal static IReadOnlyList<KeyValuePair<string, string?>> ParseRaw(
+        string file, string text, ProblemList problems, StackBudget budget)
+    {
+        var found = new List<KeyValuePair<string, string?>>();
+        foreach (var (index, written) in text.Split('\n').Index())
+        {
+            var line = written.TrimEnd('\r').TrimStart(' ', '\t');
+            if (line.Length == 0 || line[0] == '#')
+                continue;
+            var at = budget.At = new SourceLocation(file, index + 1, 1);
+            budget.Count(1, 0);
+            var parts = line.Split('=', 2);
+            if (Wrong(parts[0], written, at) is { } wrong)
+                problems.Add(at, wrong);
+            else
+                found.Add(new(parts[0], parts.ElementAtOrDefault(1)));
+        }
+
+        return found;
+    }
+
     /// <summary>The index where the name ends: at '=', or at a ':' followed by a space.</summary>
     private static int End(string line)
     {

@@ -102,11 +102,14 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
     private Filled? Expand(string text, ref int i, SourceLocation at, int level)
     {
         var filled = new Filled();
-        while (i < text.Length && !(level > 0 && text[i] == '}'))
+        var countsBraces = level > 0 && HasPairedEnd(text, i);
+        var openBraces = 0;
+        while (i < text.Length && !(level > 0 && text[i] == '}' && openBraces == 0))
         {
             var c = text[i++];
             if (c != '$')
             {
+                openBraces += countsBraces ? BraceDepth(c) : 0;
                 filled.Text.Append(c);
             }
             else if (i < text.Length && text[i] == '$')
@@ -133,6 +136,19 @@ internal sealed class Interpolation(Func<string, string?> variable, ProblemList 
 
         return level > 0 && i >= text.Length ? null : filled;
     }
+
+    /// <summary>Whether a default value ends if its braces count in pairs. If not, as in <c>${A:-{}</c>, the first ends it.</summary>
+    private bool HasPairedEnd(string text, int start)
+    {
+        var (depth, end) = (0, start);
+        while (end < text.Length && depth >= 0)
+            depth += BraceDepth(text[end++]);
+        if (depth >= 0)
+            budget.Count(0, end - start); // a text may have many such values, and each search reads to its end
+        return depth < 0;
+    }
+
+    private static int BraceDepth(char c) => c switch { '{' => 1, '}' => -1, _ => 0 };
 
     private bool Braced(string text, ref int i, Filled into, SourceLocation at, int level)
     {

@@ -31,6 +31,10 @@ internal sealed class DeployerScope(ClusterState state, UserSpec user)
             ? user.HasStack(creator)
             : null;
 
+    /// <summary>Whether the volume is one of the user's stacks: by its owner, or else by its name.</summary>
+    /// <param name="name">The result of <see cref="NameTemplates.Expand"/>.</param>
+    internal bool HasVolume(string name) => OwnsVolume(name) ?? (OwnsName(name) && !Used.IsForeignVolume(name));
+
     internal Problem Foreign(string subject) => new("", $"{subject} is not part of a stack of user {user.Name}");
 
     /// <summary>An object needs the label of one of the user's stacks. A new one also needs a name of that stack.</summary>

@@ -36,7 +36,7 @@ internal static class MountPolicy
         var name = NameTemplates.Expand(source, service.Name);
         if (name.Contains("{{", StringComparison.Ordinal))
             return $"the name of volume {source} could be any: use only placeholders such as {{{{.Service.Name}}}} and {{{{.Task.Slot}}}}";
-        if (scope.OwnsVolume(name) ?? (scope.OwnsName(name) && !scope.Used.IsForeignVolume(name)))
+        if (scope.HasVolume(name))
             return null;
         var settings = scope.IsInApply ? [] : VolumeMounts.Labels(mount).Keys.Where(VolumeLabels.IsPolicy).ToList();
         return UserGrants.Refuse(scope.User, $"volume {source} is not one of the user's stacks, and", $"{UserGrants.Volume}:{source}")

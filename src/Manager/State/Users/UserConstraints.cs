@@ -27,10 +27,13 @@ internal static class UserConstraints
             spec.TaskTemplate with { Placement = placement with { Constraints = [.. placement.Constraints, .. missing] } } };
     }
 
+    /// <summary>The first constraint of the deployer that the node does not meet; null if it meets all.</summary>
+    internal static string? FindUnmet(UserSpec user, Node? node) =>
+        (user.Constraints ?? []).FirstOrDefault(text => node is null || PlacementConstraint.Parse(text, out _)?.Holds(node) != true);
+
     /// <summary>The reason why the deployer may not build on the node; null if it may.</summary>
     internal static string? RefuseBuild(UserSpec user, Node? node) =>
-        (user.Constraints ?? [])
-            .FirstOrDefault(text => node is null || PlacementConstraint.Parse(text, out _)?.Holds(node) != true) is { } unmet
+        FindUnmet(user, node) is { } unmet
             ? $"a build runs on the manager that takes it, and {node?.Description?.Hostname} does not meet the constraint {unmet} of user "
                 + $"{user.Name}: connect to a manager that does, or build the image elsewhere and push it to a registry"
             : null;

@@ -14,7 +14,7 @@ public static partial class ProblemTypes
     public static ProblemType TaskExited { get; } = OfTasks("the program exits with an error", "log variable", Logs);
 
     public static ProblemType TaskEnded { get; } =
-        OfTasks("give the service a command that keeps running, or make it a job", "command log", Logs);
+        OfTasks("give the service a command that keeps running, or restart: on-failure if it is meant to end", "command log", Logs);
 
     public static ProblemType TaskOutOfMemory { get; } =
         OfTasks("raise the memory limit, or find out why the program needs more", "resources log", Logs);
@@ -22,6 +22,10 @@ public static partial class ProblemTypes
     public static ProblemType TaskProgramMissing { get; } = OfTasks("the image lacks the program of the command", "command image");
 
     public static ProblemType TaskUnhealthy { get; } = OfTasks("the program runs, but its health check fails", "log healthCheck", Logs, 10);
+
+    /// <summary>The task is not killed: see <see cref="Rules.ComposeRules.SlowStart"/>.</summary>
+    public static ProblemType TaskNeverHealthy { get; } =
+        OfTasks("if the program only starts slowly, give its health check a longer start_period", "log healthCheck", Logs, 10);
 
     public static ProblemType TaskNotReady { get; } =
         OfTasks("the program gets no traffic while its readiness check fails", "log", Logs, 10);

@@ -18,6 +18,9 @@ public static class VerdictPlan
     /// <summary>The time that a readiness check may fail after its start period. Members of a set wait for each other at first.</summary>
     public static readonly TimeSpan ReadinessGrace = TimeSpan.FromMinutes(1);
 
+    /// <summary>The time for which a change waits for an unhealthy task that is left to finish its start.</summary>
+    public static readonly TimeSpan SlowStartGrace = TimeSpan.FromMinutes(5);
+
     /// <summary>A copy may take any time, but not its failing attempts.</summary>
     public static readonly TimeSpan VolumeGrace = TimeSpan.FromMinutes(1);
 
@@ -123,6 +126,7 @@ public static class VerdictPlan
         return (slot.Type.Code, status.State) switch
         {
             (nameof(TaskNotReady), _) => !isJob && lasted - ReadinessGrace >= SlotJudge.StartPeriod(slot),
+            (nameof(TaskNeverHealthy), _) => lasted >= SlowStartGrace,
             (nameof(TaskVolumeFailing), _) => lasted >= VolumeGrace,
             (nameof(TaskAwaitsCopy), _) => false,
             (_, TaskState.Preparing) => !isUpdating,

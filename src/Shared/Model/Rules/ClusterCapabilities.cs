@@ -224,6 +224,16 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Spec.Strict", "Registry.WasStrict"],
     });
 
+    /// <summary>An older node would ignore these labels of a container, as older clients ignored the keys.</summary>
+    public static ClusterCapability TaskLinks { get; } = Add(new("a link's alias or a domainname", Release13, AllNodes)
+    {
+        IsUsedBy = ComposeRules.HasNames,
+        Remove = ComposeRules.RemoveNames,
+    });
+
+    /// <summary>A node sends and receives the files of its volumes.</summary>
+    public static ClusterCapability VolumeArchives { get; } = Add(new("a copy of a volume's files", Release13, OneNode));
+
     private static ClusterCapability Add(ClusterCapability capability)
     {
         entries ??= [];

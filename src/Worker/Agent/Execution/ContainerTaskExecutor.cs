@@ -240,7 +240,7 @@ internal sealed class ContainerTaskExecutor(
                 Container = Status(ended)!,
                 OutOfMemory = ended.State.EndedByOomKill,
                 OomKills = int.CreateSaturating(ended.State.OomKills),
-                Unknown = ended.State.ExitUnknown ? ended.State.Error : null,
+                Unknown = ended.State.ExitUnknown ? ended.State.Error : TaskContainerPlan.FindInterruption(task, ended.State),
             };
         }
         catch (ContainerNotFoundException)

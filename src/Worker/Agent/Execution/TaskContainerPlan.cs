@@ -43,6 +43,7 @@ internal static class TaskContainerPlan
         {
             Image = spec.Image,
             Hostname = spec.Hostname is { Length: > 0 } hostname ? Expand(hostname) : null,
+            Domainname = spec.Labels.GetValueOrDefault(ComposeRules.DomainLabel),
             User = spec.User,
             Env = [.. spec.Env.Select(Expand), .. GenericResourceText.Variables(task.AssignedGenericResources ?? [])],
             // A command replaces the image's entrypoint and command; arguments alone replace only its command.
@@ -60,6 +61,14 @@ internal static class TaskContainerPlan
             NetworkingConfig = new NetworkingConfig { EndpointsConfig = Endpoints(task) },
         };
     }
+
+    /// <summary>
+    /// A server exits with 0 too when somebody stops it, which must not pass for the end of its work. Null: the exit code counts.
+    /// </summary>
+    internal static string? FindInterruption(TaskAssignment task, StoredState ended) =>
+        ended is { StoppedByUser: true, ExitCode: 0 } && ComposeRules.Has(task.ServiceLabels, ComposeRules.OneShot)
+            ? "its container was stopped"
+            : null;
 
     private static HostConfig Host(ServiceTask task, ContainerSpec spec, Func<string, string> expand) =>
         FromExtension(spec.Orch ?? new()) with
@@ -161,14 +170,16 @@ internal static class TaskContainerPlan
         return labels;
     }
 
-    /// <summary>Only the networks and addresses: names and aliases come with the endpoint table.</summary>
+    /// <summary>Only the networks, addresses and links: names and aliases come with the endpoint table.</summary>
     private static Dictionary<string, EndpointSettings?> Endpoints(ServiceTask task)
     {
         var endpoints = new Dictionary<string, EndpointSettings?>(StringComparer.Ordinal);
+        var links = ComposeRules.ListLinks(task.Spec.ContainerSpec!);
         foreach (var attachment in task.NetworksAttachments.Where(a => a.Network?.Name is not ("host" or "none")))
         {
             endpoints[IdOf(attachment)] = new EndpointSettings
             {
+                Links = attachment.Network?.Name == ContainerNetworkPlan.DefaultNetwork ? [] : links,
                 IpamConfig = attachment.Addresses.Count == 0 ? null : new EndpointIpamConfig
                 {
                     Ipv4Address = attachment.Addresses.FirstOrDefault(cidr => !NetworkFamilies.IsV6(cidr))?.Split('/')[0],

@@ -38,14 +38,28 @@ internal static class TaskOutcome
     }
 
     /// <summary>The message that <c>service ps</c> shows for a task whose container was found unhealthy.</summary>
-    internal static string Unhealthy(TaskHealth health) => $"unhealthy container: {health.FailureOutput ?? "its health check failed"}";
+    internal static string Unhealthy(TaskHealth health, TaskState during) =>
+        $"unhealthy container: {health.FailureOutput ?? "its health check failed"}"
+        + (during == TaskState.Starting ? " (if it starts slowly, raise start_period)" : "");
 
     /// <summary>
     /// The message that <c>service ps</c> shows until a container's health check succeeds for the first time; null: none.
     /// </summary>
-    internal static string? NotYetHealthy(TaskHealth health) => health.FailureOutput is not { } output ? null
-        : output.StartsWith("the health check ", StringComparison.Ordinal) ? output
-        : $"health check: {output}";
+    internal static string? NotYetHealthy(TaskHealth health)
+    {
+        if (health.FailureOutput is not { } output)
+            return null;
+        var text = output.StartsWith("the health check ", StringComparison.Ordinal) ? output : $"health check: {output}";
+        return health.State == HealthState.Unhealthy ? $"{text} (it runs on, although its start_period and retries are used up)" : text;
+    }
+
+    /// <summary>The reason why a container that has started gets no traffic yet.</summary>
+    internal static ProblemType CauseOfWait(TaskHealth health) => health switch
+    {
+        { State: HealthState.Unhealthy } => ProblemTypes.TaskNeverHealthy,
+        { FailureOutput: null } => ProblemTypes.TaskNotListening,
+        _ => ProblemTypes.TaskUnhealthy,
+    };
 
     /// <summary>A task that fails before its start is rejected, not failed: it never ran on this node.</summary>
     internal static ServiceTaskStatus Failure(TaskState during, TaskFailedException failure, DateTimeOffset now) => new()

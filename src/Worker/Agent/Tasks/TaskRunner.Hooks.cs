@@ -135,7 +135,9 @@ internal sealed partial class TaskRunner
     /// <summary>Stops the task after ports and names no longer lead to it. The manager replaces it when it has ended.</summary>
     private async Task FailAsync(CancellationToken stop)
     {
-        var why = hookState == HookState.Failed ? hookFailure ?? TaskHookPlan.InterruptedMessage : TaskOutcome.Unhealthy(health);
+        var why = hookState == HookState.Failed
+            ? hookFailure ?? TaskHookPlan.InterruptedMessage
+            : TaskOutcome.Unhealthy(health, status.State);
         var cause = hookState == HookState.Failed ? ProblemTypes.TaskFailed : ProblemTypes.TaskUnhealthy;
         if (status.State == TaskState.Running)
         {

@@ -1,6 +1,7 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Agent.Readiness;
@@ -69,7 +70,10 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
                 pendingExit = null;
                 var work = TaskStep.Next(
                     desired, status.State,
-                    new ObservedContainer(started, watch is not null, health.State, hookState, listening is null, readiness.IsReady));
+                    new ObservedContainer(started, watch is not null, health.State, hookState, listening is null, readiness.IsReady)
+                    {
+                        MayStartSlowly = ComposeRules.Has(assignment.ServiceLabels, ComposeRules.SlowStart),
+                    });
                 if (work == TaskAction.None)
                 {
                     await ReportNotReadyAsync(stop);
@@ -235,12 +239,12 @@ internal sealed partial class TaskRunner(TaskRunnerServices services, TaskAssign
             return;
         }
 
+        var cause = TaskOutcome.CauseOfWait(health);
         if (status.State != TaskState.Starting || (TaskOutcome.NotYetHealthy(health) ?? listenWait) is not { } waitReason
             || status.Err == waitReason
-            || (status.Err is not null && now - notReadyReportedAt < NotReadyReportInterval))
+            || (status.Err is not null && status.Cause == cause.Code && now - notReadyReportedAt < NotReadyReportInterval))
             return;
         notReadyReportedAt = now;
-        var cause = health.FailureOutput is null ? ProblemTypes.TaskNotListening : ProblemTypes.TaskUnhealthy;
         await ReportAsync(Status(TaskState.Starting, "starting").With(waitReason, cause), stop);
     }
 

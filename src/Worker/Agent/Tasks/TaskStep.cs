@@ -53,7 +53,11 @@ internal enum TaskAction
 /// <param name="Listens">Its program listens, so clients are not refused.</param>
 /// <param name="Ready">Its readiness check passes, or it has none.</param>
 internal readonly record struct ObservedContainer(
-    bool Started, bool Watched, HealthState Health, HookState Hooks = HookState.Done, bool Listens = true, bool Ready = true);
+    bool Started, bool Watched, HealthState Health, HookState Hooks = HookState.Done, bool Listens = true, bool Ready = true)
+{
+    /// <summary>A failing health check does not end the container before its task has run, as under Compose.</summary>
+    internal bool MayStartSlowly { get; init; }
+}
 
 /// <summary>Decides a task's next step from its desired and its observed state.</summary>
 internal static class TaskStep
@@ -73,7 +77,8 @@ internal static class TaskStep
             TaskState.Ready => desired >= TaskState.Running ? TaskAction.BeginStarting : TaskAction.None,
             TaskState.Starting when !seen.Started => TaskAction.Start,
             TaskState.Starting or TaskState.Running when !seen.Watched => TaskAction.Watch,
-            TaskState.Starting or TaskState.Running when seen.Health == HealthState.Unhealthy => TaskAction.Fail,
+            TaskState.Starting when seen is { Health: HealthState.Unhealthy, MayStartSlowly: false } => TaskAction.Fail,
+            TaskState.Running when seen.Health == HealthState.Unhealthy => TaskAction.Fail,
             TaskState.Starting when seen.Hooks != HookState.Done => seen.Hooks switch
             {
                 HookState.Due => TaskAction.BeginHooks,

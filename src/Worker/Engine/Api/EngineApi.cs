@@ -23,6 +23,7 @@ public static class EngineApi
         new DistributionApi(parts).Map(router);
         new BuildApi(parts).Map(router);
         new VolumeApi(parts).Map(router);
+        new VolumeFileApi(parts.Volumes).Map(router);
         new HostNetworkPruneApi(parts).Map(router);
         new FileApi(parts).Map(router);
         new DiskUsageApi(parts).Map(router);

@@ -12,7 +12,7 @@ namespace Orchestrator.Worker.Engine.Api;
 /// <summary>Files of containers: archive, changes, export, commit.</summary>
 internal sealed class FileApi(EngineDependencies parts)
 {
-    private const string StatHeader = "X-Docker-Container-Path-Stat";
+    internal const string StatHeader = "X-Docker-Container-Path-Stat";
 
     internal void Map(ApiRouter router)
     {
@@ -145,13 +145,13 @@ internal sealed class FileApi(EngineDependencies parts)
         }
     }
 
-    private static string PathOf(ApiRequest request) =>
+    internal static string PathOf(ApiRequest request) =>
         request.Query("path") is { Length: > 0 } path ? path : throw new ApiException(400, "query parameter 'path' is required");
 
-    private static string Header(PathStat stat) =>
+    internal static string Header(PathStat stat) =>
         Convert.ToBase64String(PathStatJson.PathStat.Write(stat));
 
     /// <summary>Archives are read and written by blocking calls, on a pool thread.</summary>
-    private static void AllowBlocking(ApiRequest request) =>
+    internal static void AllowBlocking(ApiRequest request) =>
         request.Http.Features.GetRequiredFeature<IHttpBodyControlFeature>().AllowSynchronousIO = true;
 }

@@ -139,7 +139,10 @@ public sealed class StackDeployTests
             ["-H", "unix://" + engine.Socket, "stack", "deploy", "--dry-run", "-c", "-", "hello"], "/", "services: {web: {build: .}}");
         Assert.Equal((0, "A dry run builds nothing: a deploy may also change the image of web\n"), (ran.Code, ran.Error));
         Assert.Equal(
-            ["GET /images/hello_web:latest/json", "POST /orch/stacks/hello/preview?unresolved=hello_web", "GET /networks"],
+            [
+                "GET /orch/stacks/hello", "GET /images/hello_web:latest/json", "POST /orch/stacks/hello/preview?unresolved=hello_web",
+                "GET /networks",
+            ],
             engine.Calls.Select(c => c.Call).Where(call => !call.StartsWith("GET /services", StringComparison.Ordinal)));
     }
 
@@ -181,7 +184,7 @@ public sealed class StackDeployTests
             input: "services:\n  a: {imagee: x}\n  b: {image: y, ports: [zzz]}\n");
         Assert.Equal(1, ran.Code);
         Assert.Equal("stdin:2:7: unknown key 'imagee' in services.a, did you mean 'image'?\nstdin:3:25: services.b.ports: 'zzz' is not a port: a port is a whole number from 1 to 65535\n", ran.Error);
-        Assert.Empty(engine.Calls);
+        Assert.Equal(["GET /orch/stacks/x"], engine.Calls.Select(call => call.Call));
     }
 
     [Fact]

@@ -25,6 +25,8 @@ internal static class Faults
         ["a crash loop"] = OfTasks(TaskExited, TaskState.Failed, "task: non-zero exit (1)"),
         ["too little memory"] = OfTasks(TaskOutOfMemory, TaskState.Failed, "killed"),
         ["a failing health check"] = OfTasks(TaskUnhealthy, TaskState.Failed, "no response"),
+        ["a slow start"] = OfTasks(
+            TaskNeverHealthy, new() { State = TaskState.Starting, Err = "migrating", Cause = TaskNeverHealthy.Code }, seconds: 400),
         ["a missing image"] = OfTasks(TaskImageMissing, TaskState.Preparing, "denied"),
         ["a rejected task"] = OfTasks(TaskRejected, TaskState.Rejected, "no such directory"),
         ["a failing readiness check"] = OfTasks(TaskNotReady, new() { State = TaskState.Starting, NotReady = true, Err = "no quorum" }),
@@ -118,10 +120,11 @@ internal static class Faults
     private static Fault OfTasks(ProblemType cause, TaskState state, string error) =>
         OfTasks(cause, new() { State = state, Err = error, Cause = cause.Code });
 
-    private static Fault OfTasks(ProblemType cause, ServiceTaskStatus status) => new([$"{cause.Code} web"], cause, scene =>
+    private static Fault OfTasks(ProblemType cause, ServiceTaskStatus status, int seconds = 200) =>
+        new([$"{cause.Code} web"], cause, scene =>
     {
         scene.Create(Scene.Spec("web"));
-        scene.RunFor(200, scene.Reporting(_ => true, status));
+        scene.RunFor(seconds, scene.Reporting(_ => true, status));
         return () => scene.Update(Web, spec => Scene.WithImage(spec, "web:2"));
     });
 

@@ -3,6 +3,7 @@ using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Users;
+using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
@@ -129,6 +130,18 @@ public sealed class UserApiTests
     {
         var scene = await UserScene.CreateAsync();
         Assert.Equal(isAllowed, UserAccess.Describe(scene.User("ci"), () => scene.State).RefuseImageName(name) is null);
+    }
+
+    [Theory]
+    [InlineData("bank_data")]
+    [InlineData("shop_eu_data")]
+    [InlineData("data")]
+    public async Task A_deployer_copies_files_only_in_the_volumes_of_its_stacks(string foreign)
+    {
+        var scene = await UserScene.CreateAsync();
+        var user = scene.User("ci").Spec;
+        Assert.Equal("shop", UserAccess.DemandVolume(scene.State, user, "shop_uploads"));
+        Assert.Equal(403, Assert.Throws<ApiException>(() => UserAccess.DemandVolume(scene.State, user, foreign)).Status);
     }
 
     private static UserCredentials Read(Shared.Http.ApiCall call) => ModelJson.Read<UserCredentials>(call.Bytes);

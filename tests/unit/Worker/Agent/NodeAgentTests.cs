@@ -263,8 +263,25 @@ public sealed partial class NodeAgentTests
         node.Host.Runtime.OnExec = (_, launch) => Ended(launch, 1, "connection refused\n");
         node.Manager.Send(complete: true, [TestNode.Checked(1, retries: 2)]);
         await FakeHost.UntilAsync(() => node.Manager.States.GetValueOrDefault(TestNode.Id(1)) == TaskState.Failed, "it fails");
-        Assert.Equal("unhealthy container: connection refused", node.Manager.Last[TestNode.Id(1)].Err);
+        Assert.Equal(
+            "unhealthy container: connection refused (if it starts slowly, raise start_period)", node.Manager.Last[TestNode.Id(1)].Err);
         Assert.False(node.Host.Containers.IsRunning(node.ContainerOf(1)));
+    }
+
+    [Fact]
+    public async Task A_task_that_may_start_slowly_is_killed_only_after_it_was_healthy()
+    {
+        await using var node = new TestNode();
+        var code = 1;
+        node.Host.Runtime.OnExec = (_, launch) => Ended(launch, Volatile.Read(ref code), "migrating\n");
+        var labels = new Dictionary<string, string> { ["orch.compose"] = "keys,slow-start" };
+        node.Manager.Send(complete: true, [TestNode.Checked(1, retries: 2) with { ServiceLabels = labels }]);
+        await FakeHost.UntilAsync(() => node.Manager.Last.GetValueOrDefault(TestNode.Id(1))?.Cause == "TaskNeverHealthy", "it says so");
+        Assert.Contains("start_period", node.Manager.Last[TestNode.Id(1)].Err, StringComparison.Ordinal);
+        Volatile.Write(ref code, 0);
+        await FakeHost.UntilAsync(() => node.Manager.States[TestNode.Id(1)] == TaskState.Running, "it runs");
+        Volatile.Write(ref code, 1);
+        await FakeHost.UntilAsync(() => node.Manager.States[TestNode.Id(1)] == TaskState.Failed, "it fails");
     }
 
     [Fact]

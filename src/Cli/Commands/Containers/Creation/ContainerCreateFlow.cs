@@ -16,6 +16,8 @@ internal static class ContainerCreateFlow
         string? id = null;
         try
         {
+            if (call.Client.Address is not { Ssh: null, Tcp: null or { Host: "localhost" or "127.0.0.1" or "::1" } })
+                await call.WarnAsync([.. RemoteBindPlan.Find(request.Body.HostConfig ?? new(), call.Shell.Folder, call.Shell.Home)]);
             if (request.Pull == "always")
                 await PullAsync(call, request, stop);
             var reply = await SendAsync(call, request, stop);

@@ -56,7 +56,7 @@ internal static class AttachmentParser
                 body.Problems.Ignore(key);
         }
 
-        map.Refuse("interface_name", "does not work yet");
+        map.Refuse("interface_name", "does not work: a task's interfaces are named eth0, eth1 and so on");
         var options = map.Labels("driver_opts");
 
         FixedAddress(map, "ipv4_address", KeptAddresses.FixedOption, options);
@@ -75,5 +75,5 @@ internal static class AttachmentParser
             map.Problems.Ignore(key);
     }
 
-    private static ComposeAttachment Plain(string network, SourceLocation at) => new(network, at, [], new Dictionary<string, string>());
+    internal static ComposeAttachment Plain(string network, SourceLocation at) => new(network, at, [], new Dictionary<string, string>());
 }

@@ -14,11 +14,13 @@ internal static class DeployParser
         var restart = RestartParser.Short(body);
         var (memory, reservation, cpus, pids) = (body.Bytes("mem_limit"), body.Bytes("mem_reservation"), body.Cpus("cpus"),
             body.Integer("pids_limit"));
+        var quota = Quota(body);
         var scale = body.Count("scale");
         var map = body.Map("deploy");
         var devices = ReservationParser.Gpus(body).ToList();
         var (limits, reservations) = map?.Map("resources") is { } resources ? Resources(resources, devices) : (null, null);
-        limits = Fill(limits, new ResourceAmounts { MemoryBytes = memory ?? 0, NanoCpus = cpus ?? 0, Pids = pids is > 0 ? pids.Value : 0 });
+        limits = Fill(
+            limits, new ResourceAmounts { MemoryBytes = memory ?? 0, NanoCpus = cpus ?? quota, Pids = pids is > 0 ? pids.Value : 0 });
         reservations = Fill(reservations, new ResourceAmounts { MemoryBytes = reservation ?? 0 });
         service = service with
         {
@@ -38,6 +40,14 @@ internal static class DeployParser
             map?.Refuse(key, "cannot be set for a job: a changed job runs again as a whole");
         map?.Close();
         return service;
+    }
+
+    /// <summary>The limit that <c>cpu_quota</c> and <c>cpu_period</c> set, in billionths of a CPU; 0: none.</summary>
+    private static long Quota(MapReader body)
+    {
+        const long KernelPeriod = 100_000;
+        var period = body.Integer("cpu_period") is > 0 and var given ? given : KernelPeriod;
+        return body.Integer("cpu_quota") is > 0 and var quota ? long.CreateSaturating(1e9 * quota / period) : 0;
     }
 
     private static ServiceMode Mode(MapReader? map, ulong? scale)

@@ -12,11 +12,14 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
     internal Dictionary<string, string?> Variables()
     {
         var environment = new Dictionary<string, string?>(StringComparer.Ordinal);
-        foreach (var (path, required, at) in EnvFiles())
+        foreach (var (path, required, isRaw, at) in EnvFiles())
         {
             if (context.ReadText(path) is { } text)
             {
-                foreach (var (name, value) in EnvFile.Parse(path, text, context.Lookup, context.Problems, context.Budget))
+                var pairs = isRaw
+                    ? EnvFile.ParseRaw(path, text, context.Problems, context.Budget)
+                    : EnvFile.Parse(path, text, context.Lookup, context.Problems, context.Budget);
+                foreach (var (name, value) in pairs)
                 {
                     // A name alone that the shell does not know is left out here, as by docker. In the stack file it has a meaning.
                     if ((value ?? context.Variable(name)) is { } known)
@@ -60,23 +63,23 @@ internal sealed class EnvironmentParser(ParserContext context, MapReader body)
         return labels;
     }
 
-    private List<(string Path, bool Required, SourceLocation At)> EnvFiles()
+    private List<(string Path, bool Required, bool IsRaw, SourceLocation At)> EnvFiles()
     {
-        var files = new List<(string, bool, SourceLocation)>();
+        var files = new List<(string, bool, bool, SourceLocation)>();
         var node = body.Take("env_file");
         foreach (var item in node is SequenceNode ? body.Items("env_file") : node is null ? [] : [node])
         {
             switch (item)
             {
                 case ScalarNode { IsNull: false } path:
-                    files.Add((path.Text, true, path.At));
+                    files.Add((path.Text, true, false, path.At));
                     break;
                 case MappingNode map:
                     var form = body.Nested(map, "env_file");
                     var required = form.Flag("required") ?? true;
-                    form.Refuse("format", "does not work: env files are lines of NAME=value");
+                    var isRaw = form.OneOf("format", "raw") is not null;
                     if (form.Text("path") is { } text)
-                        files.Add((text, required, map.At));
+                        files.Add((text, required, isRaw, map.At));
                     else if (form.LocationOf("path") is null || (required && form.Lacks("path")))
                         context.Problems.Add(map.At, $"{body.Subject}.env_file needs a 'path'");
                     form.Close();

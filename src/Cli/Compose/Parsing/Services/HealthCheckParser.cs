@@ -13,8 +13,6 @@ internal static class HealthCheckParser
             return null;
         var disable = map.Flag("disable") ?? false;
         var check = Settings(map);
-        if (disable && check.Test.Count > 0)
-            map.Problems.Add(map.LocationOf("disable")!.Value, $"{map.Subject}: test and disable can't be set at the same time");
         if (disable)
             return new HealthConfig { Test = ["NONE"] };
         if (map.IsRefused("test"))
@@ -50,6 +48,16 @@ internal static class HealthCheckParser
     }
 
     /// <summary>A test that is written as one string runs in a shell.</summary>
-    private static IReadOnlyList<string> Test(MapReader map) =>
-        map.Take("test") is ScalarNode text ? ["CMD-SHELL", text.Text] : map.Words("test") ?? [];
+    private static IReadOnlyList<string> Test(MapReader map)
+    {
+        if (map.Take("test") is ScalarNode text)
+            return ["CMD-SHELL", text.Text];
+        var words = map.Words("test") ?? [];
+        if (words is not ["CMD-SHELL", var script, _, ..])
+            return words;
+
+        // Docker passes the further words to the shell, which makes them the script's $0, $1 and so on.
+        map.Problems.Warn($"{map.LocationOf("test")}: {map.Subject}.test: the shell runs only '{script}'; use CMD for a list of arguments");
+        return ["CMD", "/bin/sh", "-c", .. words.Skip(1)];
+    }
 }

@@ -81,7 +81,7 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
     {
         "ro" or "rw" => mount with { ReadOnly = option == "ro" },
         "nocopy" => mount with { VolumeOptions = new VolumeOptions { NoCopy = true } },
-        "z" or "Z" => mount,
+        "" or "z" or "Z" or "cached" or "delegated" or "consistent" => mount,
         _ => null,
     };
 

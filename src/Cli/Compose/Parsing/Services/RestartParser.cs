@@ -33,9 +33,9 @@ internal static class RestartParser
     {
         var policy = new RestartPolicy
         {
-            Condition = map.OneOf("condition", "none", "on-failure", "any") switch
+            Condition = Condition(map) switch
             {
-                "none" => RestartCondition.None,
+                "none" or "no" => RestartCondition.None,
                 "on-failure" => RestartCondition.OnFailure,
                 _ => RestartCondition.Any,
             },
@@ -46,4 +46,9 @@ internal static class RestartParser
         map.Close();
         return policy;
     }
+
+    /// <summary>Compose also accepts the words of <c>restart</c> here.</summary>
+    private static string? Condition(MapReader map) => map.TextOrNumber("condition") is "no" or "always" or "unless-stopped"
+        ? map.TextOrNumber("condition")
+        : map.OneOf("condition", "none", "on-failure", "any");
 }

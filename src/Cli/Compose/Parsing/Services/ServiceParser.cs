@@ -11,12 +11,18 @@ internal sealed class ServiceParser(ParserContext context, HashSet<string> decla
     internal ComposeService Read(MapReader body, MappingEntry entry)
     {
         context.Budget.At = entry.At;
-        foreach (var key in IgnoredKeys.Unsupported)
+        foreach (var key in IgnoredKeys.Unsupported.Concat(ContainerNameParser.Keys))
             body.Take(key);
         foreach (var (key, _) in IgnoredKeys.Deprecated)
             body.Take(key);
         foreach (var (key, sentence) in IgnoredKeys.Refused)
-            body.Refuse(key, sentence);
+        {
+            if (!IgnoredKeys.IsDefault(key, body.Take(key)))
+                body.Refuse(key, sentence);
+        }
+
+        if (body.Take("volumes_from") is { } unexpanded) // every list has become a part of "volumes"
+            body.Wrong(unexpanded, "volumes_from", "a list of strings");
 
         var service = DeployParser.Read(body, new ComposeService { Name = entry.Key, At = entry.At });
         var (image, build, pull) = new ImageParser(context, entry.At).Read(body);
@@ -42,6 +48,11 @@ internal sealed class ServiceParser(ParserContext context, HashSet<string> decla
         body.Close();
         return service;
     }
+
+    /// <summary>Reports the mistakes of a service that is not deployed. It may use keys that orch refuses, as for another host.</summary>
+    /// <returns>Its name.</returns>
+    internal string Check(MapReader section, MappingNode source, MappingEntry entry) =>
+        Read(section.Nested(source.Without(["profiles", .. IgnoredKeys.Refused.Select(refused => refused.Key)]), entry.Key), entry).Name;
 
     private static LogDriver? Logging(MapReader body)
     {

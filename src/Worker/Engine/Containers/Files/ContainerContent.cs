@@ -209,21 +209,8 @@ internal sealed class ContainerContent(ContainerServices services, ContainerInde
         };
     }
 
-    private static (PathStat Stat, string Resolved) Stat(RootedPaths paths, string container, string path)
-    {
-        var asked = "/" + path.TrimStart('/');
-        // A slash or dot at the end means the target of a link, not the link itself.
-        var ends = asked.EndsWith('/') || asked.EndsWith("/.", StringComparison.Ordinal);
-        var resolved = paths.Resolve(asked, ends ? FinalSymlink.Followed : FinalSymlink.Kept);
-        if (paths.Status(resolved) is not { } status)
-            throw new ContainerPathException(container, path);
-        if (ends && status.Kind != FileKind.Directory)
-            throw new ContainerPathException(container, path, ": not a directory");
-        var target = status.Kind == FileKind.Symlink ? "/" + paths.Resolve(asked, FinalSymlink.Followed) : "";
-        // As Go's filepath.Base: "/dir/." is ".", the content of dir, while "/dir" and "/dir/" are dir itself.
-        var name = asked.TrimEnd('/') is { Length: > 0 } bare ? bare[(bare.LastIndexOf('/') + 1)..] : "/";
-        return (PathStats.From(name, status, target), resolved);
-    }
+    private static (PathStat Stat, string Resolved) Stat(RootedPaths paths, string container, string path) =>
+        PathStats.Find(paths, path, detail => new ContainerPathException(container, path, detail));
 
     private async Task<(ContainerDirectory Directory, ImmutableArray<string> Layers, IReadOnlySet<string> MountPointPaths)> LayersAsync(
         StoredContainer container, CancellationToken stop)

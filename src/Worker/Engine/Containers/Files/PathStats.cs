@@ -1,5 +1,6 @@
 using Orchestrator.Files;
 using Orchestrator.Linux;
+using Orchestrator.Runtime.Archives;
 
 namespace Orchestrator.Worker.Engine.Containers.Files;
 
@@ -14,6 +15,24 @@ internal static class PathStats
         Modified = DateTimeOffset.FromUnixTimeSeconds(status.ModifiedSeconds).AddTicks(status.ModifiedNanoseconds / 100),
         LinkTarget = linkTarget,
     };
+
+    /// <summary>The status of a path as a client has written it, and that path without links.</summary>
+    /// <param name="missing">Makes the error for a path that leads nowhere, from the end of its message.</param>
+    internal static (PathStat Stat, string Resolved) Find(RootedPaths paths, string path, Func<string, Exception> missing)
+    {
+        var asked = "/" + path.TrimStart('/');
+        // A slash or dot at the end means the target of a link, not the link itself.
+        var ends = asked.EndsWith('/') || asked.EndsWith("/.", StringComparison.Ordinal);
+        var resolved = paths.Resolve(asked, ends ? FinalSymlink.Followed : FinalSymlink.Kept);
+        if (paths.Status(resolved) is not { } status)
+            throw missing("");
+        if (ends && status.Kind != FileKind.Directory)
+            throw missing(": not a directory");
+        var target = status.Kind == FileKind.Symlink ? "/" + paths.Resolve(asked, FinalSymlink.Followed) : "";
+        // As Go's filepath.Base: "/dir/." is ".", the content of dir, while "/dir" and "/dir/" are dir itself.
+        var name = asked.TrimEnd('/') is { Length: > 0 } bare ? bare[(bare.LastIndexOf('/') + 1)..] : "/";
+        return (From(name, status, target), resolved);
+    }
 
     private static uint GoMode(FileStatus status) =>
         (status.Permissions & 0x1ff)

@@ -1,0 +1,22 @@
+using Orchestrator.Cli.Compose;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Cli.Commands.Stacks;
+
+/// <summary>Compose's override file. It may hold a developer's settings, so a stack that left it out must ask for it.</summary>
+internal static class OverrideFile
+{
+    /// <summary>The name of the override file beside the first file; null if there is none.</summary>
+    internal static string? Find(ComposeInputs inputs) => inputs.Files[0].Path is { } first
+        ? StackFileNames.FindOverride(Path.GetFileName(first), name => File.Exists(Path.Combine(inputs.Folder, name)))
+        : null;
+
+    /// <summary>The stack with this deploy's choice for the next one. Without an override file there is no choice.</summary>
+    internal static DeployedStack Record(DeployedStack stack, ComposeInputs inputs) => Find(inputs) is { } name
+        ? stack with { ReadsOverride = inputs.Files.Any(file => file.Path == Path.GetFullPath(name, inputs.Folder)) }
+        : stack;
+
+    internal static string DescribeUnread(ComposeInputs inputs, string name, string stack) =>
+        $"WARNING: {name} is not read, because stack {stack} was deployed without it. "
+        + $"To read it from now on, deploy once with -c {inputs.Files[0].Name} -c {name}";
+}

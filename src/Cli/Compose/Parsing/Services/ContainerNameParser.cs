@@ -1,0 +1,72 @@
+using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Cli.Compose.Parsing.Services;
+
+/// <summary>Parses the keys that give a container names: <c>container_name</c>, <c>domainname</c>, and the two kinds of links.</summary>
+/// <param name="services">The keys of the file's services.</param>
+internal sealed class ContainerNameParser(MapReader body, ServiceRules rules, IReadOnlySet<string> services)
+{
+    internal static readonly string[] Keys = ["container_name", "domainname", "external_links", "links"];
+
+    private readonly List<string> skipped = [];
+
+    /// <summary>The keys that have no effect because the service keeps its rules.</summary>
+    internal IReadOnlyList<string> Skipped => skipped;
+
+    internal ComposeService Read(ComposeService service)
+    {
+        var labels = new Dictionary<string, string>(service.Labels, StringComparer.Ordinal);
+        if (body.Take("domainname") is ScalarNode { Text.Length: > 0 } domain && Applies("domainname"))
+            labels[ComposeRules.DomainLabel] = domain.Text;
+        string[] links = [.. Links("links"), .. Links("external_links")];
+        if (links.Length > 0)
+            labels[ComposeRules.LinksLabel] = string.Join(',', links);
+        return service with { Labels = labels, Networks = WithContainerName(service) };
+    }
+
+    private IReadOnlyList<ComposeAttachment> WithContainerName(ComposeService service)
+    {
+        if (body.Take("container_name") is not ScalarNode { Text: { Length: > 0 } name } || name == service.Name
+            || body.Take("network_mode") is ScalarNode { Text: not ("bridge" or "default") })
+            return service.Networks;
+        var attached = service.Networks.Count > 0 ? service.Networks : [AttachmentParser.Plain("default", service.At)];
+        if (attached.All(network => Has(network.Aliases)))
+            return service.Networks;
+
+        // "swarm import" has given the service this alias.
+        var isKept = rules.Deployed?.TaskTemplate.Networks.All(network => Has(network.Aliases)) == true;
+        return isKept || Applies("container_name")
+            ? [.. attached.Select(network => Has(network.Aliases) ? network : network with { Aliases = [.. network.Aliases, name] })]
+            : service.Networks;
+
+        bool Has(IReadOnlyList<string> aliases) => aliases.Contains(name, StringComparer.Ordinal);
+    }
+
+    /// <summary>A link without an alias needs nothing: its name resolves on every shared network.</summary>
+    private IEnumerable<string> Links(string key)
+    {
+        var items = (body.Take(key) as SequenceNode)?.Items.OfType<ScalarNode>() ?? [];
+        foreach (var item in items.Where(item => item.Text.Split(':').Distinct(StringComparer.Ordinal).Count() > 1))
+        {
+            if (!Applies(key))
+                yield break;
+            if (item.Text.Split(':') is not [var name, var alias] || !ComposeFileParser.IsName(name) || !ComposeFileParser.IsName(alias))
+                body.Problems.Add(item.At, $"{body.Subject}.{key}: '{item.Text}' is neither NAME nor NAME:ALIAS");
+            else if (key == "external_links")
+                yield return item.Text;
+            else if (services.Contains(name))
+                yield return $"{rules.Stack}_{name}:{alias}"; // on a shared network, the short name may be another stack's too
+            else
+                body.Problems.Add(
+                    item.At, $"{body.Subject}.links: the file has no service '{name}'{body.Problems.Suggest(name, services)}");
+        }
+    }
+
+    private bool Applies(string key)
+    {
+        if (!rules.HasKeys)
+            skipped.Add(key);
+        return rules.HasKeys;
+    }
+}

@@ -1,0 +1,80 @@
+namespace Orchestrator.Tests.Unit.Cli.Commands;
+
+public sealed class OverrideFileTests : IDisposable
+{
+    private const string Released = """{"Services":[{"Name":"app_web"}]}""";
+
+    private readonly string folder = Directory.CreateTempSubdirectory("orch-unit-").FullName;
+
+    public OverrideFileTests()
+    {
+        Write("compose.yml", "services: {web: {image: x, environment: {PASSWORD: admin}}}");
+        Write("docker-compose.override.yml", "services: {web: {environment: {PASSWORD: private}}}");
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("""{"Services":[{"Name":"app_web","Labels":{"orch.compose":"override"}}]}""")]
+    public async Task A_stack_that_is_new_or_has_read_it_before_reads_it_and_says_so(string? deployed)
+    {
+        var (error, sent) = await DeployAsync(deployed);
+        Assert.Equal("Reading compose.yml and docker-compose.override.yml\n", error);
+        Assert.Contains("PASSWORD=private", sent, StringComparison.Ordinal);
+        Assert.Contains("override", sent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_stack_that_was_deployed_without_it_gets_one_line_that_names_the_switch()
+    {
+        var (error, sent) = await DeployAsync(Released);
+        Assert.Equal(
+            "WARNING: docker-compose.override.yml is not read, because stack app was deployed without it. "
+            + "To read it from now on, deploy once with -c compose.yml -c docker-compose.override.yml\n",
+            error);
+        Assert.Contains("PASSWORD=admin", sent, StringComparison.Ordinal);
+        Assert.DoesNotContain("orch.compose", sent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_deploy_that_names_its_files_decides_for_the_next()
+    {
+        var (_, with) = await DeployAsync(Released, "-c", "compose.yml", "-c", "docker-compose.override.yml");
+        Assert.Contains("\"orch.compose\":\"override\"", with, StringComparison.Ordinal);
+        var (error, without) = await DeployAsync(null, "-c", "compose.yml");
+        Assert.Equal("", error);
+        Assert.DoesNotContain("override", without, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_config_has_it_unless_the_stack_file_is_not_that_of_Compose()
+    {
+        Assert.Contains("private", (await Run.OrchAsync(["stack", "config"], folder)).Out, StringComparison.Ordinal);
+        File.Move(Path.Combine(folder, "compose.yml"), Path.Combine(folder, "stack.yml"));
+        Assert.DoesNotContain("private", (await Run.OrchAsync(["stack", "config"], folder)).Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_files_of_COMPOSE_FILE_are_not_passed_over_in_silence()
+    {
+        Write(".env", "COMPOSE_FILE=compose.yml:tls.yml");
+        Assert.Equal(
+            "WARNING: only compose.yml is read: name each file of COMPOSE_FILE with -c\n",
+            (await Run.OrchAsync(["stack", "config"], folder)).Error);
+    }
+
+    public void Dispose() => Directory.Delete(folder, recursive: true);
+
+    private void Write(string name, string text) => File.WriteAllText(Path.Combine(folder, name), text);
+
+    private async Task<(string Error, string Sent)> DeployAsync(string? deployed, params string[] files)
+    {
+        await using var engine = await FakeEngine.StartAsync();
+        engine.On("PUT /orch/stacks/app", "{}");
+        if (deployed is not null)
+            engine.On("GET /orch/stacks/app", deployed);
+        var ran = await Run.OrchAsync(
+            ["-H", $"unix://{engine.Socket}", "stack", "deploy", "-d", "--resolve-image", "never", .. files, "app"], folder);
+        Assert.True(ran.Code == 0, ran.Error);
+        return (ran.Error, engine.Calls.Single(call => call.Call.StartsWith("PUT", StringComparison.Ordinal)).Body);
+    }
+}

@@ -1,0 +1,5 @@
+services:
+  plain: {image: x}
+  anonymous: {image: x, volumes: [/data]}
+  a: {image: x, volumes_from: [plain, anonymous, plane, "container:old", "plain:z", a]}
+  b: {image: x, volumes_from: plain}

@@ -1,0 +1,131 @@
+using System.Text;
+using Orchestrator.Cli.Compose;
+using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Rules;
+
+namespace Orchestrator.Tests.Unit.Cli.Compose.Parsing;
+
+/// <summary>The keys are those of the service <c>web</c>, which stands beside a service <c>db</c> in the stack <c>app</c>.</summary>
+public sealed class ServiceRulesTests
+{
+    /// <summary>The service as a release without the rules has deployed it.</summary>
+    private static readonly ServiceSpec Released = new()
+    {
+        Name = "app_web", TaskTemplate = new() { Networks = [new() { Target = "app_default", Aliases = ["web"] }] },
+    };
+
+    [Theory]
+    [InlineData("", "keys,one-shot,override,slow-start", RestartCondition.OnFailure)]
+    [InlineData("deploy: {resources: {limits: {memory: 1G}}}", "keys,one-shot,override,slow-start", RestartCondition.OnFailure)]
+    [InlineData("restart: always", "keys,override,slow-start", RestartCondition.Any)]
+    [InlineData("ports: ['80:80']", "keys,override,slow-start", null)]
+    [InlineData("deploy: {replicas: 1}", "keys,override", null)]
+    [InlineData("deploy: {labels: {orch.compose: ''}}", "override", null)]
+    public void A_new_service_follows_Compose_unless_it_is_written_for_a_cluster(string keys, string rules, RestartCondition? restart)
+    {
+        var web = Web(Read(keys));
+        Assert.Equal((rules, restart), (web.Labels[ComposeRules.Label], web.TaskTemplate.RestartPolicy?.Condition));
+    }
+
+    [Fact]
+    public void A_stack_that_rolls_back_does_not_wait_for_a_slow_start() =>
+        Assert.False(ComposeRules.Has(Web(Read("", top: "x-orch: {on_failure: rollback}")).Labels, ComposeRules.SlowStart));
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("container_name: shop, links: ['db:store'], external_links: ['a:b'], domainname: shop.example")]
+    [InlineData("entrypoint: [], command: [run], mac_address: '02:42:ac:11:65:43', cgroup_parent: mine, pid: 'service:db'")]
+    [InlineData("network_mode: host, ports: ['80:80'], ipc: host, shm_size: 1G")]
+    public void A_service_of_an_earlier_release_keeps_its_spec(string keys)
+    {
+        var plain = ComposeReader.Read(Inputs(keys, ""));
+        Assert.Equal(ModelJson.Digest(Web(plain)), ModelJson.Digest(Web(Read(keys, Released))));
+    }
+
+    [Fact]
+    public void A_service_of_an_earlier_release_gets_one_line_that_names_the_switch()
+    {
+        Assert.Equal(
+            ["WARNING: service web was deployed without container_name, and stays so. To change that, which replaces its tasks, add "
+                + "deploy: {labels: {orch.compose: keys}}"],
+            Read("container_name: shop", Released).Warnings);
+        var switched = Read("container_name: shop, deploy: {labels: {orch.compose: keys}}", Released);
+        Assert.Equal(["web", "shop"], Web(switched).TaskTemplate.Networks[0].Aliases);
+    }
+
+    [Fact]
+    public void An_imported_service_keeps_the_alias_of_its_container_name()
+    {
+        var imported = Released with { TaskTemplate = new() { Networks = [new() { Target = "n", Aliases = ["web", "shop"] }] } };
+        Assert.Equal(["web", "shop"], Web(Read("container_name: shop", imported)).TaskTemplate.Networks[0].Aliases);
+    }
+
+    [Theory]
+    [InlineData("container_name: shop", "container_name: shop")]
+    [InlineData("", "deploy: {replicas: 3}")]
+    [InlineData("deploy: {replicas: 3}", "")]
+    [InlineData("", "x-orch: {routes: [shop.example]}")]
+    public void A_later_deploy_keeps_the_tasks(string first, string second)
+    {
+        var before = Web(Read(first));
+        Assert.Equal(ModelJson.Digest(before.TaskTemplate), ModelJson.Digest(Web(Read(second, before)).TaskTemplate));
+    }
+
+    [Fact]
+    public void Links_and_the_domain_name_belong_to_the_container_that_has_them()
+    {
+        var web = Web(Read("links: [db, 'db:store'], external_links: [mail, 'mail_1:smtp'], domainname: shop.example"));
+        var container = web.TaskTemplate.ContainerSpec!;
+        Assert.Equal(["app_db:store", "mail_1:smtp"], ComposeRules.ListLinks(container));
+        Assert.Equal("shop.example", container.Labels[ComposeRules.DomainLabel]);
+        Assert.Contains(ClusterCapabilities.TaskLinks, ServiceCapabilities.UsedBy(web));
+        Assert.Empty(ServiceCapabilities.UsedBy(ClusterCapabilities.TaskLinks.Remove!(web)));
+    }
+
+    [Fact]
+    public void An_empty_entrypoint_makes_the_command_the_program()
+    {
+        var container = Web(Read("entrypoint: [], command: [run, it]")).TaskTemplate.ContainerSpec!;
+        Assert.Equal(["run", "it"], container.Command);
+        Assert.Empty(container.Args);
+    }
+
+    [Fact]
+    public void The_network_of_the_host_wins_over_ports()
+    {
+        var web = Web(Read("network_mode: host, ports: ['80:80']"));
+        Assert.Equal(("host", 0), (web.TaskTemplate.Networks[0].Target, web.EndpointSpec!.Ports.Count));
+    }
+
+    [Theory]
+    [InlineData("mac_address: '02:42:ac:11:65:43'", "mac_address does not work")]
+    [InlineData("cgroup_parent: mine", "cgroup_parent does not work")]
+    [InlineData("pid: 'service:db'", "pid does not work with another container's namespace")]
+    [InlineData("network_mode: 'container:vpn'", "network_mode does not work with a container")]
+    [InlineData("networks: {default: {link_local_ips: [169.254.0.9]}}", "networks.default.link_local_ips does not work")]
+    [InlineData("links: ['dbb:store']", "links: the file has no service 'dbb', did you mean 'db'?")]
+    [InlineData("deploy: {labels: {orch.compose: key}}", "deploy.labels: orch.compose has the words")]
+    public void A_new_service_is_refused_for_a_key_that_cannot_take_effect(string keys, string message)
+    {
+        var result = Read(keys);
+        Assert.StartsWith($"services.web.{message}", Assert.Single(result.Problems).Message, StringComparison.Ordinal);
+        Assert.Empty(result.Warnings);
+    }
+
+    private static ComposeResult Read(string keys, ServiceSpec? deployed = null, string top = "") =>
+        ComposeReader.Read(Inputs(keys, top) with { Deployed = new("app", deployed is null ? [] : [deployed]) });
+
+    private static ComposeInputs Inputs(string keys, string top) => new()
+    {
+        Files = [new("stack.yml", Encoding.UTF8.GetBytes($"{top}\nservices:\n  db: {{image: y}}\n  web: {{image: x, {keys}}}"), null)],
+        Folder = "/",
+    };
+
+    private static ServiceSpec Web(ComposeResult result)
+    {
+        Assert.Empty(result.Problems);
+        return StackConversion.Convert(result.File!, "app", prune: false).Services.Single(service => service.Name == "app_web");
+    }
+}

@@ -1,0 +1,14 @@
+using Orchestrator.Daemon.Builds;
+
+namespace Orchestrator.Tests.Unit.Daemon.Builds;
+
+public sealed class WatchedFileTests
+{
+    [Theory]
+    [InlineData("compose.yml", "compose.yml compose.override.yml", "")]
+    [InlineData("./compose.yml", "compose.yml compose.override.yml", "--compose-file ./compose.yml")]
+    [InlineData("stack.yml", "stack.yml compose.override.yml", "--compose-file stack.yml")]
+    [InlineData("docker-compose.yml", "compose.yml docker-compose.yml compose.override.yml", "--compose-file docker-compose.yml")]
+    public void A_watch_of_the_default_file_of_Compose_leaves_the_files_to_the_deploy(string file, string folder, string expected) =>
+        Assert.Equal(expected, string.Join(' ', WatchedBuild.FileArguments(file, folder.Split(' ').ToHashSet().Contains)));
+}
