@@ -1,5 +1,7 @@
+using Orchestrator.Cli.Compose;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Stacks.Mounts;
 
@@ -48,8 +50,7 @@ internal static class ColocationPlan
         var written = context.File.Paths.GetValueOrDefault(MountContext.MountsOf(user).First(IsSocket).Source!);
         var volume = $"{context.Stack}_engine-group";
         var isKept = context.Deployed.Services.Any(service => service.Mounts.Any(mount => mount.Source == volume));
-        var isForOneHost = !context.File.Services.Any(service =>
-            service is { Mode.IsGlobal: true } or { Placement.Constraints.Count: > 0 } or { ServiceLabels.Count: > 0 });
+        var isForOneHost = !context.File.Services.Any(IsForCluster);
         if (written is { IsLocal: true })
             return services;
         if (!isKept && written is not { AsksForVolume: true } && !(isForOneHost && context.Deployed.Services.Count == 0))
@@ -72,6 +73,10 @@ internal static class ColocationPlan
         return services.ConvertAll(service =>
             WithComposeLabels(MountContext.CanStayOnOneNode(service) ? With(service, volume, context) : service, context));
     }
+
+    /// <summary>Programs that know Swarm, such as Traefik, read the labels of services.</summary>
+    private static bool IsForCluster(ComposeService service) => service is { Mode.IsGlobal: true } or { Placement.Constraints.Count: > 0 }
+        || service.ServiceLabels.Keys.Any(label => label != ComposeRules.Label);
 
     private static bool IsSocket(Mount mount) => mount.Type == "bind" && NodePaths.IsEngineSocket(mount.Source);
 

@@ -25,11 +25,22 @@ internal sealed class ComposeKeyParser(ServiceParser parser, DeployedStack stack
     internal ComposeService Read(MapReader section, MappingNode source, MappingEntry entry)
     {
         var rules = new ServiceRules(stack, section.Nested(source, entry.Key), entry.Key);
-        var body = section.Nested(rules.HasKeys ? WithoutVoidKeys(source, rules, section.Problems) : source, entry.Key);
+        var skipped = new List<string>();
+        if (rules.HasKeys)
+        {
+            source = WithoutVoidKeys(source, rules, section.Problems);
+        }
+        else if (JoinedNetworkParser.IsJoining(source.Find("network_mode")?.Value))
+        {
+            source = source.Without("network_mode");
+            skipped.Add("network_mode");
+        }
+
+        var body = section.Nested(source, entry.Key);
         body.Take("profiles");
         var names = new ContainerNameParser(body, rules, services);
         var service = names.Read(parser.Read(body, entry));
-        var skipped = names.Skipped.ToList();
+        skipped.AddRange(names.Skipped);
         if (service.Container is { Command.Count: 0, Args: [_, ..] command } && IsEmptied(body.Take("entrypoint")))
         {
             if (rules.HasKeys)
@@ -93,13 +104,12 @@ internal sealed class ComposeKeyParser(ServiceParser parser, DeployedStack stack
         ? "does not work with another container's namespace: tasks are replaced one by one, and may run on different nodes"
         : "is not valid, or conflicts with the service's other keys";
 
-    /// <summary>Null for a mode that means the stack's default network, or that has a parser of its own.</summary>
+    /// <summary>Null for a mode that means the stack's default network.</summary>
     private static string? WhyNoNetwork(string mode) => mode switch
     {
         "" or "bridge" or "default" => null,
         "host" or "none" => $"cannot be {mode} beside networks, ports or a sysctl of net.*",
-        _ when mode.StartsWith("service:", StringComparison.Ordinal) => null,
-        _ when mode.StartsWith("container:", StringComparison.Ordinal) => "does not work with a container, which is on one host only",
+        _ when mode.StartsWith("container:", StringComparison.Ordinal) => "does not work with a container: write service:NAME",
         _ => $"does not work with '{mode}': join that network under 'networks'",
     };
 }

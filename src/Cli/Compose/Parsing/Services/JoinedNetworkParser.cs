@@ -10,19 +10,12 @@ internal static class JoinedNetworkParser
 {
     private const string Prefix = "service:";
 
-    internal static bool IsJoining(ComposeNode node) =>
-        node is ScalarNode { Text: var text } && (text.StartsWith(Prefix, StringComparison.Ordinal) || IsContainer(text));
+    internal static bool IsJoining(ComposeNode? node) => node is ScalarNode mode && mode.Text.StartsWith(Prefix, StringComparison.Ordinal);
 
     internal static ComposeService Read(MapReader body, ComposeService service)
     {
         if (body.Take("network_mode") is not ScalarNode mode || !IsJoining(mode))
             return service;
-        if (IsContainer(mode.Text))
-        {
-            body.Problems.Add(mode.At, $"{body.Subject}.network_mode: a container's name changes with its task: write {Prefix}NAME");
-            return service;
-        }
-
         var other = mode.Text[Prefix.Length..];
         foreach (var key in new[] { "networks", "ports" })
         {
@@ -39,6 +32,4 @@ internal static class JoinedNetworkParser
             DependsOn = [.. service.DependsOn.Where(dependency => dependency.Service != other), stated with { Restart = true }],
         };
     }
-
-    private static bool IsContainer(string mode) => mode.StartsWith("container:", StringComparison.Ordinal);
 }

@@ -45,6 +45,14 @@ public sealed class ServiceRulesTests
     }
 
     [Fact]
+    public void Only_a_new_service_joins_the_network_of_another()
+    {
+        const string Keys = "network_mode: 'service:db'";
+        Assert.Equal("app_db", Web(Read(Keys)).TaskTemplate.ContainerSpec!.Orch?.NetworkOf);
+        Assert.Equal(ModelJson.Digest(Web(Read("", Released))), ModelJson.Digest(Web(Read(Keys, Released))));
+    }
+
+    [Fact]
     public void A_service_of_an_earlier_release_gets_one_line_that_names_the_switch()
     {
         Assert.Equal(
