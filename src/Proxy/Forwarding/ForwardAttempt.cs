@@ -49,6 +49,8 @@ internal sealed partial class ForwardAttempt(
                 ReadInformational(status);
             if (status == 101 && !IsRequestedUpgrade())
                 return new(FailureKind.Broken, 502, "the task switched to a protocol that the client has not asked for");
+            if (status is >= 200 and < 300 && call.Request.Upgrade is not null && RequestHeaders.IsWebSocketConnect(http))
+                return new(FailureKind.Broken, 502, "the task responded without opening the WebSocket") { IsExcused = true };
             (Status, hasHead) = (status, true);
             DecideUpload(isWanted: status < 300);
             call.Target!.Health.ReportHeaders();

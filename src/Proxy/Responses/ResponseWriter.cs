@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Globalization;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
@@ -94,14 +93,27 @@ internal sealed class ResponseWriter(Exchange exchange) : IDisposable
 
     private static void WriteLastChunk(PipeWriter output, IHeaderDictionary? trailers)
     {
-        output.Write("0\r\n"u8);
+        Copy("0\r\n"u8, output);
         if (trailers is not null)
         {
             foreach (var (name, values) in trailers)
                 Encoding.Latin1.GetBytes($"{name}: {values}\r\n", output);
         }
 
-        output.Write("\r\n"u8);
+        Copy("\r\n"u8, output);
+    }
+
+    /// <summary>For a client that has left, Kestrel has only the space that is asked for, and .NET's Write asks for none.</summary>
+    private static void Copy(ReadOnlySpan<byte> bytes, PipeWriter output)
+    {
+        while (!bytes.IsEmpty)
+        {
+            var space = output.GetSpan(sizeHint: 1);
+            var count = Math.Min(space.Length, bytes.Length);
+            bytes[..count].CopyTo(space);
+            output.Advance(count);
+            bytes = bytes[count..];
+        }
     }
 
     private void AddTrailers(IHeaderDictionary trailers)
@@ -126,12 +138,12 @@ internal sealed class ResponseWriter(Exchange exchange) : IDisposable
         {
             bytes.Length.TryFormat(output.GetSpan(2 * sizeof(int)), out var digits, "x", CultureInfo.InvariantCulture);
             output.Advance(digits);
-            output.Write("\r\n"u8);
+            Copy("\r\n"u8, output);
         }
 
-        output.Write(bytes);
+        Copy(bytes, output);
         if (isChunked)
-            output.Write("\r\n"u8);
+            Copy("\r\n"u8, output);
     }
 
     private sealed class CompressedOutput(ResponseWriter writer) : ForwardStream
