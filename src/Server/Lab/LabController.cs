@@ -83,7 +83,7 @@ internal sealed partial class LabController(LabFile file, LabPaths paths, Shell 
             using var command = LabHost.Enter(holder.Process, groups.ForHost(name), new LabProcessSpec
             {
                 Arguments = [.. LabProgram.Self(), "system", "shutdown", "--exec-root", "/run/orch"],
-                Environment = LabProgram.Environment(shell.Environment),
+                Environment = LabProgram.Environment(shell.Environment, State.Speed),
                 Log = log.SafeFileHandle,
             }).PidFd;
             while (!PidFd.HasEnded(command))
@@ -121,7 +121,7 @@ internal sealed partial class LabController(LabFile file, LabPaths paths, Shell 
                     "daemon", "--data-root", paths.Data(name), "--exec-root", "/run/orch",
                     "-H", "unix:///run/orch/orch.sock", "-H", $"unix://{paths.Socket(name)}", .. State.DaemonArguments,
                 ],
-                Environment = LabProgram.Environment(shell.Environment),
+                Environment = LabProgram.Environment(shell.Environment, State.Speed),
                 Log = log.SafeFileHandle,
             }));
             file.Change(s => s.With(s.Host(name) with { Daemon = daemon }));

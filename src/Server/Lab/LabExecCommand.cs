@@ -43,7 +43,7 @@ internal static class LabExecCommand
             return await RunAsync(holder.Process, new LabCgroups(paths.Cgroup, shell.Time).ForHost(name), new LabProcessSpec
             {
                 Arguments = command.Length > 0 ? [.. command] : [shell.Environment.GetValueOrDefault("SHELL") ?? "/bin/sh"],
-                Environment = LabProgram.Environment(shell.Environment),
+                Environment = LabProgram.Environment(shell.Environment, state.Speed),
                 Folder = shell.Folder,
             }, shell);
         });

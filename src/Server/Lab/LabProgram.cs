@@ -20,13 +20,15 @@ internal static class LabProgram
     /// <summary>
     /// The caller's variables, with <c>orch</c> on the path. None of them names a daemon, so clients use the host's own by default.
     /// </summary>
-    internal static ImmutableArray<string> Environment(IReadOnlyDictionary<string, string> callers)
+    internal static ImmutableArray<string> Environment(IReadOnlyDictionary<string, string> callers, int? speed)
     {
         var path = callers.GetValueOrDefault("PATH") is { Length: > 0 } given ? given : SearchPath.Default;
+        string[] own = speed is null ? [] : [$"{LongWaits.SpeedVariable}={speed}"];
         return
         [
-            .. callers.Where(v => v.Key != "PATH" && !Addresses.Contains(v.Key)).OrderBy(v => v.Key, StringComparer.Ordinal)
-                .Select(v => $"{v.Key}={v.Value}"),
+            .. callers.Where(v => v.Key is not ("PATH" or LongWaits.SpeedVariable) && !Addresses.Contains(v.Key))
+                .OrderBy(v => v.Key, StringComparer.Ordinal).Select(v => $"{v.Key}={v.Value}"),
+            .. own,
             $"PATH={Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory)}:{path}",
         ];
     }

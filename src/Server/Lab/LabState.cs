@@ -24,6 +24,9 @@ internal sealed record LabState
     /// <summary>The value of <c>--ipv6</c>; null: the hosts have only IPv4.</summary>
     public string? Ipv6 { get; init; }
 
+    /// <summary>The value of <c>--speed</c>; null: the hosts wait as long as servers do.</summary>
+    public int? Speed { get; init; }
+
     /// <summary>Whether each host has a firewall.</summary>
     public bool Firewall { get; init; }
 

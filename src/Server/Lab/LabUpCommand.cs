@@ -31,9 +31,12 @@ internal static class LabUpCommand
         var pathMtu =
             Flags.List("--path-mtu", "Drop a host's larger packets beyond its link, without notice; may be repeated", "HOST=BYTES");
         var ipv6 = Flags.Text("--ipv6", "Give the hosts IPv6 beside IPv4 (dual) or instead of it (only)", "dual|only");
+        var speed = Flags.Integer(
+            "--speed", "Divide the leases of volumes and the waits for a deploy's verdict by this number (default 1)");
         return new Command("up", "Start hosts on this machine and join them to one cluster").WithAction(
             shell,
-            flags.With(hosts, managers, subnet, load, bare, noJoin, noFirewall, arguments, providers, nat, publicNat, mtu, pathMtu, ipv6),
+            flags.With(
+                hosts, managers, subnet, load, bare, noJoin, noFirewall, arguments, providers, nat, publicNat, mtu, pathMtu, ipv6, speed),
             async (call, stop) =>
         {
             var paths = flags.Paths(call);
@@ -42,7 +45,7 @@ internal static class LabUpCommand
             var plan = LabUpPlan.Make(paths, new(call.Get(hosts))
             {
                 Managers = call.Get(managers), Subnet = call.Get(subnet), DaemonArguments = call.Get(arguments) ?? [],
-                Firewall = !call.Get(noFirewall),
+                Firewall = !call.Get(noFirewall), Speed = call.Get(speed),
                 Topology = new()
                 {
                     Providers = call.Get(providers) ?? 1, Nat = call.Get(nat) ?? [], PublicNat = call.Get(publicNat) ?? [],

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Cli.Commands;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Server.Lab;
 
@@ -13,6 +14,7 @@ internal sealed record LabRequest(int Hosts)
     public string? Subnet { get; init; }
     public IReadOnlyList<string> DaemonArguments { get; init; } = [];
     public bool Firewall { get; init; } = true;
+    public int? Speed { get; init; }
     public LabTopologyRequest Topology { get; init; } = new();
 }
 
@@ -44,6 +46,8 @@ internal static class LabUpPlan
             problems.Add($"a lab can have 1 to {MaxHosts} hosts, not {hosts}");
         if (request.Managers < 1 || (hosts >= 1 && request.Managers > hosts))
             problems.Add($"--managers {request.Managers} must be from 1 to the number of hosts");
+        if (request.Speed is < 1 or > LongWaits.MaxSpeed)
+            problems.Add($"--speed {request.Speed} must be from 1 to {LongWaits.MaxSpeed}");
         var isUsable = false;
         var subnet = request.Subnet ?? DefaultSubnet;
         if (!AddressText.TryReadNetwork(subnet, out var network) || network.BaseAddress.AddressFamily != AddressFamily.InterNetwork)
@@ -67,6 +71,7 @@ internal static class LabUpPlan
             Subnet = network.ToString(),
             DaemonArguments = [.. request.DaemonArguments],
             Firewall = request.Firewall,
+            Speed = request.Speed,
             Ipv6 = request.Topology.Ipv6,
             Hosts = [.. planned.Select(host => host with { Manager = managers.Contains(host) })],
         };

@@ -5,7 +5,8 @@ namespace Orchestrator.Tests.Acceptance.Volumes;
 /// <summary>The only manager is also the standby, so a stop of either host ends every source of the lease.</summary>
 public sealed class PlannedStopTests
 {
-    private const int LongerThanLease = 18;
+    /// <summary>At the speed of 2, a lease takes 7.5 seconds.</summary>
+    private const int LongerThanLease = 10;
 
     private const string Stack = """
         services:
@@ -24,7 +25,7 @@ public sealed class PlannedStopTests
     [Fact]
     public async Task Stopped_daemons_freeze_nothing_and_a_shutdown_of_all_hosts_and_a_leave_keep_every_write()
     {
-        await using var lab = await LabCluster.UpAsync(2, "--managers", "1");
+        await using var lab = await LabCluster.UpAsync(2, "--managers", "1", "--speed", "2");
         await lab.Orch().RunAsync("node update --availability pause host1");
         await lab.DeployAsync("host1", "s", Stack);
         await lab.Orch().RunAsync("node update --availability active host1");

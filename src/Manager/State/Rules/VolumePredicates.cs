@@ -11,7 +11,7 @@ internal static class VolumePredicates
     /// <summary>
     /// The longest lease of a leader. It is the same in every cluster, so that a new leader knows it for the leases of all earlier ones.
     /// </summary>
-    internal static readonly TimeSpan Lease = TimeSpan.FromSeconds(15);
+    internal static readonly TimeSpan Lease = LongWaits.FromSeconds(15);
 
     extension(OwnedVolume volume)
     {

@@ -13,22 +13,22 @@ public sealed record ServiceFindings(ServiceProgress Progress, IReadOnlyList<Slo
 public static class VerdictPlan
 {
     /// <summary>The time that a program may listen only on other ports. Some open a port for their peers first.</summary>
-    public static readonly TimeSpan PortGrace = TimeSpan.FromSeconds(20);
+    public static readonly TimeSpan PortGrace = LongWaits.FromSeconds(20);
 
     /// <summary>The time that a readiness check may fail after its start period. Members of a set wait for each other at first.</summary>
-    public static readonly TimeSpan ReadinessGrace = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan ReadinessGrace = LongWaits.FromSeconds(60);
 
     /// <summary>The time for which a change waits for an unhealthy task that is left to finish its start.</summary>
     public static readonly TimeSpan SlowStartGrace = TimeSpan.FromMinutes(5);
 
     /// <summary>A copy may take any time, but not its failing attempts.</summary>
-    public static readonly TimeSpan VolumeGrace = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan VolumeGrace = LongWaits.FromSeconds(60);
 
     /// <summary>The time for which a task on a node that is down may lack a replacement. That node may only be restarting.</summary>
-    private static readonly TimeSpan NodeGrace = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan NodeGrace = LongWaits.FromSeconds(60);
 
     /// <summary>The time that a task may wait for a suitable node.</summary>
-    private static readonly TimeSpan PlacementGrace = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PlacementGrace = LongWaits.FromSeconds(10);
 
     /// <summary>A failure is final if the next attempt is later than this.</summary>
     private static readonly TimeSpan MaxRestartDelay = TimeSpan.FromMinutes(2);

@@ -2,6 +2,7 @@ using Orchestrator.Runtime.Client;
 using Orchestrator.Runtime.Wire;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Worker.Agent.Volumes;
 
@@ -12,7 +13,7 @@ namespace Orchestrator.Worker.Agent.Volumes;
 internal sealed class VolumeLease(VolumeContext volume)
 {
     /// <summary>The length of a lease from the standbys.</summary>
-    private static readonly TimeSpan Duration = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan Duration = LongWaits.FromSeconds(15);
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
 

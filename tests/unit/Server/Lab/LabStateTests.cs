@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Orchestrator.Cli.Commands;
 using Orchestrator.Lab;
 using Orchestrator.Server.Lab;
+using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Server.Lab;
@@ -80,7 +81,25 @@ public sealed class LabStateTests
     public void Programs_in_a_host_are_led_to_no_other_daemon_and_find_orch()
     {
         var environment = LabProgram.Environment(
-            new Dictionary<string, string> { ["PATH"] = "/bin", ["ORCH_HOST"] = "unix:///x", ["DOCKER_HOST"] = "y", ["TERM"] = "vt100" });
+            new Dictionary<string, string> { ["PATH"] = "/bin", ["ORCH_HOST"] = "unix:///x", ["DOCKER_HOST"] = "y", ["TERM"] = "vt100" },
+            speed: null);
         Assert.Equal(["TERM=vt100", $"PATH={Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory)}:/bin"], environment);
     }
+
+    [Fact]
+    public void All_hosts_get_the_labs_speed_whatever_the_caller_has_set()
+    {
+        var callers = new Dictionary<string, string> { [LongWaits.SpeedVariable] = "3" };
+
+        Assert.Equal(["ORCH_LAB_SPEED=2"], LabProgram.Environment(callers, speed: 2).SkipLast(1));
+        Assert.Empty(LabProgram.Environment(callers, speed: null).SkipLast(1));
+    }
+
+    [Theory]
+    [InlineData(null, 1)]
+    [InlineData("3", 3)]
+    [InlineData("0", 1)]
+    [InlineData("100", 1)]
+    [InlineData("fast", 1)]
+    public void A_host_takes_only_a_speed_that_a_lab_can_set(string? text, int speed) => Assert.Equal(speed, LongWaits.ReadSpeed(text));
 }

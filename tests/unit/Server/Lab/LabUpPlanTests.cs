@@ -23,6 +23,15 @@ public sealed class LabUpPlanTests
         Assert.False(state.Complete);
     }
 
+    [Fact]
+    public void A_speed_is_kept_or_refused()
+    {
+        Assert.Equal(3, LabUpPlan.Make(Paths, new(1) { Speed = 3 }, "boot").Speed);
+        Assert.Equal(
+            "--speed 4 must be from 1 to 3",
+            Assert.Throws<CommandException>(() => LabUpPlan.Make(Paths, new(1) { Speed = 4 }, "boot")).Message);
+    }
+
     [Theory]
     [InlineData("10.1.2.0/28", 3, true)]
     [InlineData("10.1.2.0/28", 5, false)]
