@@ -58,7 +58,7 @@ public sealed class BrowserTests
         await TakeAsync(journey, "logic_journey.js");
     }
 
-    /// <summary>For <c>ORCH_PAGE_MINUTES</c>, which is a few seconds unless it is set.</summary>
+    /// <summary>For <c>ORCH_PAGE_MINUTES</c>, or for 18 seconds with the new tasks of an hour.</summary>
     [Fact]
     public async Task Pages_that_stay_open_keep_their_size()
     {

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using System.Text.RegularExpressions;
 using Orchestrator.Shim.Ports;
 
 namespace Orchestrator.Tests.Integration.Stacks;
@@ -119,12 +120,15 @@ public sealed class OneHostTests : IAsyncLifetime
                 deploy: { resources: { limits: { cpus: "0.2" } } }
             """);
         var pid = (await host.TaskPidsAsync("burn_burn")).Single().Value;
-        var started = TimeProvider.System.GetTimestamp();
-        var ticks = await TicksAsync(pid);
-        await Task.Delay(TimeSpan.FromSeconds(4), TimeProvider.System);
-        var share = (await TicksAsync(pid) - ticks) / 100.0 / TimeProvider.System.GetElapsedTime(started).TotalSeconds;
-        // Never above the quota but for one period at either end; how far below depends on who else uses the machine.
-        Assert.InRange(share, 0.01, 0.26);
+        var group = $"/proc/{pid}/root/sys/fs/cgroup";
+        var isUnified = File.Exists($"{group}/cpu.max");
+        string[] limit = isUnified ? ["cpu.max"] : ["cpu/cpu.cfs_quota_us", "cpu/cpu.cfs_period_us"];
+        var statistics = isUnified ? $"{group}/cpu.stat" : $"{group}/cpu/cpu.stat";
+
+        // Its share of the time would prove nothing: a busy machine gives it little without any quota.
+        Assert.Equal("20000 100000", string.Join(' ', limit.Select(file => File.ReadAllText($"{group}/{file}").Trim())));
+        await Shell.EventuallyAsync(
+            "ten throttled periods", () => File.ReadAllTextAsync(statistics), text => Regex.IsMatch(text, @"nr_throttled \d\d"));
     }
 
     [Fact]
@@ -283,12 +287,5 @@ public sealed class OneHostTests : IAsyncLifetime
         var file = Path.Combine(host.Root, "stack.yml");
         await File.WriteAllTextAsync(file, text);
         return await host.OrchAsync(["stack", "deploy", "-c", file, .. detach ? new[] { "--detach" } : [], name]);
-    }
-
-    private static async Task<long> TicksAsync(int pid)
-    {
-        var stat = await File.ReadAllTextAsync($"/proc/{pid}/stat");
-        var fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
-        return long.Parse(fields[11], CultureInfo.InvariantCulture) + long.Parse(fields[12], CultureInfo.InvariantCulture);
     }
 }

@@ -39,8 +39,9 @@ exports.play = (socket, options = {}) => {
     const tell = (news) => watchers.forEach((watcher) => watcher.write(`${JSON.stringify({ Index: ++cluster.index, ...news })}\r\n`));
     const moving = changes && setInterval(() => {
         const gone = Array.from({ length: replaced }, () => replace(cluster));
-        tell({ Tasks: [...gone.map(([, next]) => next), ...Array.from({ length: changes }, () => move(cluster))],
-            Gone: gone.map(([before]) => before.ID) });
+        const goneIds = gone.map(([before]) => before.ID);
+        const added = gone.map(([, next]) => next).filter((next) => !goneIds.includes(next.ID));
+        tell({ Tasks: [...added, ...Array.from({ length: changes }, () => move(cluster))], Gone: goneIds });
     }, 100);
     const server = http.createServer(async (request, response) => {
         const url = new URL(request.url, 'http://manager');

@@ -6,15 +6,16 @@ const { step, run } = require('../../../integration/Clients/Scripts/steps.js');
 const { dashboard, launch } = require('./browser.js');
 const { play } = require('./manager.js');
 
-const minutes = Number(process.env.ORCH_PAGE_MINUTES ?? 0.1);
+const minutes = Number(process.env.ORCH_PAGE_MINUTES ?? 0.3);
 const socket = path.join(process.env.DOCKER_HOST.replace('unix://', ''), '..', 'stayed.sock');
 const pages = { overview: '/', 'service with its log': '/services/shop_api?show=logs' };
 
-/** In a second, 20 of the tasks change, and 10 are replaced by new ones: 36,000 in an hour. */
-const cluster = { tasks: 300, nodes: 5, changes: 2, replaced: 1 };
+/** However short the stay, the pages see as many new tasks as in an hour with ten a second. The manager changes ten times a second. */
+const newTasks = Math.max(36_000, minutes * 600);
+const cluster = { tasks: 300, nodes: 5, changes: 2, replaced: Math.ceil(newTasks / (minutes * 600)) };
 
-/** Megabytes that caches may add. A page that kept every task of an hour would have tens more. */
-const growth = 8;
+/** Megabytes that caches may add. A page that kept every task would have more than twice as many. */
+const growth = 4;
 
 step(`pages stay open for ${minutes} minutes`, async () => {
     const browser = await launch();
@@ -31,9 +32,11 @@ step(`pages stay open for ${minutes} minutes`, async () => {
         await page.getByRole('heading', { level: 1 }).waitFor();
         watched.push({ name, devtools: await person.newCDPSession(page), memory: [] });
     }
-    const began = Date.now() + 3000; // with the first lines of the log
+    const pause = (milliseconds) => new Promise((done) => setTimeout(done, milliseconds));
+    await pause(3000); // for the first lines of the log
+    const first = manager.cluster.replaced;
     for (let at = 0; at <= 6; at++) {
-        await new Promise((done) => setTimeout(done, began + at * minutes * 10_000 - Date.now()));
+        while (manager.cluster.replaced < first + at * newTasks / 6) await pause(100);
         for (const page of watched) page.memory.push(await weigh(page.devtools));
         fs.writeFileSync(`${process.env.SHOTS}/memory.txt`, watched.map(({ name, memory }) =>
             `${name}, ${minutes} minutes: ${memory.map(({ heap, nodes }) => `${heap.toFixed(1)} MB and ${nodes} nodes`).join(', ')}\n`)
