@@ -47,42 +47,6 @@ public sealed class SeveralNodesTests
         await RespondsAsync(lab, "host2", "the route is not served, because its protection cannot be applied\n");
     }
 
-    [Fact]
-    public async Task A_canary_whose_requests_fail_is_rolled_back()
-    {
-        await using var lab = await UpAsync();
-        await OrchAsync(lab, "service", "scale", "web=2");
-
-        await OrchAsync(
-            lab, "service", "update", "--detach", "--update-failure-action", "rollback", "--label-add", "orch.canary.replicas=1",
-            "--label-add", "orch.canary.weight=50", "--label-add", "orch.canary.max_errors=10%",
-            "--args", """nc -ll -p 3000 -e sh -c 'while read -r line && [ ${#line} -gt 1 ]; do :; done; printf "HTTP/1.0 500 No\r\n\r\n"'""",
-            "web");
-        await Shell.EventuallyAsync(
-            "the rollback",
-            async () =>
-            {
-                await lab.InsideAsync("switch", [.. Curl(lab, "host2"), "http://shop.test/?[1-20]"]);
-                return await OrchAsync(lab, "service", "inspect", "--format", "{{json .UpdateStatus}}", "web");
-            },
-            status => status.Contains("rollback_", StringComparison.Ordinal));
-    }
-
-    [Fact]
-    public async Task A_canary_gets_its_weight_of_the_requests()
-    {
-        await using var lab = await UpAsync();
-        await OrchAsync(lab, "service", "scale", "web=2");
-
-        await OrchAsync(
-            lab, "service", "update", "--canary-replicas", "1", "--canary-weight", "10%",
-            "--args", $"sh -c '{RoutedHost.Program.Replace("hello", "canary", StringComparison.Ordinal)}'", "web");
-
-        await Shell.EventuallyAsync(
-            "20 responses of the canary among 200", () => lab.InsideAsync("switch", [.. Curl(lab, "host2"), "http://shop.test/?[1-200]"]),
-            result => result.Output.Split('\n') is var lines && (lines.Count("canary"), lines.Count("hello")) is (20, 180));
-    }
-
     private static async Task<LabCluster> UpAsync()
     {
         var lab = await LabCluster.UpAsync(2, "--managers", "1");

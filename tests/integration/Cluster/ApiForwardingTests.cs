@@ -4,13 +4,11 @@ using System.Security.Cryptography;
 namespace Orchestrator.Tests.Integration.Cluster;
 
 /// <summary>A lab of two managers and a worker; every verb is asked of a manager that does not run the task.</summary>
-public sealed class ApiForwardingLab : IAsyncLifetime
+public sealed class ApiForwardingLab() : SharedLab(3, "--managers", "2")
 {
-    internal LabCluster Lab { get; private set; } = null!;
-
-    public async ValueTask InitializeAsync()
+    public override async ValueTask InitializeAsync()
     {
-        Lab = await LabCluster.UpAsync(3, "--managers", "2");
+        await base.InitializeAsync();
         foreach (var (name, host) in new[] { ("far", "host3"), ("near", "host2"), ("own", "host1") })
         {
             (await Lab.OrchAsync(
@@ -20,12 +18,6 @@ public sealed class ApiForwardingLab : IAsyncLifetime
                 () => Lab.OrchAsync("host1", "service", "ps", name, "--format", "{{.CurrentState}}"),
                 r => r.Output.StartsWith("Running", StringComparison.Ordinal));
         }
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        if (Lab is { } lab)
-            await lab.DisposeAsync();
     }
 }
 

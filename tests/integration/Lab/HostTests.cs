@@ -8,15 +8,7 @@ public sealed class HostTests(HostTests.ThreeHosts hosts) : IClassFixture<HostTe
 {
     private readonly LabCluster lab = hosts.Lab;
 
-    /// <summary>For all tests of the class: each leaves the hosts with power and no cuts.</summary>
-    public sealed class ThreeHosts : IAsyncLifetime
-    {
-        internal LabCluster Lab { get; private set; } = null!;
-
-        public async ValueTask InitializeAsync() => Lab = await LabCluster.UpAsync(3, "--apart");
-
-        public ValueTask DisposeAsync() => Lab?.DisposeAsync() ?? ValueTask.CompletedTask;
-    }
+    public sealed class ThreeHosts() : SharedLab(3, "--apart");
 
     [Fact]
     public async Task A_host_has_a_name_a_network_processes_and_runtime_state_of_its_own()

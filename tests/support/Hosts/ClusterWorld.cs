@@ -6,8 +6,13 @@ namespace Orchestrator.Tests.Support;
 internal sealed class ClusterWorld : IAsyncDisposable
 {
     private readonly HostSwitch wire;
+    private readonly IDisposable admission;
 
-    private ClusterWorld(HostSwitch wire) => this.wire = wire;
+    private ClusterWorld(HostSwitch wire, IDisposable admission)
+    {
+        this.wire = wire;
+        this.admission = admission;
+    }
 
     internal List<OrchHost> Hosts { get; } = [];
 
@@ -17,7 +22,7 @@ internal sealed class ClusterWorld : IAsyncDisposable
     internal static async Task<ClusterWorld> StartAsync(int hosts)
     {
         Assert.SkipWhen(OrchHost.SkipReason is not null, OrchHost.SkipReason ?? "");
-        var world = new ClusterWorld(await HostSwitch.StartAsync());
+        var world = new ClusterWorld(await HostSwitch.StartAsync(), await LabBudget.Machine.AdmitAsync(hosts));
         try
         {
             for (var i = 0; i < hosts; i++)
@@ -132,6 +137,7 @@ internal sealed class ClusterWorld : IAsyncDisposable
         }
         finally
         {
+            admission.Dispose();
             await wire.DisposeAsync();
         }
     }

@@ -18,8 +18,14 @@ internal sealed class LabCluster : IAsyncDisposable
 
     private readonly LabPaths paths;
     private readonly Orchestrator.Cli.Commands.Shell shell = Orchestrator.Server.HostCommands.CreateShell();
+    private readonly UnhandledExceptions exceptions = new();
+    private readonly IDisposable admission;
 
-    private LabCluster(LabPaths paths) => this.paths = paths;
+    private LabCluster(LabPaths paths, IDisposable admission)
+    {
+        this.paths = paths;
+        this.admission = admission;
+    }
 
     /// <summary>The parent of the lab's directory; tests may put files there.</summary>
     internal string Root => paths.Root;
@@ -39,7 +45,7 @@ internal sealed class LabCluster : IAsyncDisposable
     /// <summary>Raises hosts and waits until they are one cluster (<c>--apart</c> among the flags: until their daemons answer).</summary>
     internal static async Task<LabCluster> UpAsync(int hosts, params string[] flags)
     {
-        var lab = await PlanAsync();
+        var lab = await PlanAsync(hosts: hosts);
         try
         {
             (await lab.LabAsync("up", [$"{hosts}", .. flags])).Succeeded();
@@ -54,17 +60,23 @@ internal sealed class LabCluster : IAsyncDisposable
 
     /// <summary>A lab that is not up yet.</summary>
     /// <param name="beside">A lab whose root it shares; null: a root of its own, because <c>lab down</c> deletes an empty one.</param>
-    internal static async Task<LabCluster> PlanAsync(LabCluster? beside = null)
+    /// <param name="hosts">The number for which <see cref="LabBudget"/> admits it.</param>
+    internal static async Task<LabCluster> PlanAsync(LabCluster? beside = null, int hosts = 3)
     {
         Assert.SkipWhen(OrchHost.SkipReason is not null, OrchHost.SkipReason ?? "");
         await Swept.Value;
         var id = string.Create(CultureInfo.InvariantCulture, $"{Environment.ProcessId}x{Interlocked.Increment(ref s_labs)}");
-        return new(new LabPaths(beside?.Root ?? Path.Combine(Path.GetTempPath(), Roots + id), $"t{id}"));
+        var paths = new LabPaths(beside?.Root ?? Path.Combine(Path.GetTempPath(), Roots + id), $"t{id}");
+        return new(paths, await LabBudget.Machine.AdmitAsync(hosts));
     }
 
     /// <summary>Runs <c>orch lab VERB</c> on this lab.</summary>
-    internal Task<ShellResult> LabAsync(string verb, params string[] arguments) =>
-        Shell.RunAsync(OrchBinary.Path, Words(verb, arguments), environment: Plain);
+    internal Task<ShellResult> LabAsync(string verb, params string[] arguments)
+    {
+        if (verb is "stop" or "shutdown" or "down")
+            ReadLogs();
+        return Shell.RunAsync(OrchBinary.Path, Words(verb, arguments), environment: Plain);
+    }
 
     /// <summary>The command line of <c>orch lab VERB</c> on this lab, the program first.</summary>
     internal string[] Command(string verb, params string[] arguments) => [OrchBinary.Path, .. Words(verb, arguments)];
@@ -98,8 +110,12 @@ internal sealed class LabCluster : IAsyncDisposable
         ChangeAsync((controller, state) => controller.CutAsync(LabCutPlan.Heal(state.Cuts, host)));
 
     /// <summary>Ends all processes of the hosts at once; their disks stay.</summary>
-    internal Task PowerOffAsync(params string[] hosts) => ChangeAsync((controller, _) =>
-        Task.WhenAll(hosts.Select(h => controller.PowerOffAsync(h, TestContext.Current.CancellationToken)).ToList()));
+    internal Task PowerOffAsync(params string[] hosts)
+    {
+        ReadLogs();
+        return ChangeAsync((controller, _) =>
+            Task.WhenAll(hosts.Select(h => controller.PowerOffAsync(h, TestContext.Current.CancellationToken)).ToList()));
+    }
 
     /// <summary>The hosts hand their tasks and volumes over, all at once, and are then powered off.</summary>
     internal async Task ShutDownAsync(params string[] hosts) => (await LabAsync("shutdown", hosts)).Succeeded();
@@ -138,10 +154,38 @@ internal sealed class LabCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        PrintLogs();
-        var down = await LabAsync("down");
-        down.Succeeded();
-        DeleteIfUnused(paths.Root);
+        using (admission)
+        {
+            PrintLogs();
+            var down = await LabAsync("down");
+            down.Succeeded();
+            DeleteIfUnused(paths.Root);
+        }
+
+        exceptions.AssertNone();
+    }
+
+    /// <summary>A proxy's log is in its host's memory, so it has to be read before the power is cut.</summary>
+    private void ReadLogs()
+    {
+        foreach (var host in HostsIfReadable())
+        {
+            exceptions.Read($"{host.Name}'s daemon", paths.Log(host.Name));
+            if (host.Holder is { Process.IsAlive: true } holder)
+                exceptions.Read($"{host.Name}'s proxy", $"/proc/{holder.Process.Pid}/root/run/orch/proxy.log");
+        }
+    }
+
+    private ImmutableArray<LabHostState> HostsIfReadable()
+    {
+        try
+        {
+            return LabFile.Read(paths)?.Hosts ?? [];
+        }
+        catch (Orchestrator.Cli.Commands.CommandException)
+        {
+            return []; // a test has damaged the lab's file
+        }
     }
 
     /// <summary>Prints the last log lines of daemons and shims; shown with a test that fails.</summary>

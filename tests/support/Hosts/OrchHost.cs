@@ -197,9 +197,12 @@ internal sealed class OrchHost : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        var exceptions = new UnhandledExceptions();
         try
         {
             await EndDaemonAsync("-TERM");
+            exceptions.Read("daemon", $"{Root}/daemon.log");
+            exceptions.Read("proxy", $"{Root}/exec/proxy.log");
         }
         finally
         {
@@ -216,5 +219,7 @@ internal sealed class OrchHost : IAsyncDisposable
             await Shell.RunAsync("ip", ["link", "del", link]); // on a switch it went with the host
             Directory.Delete(Root, recursive: true);
         }
+
+        exceptions.AssertNone();
     }
 }

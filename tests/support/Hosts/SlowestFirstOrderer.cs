@@ -16,7 +16,7 @@ public sealed class SlowestFirstOrderer : ITestCollectionOrderer
     private static readonly string[] Slowest =
     [
         "labs", "hosts", "TlsApiTests", "OverlayTests", "BuiltImageTests", "HealthTests", "OneHostTests", "SecretTests", "GossipTests",
-        "BrowserTests", "ChaosTests", "MariaDbJournalTests", "MoveTests", "PageTests", "RenewalTests", "StandbyTests", "UpgradeTests",
+        "PageTests", "UpgradeTests", "ChaosTests", "BrowserTests", "MariaDbJournalTests", "MoveTests", "RenewalTests", "StandbyTests",
     ];
 
     public IReadOnlyCollection<T> OrderTestCollections<T>(IReadOnlyCollection<T> testCollections) where T : ITestCollection
@@ -24,10 +24,13 @@ public sealed class SlowestFirstOrderer : ITestCollectionOrderer
         var seed = Environment.GetEnvironmentVariable("ORCH_TEST_SEED");
         return
         [
-            .. testCollections.OrderByDescending(c => Slowest.Contains(Name(c).Split('.')[^1]))
+            .. testCollections.OrderBy(Rank)
                 .ThenBy(c => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(seed + Name(c)))), StringComparer.Ordinal),
         ];
     }
+
+    private static int Rank<T>(T collection) where T : ITestCollection =>
+        Slowest.TakeWhile(name => name != Name(collection).Split('.')[^1]).Count();
 
     /// <summary>A class's own collection is called "Test collection for CLASS (id: …)", and its id differs between checkouts.</summary>
     private static string Name(ITestCollection collection) => collection.TestCollectionDisplayName.Split(" (id: ")[0];
