@@ -23,7 +23,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          global-json-file: global.json
       - name: Compare the tag with the version
         run: |
           grep -qF "<VersionPrefix>${GITHUB_REF_NAME#v}</VersionPrefix>" Directory.Build.props ||
@@ -41,8 +41,20 @@ jobs:
           compression-level: 0
           if-no-files-found: error
 
-  publish:
+  # Every test, with the very programs for x86-64 that are published.
+  test:
     needs: build
+    strategy:
+      matrix:
+        shard: [1, 2, 3, 4, 5, 6]
+    uses: ./.github/workflows/suite.yml
+    with:
+      command: .ci/full ${{ matrix.shard }}/6
+      logs: logs-${{ matrix.shard }}
+      dist: true
+
+  publish:
+    needs: test
     runs-on: ubuntu-latest
     permissions:
       contents: write

@@ -1,0 +1,21 @@
+# Runs every test with new seeds.
+name: nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  full:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4, 5, 6]
+    uses: ./.github/workflows/suite.yml
+    with:
+      command: .ci/full ${{ matrix.shard }}/6
+      logs: logs-${{ matrix.shard }}
