@@ -5,11 +5,29 @@ need_packages() {
     if command -v dpkg-query >/dev/null && command -v apt-get >/dev/null; then install_with_apt "$@"; else require_contents "$@"; fi
 }
 
-install_with_apt() {
-    local missing=() name log
+# try_packages NAME… installs those that this user can get from this distribution, and prints the others on one line.
+try_packages() {
+    local missing known
+    command -v dpkg-query >/dev/null && command -v apt-get >/dev/null || return 0
+    mapfile -t missing < <(missing_packages "$@")
+    if [ ${#missing[@]} -gt 0 ] && [ "$(id -u)" = 0 ]; then
+        flock --close /var/lib/apt apt-get update >/dev/null || return
+        mapfile -t known < <(LC_ALL=C apt-cache policy "${missing[@]}" | awk '/^[^ ]/ { name = $1 } /Candidate: [0-9]/ { print name }')
+        (install_with_apt "${known[@]%:}") || return
+    fi
+    missing_packages "$@" | xargs
+}
+
+missing_packages() {
+    local name
     for name in "$@"; do
-        [ "$(dpkg-query -W -f '${db:Status-Abbrev}' "$name" 2>/dev/null | cut -c2)" = i ] || missing+=("$name")
+        [ "$(dpkg-query -W -f '${db:Status-Abbrev}' "$name" 2>/dev/null | cut -c2)" = i ] || echo "$name"
     done
+}
+
+install_with_apt() {
+    local missing log
+    mapfile -t missing < <(missing_packages "$@")
     [ ${#missing[@]} -gt 0 ] || return 0
     if [ "$(id -u)" != 0 ]; then
         say "packages are missing; install them as root: apt-get install ${missing[*]}"

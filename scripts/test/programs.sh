@@ -4,14 +4,24 @@ solution_parts="${root:?}/build/solution.parts"
 released_commit=b037f336b726b4e104ddd8286fd951d821adef40 # 0.12.0
 
 prepare() { # SUITE…
-    local packages=(libsqlite3-0 zstd xz-utils bzip2 lzip ncompress)
+    local packages=(libsqlite3-0)
     [[ $* != *unit* ]] || packages+=(binutils-{x86-64,aarch64}-linux-gnu)
-    [[ $* != *integration* ]] || packages+=(postgresql-15 skopeo umoci docker-registry dbus-daemon rpm)
-    if [[ $* =~ integration|acceptance ]]; then
-        [ "$(id -u)" = 0 ] || abort "these tests create namespaces, mounts and links: run them as root"
-        packages+=(busybox-static curl e2fsprogs iproute2 iptables jq nftables openssl procps restic wireguard-go)
+    [[ $* != *acceptance* ]] || is_root || abort "acceptance tests create namespaces, mounts and links: run them as root"
+    if is_root && [[ $* =~ integration|acceptance ]]; then
+        packages+=(zstd xz-utils bzip2 lzip ncompress busybox-static curl e2fsprogs iproute2 iptables jq nftables openssl procps restic)
+        packages+=(wireguard-go)
+        [[ $* != *integration* ]] || packages+=(postgresql skopeo umoci docker-registry dbus-daemon rpm)
     fi
-    [[ $* =~ ^(simulation)?$ ]] || (need_packages "${packages[@]}") || abort "packages are missing"
+    [[ ! $* =~ unit|integration|acceptance ]] || provide "${packages[@]}"
+}
+
+# provide PACKAGE… installs what it can. Only a strict run stops for the others: their tests skip.
+provide() {
+    local missing
+    missing=$(try_packages "$@") || abort "packages could not be installed"
+    [ -n "$missing" ] || return 0
+    [ -z "${is_strict-}" ] || abort "these packages are missing: $missing"
+    leave packages "the tests that need $missing, which only root can install from a distribution that has them"
 }
 
 # prepare_acceptance OPTION… provides what the folders of the chosen tests need.
@@ -20,11 +30,10 @@ prepare_acceptance() {
     mapfile -t folders < <(list_methods acceptance "$@" | cut -d . -f 4 | sort -u | sed 's|^|tests/acceptance/|')
     [ ${#folders[@]} -gt 0 ] || abort "no acceptance test matches $*"
     mapfile -t packages < <(find "${folders[@]}" -name packages.txt -exec grep -h '^[a-z0-9]' {} + | sort -u)
-    (need_packages "${packages[@]}") || abort "packages are missing"
-    [[ ${folders[*]} != */Clients* ]] || build_suites acceptance/Clients/DockerDotNet
+    provide "${packages[@]}"
+    [[ ${folders[*]} != */Clients* || $parts = "$solution_parts" ]] || build_suites acceptance/Clients/DockerDotNet
     ! grep -rq --include='*.cs' ReleasedBinary "${folders[@]}" || use_released_version
     use_release_binary
-    export ORCH_TEST_TIMEOUT=${ORCH_TEST_TIMEOUT:-120}
 }
 
 # With the analyzers.
@@ -49,19 +58,24 @@ build_project() { # PROJECT OPTION…
     end_step build "$1"
 }
 
-# The kernel divides the CPUs evenly between sessions. With one of its own, the compiler's many threads do not starve the tests.
 start_release_build() {
-    setsid "$root/scripts/release" </dev/null &
+    in_background build_release
     compiler=$!
+}
+
+# The kernel divides the CPUs evenly between sessions. With one of its own, the compiler's many threads do not starve the tests.
+build_release() {
+    begin_step release-binary
+    setsid "$root/scripts/release" &
+    trap stop_jobs TERM
+    wait $! && end_step release-binary built
 }
 
 use_release_binary() {
     if [ -z "${ORCH_BINARY-}" ]; then
-        begin_step release-binary
         [ -n "${compiler-}" ] || start_release_build
         wait "$compiler" || abort "the release binary was not built"
         ORCH_BINARY=$(find_native) || abort "the sources changed during the build"
-        end_step release-binary ready
     fi
     [ -x "$ORCH_BINARY" ] || abort "ORCH_BINARY: $ORCH_BINARY is not a program"
     ORCH_BINARY=$(realpath "$ORCH_BINARY")
@@ -74,7 +88,7 @@ use_client() {
         begin_step client
         (build_orch "$1") || abort "the client was not built"
         ORCH_CLIENT=$root/build/$1/orch
-        end_step client ready
+        end_step client built
     fi
     [ -x "$ORCH_CLIENT" ] || abort "ORCH_CLIENT: $ORCH_CLIENT is not a program"
     ORCH_CLIENT=$(realpath "$ORCH_CLIENT")

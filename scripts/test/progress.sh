@@ -19,10 +19,8 @@ end_step() { # NAME RESULT
     local started
     read -r started _ <"$steps/$1"
     rm "$steps/$1"
-    say "$(tee -a "$phases" <<<"$1: $2 in $((SECONDS - started)) s")"
+    say "$(tee -a "$phases" <<<"$1: $2 in $((SECONDS - started)) s, from second $started")"
 }
-
-is_step_done() { [ ! -e "$steps/$1" ]; }
 
 start_progress() { in_background repeat_progress; }
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by ./test and .ci/run, which have set $root and say(): the start and the end of a run, and its other parts.
+# Sourced by ./test, .ci/run and .ci/full, which have set $root and say(): the start and the end of a run, and its other parts.
 # shellcheck source=scripts/packages.sh
 . "${root:?}/scripts/packages.sh"
 # shellcheck source=scripts/build.sh
@@ -10,6 +10,10 @@
 . "$root/scripts/test/programs.sh"
 # shellcheck source=scripts/test/selection.sh
 . "$root/scripts/test/selection.sh"
+# shellcheck source=scripts/test/skips.sh
+. "$root/scripts/test/skips.sh"
+# shellcheck source=scripts/test/phases.sh
+. "$root/scripts/test/phases.sh"
 # shellcheck source=scripts/test/suites.sh
 . "$root/scripts/test/suites.sh"
 
@@ -18,11 +22,18 @@ counts="$root/build/test-counts"
 failures="$root/build/test-failures"
 flaky="$root/build/test-flaky"
 
+# A strict run needs root and all packages, and fails for a skip that it does not expect.
+is_strict=''
+fails_flaky=''
+
+is_root() { [ "$(id -u)" = 0 ]; }
+
 start_run() {
     rm -rf "$steps"
     mkdir -p "$root/build/failed" "$steps"
-    truncate --size 0 "$counts" "$failures" "$flaky" "$phases"
+    truncate --size 0 "$counts" "$failures" "$flaky" "$phases" "$skips"
     trap stop_jobs EXIT
+    [ -z "$is_strict" ] || is_root || abort "this run needs root; ./test runs without it"
 }
 
 # Starts a command in a process group of its own, which is killed when the run ends.
@@ -40,17 +51,21 @@ stop_jobs() {
     done
 }
 
-has_failures() { grep -q '^[0-9]* [1-9]' "$counts"; }
-
 # Repeats the results at the end, where nobody has to search for them in the logs of daemons.
 finish_run() {
     stop_jobs
     say "finished after $SECONDS s"
     sed 's/^/    /' "$phases"
+    print_skips
+    [ -z "$is_strict" ] || fail_unexpected_skips
+    [ -z "$fails_flaky" ] || [ ! -s "$flaky" ] || echo "0 $(grep -c 'FAIL\]$' "$flaky") 0" >>"$counts"
     [ ! -s "$flaky" ] || { echo "FLAKY: these passed only in their second run. Fix them before any other work:"; cat "$flaky"; }
     [ ! -s "$failures" ] || { echo FAILED:; cat "$failures"; }
     awk '{ passed += $1; failed += $2; skipped += $3 }
-        END { printf "%d passed, %d failed%s\n", passed, failed, skipped ? ", " skipped " skipped" : ""; exit failed || !passed }' "$counts"
+        END {
+            printf "%d passed, %d failed%s\n", passed, failed, skipped ? ", " skipped " skipped" : ""
+            exit failed || (NR && !passed)
+        }' "$counts"
 }
 
 abort() {

@@ -69,6 +69,13 @@ release_classes() {
     done
 }
 
+# The classes of the integration tests that need neither root nor a package.
+unprivileged_classes() {
+    printf 'Orchestrator.Tests.Integration.%s\n' {Control,Gossip,Rpc}.'*' Raft.{LargeEntry,MemberChange,RaftNode,'Sqlite*',ThreeVoters}Tests
+}
+
+leave_privileged() { leave integration "the classes with containers, networks, daemons or PostgreSQL, which need root"; }
+
 # The classes whose commands use the client's files, terminal, signals, ssh, TLS or web server.
 client_classes() {
     printf 'Orchestrator.Tests.Integration.%sTests\n' Cli.{Dashboard,Foreground,Link,StandardStream,Terminal,Top} Cluster.{OneOff,User} \

@@ -2,7 +2,7 @@
 # Runs built test suites, and counts their results.
 : "${root:?}"
 
-# If more acceptance tests fail, chance is not the cause, and none runs again.
+# If more tests fail, chance is not the cause, and none runs again.
 max_retried=10
 
 xunit() { # SUITE [-OPTION[=VALUE]…]
@@ -19,10 +19,15 @@ xunit() { # SUITE [-OPTION[=VALUE]…]
 list_methods() { xunit "$@" -list=methods | grep '^Orchestrator\.'; }
 
 # run_suite SUITE [-OPTION[=VALUE]…] runs a suite with xunit's options. $label names its log if the suite runs twice.
+# Failed tests run once more if they are acceptance tests, or if $retries is set.
 run_suite() {
-    local name=${label:-$1} passed failed skipped errors
+    local name=${label:-$1} retries=${retries-} passed failed skipped errors
+    if [ "$1" = acceptance ]; then
+        local -x ORCH_TEST_TIMEOUT=${ORCH_TEST_TIMEOUT:-120}
+        retries=yes
+    fi
     run_once "$@"
-    [[ $1 != acceptance || $errors -gt 0 || $failed -eq 0 || $failed -gt $max_retried ]] || retry_failed "$1"
+    [[ -z $retries || $errors -gt 0 || $failed -eq 0 || $failed -gt $max_retried ]] || retry_failed "$1"
     first_lines_of_failures >>"${failures:?}"
     echo "$passed $((failed + errors)) $skipped" >>"${counts:?}"
     [ $((failed + errors)) -eq 0 ]
@@ -43,11 +48,12 @@ run_once() {
         passed=$((BASH_REMATCH[1] - failed - skipped))
         [ $((failed + errors)) -gt 0 ] || [ $status -eq 0 ] || errors=1
         record_failed "$1" "$results"
+        record_skips "$results"
     else
         passed=0 failed=0 skipped=0 errors=1
     fi
     [ "$errors" -eq 0 ] || echo "    $name ran no test, or failed outside of its tests (exit code $status): see $log" >>"$failures"
-    if [ $((failed + errors)) -gt 0 ]; then messages; else messages | grep -a --no-group-separator -A 1 '\[SKIP\]$'; fi
+    [ $((failed + errors)) -eq 0 ] || messages
     [ "$errors" -gt 0 ] || grep -aoE '[a-z-]+: measured [0-9,]+ budget [0-9,]+' "$results" | sort -u
     end_step "$name" "$passed passed, $((failed + errors)) failed, $skipped skipped"
 }
@@ -78,6 +84,7 @@ run_lint() {
     begin_step lint
     output=$("$root/scripts/test/lint/run")
     [[ ! $output =~ ([0-9]+)\ passed,\ ([0-9]+)\ failed$ ]] || passed=${BASH_REMATCH[1]} failed=${BASH_REMATCH[2]}
+    sed -n 's/^left out: /lint /p' <<<"$output" >>"${skips:?}"
     rm -f "$root/build/failed/lint"
     [ "$failed" -eq 0 ] || tee -a "$failures" <<<"lint: $output" >"$root/build/failed/lint"
     echo "$passed $failed 0" >>"$counts"

@@ -4,7 +4,6 @@ using System.Text.RegularExpressions;
 namespace Orchestrator.Tests.Acceptance.Alerts;
 
 /// <summary>The messages of three managers to a real ntfy server outside of the cluster.</summary>
-[OnDemand]
 public sealed class NotificationTests
 {
     private const string Switch = "192.168.200.1";

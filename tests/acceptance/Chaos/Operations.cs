@@ -6,7 +6,7 @@ namespace Orchestrator.Tests.Acceptance.Chaos;
 /// <param name="RunAsync">Gets the host to act on, which is not the manager that takes commands. It ends its own outage.</param>
 internal sealed record Operation(string Name, Impact Impact, Func<ShopRun, string, Task> RunAsync)
 {
-    /// <summary>The short run of <c>.ci/run</c> does it once, to the store's host.</summary>
+    /// <summary>The short run does it once, to the store's host.</summary>
     internal bool IsInShortRun { get; init; }
 }
 

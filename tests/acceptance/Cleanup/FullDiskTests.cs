@@ -45,7 +45,7 @@ public sealed class FullDiskTests
         await HasImagesAsync(node, "idle rollback");
     }
 
-    [Fact, OnDemand]
+    [Fact]
     public async Task A_log_without_a_limit_is_cut_before_it_fills_the_disk_of_the_journal()
     {
         await using var lab = await LabCluster.UpAsync(1);

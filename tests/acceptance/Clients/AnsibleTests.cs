@@ -1,7 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Clients;
 
 /// <summary>The modules of community.docker, from the Debian package ansible.</summary>
-[OnDemand]
 public sealed class AnsibleTests
 {
     [Fact]

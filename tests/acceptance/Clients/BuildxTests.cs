@@ -1,7 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Clients;
 
 /// <summary>The present docker client with buildx, which builds by BuildKit's protocol.</summary>
-[OnDemand]
 public sealed class BuildxTests
 {
     [Fact]

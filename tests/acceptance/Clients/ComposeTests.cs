@@ -1,7 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Clients;
 
 /// <summary>Both docker-compose programs: the one in Python that Debian has, and the present one.</summary>
-[OnDemand]
 public sealed class ComposeTests
 {
     [Fact]

@@ -1,7 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Clients;
 
 /// <summary>Programs that watch engine and cluster, and act on labels: Prometheus and Traefik.</summary>
-[OnDemand]
 public sealed class DiscoveryTests
 {
     [Fact]

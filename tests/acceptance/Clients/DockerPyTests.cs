@@ -1,7 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Clients;
 
 /// <summary>docker-py of the Debian package python3-docker.</summary>
-[OnDemand]
 public sealed class DockerPyTests
 {
     [Fact]

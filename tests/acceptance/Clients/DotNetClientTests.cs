@@ -5,7 +5,6 @@ using Readiness = DotNet.Testcontainers.Builders.Wait;
 namespace Orchestrator.Tests.Acceptance.Clients;
 
 /// <summary>Docker.DotNet, and Testcontainers for .NET.</summary>
-[OnDemand]
 public sealed class DotNetClientTests
 {
     [Fact]

@@ -1,7 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Clients;
 
 /// <summary>The example that watches a swarm with the distribution's Prometheus.</summary>
-[OnDemand]
 public sealed class MonitoringTests
 {
     [Fact]

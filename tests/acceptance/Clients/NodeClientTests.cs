@@ -1,7 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Clients;
 
 /// <summary>dockerode and testcontainers, from npm.</summary>
-[OnDemand]
 public sealed class NodeClientTests
 {
     [Fact]

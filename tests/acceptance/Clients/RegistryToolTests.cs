@@ -1,7 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Clients;
 
 /// <summary>The cluster's registry in the hands of skopeo, umoci, buildah and Docker's own registry.</summary>
-[OnDemand]
 public sealed class RegistryToolTests
 {
     [Fact]

@@ -1,7 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Clients;
 
 /// <summary>Signatures that cosign itself made.</summary>
-[OnDemand]
 public sealed class SignatureTests
 {
     [Fact]

@@ -1,7 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Deploys;
 
 /// <summary>Each change goes to sites of one and of five replicas, in both update orders, while a client sends requests to each.</summary>
-[OnDemand]
 public sealed class BadDeployTests(ITestOutputHelper output)
 {
     private const string StartFirst = "start-first";

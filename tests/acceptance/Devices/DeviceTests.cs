@@ -1,7 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Devices;
 
 /// <summary>CDI devices and generic resources on two hosts. Only host2 has CDI files, whose device nodes stand in for hardware.</summary>
-[OnDemand]
 public sealed class DeviceTests
 {
     private const string Accelerator = "--device vendor.example/accel";

@@ -1,7 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Import;
 
 /// <summary>Imports one stack of a Swarm into a cluster on three other hosts.</summary>
-[OnDemand]
 public sealed class OtherHostsTests
 {
     private const string Map = "--map host1=host4 --map host2=host5 --map host3=host6";

@@ -1,7 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Import;
 
 /// <summary>Imports from Docker on the same hosts, while a client adds a row to PostgreSQL with every request.</summary>
-[OnDemand]
 public sealed class SameHostsTests(ITestOutputHelper output)
 {
     private static readonly string[] Slots = ["blog_store.1", "blog_store.2", "shop_db.1"];

@@ -1,7 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Ipv6;
 
 /// <summary>The example of IPv6 on three hosts: web has both families, and six has IPv6 alone. The service four has IPv4 alone.</summary>
-[OnDemand]
 public sealed class Ipv6Tests
 {
     private const string Switch = "[2001:db8:1::1]";

@@ -1,7 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Leaks;
 
 /// <summary>Deploys and removes 50 stacks on three hosts, twice. Each has a network, a published port and a task on every host.</summary>
-[OnDemand]
 public sealed class LeakTests(ITestOutputHelper output)
 {
     private const int Stacks = 50;

@@ -3,7 +3,6 @@ using System.Net;
 namespace Orchestrator.Tests.Acceptance.Macvlan;
 
 /// <summary>Containers and services on the hosts' own segment, where the lab's switch is another machine.</summary>
-[OnDemand]
 public sealed class MacvlanTests
 {
     private const string Segment = "-o parent=eth0 --subnet 192.168.200.0/24 --gateway 192.168.200.1";

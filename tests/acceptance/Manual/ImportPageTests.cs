@@ -3,7 +3,6 @@ using Orchestrator.Tests.Acceptance.Import;
 namespace Orchestrator.Tests.Acceptance.Manual;
 
 /// <summary>Runs the guide's page about the import beside a real Docker. The packages of the folder Import are needed too.</summary>
-[OnDemand]
 public sealed class ImportPageTests
 {
     private const string Service = """

@@ -6,10 +6,10 @@ public sealed class MemberTests(ITestOutputHelper output)
     [Fact]
     public Task Etcd_keeps_every_acknowledged_write_through_an_update_a_drain_and_a_power_cut() => RunAsync("etcd", lab => new Etcd(lab));
 
-    [Fact, OnDemand]
+    [Fact]
     public Task RabbitMQ_keeps_every_acknowledged_message() => RunAsync("rabbitmq", lab => new RabbitMq(lab));
 
-    [Fact, OnDemand]
+    [Fact]
     public Task Redis_keeps_every_acknowledged_write_and_its_addresses() => RunAsync("redis", lab => new Redis(lab));
 
     private async Task RunAsync(string image, Func<LabCluster, ClusteredProgram> create)

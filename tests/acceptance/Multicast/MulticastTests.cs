@@ -1,7 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Multicast;
 
 /// <summary>The example of multicast on three hosts, with keepalived in the network namespace of a task on each.</summary>
-[OnDemand]
 public sealed class MulticastTests
 {
     private const string Address = "10.77.0.200";

@@ -17,12 +17,10 @@ public sealed class JournalCopyTests(MariaDbServer maria, PostgresServer postgre
     public Task A_journal_is_the_same_on_postgres_and_back_and_goes_on_in_each() => CopyThroughAsync(postgres.Uri, null);
 
     [Fact]
-    [OnDemand]
     public Task A_journal_is_the_same_after_a_round_through_every_kind_and_goes_on_in_each() =>
         CopyThroughAsync(maria.Uri, postgres.Uri, maria.Uri, null, postgres.Uri, null);
 
     [Fact]
-    [OnDemand]
     public async Task Only_the_newest_copy_is_taken_and_none_replaces_a_newer_one()
     {
         await WriteAsync(null, 1);
@@ -37,7 +35,6 @@ public sealed class JournalCopyTests(MariaDbServer maria, PostgresServer postgre
     }
 
     [Fact]
-    [OnDemand]
     public async Task The_journal_of_a_manager_that_runs_is_not_copied()
     {
         await using var journal = Journals.Open(At(maria.Uri));

@@ -85,7 +85,6 @@ public sealed class MariaDbManagerTests : IClassFixture<MariaDbServer>
     }
 
     [Fact]
-    [OnDemand]
     public async Task A_manager_pauses_while_its_server_is_down_and_its_daemon_goes_on()
     {
         await using var host = await OrchHost.StartAsync();

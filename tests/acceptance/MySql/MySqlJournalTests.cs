@@ -4,7 +4,6 @@ using Xunit.Sdk;
 namespace Orchestrator.Tests.Acceptance.MySql;
 
 /// <summary>The journal on MySQL.</summary>
-[OnDemand]
 public sealed class MySqlJournalTests(MySqlJournalTests.Installed installed)
     : SidecarJournalContract(installed.Server), IClassFixture<MySqlJournalTests.Installed>
 {

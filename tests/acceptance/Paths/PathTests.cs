@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 namespace Orchestrator.Tests.Acceptance.Paths;
 
 /// <summary>A service on three hosts at three providers, over paths that differ from those of one segment.</summary>
-[OnDemand]
 public sealed class PathTests
 {
     [Fact]

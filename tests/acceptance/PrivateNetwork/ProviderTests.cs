@@ -3,7 +3,6 @@ using System.Text;
 namespace Orchestrator.Tests.Acceptance.PrivateNetwork;
 
 /// <summary>The features that cross hosts work behind NAT, and the paths between the providers carry no clear text.</summary>
-[OnDemand]
 public sealed class ProviderTests
 {
     [Fact]

@@ -1,7 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.PrivateNetwork;
 
 /// <summary>Requests to a virtual address, a published port and the proxy. Only those to the tasks of a lost host may fail.</summary>
-[OnDemand]
 public sealed class TrafficTests
 {
     private const string Rotate = "swarm update --encrypt-rotate";

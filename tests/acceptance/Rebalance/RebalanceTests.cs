@@ -28,7 +28,7 @@ public sealed class RebalanceTests
         Assert.NotEqual(1, (await orch.TryAsync("what-if")).ExitCode);
     }
 
-    [Fact, OnDemand]
+    [Fact]
     public async Task With_the_setting_tasks_return_after_a_drain_and_no_request_fails()
     {
         await using var lab = await LabCluster.UpAsync(3);
@@ -44,7 +44,7 @@ public sealed class RebalanceTests
         });
     }
 
-    [Fact, OnDemand]
+    [Fact]
     public async Task The_next_leader_finishes_the_moves()
     {
         await using var lab = await LabCluster.UpAsync(3);

@@ -48,12 +48,10 @@ public sealed class TrafficTests
     });
 
     [Fact]
-    [OnDemand]
     public Task No_message_fails_in_a_hundred_updates() => NoMessageFailsAsync(lab => UpdateAsync(lab, times: 100));
 
     /// <summary>Also with the binary of 0.10.0, which keeps the labels of a route as plain ones.</summary>
     [Fact]
-    [OnDemand]
     public async Task A_route_reaches_tasks_on_a_node_of_an_earlier_release_through_updates_and_its_upgrade()
     {
         await using var lab = await LabCluster.PlanAsync();

@@ -1,7 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Schedules;
 
 /// <summary>The example of schedules on three hosts, in real time.</summary>
-[OnDemand]
 public sealed class ScheduleTests
 {
     private const string Example = "examples/stacks/schedules.yml";

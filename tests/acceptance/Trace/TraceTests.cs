@@ -1,7 +1,6 @@
 namespace Orchestrator.Tests.Acceptance.Trace;
 
 /// <summary>Faults that are made by hand in a lab of three hosts, one after the other.</summary>
-[OnDemand]
 public sealed class TraceTests
 {
     [Fact]

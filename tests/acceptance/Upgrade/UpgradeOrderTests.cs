@@ -4,7 +4,6 @@ namespace Orchestrator.Tests.Acceptance.Upgrade;
 /// Upgrades the managers host1 to host3 and the workers host4 and host5. It uses only features of 0.1.0, so <c>ORCH_RELEASED_BINARY</c> may
 /// name any release.
 /// </summary>
-[OnDemand]
 public sealed class UpgradeOrderTests
 {
     private const string Server = "mkdir /www; hostname >/www/index.html; exec httpd -f -p 80 -h /www";

@@ -14,8 +14,8 @@ internal sealed class LabPostgres(LabCluster lab) : IAsyncDisposable
     /// <summary>The content of the stack's secret <c>password</c>.</summary>
     internal const string Password = "a-long-password";
 
-    private const string Dockerfile = """
-        FROM demo-postgres:15
+    private static readonly string Dockerfile = $"""
+        FROM demo-postgres:{PostgresServer.Version}
         USER root
         COPY start /start
         RUN mkdir /data /log && chown 70:70 /data /log
@@ -44,8 +44,8 @@ internal sealed class LabPostgres(LabCluster lab) : IAsyncDisposable
         ? rows.Zip(rows.Skip(1), (first, next) => next.AcknowledgedAt - first.AcknowledgedAt).Max()
         : TimeSpan.Zero;
 
-    private CommandRunner Client(string program) => lab.Inside("switch").With(
-        $"env PGDATABASE=postgres PGCONNECT_TIMEOUT=5 /usr/lib/postgresql/15/bin/{program} -U app -h {lab.Address(Manager)}");
+    private CommandRunner Client(string program) => lab.Inside("switch").With("env PGDATABASE=postgres PGCONNECT_TIMEOUT=5")
+        .With($"/usr/lib/postgresql/{PostgresServer.Version}/bin/{program} -U app -h {lab.Address(Manager)}");
 
     /// <summary>The number of times that a test repeats a fault: <c>ORCH_TEST_ROUNDS</c>, if that is set.</summary>
     internal static int Rounds(int byDefault) =>

@@ -8,7 +8,6 @@ using Orchestrator.Tests.Doubles;
 namespace Orchestrator.Tests.Acceptance.WhatIf;
 
 /// <summary>Compares <c>what-if --lose</c> with the real cut of that node, in random labs of three to five hosts with zones.</summary>
-[OnDemand]
 public sealed class PredictionTests(ITestOutputHelper output)
 {
     private const int LostAfter = 5;

@@ -10,14 +10,15 @@ namespace Orchestrator.Tests.Support;
 /// </summary>
 public sealed class PostgresServer : IDisposable
 {
+    private const string Versions = "/usr/lib/postgresql";
+
     private readonly TemporaryDirectory root = new();
     private readonly string programs;
     private Process? server;
 
     public PostgresServer()
     {
-        programs = Directory.EnumerateDirectories("/usr/lib/postgresql")
-            .OrderBy(d => double.Parse(Path.GetFileName(d), CultureInfo.InvariantCulture)).Last() + "/bin/";
+        programs = $"{Versions}/{Version}/bin/";
         Run("chown", "postgres", root.Path);
         Run("runuser", "-u", "postgres", "--", programs + "initdb", "--pgdata", root["data"], "--username", "postgres", "--auth", "trust",
             "--encoding", "UTF8", "--no-locale", "--no-sync");
@@ -26,6 +27,10 @@ public sealed class PostgresServer : IDisposable
         using var create = new NpgsqlCommand("CREATE DATABASE journal", connection);
         create.ExecuteNonQuery();
     }
+
+    /// <summary>The newest major version that is installed.</summary>
+    internal static string Version => new DirectoryInfo(Versions).EnumerateDirectories().Select(folder => folder.Name)
+        .OrderBy(name => double.Parse(name, CultureInfo.InvariantCulture)).Last();
 
     internal string Uri => $"postgres://postgres@localhost/journal?host={root.Path}";
 

@@ -32,7 +32,7 @@ public sealed class QuickTableTests
             pattern => !classes.Exists(name => FileSystemName.MatchesSimpleExpression(pattern, name)));
     }
 
-    private static string[][] Read(string table) =>
+    internal static string[][] Read(string table) =>
     [
         .. File.ReadLines(Checkout.At($"scripts/test/{table}")).Where(line => !line.StartsWith('#'))
             .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)),
