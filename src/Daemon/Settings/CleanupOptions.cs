@@ -1,6 +1,5 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Worker.Cleanup;
 using Orchestrator.Worker.Engine;
 
 namespace Orchestrator.Daemon.Settings;

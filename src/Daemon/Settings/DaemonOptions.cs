@@ -6,7 +6,6 @@ using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Security;
-using Orchestrator.Worker;
 using Orchestrator.Worker.Engine;
 using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Images.Registry;

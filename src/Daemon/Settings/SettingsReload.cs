@@ -5,7 +5,6 @@ using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Worker;
 using Orchestrator.Worker.Engine;
 
 namespace Orchestrator.Daemon.Settings;

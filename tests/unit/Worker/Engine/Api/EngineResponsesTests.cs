@@ -2,7 +2,6 @@ using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Unit.Shared.Http;
-using Orchestrator.Worker;
 using Orchestrator.Worker.Engine;
 using Orchestrator.Worker.Engine.Api;
 using Orchestrator.Worker.Engine.Containers;
