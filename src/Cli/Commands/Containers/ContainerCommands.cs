@@ -42,7 +42,7 @@ internal static class ContainerCommands
                 ("limit", limit),
                 ("size", call.Get(size) ? "1" : null),
                 ("filters", EngineClient.Filters(Flags.Filters(call.Get(filter)))));
-            var containers = await call.Client.SendRawAsync(HttpMethod.Get, path, null, ContainerListReader.Read, stop);
+            var containers = await call.Client.GetAsync<IReadOnlyList<ContainerSummary>>(path, stop);
             var listing = ContainerRow.Listing(call.Get(noTrunc), call.Now);
             if (call.Get(size))
                 listing = listing.Showing("Size", 7);

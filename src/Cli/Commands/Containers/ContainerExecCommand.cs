@@ -3,7 +3,9 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Cli.Commands.Names;
 using Orchestrator.Cli.Commands.Terminals;
 using Orchestrator.Shared.Http.Hijacking;
+using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Containers;
 
@@ -55,9 +57,8 @@ internal static class ContainerExecCommand
 
             if (await AttachAsync(call, id, request, start, detachKeys, stop))
                 return 0;
-            var (running, code) = await call.Client.SendRawAsync(
-                HttpMethod.Get, $"/exec/{id}/json", null, static text => ExecJson.State(text), stop);
-            return code ?? (running ? 0 : 1);
+            var exec = await call.Client.GetAsync<ExecInspect>($"/exec/{id}/json", stop);
+            return exec.ExitCode ?? (exec.Running ? 0 : 1);
         });
     }
 
@@ -75,9 +76,12 @@ internal static class ContainerExecCommand
             throw;
         }
 
-        Task<string> SendAsync(string container) => call.Client.SendRawAsync(
-            HttpMethod.Post, $"/containers/{EngineClient.Name(container)}/exec", ExecJson.Serialize(request),
-            static text => ExecJson.Id(text), stop);
+        async Task<string> SendAsync(string container)
+        {
+            var path = $"/containers/{EngineClient.Name(container)}/exec";
+            var created = await call.Client.SendAsync<ExecCreateRequest, IdReply>(HttpMethod.Post, path, request, stop);
+            return created.Id;
+        }
     }
 
     private static async Task StartDetachedAsync(Invocation call, string id, ExecStartRequest start, CancellationToken stop)
@@ -96,7 +100,7 @@ internal static class ContainerExecCommand
     private static async Task<bool> AttachAsync(
         Invocation call, string id, ExecCreateRequest request, ExecStartRequest start, DetachKeys keys, CancellationToken stop)
     {
-        await using var connection = await call.Client.HijackAsync($"/exec/{id}/start", ExecJson.Serialize(start), stop);
+        await using var connection = await call.Client.HijackAsync($"/exec/{id}/start", ModelJson.Write(start), stop);
         await using var window = request.Tty && call.Shell.IsTerminal ? new WindowSize(call, $"/exec/{id}/resize") : null;
         return await new StdioSession(call.Shell, connection, request.Tty ? keys : null)
         {

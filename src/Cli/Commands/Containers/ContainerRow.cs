@@ -6,7 +6,7 @@ using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Containers;
 
-/// <summary>The table of <c>ps</c>. <see cref="ContainerListReader"/> reads its members.</summary>
+/// <summary>The table of <c>ps</c>.</summary>
 internal static class ContainerRow
 {
     private const int MaxCommandLength = 20;

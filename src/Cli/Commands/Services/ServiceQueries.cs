@@ -17,13 +17,10 @@ internal static class ServiceQueries
         this Invocation call, IReadOnlyDictionary<string, IReadOnlyList<string>> filters, CancellationToken stop) =>
         call.Client.GetAsync<IReadOnlyList<Service>>(ListPath(filters), stop);
 
-    /// <summary>Services by name, with only the members that <see cref="ServiceRow"/> shows.</summary>
+    /// <summary>Services in the order of their names.</summary>
     internal static async Task<List<Service>> ServiceRowsAsync(
         this Invocation call, IReadOnlyDictionary<string, IReadOnlyList<string>> filters, CancellationToken stop) =>
-    [
-        .. (await call.Client.SendRawAsync(HttpMethod.Get, ListPath(filters), null, ServiceListReader.Read, stop))
-            .OrderBy(service => service.Spec.Name, StringComparer.Ordinal),
-    ];
+        [.. (await call.ServicesAsync(filters, stop)).OrderBy(service => service.Spec.Name, StringComparer.Ordinal)];
 
     /// <summary>Tasks as rows, with the names of their services and nodes, and warnings about the services' ports and volumes.</summary>
     internal static async Task<(IReadOnlyList<TaskRow> Rows, IEnumerable<string> Warnings)> TaskRowsAsync(

@@ -5,7 +5,7 @@ using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Services;
 
-/// <summary>The table of <c>service ls</c> and <c>stack services</c>. <see cref="ServiceListReader"/> reads its members.</summary>
+/// <summary>The table of <c>service ls</c> and <c>stack services</c>.</summary>
 internal static class ServiceRow
 {
     internal static Listing<Service> Listing(bool noTrunc) => new(
