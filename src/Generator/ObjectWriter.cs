@@ -1,5 +1,6 @@
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Orchestrator.Generator;
 
@@ -31,8 +32,6 @@ internal sealed class ObjectWriter(INamedTypeSymbol type, ContractWriter contrac
         var values = properties.Select((property, index) => property.Type.SpecialType == SpecialType.System_Boolean
             ? $"case {index}: return JsonScalars.Box(value.@{property.Name});"
             : $"case {index}: return value.@{property.Name};");
-        var initialisers = properties.Where(property => IsSettable(property) && Parameter(property) is null)
-            .Select(property => $"@{property.Name} = {Value(property.Type, properties.IndexOf(property))}");
         return $$"""
             static JsonMember[] {{name}}Describe() => [{{string.Join(",\n    ", properties.Select(Describe))}}];
             static object {{name}}Get(object owner, int index)
@@ -40,8 +39,7 @@ internal sealed class ObjectWriter(INamedTypeSymbol type, ContractWriter contrac
                 var value = ({{type.Code()}})owner;
                 switch (index) { {{string.Join("\n    ", values)}} default: return null; }
             }
-            static object {{name}}Create(System.ReadOnlySpan<object> v) =>
-                new {{type.Code()}}({{string.Join(", ", constructor.Parameters.Select(Argument))}}) { {{string.Join(",\n    ", initialisers)}} };
+            {{Create(name)}}
 
             """;
     }
@@ -66,10 +64,53 @@ internal sealed class ObjectWriter(INamedTypeSymbol type, ContractWriter contrac
             ? $"({parameter.Type.Code()})({SymbolDisplay.FormatPrimitive(value, quoteStrings: true, useHexadecimalNumbers: false)})"
             : $"default({parameter.Type.Code()})";
 
+    /// <summary>No code gives it a value. That cannot be seen for a property of another assembly.</summary>
+    private bool IsPlain(IPropertySymbol property) =>
+        constructor!.IsImplicitlyDeclared
+        && property.DeclaringSyntaxReferences is [var declaration]
+        && declaration.GetSyntax() is PropertyDeclarationSyntax { Initializer: null, AccessorList: { } list }
+        && list.Accessors.All(accessor => accessor is { Body: null, ExpressionBody: null })
+        && property.ContainingType.InstanceConstructors.All(candidate => candidate.IsImplicitlyDeclared);
+
+    /// <summary>An absent member is not set, so it keeps the value of its initialiser.</summary>
+    /// <remarks>
+    /// C# calls an <c>init</c> accessor only in an object initialiser, which cannot skip a member. The runtime's <c>UnsafeAccessor</c> can,
+    /// but costs a method for each property. A plain property needs none, because setting it to zero is the same as skipping it.
+    /// </remarks>
+    private string Create(string name)
+    {
+        var settable = properties.Where(property => IsSettable(property) && Parameter(property) is null).ToList();
+        var always = settable.FindAll(property => property.IsRequired || IsPlain(property));
+        var optional = settable.FindAll(property => !always.Contains(property));
+        var arguments = string.Join(", ", constructor!.Parameters.Select(Argument));
+        var initialisers = always.Select(property => $"@{property.Name} = {Value(property.Type, properties.IndexOf(property))}");
+        return $$"""
+            static object {{name}}Create(System.ReadOnlySpan<object> v, System.ReadOnlySpan<bool> isPresent)
+            {
+                var value = new {{type.Code()}}({{arguments}}) { {{string.Join(",\n    ", initialisers)}} };
+                {{string.Join("\n    ", optional.Select(SetIfPresent))}}
+                return value;
+            }
+            """;
+    }
+
+    private string SetIfPresent(IPropertySymbol property)
+    {
+        if (property.ContainingType.IsGenericType)
+            refuse(property, $"{property} belongs to a generic type: make it required, or a parameter of the constructor");
+        var index = properties.IndexOf(property);
+        var byReference = type.IsValueType ? "ref " : "";
+        return $$"""
+            if (isPresent[{{index}}]) Set{{index}}({{byReference}}value, {{Value(property.Type, index)}});
+                [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "set_{{property.Name}}")]
+                static extern void Set{{index}}({{byReference}}{{property.ContainingType.Code()}} owner, {{property.Type.Code()}} member);
+            """;
+    }
+
     private void Check(IPropertySymbol property)
     {
         if (IsSettable(property) && !property.SetMethod!.IsInitOnly)
-            refuse(property, $"{property} must be init-only: a reader sets every member");
+            refuse(property, $"{property} must be init-only: the types of JSON are immutable");
         foreach (var attribute in property.GetAttributes().Select(attribute => attribute.AttributeClass!))
         {
             if (attribute.ContainingAssembly.Name == "System.Text.Json" && !Supported.Contains(attribute.Name))

@@ -8,8 +8,8 @@ namespace Orchestrator.Shared.Model.Json;
 
 /// <summary>Reads and writes the JSON of a <typeparamref name="T"/>.</summary>
 /// <remarks>
-/// A reader sets every <c>init</c> member, an absent one to its type's default, and so overwrites initialisers: a record that has a default
-/// of its own gives it in the accessor (<c>get =&gt; field ?? …</c>).
+/// An absent member keeps the value of its property's initialiser. Null is a value, and is set: a property for which a client can send null
+/// replaces it in its accessor (<c>init =&gt; field = value ?? …</c>).
 /// </remarks>
 public sealed class JsonType<T>(JsonContext context, JsonContract contract)
 {

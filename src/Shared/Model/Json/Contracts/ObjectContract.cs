@@ -7,10 +7,10 @@ namespace Orchestrator.Shared.Model.Json.Contracts;
 /// <summary>A record, class or struct as a JSON object, by three generated functions.</summary>
 /// <param name="describe">Lists the properties, in the order in which they are written.</param>
 /// <param name="get">Returns the property with that index.</param>
-/// <param name="create">Makes the object from a value for each property; null for one that was absent.</param>
+/// <param name="create">Makes the object from a value for each property, and from whether the text has that member.</param>
 public sealed unsafe class ObjectContract(
     JsonContext context, Type type, delegate*<JsonMember[]> describe, delegate*<object, int, object?> get,
-    delegate*<ReadOnlySpan<object?>, object> create) : JsonContract(type)
+    delegate*<ReadOnlySpan<object?>, ReadOnlySpan<bool>, object> create) : JsonContract(type)
 {
     private const int StackValues = 24;
 
@@ -18,7 +18,7 @@ public sealed unsafe class ObjectContract(
 
     public IReadOnlyList<JsonMember> Members => Bound;
 
-    public override object? Zero => Type.IsValueType ? field ??= create(new object?[Bound.Length]) : null;
+    public override object? Zero => Type.IsValueType ? field ??= CreateZero() : null;
 
     private JsonMember[] Bound => members ??= Bind();
 
@@ -43,8 +43,9 @@ public sealed unsafe class ObjectContract(
                 continue;
             }
 
-            values[member.Index] = reader.TokenType == JsonTokenType.Null ? ReadNull(ref reader, member) : member.Contract.Read(ref reader);
-            isPresent[member.Index] = true;
+            var isNull = reader.TokenType == JsonTokenType.Null;
+            values[member.Index] = isNull ? ReadNull(ref reader, member) : member.Contract.Read(ref reader);
+            isPresent[member.Index] = !isNull || !member.Is(MemberFacts.NullAsAbsent);
         }
 
         foreach (var member in all)
@@ -55,7 +56,7 @@ public sealed unsafe class ObjectContract(
                 values[member.Index] = value;
         }
 
-        return create(values);
+        return create(values, isPresent);
     }
 
     internal void WriteMembers(Utf8JsonWriter writer, object owner)
@@ -81,6 +82,14 @@ public sealed unsafe class ObjectContract(
         writer.WriteStartObject();
         WriteMembers(writer, value);
         writer.WriteEndObject();
+    }
+
+    /// <summary>Sets every member, because a struct's default does not have the values of its initialisers.</summary>
+    private object CreateZero()
+    {
+        var isPresent = new bool[Bound.Length];
+        Array.Fill(isPresent, true);
+        return create(new object?[Bound.Length], isPresent);
     }
 
     private JsonMember[] Bind()
