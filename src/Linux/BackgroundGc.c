@@ -1,7 +1,8 @@
 /* Works around two faults of the background garbage collector in the Native AOT runtime of .NET 10. Each stops all threads for a time
  * that grows with the heap, and a leader that is silent for 5 s is replaced.
  *
- * The linker's --wrap (Server.csproj) puts these functions around two of the runtime's. They do no harm to a runtime without the faults. */
+ * The linker's --wrap (BackgroundGc.props) puts these functions around two of the runtime's. BackgroundGcTests shows each fault with and
+ * without them. Delete a function when a new runtime makes its test fail for the program without them (docs/design/size.md). */
 #include <stdbool.h>
 #include <stdint.h>
 #include <unistd.h>

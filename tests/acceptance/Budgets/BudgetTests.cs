@@ -83,7 +83,6 @@ public sealed class BudgetTests
         async Task<long> CallsAsync() => Number((await Machine.TryAsync($"grep -c '^[0-9]* *[a-z]' {trace}")).Output);
     }
 
-    /// <summary>With the threads and buffers of a host with two CPUs, whatever this machine has.</summary>
     /// <summary>The binary has no symbols. The object file from which it was linked has one for the method table of each type.</summary>
     private static string ObjectFile()
     {
@@ -92,6 +91,7 @@ public sealed class BudgetTests
         return Assert.Single(Directory.GetFiles(parts, "orch.o", SearchOption.AllDirectories));
     }
 
+    /// <summary>With the threads and buffers of a host with two CPUs, whatever this machine has.</summary>
     private static async Task StartManagerAsync(OrchHost host, string variables = "")
     {
         await host.StopDaemonAsync();
