@@ -4,7 +4,7 @@ using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Compose;
 
-/// <summary>What a stack file says about the source of bind mounts, or about an anonymous volume, beyond the Engine API's mount.</summary>
+/// <summary>The source of some bind mounts, or an anonymous volume, with the settings that the Engine API's mount lacks.</summary>
 /// <param name="At">Its first mount.</param>
 internal sealed record ComposePath(SourceLocation At)
 {

@@ -60,6 +60,8 @@ internal sealed class ServiceProblems
             if (state.Services.TryGetValue(task.ServiceId, out var service)
                 && TaskFaults.IsSuspect(task, service.Spec, state.NodeIndex.Down))
                 Suspect(task.ServiceId).Slots.Add(SlotId.For(task));
+            else if (task.Spec.ContainerSpec is { Mounts.Count: > 0 })
+                Suspect(task.ServiceId); // its data may be on another node
         }
 
         // A paused update changes which task of a slot counts.

@@ -1,10 +1,8 @@
 using System.Globalization;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Problems;
 
@@ -43,24 +41,12 @@ internal sealed class SuspectService
         [
             FindUnrepaired(state, service, ofTasks, $"{key}/{ProblemTypes.TasksAspect}", unknown), FindBlockedPorts(state, service, now),
             FindUpdate(state, service), ServiceProblemPlan.FindStoppedSchedule(service), ServiceProblemPlan.FindOverlap(service),
-            FindSplitData(state, service),
+            ServiceDataPlan.FindSplitVolume(state, service), ServiceDataPlan.FindLeftPath(state, service),
             service.AutoscaleStatus?.Problem is { } error
                 ? ProblemTypes.AutoscalingBlocked.On(ProblemSubject.For(service), ("error", error))
                 : null,
         ];
         return ofTasks.Concat(others.OfType<ClusterProblem>());
-    }
-
-    /// <summary>A volume that has an owner reports the slots with one of their own by itself.</summary>
-    private static ClusterProblem? FindSplitData(ClusterState state, Service service)
-    {
-        var nodes = state.Tasks.IndexFor(service.Id).LiveByNode.Count;
-        if (nodes < 2 || service.Spec.Mode.IsJob || state.Swarm?.Spec.Orchestration.VolumeData != VolumeDataMode.Follow)
-            return null;
-        return ReplicaSharing.Shareable(service.Spec)
-            .FirstOrDefault(mount => !VolumeClaims.IsClaimed(state, VolumeMounts.Key(service.Id.Value, mount))) is { } split
-            ? ProblemTypes.ServiceDataSplit.On(ProblemSubject.For(service), ("count", nodes), ("volume", split.Source))
-            : null;
     }
 
     internal List<SlotFailure> FindFailures(ClusterState state, Service service, DateTimeOffset now)

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Scheduling;
@@ -27,7 +28,7 @@ internal static class VolumeAffinity
     private static VolumePin? FindByPaths(ClusterState state, ServiceTask task, DateTimeOffset now)
     {
         var slot = state.Tasks.InSlot(task.ServiceId, new(task.Slot));
-        return LocalVolumes.FindWrittenPath(task.Spec, slot) is { } written
+        return LocalVolumes.FindWrittenPath(NodePaths.Written(task.Spec), slot) is { } written
             ? Prefer(state, task, slot, (written.Node, $"path {written.Path}"), now)
             : null;
     }

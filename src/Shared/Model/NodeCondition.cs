@@ -39,6 +39,9 @@ public static class ConditionTypes
     /// <summary>A container has mounted the socket of an earlier daemon, and the mount could not be replaced.</summary>
     public const string SocketLost = "SocketLost";
 
+    /// <summary>A task runs without the files of its version, because they would replace what the application has written.</summary>
+    public const string FilesNotApplied = "FilesNotApplied";
+
     /// <summary>Another program holds a published port.</summary>
     public const string PortConflict = "PortConflict";
 

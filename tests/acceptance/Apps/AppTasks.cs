@@ -2,7 +2,7 @@ using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Acceptance.Apps;
 
-/// <summary>Where the tasks of a lab run.</summary>
+/// <summary>The hosts on which the tasks of a lab run.</summary>
 internal static class AppTasks
 {
     /// <summary>A cluster whose manager host1 gets no task, so that every host with a task can fail.</summary>

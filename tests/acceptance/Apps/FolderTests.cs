@@ -6,7 +6,7 @@ public sealed class FolderTests
     private const string Wiki = $$"""
         services:
           web:
-            {{{AppFolder.Idle}}, user: www, deploy: {replicas: 2},
+            {{{AppFolder.Idle}}, user: "33", deploy: {replicas: 2},
              volumes: ["./web.conf:/etc/web.conf:ro", "./bin:/app:ro", "./site:/site", "./uploads:/uploads"]}
         """;
 
@@ -17,7 +17,7 @@ public sealed class FolderTests
         using var app = Checkout(lab);
         await app.DeployAsync("site is the volume app_site: 2 files sent.*uploads is the volume app_uploads: it begins empty.*run on one node");
         var first = await lab.OneHostAsync(2);
-        Assert.Equal("one\nstarted\nstart", await app.ExecAsync("web", "cat /etc/web.conf; /app/start; readlink /app/link"));
+        Assert.Equal("one\nstarted\nstart", await app.ExecAsync("web.1", "cat /etc/web.conf; /app/start; readlink /app/link"));
         await app.ExecAsync("web.1", "echo photo >/uploads/a; echo cache >/site/cache; ! touch /app/new 2>/dev/null");
         Assert.Equal("photo", await app.ExecAsync("web.2", "cat /uploads/a"));
 
@@ -32,15 +32,20 @@ public sealed class FolderTests
         await second.Local.RunAsync("rm site/old");
         await second.DeployAsync(@"site is the volume app_site: 1 file sent \(4B\), 1 deleted");
         const string Show = "cat /etc/web.conf /site/index /uploads/a; ls /site";
-        Assert.Equal("two\nnew\nphoto\ncache\nindex", await app.ExecAsync("web", Show));
+        Assert.Equal("two\nnew\nphoto\ncache\nindex", await app.ExecAsync("web.1", Show));
+        await app.ExecAsync("web.1", "echo edited online >/site/index");
         await app.Orch.RunAsync("stack rollback app");
-        Assert.Equal("one\nhome\nphoto\ncache\nindex\nold", await app.ExecAsync("web", Show));
+        await Wait.UntilAsync(() => app.Orch.RefusedAsync("problems", "app_site keeps its files, because the application has changed index"));
+        await second.Orch.RunAsync("volume cp site/index app_site:/index");
+        await app.Orch.RunAsync("service update --force app_web");
+        await app.Orch.EventuallyAsync("problems");
+        Assert.Equal("one\nhome\nphoto\ncache\nindex\nold", await app.ExecAsync("web.1", Show));
 
-        await app.ExecAsync("web", "echo edited online >/site/index");
+        await app.ExecAsync("web.1", "echo edited online >/site/index");
         await second.DeployAsync("nothing of ./site is sent, because the application has changed index");
         await app.Orch.RunAsync($"node update --availability drain {first}");
         await lab.OneHostAsync(2, except: first);
-        Assert.Equal("two\nedited online\nphoto\ncache\nindex\nold", await app.ExecAsync("web", Show));
+        Assert.Equal("two\nedited online\nphoto\ncache\nindex\nold", await app.ExecAsync("web.1", Show));
     }
 
     [Fact]
@@ -78,7 +83,7 @@ public sealed class FolderTests
         var deployer = admin.Local.With($"nsenter --net={lab.Network().NamespacePath} env no_proxy=* ORCH_TOKEN={token} '{OrchBinary.Path}'");
 
         await deployer.RunAsync("stack deploy --resolve-image never -c compose.yml app");
-        Assert.Equal("one\nsame", await admin.ExecAsync("web", "cat /etc/web.conf; cmp /app/host /etc/hostname && echo same"));
+        Assert.Equal("one\nsame", await admin.ExecAsync("web.1", "cat /etc/web.conf; cmp /app/host /etc/hostname && echo same"));
         await deployer.WithInput($"services: {{web: {{{AppFolder.Idle}, volumes: ['/etc:/host:ro']}}}}")
             .RefusedAsync("stack deploy -c - app", "bind-ro:/etc");
         await deployer.WithInput($"services: {{web: {{image: '{foreign}'}}}}").RefusedAsync("stack deploy -c - app", "files.invalid");

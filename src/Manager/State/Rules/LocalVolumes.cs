@@ -18,10 +18,10 @@ internal static class LocalVolumes
     internal static bool MayPin(TaskSpec spec) =>
         spec.ContainerSpec?.Mounts is { Count: > 0 } mounts && mounts.Any(mount => IsLocal(mount) || NodePaths.WritesData(mount));
 
-    /// <summary>The node on which the slot has last run with one of the template's written paths, and that path.</summary>
-    internal static (NodeId Node, string Path)? FindWrittenPath(TaskSpec spec, IEnumerable<ServiceTask> tasks) => (
+    /// <summary>The node on which the slot has last run with one of these paths writable, and that path.</summary>
+    internal static (NodeId Node, string Path)? FindWrittenPath(IEnumerable<string> paths, IEnumerable<ServiceTask> tasks) => (
         from task in tasks.Where(HasRun).OrderByDescending(t => t.CreatedAt).ThenByDescending(t => t.Id)
-        from path in NodePaths.Written(task.Spec).Intersect(NodePaths.Written(spec), StringComparer.Ordinal)
+        from path in NodePaths.Written(task.Spec).Intersect(paths, StringComparer.Ordinal)
         select ((NodeId, string)?)(task.NodeId, path)).FirstOrDefault();
 
     /// <summary>

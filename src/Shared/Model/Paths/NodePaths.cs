@@ -3,6 +3,9 @@ namespace Orchestrator.Shared.Model.Paths;
 /// <summary>Tells the paths of a node in which an application keeps data from those that belong to the node's system.</summary>
 public static class NodePaths
 {
+    /// <summary>A service's label with its paths that say <c>data: local</c>, separated by colons. Its change replaces no task.</summary>
+    public const string LocalLabel = "orch.local-paths";
+
     /// <summary>With everything below them.</summary>
     private static readonly string[] SystemTrees =
     [
@@ -23,6 +26,9 @@ public static class NodePaths
         || SystemTrees.Any(tree => ProjectPath.Below(tree, source) is not null);
 
     public static bool WritesData(Mount mount) => mount is { Type: "bind", ReadOnly: false, Source: { } source } && !IsOfSystem(source);
+
+    /// <param name="labels">Those of a service.</param>
+    public static string[] ListLocal(IReadOnlyDictionary<string, string> labels) => labels.GetValueOrDefault(LocalLabel)?.Split(':') ?? [];
 
     /// <summary>The paths in which a task with this template can leave data on its node.</summary>
     public static IEnumerable<string> Written(TaskSpec template) =>

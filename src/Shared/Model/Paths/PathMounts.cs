@@ -42,6 +42,8 @@ public static class PathMounts
 
     public static bool IsPlacement(Mount mount) => Label(mount, PlacementLabel) is not null;
 
+    public static bool IsPathPlacement(Mount mount) => Label(mount, PlacementLabel) == PathPlacement;
+
     public static bool IsAnonymous(Mount mount) => Label(mount, AnonymousLabel) is not null;
 
     /// <summary>Whether a node of an older release would misread the mount.</summary>

@@ -48,6 +48,14 @@ public static partial class ProblemTypes
             + "If each node may have its own, give the volume \"data: local\"",
     });
 
+    public static ProblemType ServiceDataLeft { get; } = Add(new(
+        Warning, "service {name} has left data behind",
+        "service {name} has written {path} on node {node}, and now runs on another node, which has its own")
+    {
+        Advice = "bring the service back to that node, and give the mount \"data: follow\" in its x-orch to make it a volume. "
+            + "If every node has the data, or none needs it, give the mount \"data: local\"",
+    });
+
     public static ProblemType TaskRejected { get; } = OfTasks("the node cannot prepare the task", "file constraints");
 
     public static ProblemType TaskFailed { get; } = OfTasks("", "log restart", Logs);

@@ -81,6 +81,7 @@ public static partial class ProblemTypes
         Condition(ConditionTypes.DiskPressure, "is running out of disk space", "images"),
         Condition(ConditionTypes.EncryptionFailing, "cannot encrypt its traffic to other nodes", "drain"),
         Condition(ConditionTypes.ExportFailing, "cannot export metrics or logs"),
+        Condition(ConditionTypes.FilesNotApplied, "runs a task without the files of its version"),
         Condition(ConditionTypes.FirewallBlocks, "has a firewall that drops traffic", "drain"),
         Condition(ConditionTypes.ManagerDegraded, "has a manager that cannot do all its work"),
         Condition(ConditionTypes.ManagerUnreachable, "reaches no manager"),

@@ -63,9 +63,6 @@ internal static partial class ContainerLog
     [LoggerMessage(19, LogLevel.Warning, "Could not recover everything that the previous daemon left: {Failure}")]
     public static partial void SocketNotRemounted(this ILogger log, string failure);
 
-    [LoggerMessage(20, LogLevel.Warning, "Volume {Volume} does not get its version's files: the application has changed {Files}")]
-    public static partial void FilesNotApplied(this ILogger log, string volume, string files);
-
-    [LoggerMessage(21, LogLevel.Warning, "The list of the files in {Image} is not available: {Reason}")]
+    [LoggerMessage(20, LogLevel.Warning, "The list of the files in {Image} is not available: {Reason}")]
     public static partial void FormerFilesUnknown(this ILogger log, string image, string reason);
 }

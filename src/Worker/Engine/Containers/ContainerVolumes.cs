@@ -87,6 +87,7 @@ internal sealed class ContainerVolumes(VolumeStore store, ILogger log)
         {
             try
             {
+                Folders?.Release(container, mount);
                 await store.UnmountAsync(mount.Name, container.Id, new VolumeUse(mount.Destination, mount.ReadOnly));
             }
             catch (Exception e) when (!LoopWork.EndsProcess(e))

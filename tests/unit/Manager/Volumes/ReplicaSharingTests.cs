@@ -78,16 +78,14 @@ public sealed class ReplicaSharingTests
             (VolumeLabels.Data, "follow"), (PathMounts.PlacementLabel, PathMounts.PathPlacement), (PathMounts.PathLabel, "/srv/db"),
             (PathMounts.NodeLabel, "node-3"));
         Run(Scene.Spec("db"), path with { ReadOnly = true });
-        var node = scene.Scene.State.Nodes[new("node-3")];
-        var drained = node.Spec with { Availability = NodeAvailability.Drain };
-        scene.Do(new UpdateNode(node.Id, node.Version.Index, drained) { At = scene.Scene.Now });
-        scene.Obey();
-        Assert.DoesNotContain(Nodes, other => other != node.Id);
+        var node = Assert.Single(Nodes);
+        Drain(node);
+        Assert.DoesNotContain(Nodes, other => other != node);
         Assert.Contains(scene.Problems, problem => problem.Line.Contains("the path /srv/db is on node host-3", StringComparison.Ordinal));
 
         scene.Do(new AbandonVolume("uploads") { At = scene.Scene.Now });
         scene.Obey();
-        Assert.NotEqual(node.Id, Assert.Single(Nodes));
+        Assert.NotEqual(node, Assert.Single(Nodes));
     }
 
     [Fact]
@@ -101,6 +99,25 @@ public sealed class ReplicaSharingTests
         scene.Update(db, spec => Scene.WithImage(spec, "web:2"));
         scene.Obey();
         Assert.Equal([first], Nodes);
+    }
+
+    [Theory]
+    [InlineData("/srv/other", "ServiceDataLeft")]
+    [InlineData("/srv/other:/srv/db", null)]
+    public void A_task_that_has_to_leave_its_path_is_a_problem_unless_the_path_is_local(string local, string? code)
+    {
+        var labels = new Dictionary<string, string> { [StackSpec.NamespaceLabel] = "app", [NodePaths.LocalLabel] = local };
+        Run(Scene.Spec("app_db") with { Labels = labels }, new() { Type = "bind", Source = "/srv/db", Target = "/db" });
+        Drain(Assert.Single(Nodes));
+        Assert.Equal(code, scene.Codes.SingleOrDefault());
+    }
+
+    private void Drain(NodeId id)
+    {
+        var node = scene.Scene.State.Nodes[id];
+        var drained = node.Spec with { Availability = NodeAvailability.Drain };
+        scene.Do(new UpdateNode(id, node.Version.Index, drained) { At = scene.Scene.Now });
+        scene.Obey();
     }
 
     private static Mount Labelled(params (string Name, string Value)[] labels) =>

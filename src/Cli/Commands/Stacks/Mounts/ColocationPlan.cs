@@ -76,7 +76,7 @@ internal static class ColocationPlan
 
     /// <summary>Programs that know Swarm, such as Traefik, read the labels of services.</summary>
     private static bool IsForCluster(ComposeService service) => service is { Mode.IsGlobal: true } or { Placement.Constraints.Count: > 0 }
-        || service.ServiceLabels.Keys.Any(label => label != ComposeRules.Label);
+        || service.ServiceLabels.Keys.Any(label => label is not (ComposeRules.Label or NodePaths.LocalLabel));
 
     private static bool IsSocket(Mount mount) => mount.Type == "bind" && NodePaths.IsEngineSocket(mount.Source);
 

@@ -61,9 +61,21 @@ internal static class NodePathPlan
             context.Problems.Add($"{path.Written.At}: no node has the path {path.NodeSource}: create it there, or set bind.create_host_path");
         foreach (var path in paths.Where(path => !NodePaths.IsOfSystem(path.NodeSource)))
             Describe(path, placements, context);
-        return services.ConvertAll(service => placements.TryGetValue(service.Name, out var tie)
-            ? MountContext.WithMounts(service, [.. MountContext.MountsOf(service), tie])
-            : service);
+        return services.ConvertAll(service => WithLocalPaths(service, paths)).ConvertAll(service =>
+            placements.TryGetValue(service.Name, out var tie)
+                ? MountContext.WithMounts(service, [.. MountContext.MountsOf(service), tie])
+                : service);
+    }
+
+    private static ServiceSpec WithLocalPaths(ServiceSpec service, IReadOnlyList<BoundPath> paths)
+    {
+        var local = paths.Where(path => path.Written.IsLocal).Select(path => path.NodeSource)
+            .Intersect(NodePaths.Written(service.TaskTemplate), StringComparer.Ordinal).ToList();
+        if (local.Count == 0)
+            return service;
+        var labels = service.Labels.ToDictionary(StringComparer.Ordinal);
+        labels[NodePaths.LocalLabel] = string.Join(':', local);
+        return service with { Labels = labels };
     }
 
     private static int Weight(PathStatus status) => (status.HasContent ? 2 : 0) + (status.IsMounted ? 1 : 0);
@@ -86,9 +98,7 @@ internal static class NodePathPlan
     }
 
     private static Mount? FindTie(ServiceSpec service, MountContext context) =>
-        context.FindDeployed(service)?.Mounts.FirstOrDefault(IsTie) is { } known ? Repeat(known, context) : null;
-
-    private static bool IsTie(Mount mount) => PathMounts.Label(mount, PathMounts.PlacementLabel) == PathMounts.PathPlacement;
+        context.FindDeployed(service)?.Mounts.FirstOrDefault(PathMounts.IsPathPlacement) is { } known ? Repeat(known, context) : null;
 
     private static Mount Repeat(Mount known, MountContext context) => context.Placement(
         known.Source!, PathMounts.PathPlacement,

@@ -13,8 +13,8 @@ internal static class VolumeDefaultsPlan
         if (defaults.Count == 0)
             return services;
         var tied = ServiceGroups.Connect(services, ServiceGroups.VolumesOf)
-            .Where(group => group.SelectMany(MountContext.MountsOf).Any(IsTie)).SelectMany(group => group).Select(service => service.Name)
-            .ToHashSet(StringComparer.Ordinal);
+            .Where(group => group.SelectMany(MountContext.MountsOf).Any(PathMounts.IsPathPlacement))
+            .SelectMany(group => group).Select(service => service.Name).ToHashSet(StringComparer.Ordinal);
         var own = services.SelectMany(MountContext.MountsOf).Where(HasOwnSettings).Select(mount => mount.Source).ToHashSet();
         var gaps = new SortedDictionary<string, string>(StringComparer.Ordinal);
         var planned = services.ConvertAll(service => MountContext.WithMounts(service, MountContext.MountsOf(service).Select(mount =>
@@ -45,8 +45,6 @@ internal static class VolumeDefaultsPlan
             return mount with { VolumeOptions = mount.VolumeOptions! with { Labels = labels } };
         }
     }
-
-    private static bool IsTie(Mount mount) => PathMounts.Label(mount, PathMounts.PlacementLabel) == PathMounts.PathPlacement;
 
     private static bool IsOfCopies(string label) => label is VolumeLabels.Copies or VolumeLabels.Every || VolumeLabels.IsFailover(label);
 

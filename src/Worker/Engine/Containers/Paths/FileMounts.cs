@@ -1,7 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Paths;
 
 namespace Orchestrator.Worker.Engine.Containers.Paths;

@@ -47,7 +47,7 @@ internal sealed class FolderVolumes(ContainerServices services)
         await services.Volumes.EditAsync(mount.Name, folder =>
         {
             if (image is not null)
-                Update(mount.Name, folder, image, applied);
+                Report(mount.Name, Update(folder, image, applied));
             else if (mount.Labels.TryGetValue(PathMounts.SourceLabel, out var source))
                 FillFromHost(folder, source, mount.Labels.GetValueOrDefault(PathMounts.NodeLabel, ""), container);
             var volume = new FolderTree(top);
@@ -57,6 +57,22 @@ internal sealed class FolderVolumes(ContainerServices services)
                 FolderOwners.Admit(top, image, mount.Subpath ?? "", user);
         });
     }
+
+    /// <summary>Called when a container's run has ended.</summary>
+    internal void Release(StoredContainer container, StoredMount mount)
+    {
+        if (mount.Labels.ContainsKey(PathMounts.FilesLabel) && !services.ListContainers().Any(IsOtherUser))
+            Report(mount.Name, []);
+
+        bool IsOtherUser(ContainerSnapshot other) =>
+            other.IsRunning && other.Id != container.Id && other.Container.Volumes.Any(used => used.Name == mount.Name);
+    }
+
+    private void Report(string volume, List<string> conflicts) => services.Conditions.Set(
+        ConditionTypes.FilesNotApplied, volume, conflicts.Count == 0
+            ? null
+            : $"volume {volume} keeps its files, because the application has changed {string.Join(", ", conflicts)}: "
+                + "make those the same as in the project with \"orch volume cp\", and restart the service");
 
     private static void Mark(string top, string image) => ExtendedAttributes.Set(top, ImageAttribute, Encoding.UTF8.GetBytes(image));
 
@@ -75,11 +91,12 @@ internal sealed class FolderVolumes(ContainerServices services)
     }
 
     /// <summary>A volume that has files and no mark was restored or filled by hand. Its files count as those of the image.</summary>
-    private void Update(string volume, VolumeFolder folder, FileImage image, FileManifest? applied)
+    /// <returns>The first conflicts. With any, nothing has been changed.</returns>
+    private static List<string> Update(VolumeFolder folder, FileImage image, FileManifest? applied)
     {
         var last = ReadImage(folder.Data);
         if (last == image.Name)
-            return;
+            return [];
         if (last is null && folder.IsEmpty)
         {
             folder.Fill(into => ImageDirectoryCopier.CopyTo([image.Folder], "", into));
@@ -88,16 +105,13 @@ internal sealed class FolderVolumes(ContainerServices services)
         {
             var update = new FolderUpdate(new(folder.Data), image.Manifest.ChangesForVolume(applied));
             if (update.FindConflicts().Take(MaxConflicts).ToList() is [_, ..] conflicts)
-            {
-                services.Log.FilesNotApplied(volume, string.Join(", ", conflicts));
-                return;
-            }
-
+                return conflicts;
             update.Apply(image.Folder);
             FileOps.SyncFileSystem(folder.Data);
         }
 
         Mark(folder.Data, image.Name);
+        return [];
     }
 
     /// <summary>The path stays as it is. Its copy is of one instant only if nothing writes to it.</summary>
