@@ -21,7 +21,7 @@ public sealed class BudgetTests
     public void The_native_clients_bytes_are_within_their_budget()
     {
         var client = Path.GetFullPath("../../client/orch", OrchBinary.Path);
-        Assert.SkipUnless(File.Exists(client), "the native client is built by .ci/run");
+        Assert.SkipUnless(File.Exists(client), "the native client is built by .ci/full");
         Budget.Named("client-bytes").Check(new FileInfo(client).Length);
     }
 

@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Tests.Acceptance.Apps;
 
 namespace Orchestrator.Tests.Acceptance.Upgrade;
@@ -24,9 +25,10 @@ public sealed class BindMountTests
         var tasks = await lab.TaskIdsAsync();
 
         await lab.RestartDaemonsAsync("host2", "host1");
+        await lab.Orch().EventuallyAsync("node ls --format {{.EngineVersion}}", $"^{Release.Version}\n{Release.Version}$");
         using var second = new AppFolder(lab, Compose);
         second.Write("data/db", "the laptop's\n");
-        await Wait.UntilAsync(() => second.DeployAsync("Path ./data stays .* of each node"));
+        await second.DeployAsync("Path ./data stays .* of each node");
         Assert.Equal(tasks, await lab.TaskIdsAsync());
         Assert.Equal("rows", await second.ExecAsync("db", "cat /data/db"));
     }

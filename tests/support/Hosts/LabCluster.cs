@@ -66,8 +66,8 @@ internal sealed class LabCluster : IAsyncDisposable
         Assert.SkipWhen(OrchHost.SkipReason is not null, OrchHost.SkipReason ?? "");
         await Swept.Value;
         var id = string.Create(CultureInfo.InvariantCulture, $"{Environment.ProcessId}x{Interlocked.Increment(ref s_labs)}");
-        var paths = new LabPaths(beside?.Root ?? Path.Combine(Path.GetTempPath(), Roots + id), $"t{id}");
-        return new(paths, await LabBudget.Machine.AdmitAsync(hosts));
+        var own = new LabPaths(beside?.Root ?? Path.Combine(Path.GetTempPath(), Roots + id), $"t{id}");
+        return new(own, await LabBudget.Machine.AdmitAsync(hosts));
     }
 
     /// <summary>Runs <c>orch lab VERB</c> on this lab.</summary>

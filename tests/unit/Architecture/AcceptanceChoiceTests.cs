@@ -77,7 +77,7 @@ public sealed partial class AcceptanceChoiceTests
     {
         using var process = Process.Start(new ProcessStartInfo(Checkout.At("scripts/test/choose"), arguments)
         {
-            RedirectStandardInput = true, RedirectStandardOutput = true,
+            RedirectStandardInput = true, RedirectStandardOutput = true, UseShellExecute = false,
         })!;
         await process.StandardInput.WriteLineAsync(string.Join('\n', Tests));
         process.StandardInput.Close();

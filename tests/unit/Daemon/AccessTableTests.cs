@@ -63,6 +63,7 @@ public sealed class AccessTableTests
     public void Every_route_that_a_node_serves_to_managers_on_its_cluster_port_is_named()
     {
         var table = ApiForwardingRoutes.Containers.Concat(ApiForwardingRoutes.Execs).Concat(ApiForwardingRoutes.Node)
+            .Concat(ApiForwardingRoutes.Volumes)
             .Select(r => $"{r.Method} {r.Template}{(r.Hijacks ? " taken over" : "")}").Order(StringComparer.Ordinal);
 
         Assert.Equal(
@@ -80,6 +81,8 @@ public sealed class AccessTableTests
                 "GET /orch/proxy/logs",
                 "GET /orch/proxy/traffic",
                 "GET /orch/usage/node",
+                "GET /orch/volumes/{name}/archive",
+                "GET /orch/volumes/{name}/stat",
                 "GET /system/df",
                 "HEAD /containers/{id}/archive",
                 "POST /build/prune",
@@ -96,11 +99,13 @@ public sealed class AccessTableTests
                 "POST /orch/networks/prune",
                 "POST /orch/node/command",
                 "POST /orch/node/forward",
+                "POST /orch/node/paths",
                 "POST /orch/snapshots/list",
                 "POST /orch/snapshots/read",
                 "POST /orch/swarm/snapshots",
                 "POST /volumes/prune",
                 "PUT /containers/{id}/archive",
+                "PUT /orch/volumes/{name}/archive",
             ],
             table);
     }

@@ -8,7 +8,7 @@ internal static partial class Program
 {
     private const int ProcessCpuClock = 2, ThreadCpuClock = 3;
 
-    private static void Main(string[] args) => Console.WriteLine(args is ["kind"] ? KindOfFirstCollection() : $"{LongestWait()}");
+    private static void Main(string[] args) => Console.WriteLine(args is ["kind"] ? KindOfFirstCollection() : $"{MaxWait()}");
 
     /// <summary>The first collection has to start the collector's thread, as does every one after some idle time.</summary>
     private static string KindOfFirstCollection()
@@ -21,7 +21,7 @@ internal static partial class Program
 
     /// <summary>The largest part of a background collection for which a collection of young objects waits, in percent.</summary>
     /// <remarks>It is measured in the CPU time of the collector's thread, so other programs do not change it.</remarks>
-    private static long LongestWait()
+    private static long MaxWait()
     {
         var heap = CreateOldObjects(5_000_000); // marking them takes far longer than the kernel lets a thread run at a time
         long start, earlierCollections;
@@ -33,19 +33,19 @@ internal static partial class Program
         while (!StartCollection());
 
         var before = start;
-        var longest = 0L;
+        var maxWait = 0L;
         var hasEnded = false;
         while (!hasEnded)
         {
             GC.KeepAlive(new byte[50_000]); // GC.Collect would always wait for the end
             hasEnded = GC.GetGCMemoryInfo(GCKind.Background).Index > earlierCollections;
             var now = CollectorsCpuTime();
-            longest = Math.Max(longest, now - before);
+            maxWait = Math.Max(maxWait, now - before);
             before = now;
         }
 
         GC.KeepAlive(heap);
-        return 100 * longest / (before - start);
+        return 100 * maxWait / (before - start);
     }
 
     /// <summary>Returns whether the collection runs in the background.</summary>

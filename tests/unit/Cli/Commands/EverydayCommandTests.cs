@@ -42,7 +42,7 @@ public sealed class EverydayCommandTests : IDisposable
 
         var result = await Run.OrchAsync(["-H", $"unix://{engine.Socket}", "stack", "deploy", "shop"], folder.FullName);
 
-        Assert.Equal((1, "GET /orch/stacks/shop/env"), (result.Code, Assert.Single(engine.Calls).Call));
+        Assert.Equal((1, "GET /orch/stacks/shop/env"), (result.Code, engine.Calls[^1].Call));
     }
 
     [Theory]

@@ -69,7 +69,7 @@ public sealed class OverrideFileTests : IDisposable
     private async Task<(string Error, string Sent)> DeployAsync(string? deployed, params string[] files)
     {
         await using var engine = await FakeEngine.StartAsync();
-        engine.On("PUT /orch/stacks/app", "{}");
+        engine.On("PUT /orch/stacks/app", "{}").On("GET /services", "[]");
         if (deployed is not null)
             engine.On("GET /orch/stacks/app", deployed);
         var ran = await Run.OrchAsync(

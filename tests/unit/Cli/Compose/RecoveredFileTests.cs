@@ -107,7 +107,7 @@ public sealed class RecoveredFileTests
 
     private static string[] Texts(StackSpec spec) =>
     [
-        .. spec.Networks.Select(n => Encoding.UTF8.GetString(ModelJson.Write(n))),
+        .. spec.Networks.Select(n => Encoding.UTF8.GetString(ModelJson.Write(n with { EnableIpv6 = n.EnableIpv6 == true }))),
         .. spec.Configs.Select(c => Encoding.UTF8.GetString(ModelJson.Write(c))),
         .. spec.Services.Select(s => Encoding.UTF8.GetString(ModelJson.Write(s with
         {

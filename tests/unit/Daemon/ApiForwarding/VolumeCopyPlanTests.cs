@@ -20,7 +20,12 @@ public sealed class VolumeCopyPlanTests : VolumeScene
             .. disks.Select((disk, i) => new NodeStorage
             {
                 NodeId = new($"node-{i + 1}"), Hostname = $"host-{i + 1}",
-                Usage = disk == '?' ? null : new() { Volumes = [new() { Name = disk == 'y' ? "data" : "data@replica" }] },
+                Usage = disk switch
+                {
+                    'y' => new() { Volumes = [new() { Name = "data" }] },
+                    'n' => new() { Volumes = [new() { Name = "data@replica" }] },
+                    _ => null,
+                },
             }),
         ]);
         Assert.Equal(expected, holder.Node?.Value ?? holder.Refusal);

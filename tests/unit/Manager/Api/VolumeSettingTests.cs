@@ -30,15 +30,16 @@ public sealed class VolumeSettingTests : AppliedApiScene
         Assert.Equal(201, (await CreateAsync(Db("orch.database=shop,copies=many"))).Status);
 
     [Fact]
-    public async Task A_volume_with_copies_gets_no_second_replica_unless_each_slot_has_its_own()
+    public async Task A_volume_with_copies_gets_no_second_replica_on_another_node_unless_each_slot_has_its_own()
     {
         await CreateAsync(Db("orch.copies=1"));
-        var scaled = Stored("db").Spec with { Mode = new() { Replicated = new() { Replicas = 2 } } };
+        var scaled = Spread(Stored("db").Spec);
         Assert.Contains(
             "several replicas mount it",
             await RefusalAsync("POST", $"/services/db/update?version={Stored("db").Version.Index}", Json(scaled)),
             StringComparison.Ordinal);
-        await CreateAsync(Db("orch.copies=1", "etcd", "etcd-{{.Task.Slot}}") with { Mode = scaled.Mode });
+        await CreateAsync(Spread(Db("orch.copies=1", "etcd", "etcd-{{.Task.Slot}}")));
+        await CreateAsync(Db("orch.copies=1", "web", "uploads") with { Mode = scaled.Mode });
     }
 
     [Fact]
@@ -108,8 +109,7 @@ public sealed class VolumeSettingTests : AppliedApiScene
     [Fact]
     public async Task Readers_do_not_forbid_the_copies_of_a_volume_that_has_an_owner()
     {
-        var reader = With(Db("orch.copies=1", "web"), c => c with { Mounts = [c.Mounts[0] with { ReadOnly = true }] })
-            with { Mode = new() { Replicated = new() { Replicas = 2 } } };
+        var reader = Spread(With(Db("orch.copies=1", "web"), c => c with { Mounts = [c.Mounts[0] with { ReadOnly = true }] }));
         Assert.Contains("several replicas mount it", await RefusedAsync(reader), StringComparison.Ordinal);
 
         await CreateAsync(Db("orch.copies=1"));
@@ -146,6 +146,12 @@ public sealed class VolumeSettingTests : AppliedApiScene
     }
 
     private Task<string> RefusedAsync(ServiceSpec spec) => RefusalAsync("POST", "/services/create", Json(spec));
+
+    private static ServiceSpec Spread(ServiceSpec spec) => spec with
+    {
+        Mode = new() { Replicated = new() { Replicas = 2 } },
+        TaskTemplate = spec.TaskTemplate with { Placement = new() { MaxReplicas = 2 } },
+    };
 
     private static ServiceSpec InStack(ServiceSpec spec) => spec with { Labels = InShop };
 

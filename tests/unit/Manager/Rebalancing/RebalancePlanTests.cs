@@ -68,7 +68,7 @@ public sealed class RebalancePlanTests
     [InlineData("owned", "it has data in volume", true)]
     [InlineData("stop-first", "its update order is stop-first", true)]
     [InlineData("member", "member of a set", true)]
-    [InlineData("shared name", "cannot copy", false)]
+    [InlineData("shared name", "shares volume data with other tasks", false)]
     [InlineData("anonymous", "cannot copy (anonymous)", false)]
     [InlineData("bind", "writes to /srv", false)]
     [InlineData("no restart", "restart condition is none", false)]

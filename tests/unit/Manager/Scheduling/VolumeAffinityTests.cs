@@ -164,7 +164,8 @@ public sealed class VolumeAffinityTests
     [InlineData("volume", "data", "nfs", false)]
     [InlineData("volume", "data-{{.Task.ID}}", null, false)]
     [InlineData("volume", null, null, false)]
-    [InlineData("bind", "/srv/data", null, false)]
+    [InlineData("bind", "/srv/data", null, true)]
+    [InlineData("bind", "/var/run/docker.sock", null, false)]
     public void Only_data_that_the_next_task_would_find_on_the_node_holds_it(string type, string? source, string? fileSystem, bool stays)
     {
         var options = new Dictionary<string, string>(StringComparer.Ordinal) { ["type"] = fileSystem!, ["device"] = "/dev/sdb" };

@@ -21,7 +21,8 @@ public sealed partial class MarkerTests
     private const string Public = """
         AppArmorOptions.Mode BasicAuthConfig.Realm BasicAuthConfig.Secret BindOptions.Propagation ConfigReference.ConfigID
         ConfigReference.ConfigName ContainerExtension.CgroupnsMode ContainerExtension.CpusetCpus ContainerExtension.DeviceCgroupRules
-        ContainerExtension.IpcMode ContainerExtension.PidMode ContainerExtension.UTSMode ContainerSpec.Args ContainerSpec.CapabilityAdd
+        ContainerExtension.IpcMode ContainerExtension.NetworkOf ContainerExtension.PidMode ContainerExtension.UTSMode
+        ContainerSpec.Args ContainerSpec.CapabilityAdd
         ContainerSpec.CapabilityDrop ContainerSpec.Command ContainerSpec.Dir ContainerSpec.Groups ContainerSpec.Hostname
         ContainerSpec.Hosts ContainerSpec.Image ContainerSpec.Isolation ContainerSpec.Labels ContainerSpec.StopSignal
         ContainerSpec.Sysctls ContainerSpec.User CorsConfig.Expose CorsConfig.Headers CorsConfig.Methods CorsConfig.OriginPatterns

@@ -93,9 +93,9 @@ public sealed class WhatIfTests
     }
 
     [Fact]
-    public async Task Replicas_leave_their_own_volumes_behind()
+    public async Task Replicas_that_are_spread_leave_their_own_volumes_behind()
     {
-        scene.Run(Mounting(Scene.Spec("cache", 2), "files"));
+        scene.Run(Placed(Mounting(Scene.Spec("cache", 2), "files"), new() { MaxReplicas = 1 }));
         var report = await PredictAsync(LoseFirst);
         Assert.Equal((WhatIfVolumeOutcome.Left, WhatIfVerdict.Degraded), (Assert.Single(report.Volumes).Outcome, report.Verdict));
     }

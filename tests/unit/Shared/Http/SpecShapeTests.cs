@@ -10,7 +10,7 @@ public sealed class SpecShapeTests
 {
     [Theory]
     [InlineData("Service", typeof(Service),
-        "PreviousSpec AutoscaleStatus SpecVersion ScheduleStatus PendingDelete VolumeLocations UpdatesPaused FormerPorts SlotAddresses "
+        "PreviousSpec AutoscaleStatus SpecVersion ScheduleStatus PendingDelete VolumeLocations UpdatesPaused FormerPorts SlotAddresses SharesVolumes "
         + "Migration TemplateVersion")]
     [InlineData("ServiceSpec", typeof(ServiceSpec), "Orch")]
     [InlineData("TaskSpec", typeof(TaskSpec), "ImageDigest")]

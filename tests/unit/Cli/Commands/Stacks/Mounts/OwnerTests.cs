@@ -67,11 +67,11 @@ public sealed class OwnerTests : MountScene
     [Theory]
     [InlineData("", true)]
     [InlineData(", deploy: {placement: {constraints: [node.role==manager]}}", false)]
-    public async Task A_stack_with_the_engine_s_socket_stays_together_unless_it_was_written_for_a_cluster(string keys, bool isTogether)
+    public async Task A_stack_with_the_engine_s_socket_stays_together_unless_it_was_written_for_a_cluster(string keys, bool isOnOneNode)
     {
         await DeployAsync($"services: {{proxy: {{image: web, {Socket}{keys}}}, web: {{image: web}}}}");
-        Assert.Equal(isTogether ? ["app_engine-group"] : [], MountsOf("web").Select(mount => mount.Source));
-        Assert.Equal(isTogether, Spec.Services[0].TaskTemplate.ContainerSpec!.Labels.ContainsKey("com.docker.compose.service"));
+        Assert.Equal(isOnOneNode ? ["app_engine-group"] : [], MountsOf("web").Select(mount => mount.Source));
+        Assert.Equal(isOnOneNode, Spec.Services[0].TaskTemplate.ContainerSpec!.Labels.ContainsKey("com.docker.compose.service"));
     }
 
     [Fact]

@@ -27,7 +27,7 @@ services:
     ipc: "service:db"
     pid: "container:x"
     uts: host
-    network_mode: "service:db"
+    network_mode: "container:db"
   published:
     image: web:1
     network_mode: host

@@ -4,7 +4,7 @@ services:
     volumes: [values:/a, both:/b, lone:/c, empty:/d, backup:/e, nfs:/f, plugin:/g, twice:/h, types:/i]
   web:
     image: web
-    deploy: {replicas: 2}
+    deploy: {replicas: 2, placement: {max_replicas_per_node: 1}}
     volumes: [shared:/a]
   agent:
     image: agent
