@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using System.Net.Security;
+using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections;
@@ -105,9 +106,9 @@ public static class TlsEndpoint
                     return;
             }
         }
-        catch (Exception gone) when (gone is IOException or OperationCanceledException)
+        catch (Exception gone) when (gone is IOException or SocketException or OperationCanceledException)
         {
-            // The connection is reset, or the daemon stops.
+            // The connection is reset or has timed out, or the daemon stops.
         }
     }
 
