@@ -61,8 +61,7 @@ internal sealed class MountParser(ParserContext context, HashSet<string> declare
             if ((isPath ? BindWith(mount, option) : VolumeWith(mount, option)) is { } with)
                 mount = with;
             else
-                context.Problems.Add(
-                    node.At, $"{subject}: unknown option '{option}' in '{node.Text}'; use {(isPath ? "ro or rw" : "ro, rw or nocopy")}");
+                context.Problems.Warn($"{node.At}: {subject}: the unknown option '{option}' in '{node.Text}' is ignored, as in Compose");
         }
         return isPath ? mount : Named(node.At, source, mount);
     }
