@@ -39,6 +39,6 @@ internal static class ServiceDataPlan
         if (LocalVolumes.FindWrittenPath(written, elsewhere) is not { } left)
             return null;
         return ProblemTypes.ServiceDataLeft.On(
-            ProblemSubject.For(service), ("path", left.Path), ("node", VolumeReasons.Hostname(state, left.Node)));
+            ProblemSubject.For(service), ("source", left.Path), ("node", VolumeReasons.Hostname(state, left.Node)));
     }
 }

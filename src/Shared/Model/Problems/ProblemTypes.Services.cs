@@ -50,7 +50,7 @@ public static partial class ProblemTypes
 
     public static ProblemType ServiceDataLeft { get; } = Add(new(
         Warning, "service {name} has left data behind",
-        "service {name} has written {path} on node {node}, and now runs on another node, which has its own")
+        "service {name} has written {source} on node {node}, and now runs on another node, which has its own")
     {
         Advice = "bring the service back to that node, and give the mount \"data: follow\" in its x-orch to make it a volume. "
             + "If every node has the data, or none needs it, give the mount \"data: local\"",
