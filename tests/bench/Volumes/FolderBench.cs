@@ -42,7 +42,7 @@ internal static class FolderBench
         lab.RunAsync("exec", Laptop, "--", "unshare", "--mount", "sh", "-ec", $"""
             mkdir -p /run/laptop/bin /run/laptop/project; mount --bind {project} /run/laptop/project; cd /run/laptop/project
             printf '#!/bin/sh\nexec /usr/bin/%s "$@"\n' "{rsync.Ssh}" >../bin/ssh; chmod +x ../bin/ssh
-            PATH=/run/laptop/bin:$PATH busybox time -f 'peak memory of the client: %M KiB' \
+            PATH=/run/laptop/bin:$PATH /usr/bin/time -f 'peak memory of the client: %M KiB' \
                 orch -H ssh://{rsync.Login} stack deploy --detach --resolve-image never -c compose.yml app 2>&1
             """);
 }
