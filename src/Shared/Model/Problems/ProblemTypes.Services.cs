@@ -44,7 +44,8 @@ public static partial class ProblemTypes
         Warning, "the data of service {name} is split",
         "the replicas of service {name} run on {count} nodes, and each node has its own volume {volume}")
     {
-        Advice = "scale the service to one replica, bring the other nodes' files there with \"orch volume cp\", and scale it up again. "
+        Advice = "scale the service to one replica, and bring the other nodes' files to its volume with \"orch volume cp --node\". "
+            + "Then remove the service and deploy it again, because its replicas would return to their former nodes. "
             + "If each node may have its own, give the volume \"data: local\"",
     });
 
