@@ -11,8 +11,22 @@ public sealed class TarComposer(Stream archive)
 {
     private static readonly byte[] zeros = new byte[TarHeader.BlockSize * 2];
 
+    private byte[] buffer = [];
+
     /// <summary>Writes one entry; <paramref name="content"/> must return exactly <see cref="TarEntry.Size"/> bytes.</summary>
     public void Write(TarEntry entry, Stream? content = null)
+    {
+        WriteHeader(entry);
+        if (entry.Size == 0)
+            return;
+        if (content is null)
+            throw new ArgumentNullException(nameof(content), $"{entry.Name} has {entry.Size} bytes and no content");
+        CopyExactly(content, entry.Size, entry.Name);
+        Pad(entry.Size);
+    }
+
+    /// <summary>Begins an entry whose content the caller writes to the stream, followed by a call of <see cref="Pad"/>.</summary>
+    public void WriteHeader(TarEntry entry)
     {
         var pax = Pax(entry);
         if (pax.Length > 0)
@@ -22,12 +36,13 @@ public sealed class TarComposer(Stream archive)
             Pad(pax.Length);
         }
         Header(entry, (byte)entry.Kind);
-        if (entry.Size == 0)
-            return;
-        if (content is null)
-            throw new ArgumentNullException(nameof(content), $"{entry.Name} has {entry.Size} bytes and no content");
-        CopyExactly(content, entry.Size, entry.Name);
-        Pad(entry.Size);
+    }
+
+    /// <summary>Fills the last block of an entry's content.</summary>
+    public void Pad(long size)
+    {
+        var padding = (int)((TarHeader.BlockSize - size % TarHeader.BlockSize) % TarHeader.BlockSize);
+        archive.Write(zeros, 0, padding);
     }
 
     /// <summary>Writes the end marker; the stream stays open.</summary>
@@ -35,7 +50,8 @@ public sealed class TarComposer(Stream archive)
 
     private void CopyExactly(Stream content, long size, string name)
     {
-        var buffer = new byte[(int)Math.Min(size, CopyBuffer.Size)];
+        if (buffer.Length < Math.Min(size, CopyBuffer.Size))
+            buffer = new byte[Math.Min(size * 2, CopyBuffer.Size)];
         for (var left = size; left > 0;)
         {
             var read = content.Read(buffer, 0, (int)Math.Min(buffer.Length, left));
@@ -107,10 +123,4 @@ public sealed class TarComposer(Stream archive)
     }
 
     private static bool Fits(long value, int octalDigits) => value >= 0 && value >> (octalDigits * 3) == 0;
-
-    private void Pad(long size)
-    {
-        var padding = (int)((TarHeader.BlockSize - size % TarHeader.BlockSize) % TarHeader.BlockSize);
-        archive.Write(zeros, 0, padding);
-    }
 }

@@ -37,7 +37,7 @@ public sealed record FileEntry(string Name, FileEntryKind Kind)
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public long Size { get; init; }
 
-    /// <summary>A file's SHA-256 in hexadecimal, or a link's target. Null: a directory, or a file that has not been read.</summary>
+    /// <summary>A file's XXH128 in hexadecimal, or a link's target. Null: a directory, or a file that has not been read.</summary>
     public string? Content { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public FileOrigin Origin { get; init; }

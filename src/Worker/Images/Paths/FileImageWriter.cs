@@ -46,8 +46,18 @@ internal sealed class FileImageWriter(ImageStorage content, TarScanner archive, 
     internal StoredImage Write(FileUpload upload, (StoredImage Stored, FileImage Files)? below, Pins.Scope scope)
     {
         using var blob = content.Blobs.Writer(scope);
-        var buffered = new BufferedStream(blob, CopyBuffer.Size);
-        var layer = new TarComposer(buffered);
+        var layers = ImmutableArray<Descriptor>.Empty;
+        content.Layers.Add(unpacker =>
+        {
+            layers = WriteLayer(upload, below, new(blob, unpacker));
+            return layers[^1].Digest;
+        });
+        return Describe(layers, scope);
+    }
+
+    /// <summary>Returns all layers of the image, with the new one last.</summary>
+    private ImmutableArray<Descriptor> WriteLayer(FileUpload upload, (StoredImage Stored, FileImage Files)? below, FileLayerWriter layer)
+    {
         while (archive.Next() is { } entry)
             Add(entry, upload, layer);
         if (!archive.SawEnd)
@@ -68,10 +78,8 @@ internal sealed class FileImageWriter(ImageStorage content, TarScanner archive, 
         var list = ModelJson.Write(manifest);
         var header = new TarEntry { Name = FileImages.ManifestName, Kind = TarKind.Regular, Mode = 0b110_000_000, Size = list.Length };
         layer.Write(header, new MemoryStream(list));
-        layer.Finish();
-        buffered.Flush();
-        var written = blob.Commit();
-        return Describe(lower.Add(new() { MediaType = MediaTypes.Layer, Digest = written.Digest, Size = written.Size }), scope);
+        var written = layer.Commit();
+        return lower.Add(new() { MediaType = MediaTypes.Layer, Digest = written.Digest, Size = written.Size });
     }
 
     private static void DemandLimits(int entries, long bytes)
@@ -80,15 +88,15 @@ internal sealed class FileImageWriter(ImageStorage content, TarScanner archive, 
             throw ImageException.Invalid($"a path can have at most {FileManifest.MaxEntries} files and {ByteSize.Format(FileManifest.MaxBytes)}");
     }
 
-    private static void Copy(string folder, string name, TarComposer layer)
+    private static void Copy(string folder, string name, FileLayerWriter layer)
     {
         var path = $"{folder}/{name}";
         var entry = HostEntries.Describe(path, $"{FileUpload.Top}/{name}".TrimEnd('/'), FileOps.Status(path)!.Value)!;
         using var file = entry.Kind == TarKind.Regular ? FileOps.OpenForReading(path) : null;
-        layer.Write(entry, file);
+        layer.Write(entry, file ?? Stream.Null);
     }
 
-    private void Add(TarEntry entry, FileUpload upload, TarComposer layer)
+    private void Add(TarEntry entry, FileUpload upload, FileLayerWriter layer)
     {
         var clean = EntryPath.Clean(entry.Name);
         var name = ProjectPath.Below(FileUpload.Top, clean) ?? throw ImageException.Invalid($"'{clean}' is not below {FileUpload.Top}");
@@ -96,17 +104,18 @@ internal sealed class FileImageWriter(ImageStorage content, TarScanner archive, 
             throw ImageException.Invalid($"'{name}': images reserve the names that begin with {Whiteouts.Prefix}");
         sentBytes += entry.Size;
         DemandLimits(sent.Count + 1, sentBytes);
-        using var hashing = new LayerStream(archive.Content, name);
-        layer.Write(entry with { Xattrs = TarEntry.NoXattrs }, hashing);
         FileEntry described = entry.Kind switch
         {
-            TarKind.Regular => new(name, FileEntryKind.File) { Size = entry.Size, Content = Digests.Hex(hashing.Digest()) },
+            TarKind.Regular => new(name, FileEntryKind.File) { Size = entry.Size },
             TarKind.Directory => new(name, FileEntryKind.Directory),
             TarKind.Symlink => new(name, FileEntryKind.Link) { Content = entry.LinkName },
             _ => throw ImageException.Invalid($"'{name}' is neither a file, a directory nor a symbolic link"),
         };
         if (!sent.TryAdd(name, described with { Mode = entry.Mode, Origin = upload.Origins.GetValueOrDefault(name) }))
             throw ImageException.Invalid($"the archive has '{name}' twice");
+        var hash = layer.Write(entry with { Size = described.Size, Xattrs = TarEntry.NoXattrs }, archive.Content);
+        if (described.Kind == FileEntryKind.File)
+            sent[name] = sent[name] with { Content = hash };
     }
 
     /// <param name="layers">Not compressed, so a layer's digest is its diff ID.</param>

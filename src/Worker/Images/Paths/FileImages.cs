@@ -55,7 +55,6 @@ public sealed class FileImages(ImageStore store)
         var upload = await Task.Run(writer.ReadUpload, stop);
         var below = upload.Base is { } name ? await FindAsync(name, stack, scope, stop) : null;
         var image = await Task.Run(() => writer.Write(upload, below is null ? null : (below, Open(upload.Base!, below)), scope), stop);
-        await Content.UnpackAsync(image, scope, stop);
         await Task.Run(() => Content.Publish([(image with { NotBuiltHere = true }, [])], Content.Now), stop);
         return PathMounts.ImageName(stack, image.Manifest.Digest);
     });

@@ -101,6 +101,37 @@ internal sealed class LayerStore(string root, Pins pins)
         return work.WaitAsync(stop);
     }
 
+    /// <summary>Adds a layer, unless the store has it by then.</summary>
+    /// <param name="fill">Unpacks all entries, and returns their diff ID, which the caller has pinned.</param>
+    internal void Add(Func<LayerUnpacker, string> fill)
+    {
+        var temporary = Temporary();
+        try
+        {
+            var diff = Path.Combine(temporary, "diff");
+            Directory.CreateDirectory(diff);
+            using (var top = FileOps.OpenDirectory(diff))
+                FileOps.ChangeMode(top, ".", 0x1ed);
+            using var unpacker = new LayerUnpacker(diff, WhiteoutMode.Convert);
+            var diffId = fill(unpacker);
+            ImplicitDirectories.Save(diff, unpacker.Implied);
+            File.WriteAllText(Path.Combine(temporary, "size"), unpacker.Size.ToString(CultureInfo.InvariantCulture));
+            FileOps.SyncFileSystem(temporary);
+            lock (gate)
+            {
+                if (!Has(diffId))
+                    Directory.Move(temporary, FolderOf(diffId));
+            }
+
+            FileOps.SyncDirectory(root);
+        }
+        finally
+        {
+            if (Directory.Exists(temporary))
+                FileTree.Delete(temporary);
+        }
+    }
+
     /// <summary>Deletes the layers that are neither in the result of <paramref name="needed"/> nor pinned.</summary>
     internal void Collect(Func<IReadOnlySet<string>> needed)
     {
@@ -172,24 +203,13 @@ internal sealed class LayerStore(string root, Pins pins)
 
     private void Unpack(string diffId, Func<Stream> openBlob)
     {
-        var temporary = Temporary();
         try
         {
-            var diff = Path.Combine(temporary, "diff");
-            Directory.CreateDirectory(diff);
-            using (var top = FileOps.OpenDirectory(diff))
-                FileOps.ChangeMode(top, ".", 0x1ed);
-            var size = Fill(diff, diffId, openBlob);
-            File.WriteAllText(Path.Combine(temporary, "size"), size.ToString(CultureInfo.InvariantCulture));
-            FileOps.SyncFileSystem(temporary);
-            Directory.Move(temporary, FolderOf(diffId));
-            FileOps.SyncDirectory(root);
+            Add(unpacker => Fill(unpacker, diffId, openBlob));
         }
         finally
         {
             Forget(diffId);
-            if (Directory.Exists(temporary))
-                FileTree.Delete(temporary);
         }
     }
 
@@ -199,18 +219,16 @@ internal sealed class LayerStore(string root, Pins pins)
             unpacking.Remove(diffId);
     }
 
-    private static long Fill(string diff, string diffId, Func<Stream> openBlob)
+    private static string Fill(LayerUnpacker unpacker, string diffId, Func<Stream> openBlob)
     {
         using var blob = openBlob();
         var what = $"layer {ImageIds.Short(diffId)}";
         using var hashing = new LayerStream(Compression.Open(blob, what), what);
-        using var unpacker = new LayerUnpacker(diff, WhiteoutMode.Convert);
         unpacker.Unpack(new(hashing), CancellationToken.None);
         hashing.Drain();
-        ImplicitDirectories.Save(diff, unpacker.Implied);
         var actual = hashing.Digest();
         return actual == diffId
-            ? unpacker.Size
+            ? diffId
             : throw ImageException.Bad(
                 $"layer content does not match the image's config: expected {diffId}, but the unpacked content has {actual}");
     }

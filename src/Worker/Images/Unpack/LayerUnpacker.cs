@@ -47,19 +47,25 @@ internal sealed class LayerUnpacker : IDisposable
         while (tar.Next() is { } entry)
         {
             stop.ThrowIfCancellationRequested();
-            if (entry.Size > FreeSpaceGuard.MaxLayerBytes - Size)
-                throw FreeSpaceGuard.TooLarge($"the unpacked content with {entry.Name} ({entry.Size} bytes)");
-            spaceGuard.Demand(entry.Size + EntryBytes);
-            try
-            {
-                Apply(entry, tar.Content);
-            }
-            catch (LinuxException e)
-            {
-                throw ImageException.Bad($"cannot unpack {entry.Name}: {e.Message}", e);
-            }
+            Add(entry, tar.Content);
         }
         Finish();
+    }
+
+    /// <summary>Writes one entry if it is within the limits. Call <see cref="Finish"/> after the last one.</summary>
+    internal void Add(TarEntry entry, Stream content)
+    {
+        if (entry.Size > FreeSpaceGuard.MaxLayerBytes - Size)
+            throw FreeSpaceGuard.TooLarge($"the unpacked content with {entry.Name} ({entry.Size} bytes)");
+        spaceGuard.Demand(entry.Size + EntryBytes);
+        try
+        {
+            Apply(entry, content);
+        }
+        catch (LinuxException e)
+        {
+            throw ImageException.Bad($"cannot unpack {entry.Name}: {e.Message}", e);
+        }
     }
 
     /// <summary>Sets the directories' times, which the writing of their children has changed.</summary>

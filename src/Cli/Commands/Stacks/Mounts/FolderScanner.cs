@@ -1,8 +1,8 @@
-using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Local;
 using Orchestrator.Cli.Output;
+using Orchestrator.Files;
 using Orchestrator.Files.Archives;
 using Orchestrator.Shared.Model.Paths;
 
@@ -102,7 +102,7 @@ internal sealed class FolderScanner(ProjectFolder project, Folder folder, FileMa
                 TarKind.Regular => described with
                 {
                     Kind = FileEntryKind.File, Size = entry.Size,
-                    Content = deployed is null ? null : Convert.ToHexStringLower(SHA256.HashData(content!)),
+                    Content = deployed is null ? null : ContentHash.Compute(content!),
                 },
                 _ => described,
             };

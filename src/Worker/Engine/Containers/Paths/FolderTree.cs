@@ -1,5 +1,5 @@
-using System.Security.Cryptography;
 using Microsoft.Win32.SafeHandles;
+using Orchestrator.Files;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Worker.Images.Paths;
@@ -57,6 +57,6 @@ internal sealed class FolderTree(string top)
     private static string Hash(SafeFileHandle parent, string leaf)
     {
         using var file = new FileStream(FileOps.OpenForReading(parent, leaf), FileAccess.Read, 0);
-        return Convert.ToHexStringLower(SHA256.HashData(file));
+        return ContentHash.Compute(file);
     }
 }

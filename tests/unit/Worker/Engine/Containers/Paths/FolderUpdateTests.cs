@@ -1,4 +1,4 @@
-using System.Security.Cryptography;
+using System.IO.Hashing;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Tests.Support;
 using Orchestrator.Worker.Engine.Containers.Paths;
@@ -73,7 +73,7 @@ public sealed class FolderUpdateTests : IDisposable
         FileInfo file => new(name, FileEntryKind.File)
         {
             Mode = (uint)file.UnixFileMode, Size = file.Length,
-            Content = Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(file.FullName))),
+            Content = Convert.ToHexStringLower(XxHash128.Hash(File.ReadAllBytes(file.FullName))),
         },
         _ => new(name, FileEntryKind.Directory) { Mode = (uint)found.UnixFileMode },
     };

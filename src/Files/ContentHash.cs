@@ -1,0 +1,27 @@
+using System.IO.Hashing;
+using Orchestrator.Shared.Streams;
+
+namespace Orchestrator.Files;
+
+/// <summary>
+/// The hash that tells whether a mounted file has changed: XXH128, as in rsync. Every deploy reads all files, and SHA-256 would take ten
+/// times as long as the reading. A forged collision could only hide its author's own change.
+/// </summary>
+public sealed class ContentHash
+{
+    private readonly XxHash128 hash = new();
+
+    public static string Compute(Stream content)
+    {
+        var hash = new ContentHash();
+        Span<byte> buffer = stackalloc byte[CopyBuffer.Size];
+        for (int read; (read = content.Read(buffer)) > 0;)
+            hash.Append(buffer[..read]);
+        return hash.Finish();
+    }
+
+    public void Append(ReadOnlySpan<byte> part) => hash.Append(part);
+
+    /// <summary>In hexadecimal.</summary>
+    public string Finish() => Convert.ToHexStringLower(hash.GetHashAndReset());
+}
