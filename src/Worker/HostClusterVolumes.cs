@@ -1,8 +1,8 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Csi;
-using Orchestrator.Worker.Agent.ClusterVolumes;
+using Orchestrator.Shared.Model.Volumes.Csi;
 using Orchestrator.Worker.Agent.Execution;
+using Orchestrator.Worker.Agent.Volumes.Csi;
 using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Engine.ManagedPlugins;
 using Orchestrator.Worker.Volumes.Csi;

@@ -9,7 +9,6 @@ using Orchestrator.Cli.Local;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Templates;
 
 namespace Orchestrator.Cli.Commands;

@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Csi;
+using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Cli.Compose;
 

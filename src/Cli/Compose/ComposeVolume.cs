@@ -1,6 +1,6 @@
 using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Cli.Compose.Syntax;
-using Orchestrator.Shared.Model.Csi;
+using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Cli.Compose;
 

@@ -4,10 +4,11 @@ using Orchestrator.Daemon.Backups;
 using Orchestrator.Daemon.Membership;
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.Volumes.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Worker.Volumes.Backups;
 

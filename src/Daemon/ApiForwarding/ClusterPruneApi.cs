@@ -3,9 +3,9 @@ using Microsoft.AspNetCore.Http;
 using Orchestrator.Manager.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Daemon.ApiForwarding;
 

@@ -2,9 +2,9 @@ using Orchestrator.Daemon.Roles;
 using Orchestrator.Manager;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Daemon.Builds;
 

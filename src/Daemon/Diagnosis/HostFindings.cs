@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Globalization;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Daemon.Diagnosis;
 

@@ -3,7 +3,7 @@ using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Security;
 

@@ -1,7 +1,7 @@
 using Orchestrator.Daemon.Roles;
 using Orchestrator.Manager;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;

@@ -1,6 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.RouteCertificates;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Acme;

@@ -1,5 +1,5 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.Acme;
 

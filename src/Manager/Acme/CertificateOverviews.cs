@@ -1,8 +1,8 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.RouteCertificates;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Acme;
 

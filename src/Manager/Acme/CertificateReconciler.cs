@@ -4,7 +4,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Manager.Acme;
 

@@ -1,7 +1,6 @@
 using Orchestrator.Manager.Acme.Protocol;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Acme;
 

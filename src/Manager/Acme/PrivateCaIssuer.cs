@@ -5,7 +5,7 @@ using Orchestrator.Manager.Acme.Protocol;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.RouteCertificates;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Manager.Acme;

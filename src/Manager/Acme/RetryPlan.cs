@@ -1,7 +1,7 @@
 using Orchestrator.Manager.Acme.Protocol;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.RouteCertificates;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Routes;
 using Orchestrator.Shared.Hosting;
 
 namespace Orchestrator.Manager.Acme;

@@ -2,11 +2,13 @@ using System.Collections.Immutable;
 using System.Net.Sockets;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Networking;
 
 namespace Orchestrator.Manager.Allocation;
 

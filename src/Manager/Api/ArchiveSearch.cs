@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Api;

@@ -1,4 +1,6 @@
 using Microsoft.Extensions.Logging;
+using Orchestrator.Manager.Deploys.Api;
+using Orchestrator.Manager.Volumes.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Protocol;

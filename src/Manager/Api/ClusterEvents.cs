@@ -1,9 +1,11 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.Volumes.Api;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Api;

@@ -1,7 +1,8 @@
 using System.Globalization;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orchestrator.Manager.Deploys.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;

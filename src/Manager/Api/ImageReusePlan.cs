@@ -1,5 +1,5 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Images;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Api;

@@ -5,8 +5,8 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Api;
 

@@ -1,8 +1,9 @@
 using Orchestrator.Manager.Acme;
 using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;

@@ -1,10 +1,9 @@
 using Orchestrator.Manager.Acme;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Routes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Routes.Traefik;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Manager.Api;
 

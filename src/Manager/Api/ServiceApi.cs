@@ -2,13 +2,13 @@ using System.Security.Cryptography;
 using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Manager.Api;
 

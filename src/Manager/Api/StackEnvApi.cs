@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Deploys.Api;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;

@@ -1,10 +1,13 @@
+using Orchestrator.Manager.Deploys.Api;
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Api;

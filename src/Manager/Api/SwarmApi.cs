@@ -3,7 +3,7 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Security;
 
 namespace Orchestrator.Manager.Api;

@@ -1,6 +1,8 @@
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.Orchestration;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Problems;

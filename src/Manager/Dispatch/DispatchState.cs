@@ -1,7 +1,10 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Manager.Dispatch.Endpoints;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Networking;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.Dispatch;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 

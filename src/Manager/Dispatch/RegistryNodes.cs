@@ -1,9 +1,10 @@
 using Orchestrator.Manager.Dispatch.Endpoints;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Images;
+using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Users;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch;

@@ -1,7 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 

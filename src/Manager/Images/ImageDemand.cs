@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Images;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Images;

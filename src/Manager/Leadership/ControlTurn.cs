@@ -4,6 +4,7 @@ using Orchestrator.Manager.Scheduling;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.Volumes.Leadership;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Leadership;

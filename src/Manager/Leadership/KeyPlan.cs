@@ -1,11 +1,16 @@
 using Orchestrator.Manager.Orchestration;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Networking;
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.Leadership;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Manager.Leadership;
 

@@ -1,7 +1,8 @@
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Scheduling;
 
 namespace Orchestrator.Manager.Orchestration;
 

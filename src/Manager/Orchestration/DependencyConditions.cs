@@ -1,9 +1,11 @@
 using System.Globalization;
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Manager.Orchestration;
 

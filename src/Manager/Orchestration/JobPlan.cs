@@ -1,4 +1,4 @@
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tasks;
 
 namespace Orchestrator.Manager.Orchestration;
 

@@ -1,4 +1,4 @@
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Orchestration;

@@ -1,7 +1,9 @@
-using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Orchestration;

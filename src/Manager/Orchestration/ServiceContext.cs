@@ -1,10 +1,17 @@
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Networking;
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Manager.Orchestration;
 

@@ -1,5 +1,6 @@
-using Orchestrator.Manager.State.Rules;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.State;
 
 namespace Orchestrator.Manager.Orchestration;
 

@@ -1,5 +1,5 @@
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Orchestration;

@@ -1,10 +1,13 @@
 using System.Globalization;
+using Orchestrator.Manager.Deploys.Problems;
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Backups;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Problems;

@@ -1,5 +1,7 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Networking;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Json;

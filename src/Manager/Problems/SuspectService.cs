@@ -1,6 +1,8 @@
 using System.Globalization;
+using Orchestrator.Manager.Deploys.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.Volumes.Problems;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
 

@@ -1,6 +1,7 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Rebalancing;

@@ -1,9 +1,10 @@
 using System.Runtime.InteropServices;
 using Orchestrator.Manager.Orchestration;
 using Orchestrator.Manager.Scheduling;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Scheduling;
 
 namespace Orchestrator.Manager.Rebalancing;
 

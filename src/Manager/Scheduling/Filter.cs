@@ -1,10 +1,15 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Networking;
+using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Scheduling;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Numerics;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Scheduling;
 
 namespace Orchestrator.Manager.Scheduling;
 

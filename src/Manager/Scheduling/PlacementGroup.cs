@@ -1,9 +1,10 @@
 using System.Runtime.CompilerServices;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.Scheduling;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Manager.Scheduling;
 

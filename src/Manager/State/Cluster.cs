@@ -9,7 +9,7 @@ using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.State;
 

@@ -1,9 +1,12 @@
 using System.Collections.Immutable;
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.RouteCertificates;
+using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Engine;
@@ -225,7 +228,7 @@ public sealed record ClusterState
     internal AuditTrail Audit { get; init; } = AuditTrail.Empty;
 
     /// <summary>Passes over all nodes.</summary>
-    public IEnumerable<Node> NodesWithProxy => Rules.ProxyNodes.List(this);
+    public IEnumerable<Node> NodesWithProxy => ProxyNodes.List(this);
 
     internal StoredUser? UserNamed(string name) => Users.Values.FirstOrDefault(stored => stored.User.Spec.Name == name);
 

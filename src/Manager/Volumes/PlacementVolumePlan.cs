@@ -1,4 +1,5 @@
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes;

@@ -1,4 +1,4 @@
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.Volumes.State;
 
 namespace Orchestrator.Manager.Volumes;
 

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Proxy.Routing;

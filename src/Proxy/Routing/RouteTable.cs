@@ -6,7 +6,6 @@ using Orchestrator.Proxy.Guards;
 using Orchestrator.Proxy.Telemetry;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Proxy.Routing;

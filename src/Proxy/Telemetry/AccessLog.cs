@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Proxy.Telemetry;
 

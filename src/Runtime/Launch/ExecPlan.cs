@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Linux;
 using Orchestrator.Runtime.Spec;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Runtime.Launch;
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Cli.Commands;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Server.Lab;
 

@@ -13,16 +13,16 @@ public sealed record ServiceExtension
 {
     public IReadOnlyList<ServiceDependency> DependsOn { get; init => field = value ?? []; } = [];
 
-    /// <summary>Labels can say the same: read it through <see cref="Rules.CanaryOptions.Effective"/>.</summary>
+    /// <summary>Labels can say the same: read it through <see cref="Settings.CanaryOptions.Effective"/>.</summary>
     public CanaryConfig? Canary { get; init; }
 
-    /// <summary>Labels can say the same: read it through <see cref="Rules.ScheduleOptions.Effective"/>.</summary>
+    /// <summary>Labels can say the same: read it through <see cref="Settings.ScheduleOptions.Effective"/>.</summary>
     public JobSchedule? Schedule { get; init; }
 
-    /// <summary>Labels can say the same: read it through <see cref="Rules.AutoscaleOptions.Effective"/>.</summary>
+    /// <summary>Labels can say the same: read it through <see cref="Settings.AutoscaleOptions.Effective"/>.</summary>
     public AutoscaleConfig? Autoscale { get; init; }
 
-    /// <summary>Each slot keeps its addresses. A label can say the same: read it through <see cref="Rules.KeptAddresses"/>.</summary>
+    /// <summary>Each slot keeps its addresses. A label can say the same: read it through <see cref="Networking.KeptAddresses"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool StableAddresses { get; init; }
 
     /// <summary>Labels can say the same: read them through <c>RouteLabels.Effective</c>.</summary>

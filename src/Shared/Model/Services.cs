@@ -15,7 +15,7 @@ public sealed record Service
     /// <summary>The log index at which <see cref="Spec"/> last changed; tasks name it as the one they were made from.</summary>
     public ObjectVersion SpecVersion { get => field ?? new(0); init; } = new(0);
     public ServiceSpec? PreviousSpec { get; init; }
-    /// <summary>Set while it is autoscaled. Read the count through <see cref="Rules.ReplicaCount"/>. Not in Docker's API.</summary>
+    /// <summary>Set while it is autoscaled. Read the count through <see cref="Scheduling.ReplicaCount"/>. Not in Docker's API.</summary>
     public AutoscaleStatus? AutoscaleStatus { get; init; }
     public ServiceEndpoint Endpoint { get => field ?? new(); init; } = new();
     public UpdateStatus? UpdateStatus { get; init; }

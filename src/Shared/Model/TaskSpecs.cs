@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Scheduling;
 
 namespace Orchestrator.Shared.Model;
 

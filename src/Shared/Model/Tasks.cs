@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
-using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Shared.Model;
 

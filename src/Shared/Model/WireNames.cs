@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Orchestrator.Shared.Model.Csi;
+using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Shared.Model;
 

@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
 using System.Text.Json.Serialization;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Csi;
+using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Shared.Protocol;
 

@@ -54,10 +54,10 @@ public sealed record OverlayNetwork([property: JsonPropertyName("NetworkID")] Ne
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool HasIpv6 { get; init; }
 
-    /// <summary>See <see cref="Model.Rules.NetworkSwitch.Routed"/>.</summary>
+    /// <summary>See <see cref="Model.Networking.NetworkSwitch.Routed"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool Routed { get; init; }
 
-    /// <summary>See <see cref="Model.Rules.NetworkSwitch.Multicast"/>.</summary>
+    /// <summary>See <see cref="Model.Networking.NetworkSwitch.Multicast"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool Multicast { get; init; }
 }
 

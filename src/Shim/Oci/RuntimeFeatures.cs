@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Orchestrator.Runtime.Seccomp;
 using Orchestrator.Runtime.Spec;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shim.Plan;
 
 namespace Orchestrator.Shim.Oci;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Runtime;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Shim.Plan;
 

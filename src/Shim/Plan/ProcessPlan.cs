@@ -5,7 +5,7 @@ using Orchestrator.Runtime;
 using Orchestrator.Runtime.Launch;
 using Orchestrator.Runtime.Seccomp;
 using Orchestrator.Runtime.Spec;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Shim.Plan;
 

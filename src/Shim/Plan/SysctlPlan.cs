@@ -1,7 +1,7 @@
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Launch;
 using Orchestrator.Runtime.Spec;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Shim.Plan;
 

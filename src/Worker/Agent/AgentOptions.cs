@@ -1,9 +1,9 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Csi;
-using Orchestrator.Worker.Agent.ClusterVolumes;
+using Orchestrator.Shared.Model.Volumes.Csi;
 using Orchestrator.Worker.Agent.Stopping;
 using Orchestrator.Worker.Agent.Volumes;
+using Orchestrator.Worker.Agent.Volumes.Csi;
 using Orchestrator.Worker.Engine.Containers.Usage;
 using Orchestrator.Worker.Network.Overlay;
 using Orchestrator.Worker.Network.WireGuard;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Failures;
 
 namespace Orchestrator.Worker.Agent;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Worker.Agent;
 

@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Worker.Agent;

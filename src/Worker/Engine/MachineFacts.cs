@@ -1,5 +1,5 @@
 using System.Globalization;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Engine;
 

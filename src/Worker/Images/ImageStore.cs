@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.Images.Archives;
 using Orchestrator.Worker.Images.Content;

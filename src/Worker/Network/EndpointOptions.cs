@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Networking;
 
 namespace Orchestrator.Worker.Network;
 

@@ -1,4 +1,4 @@
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Networking;
 
 namespace Orchestrator.Worker.Network;
 

@@ -3,7 +3,6 @@ using System.IO.Compression;
 using System.Net;
 using System.Security.Cryptography;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Tests.Integration.Images;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Content;

@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Tests.Integration.Images;
 using Orchestrator.Worker.Images.Build;
 using Orchestrator.Worker.Images.Content;

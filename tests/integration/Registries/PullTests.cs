@@ -2,7 +2,6 @@ using System.Net.Http.Headers;
 using System.Text;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Tests.Integration.Images;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Images.Registry;

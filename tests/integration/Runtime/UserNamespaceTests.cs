@@ -1,6 +1,6 @@
 using Orchestrator.Runtime;
 using Orchestrator.Runtime.Spec;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker;
 
 namespace Orchestrator.Tests.Integration.Runtime;

@@ -1,4 +1,5 @@
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Tests.Simulation.Control;
 using Orchestrator.Worker.Agent.Stopping;

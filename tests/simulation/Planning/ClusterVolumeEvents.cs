@@ -1,10 +1,11 @@
-using Orchestrator.Manager.Csi;
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.Volumes.Csi;
+using Orchestrator.Manager.Volumes.Dispatch;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Csi;
+using Orchestrator.Shared.Model.Volumes.Csi;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Tests.Simulation.Planning;

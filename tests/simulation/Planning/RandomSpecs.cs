@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Tests.Simulation.Planning;
 

@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Files.Archives;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Worker.Images;
 using Orchestrator.Worker.Images.Content;
 

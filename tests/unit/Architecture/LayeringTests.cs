@@ -1,12 +1,15 @@
 using System.Collections.Immutable;
+using System.Text.RegularExpressions;
 using Orchestrator.Manager.State.Tables;
 
 namespace Orchestrator.Tests.Unit.Architecture;
 
 /// <summary>ARCHITECTURE.md, "Who may know whom", held against the compiled assemblies.</summary>
-public sealed class LayeringTests
+public sealed partial class LayeringTests
 {
-    private static readonly ImmutableArray<Mention> Manager = CompiledReferences.Load("Orchestrator.Manager");
+    private static readonly ImmutableArray<Mention> Manager =
+        [.. CompiledReferences.Load("Orchestrator.Manager").Select(m => m with { From = InLayer(m.From), To = InLayer(m.To) })];
+
     private static readonly ImmutableArray<Mention> Worker =
     [
         .. new[] { "", ".Agent", ".Engine", ".Images", ".Network", ".Volumes" }
@@ -96,7 +99,7 @@ public sealed class LayeringTests
     /// <summary>The module's own files come before its folders. A folder includes those below it.</summary>
     [Theory]
     [InlineData("Orchestrator.Daemon",
-        "Roots Settings Identity Joining ApiForwarding Routes Roles Registry Users Backups Builds Membership "
+        "Roots Settings Identity Joining ApiForwarding Volumes Routes Roles Registry Users Backups Builds Membership "
         + "Api Conditions Metrics Tracing Usage Diagnosis Offline Host")]
     [InlineData("Orchestrator.Worker.Network",
         "Plan Overlay State Firewalls WireGuard Bridge FastPath Kernel Macvlan Ports Services Setup Drivers Sandboxes "
@@ -161,7 +164,11 @@ public sealed class LayeringTests
     [InlineData("Rebalancing")]
     [InlineData("Deploys")]
     [InlineData("Volumes")]
-    [InlineData("Csi")]
+    [InlineData("Deploys/State")]
+    [InlineData("Volumes/State")]
+    [InlineData("Volumes/Leadership")]
+    [InlineData("Volumes/Scheduling")]
+    [InlineData("Volumes/Csi")]
     [InlineData("Images")]
     [InlineData("State/Apply")]
     public void No_plan_and_no_step_of_Apply_passes_over_all_tasks(string folder) => Assert.DoesNotContain(
@@ -179,6 +186,14 @@ public sealed class LayeringTests
     [InlineData("System.Threading.Tasks.ValueTask::ConfigureAwait(bool)")]
     public void Loops_that_a_seed_replays_never_leave_their_context(string member) =>
         Assert.Empty(Manager.Concat(Worker.Where(m => m.In("Orchestrator.Worker.Agent"))).Where(m => m.To == member).Select(m => m.From));
+
+    /// <summary>The directory <c>SUBJECT/LAYER</c> is a part of the layer.</summary>
+    private static string InLayer(string name) => SubjectLayer().Replace(name, "Orchestrator.Manager.${layer}.");
+
+    [GeneratedRegex(
+        @"^Orchestrator\.Manager\.(Deploys|Volumes)\.(?<layer>State|Api|Csi|Dispatch|Leadership|Orchestration|Problems|Scheduling)\.",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex SubjectLayer();
 
     private static bool IsPlan(string type) =>
         type.Contains(".Plan.", StringComparison.Ordinal) || type.Split('`')[0].EndsWith("Plan", StringComparison.Ordinal);

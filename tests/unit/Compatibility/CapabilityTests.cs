@@ -4,7 +4,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Tests.Unit.Manager;
 
 namespace Orchestrator.Tests.Unit.Compatibility;

@@ -6,7 +6,9 @@ using Orchestrator.Daemon.Metrics;
 using Orchestrator.Daemon.Routes;
 using Orchestrator.Daemon.Tracing;
 using Orchestrator.Daemon.Usage;
+using Orchestrator.Daemon.Volumes;
 using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Volumes.Api;
 using Orchestrator.Shared.Http;
 using Orchestrator.Worker.Engine.Api;
 

@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Tests.Unit.Compatibility;
 

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Templates;
 using Orchestrator.Tests.Unit.Worker.Agent;
 using Orchestrator.Worker.Agent.Execution;

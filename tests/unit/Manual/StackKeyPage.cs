@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Model.Volumes;
 

@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 using static Orchestrator.Tests.Unit.Proxy.TestProxy;
 

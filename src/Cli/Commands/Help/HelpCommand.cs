@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Help;
 

@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Names;
 

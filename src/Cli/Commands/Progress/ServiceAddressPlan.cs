@@ -1,8 +1,8 @@
 using System.Globalization;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Failures;
+using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Progress;
 

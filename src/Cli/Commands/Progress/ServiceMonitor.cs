@@ -1,4 +1,5 @@
 using Orchestrator.Cli.Commands.Tasks;
+using Orchestrator.Cli.Commands.Volumes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;

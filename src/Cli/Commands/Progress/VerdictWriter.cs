@@ -8,7 +8,6 @@ using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Progress;
 

@@ -3,7 +3,6 @@ using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Routes.Traefik;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Routes;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Cli.Commands.Services;
 

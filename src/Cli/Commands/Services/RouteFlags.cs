@@ -2,7 +2,6 @@ using System.CommandLine;
 using Orchestrator.Cli.Commands.Routes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Services;
 

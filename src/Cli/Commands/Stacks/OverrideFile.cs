@@ -1,5 +1,5 @@
 using Orchestrator.Cli.Compose;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 

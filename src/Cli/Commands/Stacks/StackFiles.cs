@@ -3,7 +3,7 @@ using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 

@@ -8,7 +8,6 @@ using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Templates;
 
 namespace Orchestrator.Cli.Commands.Systems;

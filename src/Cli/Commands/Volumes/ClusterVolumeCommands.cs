@@ -1,8 +1,8 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Cli.Commands.Volumes;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Values;
-using Orchestrator.Shared.Model.Csi;
+using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Cli.Commands.Volumes;
 

@@ -1,4 +1,5 @@
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Templates;
 
 namespace Orchestrator.Cli.Compose.Conversion;
 

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Unicode;
 using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Templates;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Compose.Conversion;

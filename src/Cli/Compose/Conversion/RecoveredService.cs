@@ -2,11 +2,12 @@ using System.Globalization;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Cli.Compose.Conversion;
 

@@ -1,7 +1,6 @@
 using Orchestrator.Cli.Compose.Parsing.Services;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Cli.Compose.Conversion;

@@ -1,6 +1,6 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Cli.Compose.Conversion;
 

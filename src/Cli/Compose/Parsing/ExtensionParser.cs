@@ -1,7 +1,8 @@
 using Orchestrator.Cli.Compose.Parsing.Services;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Compose.Parsing;

@@ -1,7 +1,7 @@
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Cli.Compose.Parsing;

@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Compose.Syntax;
 

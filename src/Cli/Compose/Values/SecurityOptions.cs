@@ -1,6 +1,6 @@
 using System.Text;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Compose.Values;
 

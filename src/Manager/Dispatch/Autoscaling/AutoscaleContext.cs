@@ -1,7 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Scheduling;
 
 namespace Orchestrator.Manager.Dispatch.Autoscaling;
 

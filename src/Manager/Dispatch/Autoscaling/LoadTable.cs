@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Routes;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 

@@ -1,8 +1,10 @@
 using Orchestrator.Manager.Dispatch.Routes;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Networking;
+using Orchestrator.Manager.State.Routes;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Networking;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;
 

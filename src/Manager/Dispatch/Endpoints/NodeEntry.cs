@@ -1,6 +1,6 @@
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Networking;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;

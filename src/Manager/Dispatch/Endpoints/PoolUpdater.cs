@@ -1,4 +1,5 @@
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Routes;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;

@@ -1,6 +1,8 @@
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Networking;
+using Orchestrator.Manager.State.Routes;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;

@@ -1,7 +1,6 @@
 using System.Collections.Frozen;
 using Orchestrator.Manager.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Templates;
 using Orchestrator.Shared.Protocol;
 

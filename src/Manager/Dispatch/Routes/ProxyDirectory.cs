@@ -1,6 +1,7 @@
 using Orchestrator.Manager.Dispatch.Endpoints;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Routes;
+using Orchestrator.Manager.Volumes.State;
 
 namespace Orchestrator.Manager.Dispatch.Routes;
 

@@ -1,6 +1,7 @@
 using Orchestrator.Manager.Dispatch.Endpoints;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.State.Apply;
 

@@ -1,7 +1,9 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Manager.State.Apply;
 

@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.State.Apply;

@@ -1,8 +1,9 @@
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.State.Apply;
 

@@ -1,10 +1,13 @@
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Routes.Traefik;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.State.Apply;

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Apply;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.State.Apply;
 

@@ -1,8 +1,9 @@
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Model.Volumes;
 

@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Networking;
 
 namespace Orchestrator.Manager.State.Apply;
 

@@ -1,4 +1,6 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 

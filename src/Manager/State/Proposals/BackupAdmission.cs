@@ -1,10 +1,11 @@
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Backups;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Routes;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Streams;
 

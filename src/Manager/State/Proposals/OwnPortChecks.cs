@@ -1,9 +1,9 @@
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Networking;
 
 namespace Orchestrator.Manager.State.Proposals;
 

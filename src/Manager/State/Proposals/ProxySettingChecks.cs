@@ -1,9 +1,9 @@
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.RouteCertificates;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Routes;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Manager.State.Proposals;
 

@@ -1,4 +1,4 @@
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 

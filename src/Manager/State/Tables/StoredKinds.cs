@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Manager.State.Users;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Users;

@@ -1,4 +1,5 @@
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.State.Users;

@@ -1,6 +1,6 @@
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Rules;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes.Traefik;
 using Orchestrator.Shared.Model.Users;

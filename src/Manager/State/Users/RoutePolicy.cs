@@ -1,4 +1,4 @@
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;

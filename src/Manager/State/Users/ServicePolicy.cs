@@ -1,7 +1,8 @@
 using System.Globalization;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Networking;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Users;
 using Orchestrator.Shared.Model.Volumes;
 

@@ -3,7 +3,6 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Json.Contracts;
 using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Model.Users;
 

@@ -1,4 +1,5 @@
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Images;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 

@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.State.Users;

@@ -1,7 +1,7 @@
 using Orchestrator.Cli.Client;
 using Orchestrator.Server.Import.Sources;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Scheduling;
 
 namespace Orchestrator.Server.Import.Plans;
 

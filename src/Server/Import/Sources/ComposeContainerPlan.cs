@@ -2,7 +2,7 @@ using Orchestrator.Cli.Compose.Parsing.Services;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Templates;
 
 namespace Orchestrator.Server.Import.Sources;
 

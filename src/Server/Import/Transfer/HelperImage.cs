@@ -10,7 +10,6 @@ using Orchestrator.Linux;
 using Orchestrator.Server.Lab;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Server.Import.Transfer;
 

@@ -1,7 +1,7 @@
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Shared.Http.Json;
 

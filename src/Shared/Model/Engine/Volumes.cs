@@ -1,4 +1,4 @@
-using Orchestrator.Shared.Model.Csi;
+using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Shared.Model.Engine;
 

@@ -25,7 +25,7 @@ namespace Orchestrator.Shared.Model.Json;
     typeof(ContainerCreateRequest), typeof(ContainerInspect), typeof(ContainerSummary), typeof(IReadOnlyList<ContainerSummary>),
     typeof(ContainerTopReply), typeof(ContainerStats), typeof(ContainerUpdateRequest), typeof(ContainerUpdateReply),
     typeof(IReadOnlyList<FilesystemChange>), typeof(IReadOnlyList<InstalledPlugin>), typeof(IReadOnlyList<PluginPrivilege>),
-    typeof(Volume), typeof(VolumeCreateRequest), typeof(Csi.VolumeUpdateRequest), typeof(VolumeListReply), typeof(VolumePruneReply),
+    typeof(Volume), typeof(VolumeCreateRequest), typeof(Volumes.Csi.VolumeUpdateRequest), typeof(VolumeListReply), typeof(VolumePruneReply),
     typeof(VolumeOverview), typeof(IReadOnlyList<VolumeOverview>), typeof(VolumeMoveRequest), typeof(VolumePromoteRequest),
     typeof(VolumeRestoreRequest), typeof(IReadOnlyList<Routes.RouteOverview>), typeof(IReadOnlyList<Routes.RouteTraffic>),
     typeof(Routes.AccessLogEntry), typeof(ContainerPruneReply), typeof(ImagePruneReply), typeof(BuildPruneReply),

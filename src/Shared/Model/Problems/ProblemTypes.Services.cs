@@ -23,7 +23,7 @@ public static partial class ProblemTypes
 
     public static ProblemType TaskUnhealthy { get; } = OfTasks("the program runs, but its health check fails", "log healthCheck", Logs, 10);
 
-    /// <summary>The task is not killed: see <see cref="Rules.ComposeRules.SlowStart"/>.</summary>
+    /// <summary>The task is not killed: see <see cref="Compose.ComposeRules.SlowStart"/>.</summary>
     public static ProblemType TaskNeverHealthy { get; } =
         OfTasks("if the program only starts slowly, give its health check a longer start_period", "log healthCheck", Logs, 10);
 

@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Settings;
 using static Orchestrator.Shared.Model.Problems.ProblemTypes;
 
 namespace Orchestrator.Shared.Model.Problems;

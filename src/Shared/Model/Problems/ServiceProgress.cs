@@ -1,4 +1,5 @@
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Shared.Model.Problems;
 

@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Model.Validation;
 using Key = Orchestrator.Shared.Model.Settings.SettingKey<Orchestrator.Shared.Model.Routes.HttpRoute>;

@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Shared.Model.Routes;

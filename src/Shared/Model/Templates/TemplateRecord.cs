@@ -1,4 +1,4 @@
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Shared.Model.Templates;
 

@@ -1,8 +1,8 @@
 using System.Collections;
 using System.Text.Json;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Json.Contracts;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Shared.Model.Templates;
 

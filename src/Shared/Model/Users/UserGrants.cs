@@ -1,5 +1,7 @@
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Shared.Model.Users;
 

@@ -1,5 +1,7 @@
+using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Routes.Traefik;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Shared.Model.Validation;

@@ -1,5 +1,6 @@
+using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Routes.Traefik;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Shared.Model.Validation;
 

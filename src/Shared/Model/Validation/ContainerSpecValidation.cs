@@ -1,7 +1,9 @@
-using Orchestrator.Shared.Model.Csi;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Templates;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Shared.Model.Validation;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Shared.Model.Validation;
 

@@ -1,6 +1,5 @@
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Shared.Model.Validation;
 

@@ -1,5 +1,5 @@
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Shared.Model.Validation;
 

@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Shared.Model.Validation;
 

@@ -1,5 +1,7 @@
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Shared.Model.Validation;
 

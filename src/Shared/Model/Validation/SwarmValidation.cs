@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Shared.Model.Validation;
 

@@ -1,4 +1,5 @@
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Scheduling;
 
 namespace Orchestrator.Shared.Model.Volumes;
 

@@ -1,5 +1,5 @@
 using System.Collections.Frozen;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Templates;
 
 namespace Orchestrator.Shared.Model.Volumes;

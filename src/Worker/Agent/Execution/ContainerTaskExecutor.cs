@@ -7,7 +7,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Worker.Agent.ClusterVolumes;
+using Orchestrator.Worker.Agent.Volumes.Csi;
 using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Engine.Containers.Health;
 using Orchestrator.Worker.Engine.Containers.Payloads;

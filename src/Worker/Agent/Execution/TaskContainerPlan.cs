@@ -1,10 +1,11 @@
 using System.Globalization;
 using System.Text;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Engine.Containers;
 using Orchestrator.Worker.Engine.Containers.Plan;

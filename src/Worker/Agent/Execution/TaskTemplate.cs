@@ -1,4 +1,4 @@
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Templates;
 using Orchestrator.Shared.Protocol;
 

@@ -1,7 +1,7 @@
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Problems;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Agent.Execution;
 using Orchestrator.Worker.Agent.Readiness;

@@ -5,7 +5,6 @@ using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Worker.Engine.Containers;
 

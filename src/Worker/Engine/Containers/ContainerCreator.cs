@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Engine.Containers.Paths;
 using Orchestrator.Worker.Engine.Containers.Payloads;
 using Orchestrator.Worker.Engine.Containers.Plan;

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Images.Content;
 
 namespace Orchestrator.Worker.Images.Archives;

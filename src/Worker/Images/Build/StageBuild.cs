@@ -5,7 +5,6 @@ using Orchestrator.Linux;
 using Orchestrator.Runtime;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Streams;
 using Orchestrator.Worker.Images.Build.Caches;
 using Orchestrator.Worker.Images.Build.Dockerfile;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Images.Build.Caches;
 using Orchestrator.Worker.Images.Content;
 

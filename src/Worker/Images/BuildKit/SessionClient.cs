@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Google.Protobuf;
 using Orchestrator.Files;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Rpc;
 using Orchestrator.Worker.Images.Build;
 using Orchestrator.Worker.Images.Build.Caches;

@@ -1,5 +1,5 @@
+using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Images.Trust;
 

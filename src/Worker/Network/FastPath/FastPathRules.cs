@@ -1,8 +1,8 @@
 using System.Globalization;
-using Orchestrator.Linux.Netlink;
-using Orchestrator.Worker.Network.Plan;
 using System.Net;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Linux.Netlink;
+using Orchestrator.Shared.Model.Networking;
+using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Network.FastPath;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using Orchestrator.Linux;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Networking;
 
 namespace Orchestrator.Worker.Network.Overlay;
 

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Orchestrator.Linux;
 using Orchestrator.Linux.Netlink;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Worker.Network.Plan;
 
 namespace Orchestrator.Worker.Network.Overlay;

@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Networking;
 
 namespace Orchestrator.Worker.Network.Overlay;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Orchestrator.Linux;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Worker.Volumes.Backups;
 

@@ -1,5 +1,5 @@
 using Csi.V1;
-using Orchestrator.Shared.Model.Csi;
+using Orchestrator.Shared.Model.Volumes.Csi;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 using static Orchestrator.Worker.Volumes.Csi.CsiRequests;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Csi;
+using Orchestrator.Shared.Model.Volumes.Csi;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;
 

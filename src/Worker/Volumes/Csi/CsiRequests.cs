@@ -1,6 +1,6 @@
 using Csi.V1;
 using Google.Protobuf.Collections;
-using Orchestrator.Shared.Model.Csi;
+using Orchestrator.Shared.Model.Volumes.Csi;
 using Orchestrator.Shared.Protocol;
 using Mode = Csi.V1.VolumeCapability.Types.AccessMode.Types.Mode;
 

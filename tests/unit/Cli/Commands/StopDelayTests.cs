@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Routes;
+using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands;
 

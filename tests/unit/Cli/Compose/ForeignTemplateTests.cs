@@ -1,5 +1,5 @@
 using Orchestrator.Cli.Compose.Conversion;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Templates;
 
 namespace Orchestrator.Tests.Unit.Cli.Compose;
 

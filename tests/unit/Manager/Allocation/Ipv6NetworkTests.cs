@@ -1,10 +1,11 @@
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Unit.Manager.Api;
 using Orchestrator.Tests.Unit.Manager.Dispatch;

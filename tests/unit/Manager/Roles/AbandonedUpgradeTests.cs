@@ -1,7 +1,7 @@
 using Orchestrator.Manager.Roles;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Tests.Unit.Manager.Roles;
 

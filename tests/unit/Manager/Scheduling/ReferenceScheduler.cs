@@ -1,10 +1,16 @@
 using Orchestrator.Manager.Scheduling;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Networking;
+using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.Scheduling;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Scheduling;
+using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Tests.Unit.Manager.Scheduling;
 

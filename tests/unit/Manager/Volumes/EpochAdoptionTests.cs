@@ -1,5 +1,5 @@
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
 

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.Volumes.Api;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.Volumes;

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Time.Testing;
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.Volumes.Dispatch;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Tests.Unit.Manager.Api;

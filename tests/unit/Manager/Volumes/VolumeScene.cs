@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Tests.Unit.Manager.Scheduling;

@@ -1,5 +1,6 @@
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Manager.WhatIf;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;

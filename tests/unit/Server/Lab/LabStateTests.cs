@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using Orchestrator.Cli.Commands;
 using Orchestrator.Lab;
 using Orchestrator.Server.Lab;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Tests.Unit.Server.Lab;
 

@@ -2,10 +2,10 @@ using System.Text.Json;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Json;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Json.Contracts;
+using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Tests.Unit.Shared.Http;
 

@@ -3,7 +3,7 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Tests.Unit.Shared.Model;

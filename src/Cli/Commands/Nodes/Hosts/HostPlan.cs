@@ -1,6 +1,6 @@
 using System.Globalization;
 using Orchestrator.Cli.Commands.Releases;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Cli.Commands.Nodes.Hosts;
 

@@ -5,9 +5,9 @@ using Orchestrator.Cli.Commands.Releases;
 using Orchestrator.Cli.Commands.Systems;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
 

@@ -3,7 +3,7 @@ using Orchestrator.Cli.Commands.Nodes.Hosts;
 using Orchestrator.Cli.Commands.Releases;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
 

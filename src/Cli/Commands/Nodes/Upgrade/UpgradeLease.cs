@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using Orchestrator.Cli.Client;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
 

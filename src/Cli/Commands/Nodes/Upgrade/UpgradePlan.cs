@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using Orchestrator.Cli.Commands.Releases;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
 

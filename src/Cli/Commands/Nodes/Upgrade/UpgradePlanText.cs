@@ -1,6 +1,6 @@
 using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
 

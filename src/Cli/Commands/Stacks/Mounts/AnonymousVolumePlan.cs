@@ -1,7 +1,7 @@
 using Orchestrator.Cli.Compose;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Cli.Commands.Stacks.Mounts;
 

@@ -5,7 +5,7 @@ using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Paths;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Stacks.Mounts;

@@ -1,6 +1,6 @@
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Networking;
 
 namespace Orchestrator.Cli.Compose.Parsing.Services;
 

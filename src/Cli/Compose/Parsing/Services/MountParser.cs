@@ -1,8 +1,8 @@
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Cli.Compose.Parsing.Services;
 

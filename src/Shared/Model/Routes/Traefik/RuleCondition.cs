@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Shared.Model.Routes.Traefik;
 

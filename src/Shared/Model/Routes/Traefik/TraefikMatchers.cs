@@ -1,5 +1,4 @@
 using System.Buffers;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Shared.Model.Routes.Traefik;

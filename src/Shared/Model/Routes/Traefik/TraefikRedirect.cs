@@ -1,5 +1,3 @@
-using Orchestrator.Shared.Model.Rules;
-
 namespace Orchestrator.Shared.Model.Routes.Traefik;
 
 /// <summary>A middleware that redirects all paths of a host: to the same path on another host or by HTTPS, or to one URL.</summary>

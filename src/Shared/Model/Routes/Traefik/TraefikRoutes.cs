@@ -1,4 +1,3 @@
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Shared.Model.Routes.Traefik;

@@ -1,5 +1,3 @@
-using Orchestrator.Shared.Model.Rules;
-
 namespace Orchestrator.Shared.Model.Routes.Traefik;
 
 /// <summary>The TLS options of one router and of its entry points.</summary>

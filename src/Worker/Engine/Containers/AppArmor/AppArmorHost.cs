@@ -3,7 +3,6 @@ using Orchestrator.Runtime;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Engine.Containers.Plan;
 
 namespace Orchestrator.Worker.Engine.Containers.AppArmor;

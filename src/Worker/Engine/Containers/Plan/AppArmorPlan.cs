@@ -1,6 +1,5 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Worker.Engine.Containers.Plan;
 

@@ -7,7 +7,7 @@ using Orchestrator.Runtime.Network;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Worker.Network;
 using Orchestrator.Worker.Network.Plan;

@@ -6,7 +6,6 @@ using Orchestrator.Runtime.Seccomp;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Worker.Engine.Containers.Plan;
 

@@ -1,7 +1,6 @@
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Worker.Engine.Containers.Plan;
 

@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Worker.Engine.Containers.Plan;

@@ -3,7 +3,6 @@ using Orchestrator.Runtime;
 using Orchestrator.Runtime.Spec;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Worker.Engine.Containers.Plan;

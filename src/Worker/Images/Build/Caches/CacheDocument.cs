@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Images.Content;
 using Orchestrator.Worker.Images.Registry;
 

@@ -1,7 +1,7 @@
 using System.Text;
-using Orchestrator.Shared.Model.Csi;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Volumes;
 

@@ -2,8 +2,9 @@ using System.Text;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Tests.Unit.Cli.Compose.Parsing;
 

@@ -1,7 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Orchestrator.Cli.Compose.Values;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Tests.Unit.Cli.Compose.Values;
 

@@ -1,6 +1,6 @@
 using Orchestrator.Manager.State.Backups;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Rules;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Unit.Manager.Users;
 using Orchestrator.Tests.Unit.Manager.Volumes;

@@ -1,7 +1,7 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Tests.Unit.Shared.Model.Routes;

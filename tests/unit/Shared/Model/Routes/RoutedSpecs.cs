@@ -1,6 +1,5 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Rules;
 
 namespace Orchestrator.Tests.Unit.Shared.Model.Routes;
 

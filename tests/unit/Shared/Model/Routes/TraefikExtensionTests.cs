@@ -1,7 +1,6 @@
 using Orchestrator.Cli.Commands.Swarms;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Rules;
 using static Orchestrator.Tests.Unit.Shared.Model.Routes.TraefikLabelTests;
 
 namespace Orchestrator.Tests.Unit.Shared.Model.Routes;

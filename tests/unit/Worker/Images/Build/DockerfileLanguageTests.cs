@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Orchestrator.Files;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Images.Build;
 using Orchestrator.Worker.Images.Build.Dockerfile;
 using Orchestrator.Worker.Images.Build.Mounts;

@@ -33,7 +33,7 @@ public sealed class FileImageTests
     }
 
     [Theory]
-    [InlineData("files/link/passwd", "lacks the directory of 'link/passwd'")]
+    [InlineData("files/link/passwd", "below files/link, which is a link")]
     [InlineData("files/../etc/passwd", "leaves its root")]
     [InlineData("etc/passwd", "is not below files")]
     [InlineData("files/.wh.a", "reserve the names")]

@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Csi;
+using Orchestrator.Shared.Model.Volumes.Csi;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Unit.Worker.Agent;
-using Orchestrator.Worker.Agent.ClusterVolumes;
+using Orchestrator.Worker.Agent.Volumes.Csi;
 using static Orchestrator.Tests.Unit.Worker.Engine.Containers.FakeHost;
 using static Orchestrator.Tests.Unit.Worker.Volumes.Csi.CsiHost;
 

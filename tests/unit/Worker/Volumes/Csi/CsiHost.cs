@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orchestrator.Shared.Hosting;
-using Orchestrator.Shared.Model.Csi;
+using Orchestrator.Shared.Model.Volumes.Csi;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Worker.Volumes.Csi;
 

@@ -1,4 +1,4 @@
-using Orchestrator.Shared.Model.Rules;
+using Orchestrator.Shared.Model.Compatibility;
 
 namespace Orchestrator.Tests.Unit.Cli.Commands.Nodes.Upgrade;
 

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Orchestrator.Shared.Model.Engine;
-using Orchestrator.Shared.Model.Rules;
 using Orchestrator.Worker.Engine.Containers.Plan;
 using Orchestrator.Worker.Images;
 

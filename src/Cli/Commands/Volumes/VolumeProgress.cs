@@ -1,0 +1,28 @@
+using Orchestrator.Cli.Commands.Progress;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Cli.Commands.Volumes;
+
+/// <summary>Adds the state of its owned volumes to the progress of a service.</summary>
+internal static class VolumeProgress
+{
+    internal static ProgressLine Annotate(ProgressLine line, ServiceId service, IReadOnlyList<VolumeOverview> volumes)
+    {
+        foreach (var overview in volumes.Where(overview => overview.Volume.Users.Any(user => user.ServiceId == service)))
+        {
+            var name = overview.Volume.Name;
+            if (line.State == VerdictState.Progressing && VolumeText.Progress(overview) is { } step)
+                return line with { Text = $"{line.Text}; volume {name}: {step}" };
+            if (line.State == VerdictState.Running && HasLostItsData(overview))
+                return line with { Text = $"{line.Text}, but volume {name} began EMPTY", HasCaveat = true };
+        }
+
+        return line;
+    }
+
+    /// <summary>The first epoch of every new volume begins empty.</summary>
+    private static bool HasLostItsData(VolumeOverview overview) =>
+        overview is { Volume: { Epoch: > 1, IsActive: true, Status.BeganEmpty: true }, Problems.Count: > 0 };
+}

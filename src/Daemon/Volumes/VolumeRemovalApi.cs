@@ -1,0 +1,83 @@
+using Microsoft.AspNetCore.Http;
+using Orchestrator.Daemon.ApiForwarding;
+using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Volumes.Api;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Worker.Volumes;
+
+namespace Orchestrator.Daemon.Volumes;
+
+/// <summary>
+/// Removes the volumes of other nodes. As for containers, a name means this host's own first. The node has a route and not a query
+/// parameter, which an older daemon would ignore while it removes its own volume.
+/// </summary>
+internal sealed class VolumeRemovalApi(
+    ISwarmNode node, Func<RemoteEngineClient?> engines, VolumeStore own, IClusterVolumes clusterVolumes, TimeProvider time)
+{
+    private readonly VolumeRemovalAccess cluster = new(node, time);
+    private readonly StorageApi storage = new(node, engines, time);
+
+    internal void Map(ApiRouter router)
+    {
+        router.Around("DELETE", "/volumes/{name}", local => request => RemoveByNameAsync(request, local));
+        router.Map("DELETE", "/orch/nodes/{id}/volumes/{name}", Permission.Admin,
+            request => RemoveOnAsync(cluster.FindNode(request.Argument("id")), request));
+    }
+
+    private async Task RemoveByNameAsync(ApiRequest request, ApiHandler local)
+    {
+        var name = request.Argument("name");
+        if (node.Manager is not { Cluster.Current: var state } || await own.HasAsync(name, request.Stop)
+            || await clusterVolumes.FindAsync(name, request.Stop) is not null)
+        {
+            await local(request);
+        }
+        else if (state.Volumes.TryGetValue(name, out var record) && !state.Nodes.ContainsKey(record.Primary))
+        {
+            await cluster.ForgetAsync(name, request);
+            await request.ReplyAsync(StatusCodes.Status204NoContent);
+        }
+        else
+        {
+            var nodes = state.Nodes.Count > 1 ? await storage.ListVolumesAsync(name, request.Stop) : [];
+            await (VolumeRemovalPlan.Plan(state, name, nodes) switch
+            {
+                { Node: { } holder } => RemoveOnAsync(cluster.FindNode(holder.Value), request),
+                { IsConflict: true, Reason: var reason } => throw new ApiException(409, $"remove {name}: {reason}"),
+                { Reason: { } hint } when !request.Flag("force") => throw new ApiException(404, $"get {name}: no such volume here; {hint}"),
+                _ => local(request),
+            });
+        }
+    }
+
+    private async Task RemoveOnAsync(Node holder, ApiRequest request)
+    {
+        var (name, host) = (request.Argument("name"), holder.Description?.Hostname ?? holder.Id.Value);
+        if (node.Manager is not { } manager || engines() is not { } proxy)
+            throw new ApiException(503, node.NoManagerReason);
+        if (!ClusterCapabilities.VolumeInventory.IsSupportedBy(holder))
+        {
+            throw new ApiException(
+                409, $"remove {name}: node {host} runs orch {ClusterCapability.GetRelease(holder)}: upgrade it, or run this there");
+        }
+
+        request.BeginChange();
+        try
+        {
+            var path = $"/volumes/{Uri.EscapeDataString(name)}{(request.Flag("force") ? "?force=1" : "")}";
+            var response = await proxy.AskAsync(manager.Cluster.Current, holder.Id, HttpMethod.Delete, path, null, request.Stop);
+            if (response.Status != StatusCodes.Status204NoContent)
+                throw new ApiException(response.Status, $"on node {host}: {ModelJson.Read<ErrorReply>(response.Body).Message}");
+        }
+        catch (NodeUnreachableException silent)
+        {
+            throw new ApiException(
+                503, $"remove {name}: {silent.Message}. If it is gone for good, run \"orch node rm --force {host}\" first", inner: silent);
+        }
+
+        await request.ReplyAsync(StatusCodes.Status204NoContent);
+    }
+}

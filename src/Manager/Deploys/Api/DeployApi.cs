@@ -1,0 +1,65 @@
+using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.History;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
+
+namespace Orchestrator.Manager.Deploys.Api;
+
+/// <summary>
+/// <c>GET /orch/stacks/{name}/deploys</c>: the stack's last deploys, newest first. A stack without a deploy has an empty list.
+/// </summary>
+internal sealed class DeployApi(ClusterAccess access)
+{
+    internal void Map(ClusterRoutes router) => router.Map("GET", "/orch/stacks/{name}/deploys", Permission.ReadStack, request =>
+        request.ReplyAsync(List(access.State, StackApi.Name(request), request.IsRedacted)));
+
+    internal static IReadOnlyList<DeployStatus> List(ClusterState state, string stack, bool isRedacted)
+    {
+        if (state.Deploys.GetValueOrDefault(stack) is not { } deploy)
+            return [];
+        if (deploy.Status.Step.State == DeployState.Updating && deploy.MayRecover(state))
+            deploy = deploy.WithStep(deploy.Status.Step with { Services = WithVersions(state, deploy) });
+        return [.. deploy.Earlier.Prepend(deploy.Status).Select(status => isRedacted ? Redact(status) : status)];
+    }
+
+    private static List<DeployedService> WithVersions(ClusterState state, StoredDeploy deploy)
+    {
+        var deployed = StackHistory.Read(state, deploy.Name).ItemsAt(deploy.NewestVersion);
+        var previous = deploy.Before.ToDictionary(item => item.Key, StringComparer.Ordinal);
+        return [.. deploy.Status.Step.Services.Select(member => member with { Running = Count(member) })];
+
+        RunningVersions? Count(DeployedService member)
+        {
+            var key = StackItem.KeyOf(StackItem.ServiceKind, member.Name);
+            if (state.Services.GetValueOrDefault(member.Id) is not { } service
+                || deployed.GetValueOrDefault(key)?.Service?.Spec is not { } spec)
+                return null;
+            var old = previous.GetValueOrDefault(key)?.Service?.Spec;
+            var hasNewSpec = SpecEquivalence.HasSameTasks(spec, service.Spec);
+            var versions = new RunningVersions(0, 0, 0, hasNewSpec) { IsJob = service.Spec.Mode.IsJob };
+            foreach (var counts in state.Tasks.IndexFor(member.Id).Templates.Where(counts => counts.Tasks.Serving > 0))
+            {
+                var (running, tasks) = (spec with { TaskTemplate = counts.Template }, counts.Tasks.Serving);
+                versions = SpecEquivalence.HasSameTasks(spec, running) ? versions with { New = versions.New + tasks }
+                    : old is not null && SpecEquivalence.HasSameTasks(old, running) ? versions with { Previous = versions.Previous + tasks }
+                    : versions with { Other = versions.Other + tasks };
+            }
+
+            return versions;
+        }
+    }
+
+    private static DeployStatus Redact(DeployStatus status) => status with
+    {
+        Steps =
+        [
+            .. status.Steps.Select(step => step.Failure is { IsConfidential: true } failure
+                ? step with { Failure = failure with { Message = Confidential.Hidden } }
+                : step),
+        ],
+    };
+}

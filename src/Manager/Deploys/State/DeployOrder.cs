@@ -1,0 +1,79 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.Deploys.State;
+
+/// <summary>
+/// Decides which steps come before a deploy updates the stack's services: its migrations, and the services that they need.
+/// </summary>
+/// <param name="after">The state if the whole deploy were applied at once.</param>
+internal sealed class DeployOrder(ClusterState before, ClusterState after, DeployStack command)
+{
+    private readonly HashSet<string> inFile = command.Spec.Services.Select(spec => spec.Name).ToHashSet(StringComparer.Ordinal);
+
+    internal List<DeployStep> EarlySteps()
+    {
+        var due = command.Spec.Services.Select(spec => after.ServiceIndex.Named(spec.Name)!)
+            .Where(service => Migrations.Includes(after, service) && (!Migrations.HasCompleted(after, service) || IsNoLongerHeld(service)))
+            .ToList();
+
+        // A new stack has no old version to protect, and its dependencies alone give the order.
+        if (!due.Exists(RunsBeforeDeploy) && !(command.HoldsDependents && before.ServiceIndex.InStack(command.Name).Any()))
+            return [];
+        var needs = due.ToDictionary(migration => migration.Spec.Name, Needs, StringComparer.Ordinal);
+        var (steps, taken) = (new List<DeployStep>(), new HashSet<string>(needs.Keys, StringComparer.Ordinal));
+        while (due.Count > 0)
+        {
+            var waiting = due.Select(migration => migration.Spec.Name).ToHashSet(StringComparer.Ordinal);
+            var first = due.Where(RunsBeforeDeploy).SelectMany(job => needs[job.Spec.Name].Append(job.Spec.Name))
+                .ToHashSet(StringComparer.Ordinal);
+
+            // Apply has refused cycles, so at least one migration needs no other.
+            var next = due.FindAll(m => !needs[m.Spec.Name].Overlaps(waiting) && (first.Count == 0 || first.Contains(m.Spec.Name)));
+            var prepared = next.SelectMany(m => needs[m.Spec.Name]).Order(StringComparer.Ordinal)
+                .Select(name => after.ServiceIndex.Named(name)!)
+                .Where(service => (IsMissing(service) || (first.Count == 0 && IsChanged(service))) && taken.Add(service.Spec.Name))
+                .ToList();
+            if (prepared.Count > 0)
+                steps.Add(Step(DeployState.Preparing, prepared));
+            steps.Add(Step(DeployState.Migrating, next));
+            due.RemoveAll(next.Contains);
+        }
+
+        return steps;
+    }
+
+    private static bool RunsBeforeDeploy(Service service) => service.Spec.Orch is { RunsBeforeDeploy: true };
+
+    private static DeployStep Step(DeployState state, List<Service> services) =>
+        new(state, services.ConvertAll(service => new DeployedService(service.Spec.Name, service.Id)));
+
+    /// <summary>The services of the file on which this service depends, directly or through others.</summary>
+    private HashSet<string> Needs(Service service)
+    {
+        var (found, open) = (new HashSet<string>(StringComparer.Ordinal), new Stack<Service>([service]));
+        while (open.TryPop(out var dependent))
+        {
+            foreach (var need in dependent.Spec.Orch?.DependsOn ?? [])
+            {
+                if (inFile.Contains(need.Service) && found.Add(need.Service))
+                    open.Push(after.ServiceIndex.Named(need.Service)!);
+            }
+        }
+
+        return found;
+    }
+
+    /// <summary>A spec that was rolled back runs again, although the task of its first run may still be there.</summary>
+    private bool IsNoLongerHeld(Service service) =>
+        service.Migration?.Hold is null && before.Services.GetValueOrDefault(service.Id)?.Migration?.Hold is not null;
+
+    private bool IsChanged(Service service) => before.Services.GetValueOrDefault(service.Id)?.SpecVersion != service.SpecVersion;
+
+    /// <summary>A service that is down has no old version to protect, and the deploy may be its repair.</summary>
+    private bool IsMissing(Service service) => before.Services.GetValueOrDefault(service.Id) is not { } old
+        || (!old.Spec.Mode.IsJob && old.AutoscaleStatus is not { Replicas: 0 } && !Migrations.Includes(before, old)
+            && before.Tasks.IndexFor(old.Id).Counts.Serving == 0);
+}

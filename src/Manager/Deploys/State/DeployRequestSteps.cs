@@ -1,0 +1,106 @@
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
+
+namespace Orchestrator.Manager.Deploys.State;
+
+/// <summary>Accepts a client's deploy or rollback of a stack, stores it, and begins its first step.</summary>
+internal static class DeployRequestSteps
+{
+    /// <summary>A dry run applies all steps at once, so previews and the checks of rights judge the deploy's whole effect.</summary>
+    internal static StackReply? Begin(Draft draft, DeployStack command)
+    {
+        if (command.IsDryRun || !draft.Has(ClusterCapabilities.Deploys))
+            return StackSteps.Deploy(draft, command);
+        var before = draft.Finish();
+        var last = before.Deploys.GetValueOrDefault(command.Name);
+        DeployLock.Refuse(draft, last, command);
+        if (draft.Refused is not null || PlanEarlySteps(draft, command, out var reply) is not { } steps)
+            return null;
+        var history = StackHistory.Read(before, command.Name);
+        var unproven = last is { Before.Count: > 0, Changed.Count: > 0 } && last.IsUnproven(before) ? last : null;
+        var deploy = Create(draft, last, command, [.. steps, new(DeployState.Updating, [])]) with
+        {
+            OnFailure = OnFailure(last, command), Monitor = command.Monitor, Pending = command with { Verdict = null, RequestId = null },
+            Before = unproven?.Before ?? (history.Revisions.Count == 0 ? [] : StackHistory.ReadItems(before, command.Name)),
+            Changed = unproven?.Changed ?? [], NewestVersion = history.NewestNumber,
+        };
+        var previous = unproven?.Status.PreviousVersion ?? history.NewestNumber;
+        deploy = deploy with { Status = deploy.Status with { PreviousVersion = previous > 0 ? previous : null } };
+
+        // Without a stored history, the services of the early steps would later count as the stack's first version.
+        if (steps.Count > 0)
+            draft.Put(StoredKinds.StackHistories, history);
+        draft.Put(StoredKinds.Deploys, DeploySteps.BeginStep(draft, deploy, out var applied));
+        return (reply ?? applied) is { } changes ? changes with { DeployId = deploy.Status.Id } : null;
+    }
+
+    internal static StackReply? BeginRollback(Draft draft, RestoreStack command)
+    {
+        if (!draft.Has(ClusterCapabilities.Deploys))
+            return RestoreSteps.Restore(draft, command);
+        var last = draft.State.Deploys.GetValueOrDefault(command.Name);
+        DeployLock.RefuseRollback(draft, last);
+        if (last is { Pending: not null })
+            EarlyDeploySteps.Abandon(draft, last);
+        if (RestoreSteps.Restore(draft, command) is not { } reply)
+            return null;
+        var step = DeploySteps.RollbackStep(draft, last?.Changed ?? [], reply.Changes);
+        var deploy = Create(draft, last, command, [step]);
+        draft.Put(StoredKinds.Deploys, deploy with
+        {
+            OnFailure = last?.OnFailure ?? default, Status = deploy.Status with { State = DeployState.RollingBack, IsRollback = true },
+        });
+        return reply with { DeployId = deploy.Status.Id };
+    }
+
+    /// <summary>Only a client that knows the setting removes it.</summary>
+    internal static DeployFailureAction OnFailure(StoredDeploy? last, DeployStack command) =>
+        command.Spec.OnFailure ?? (command.HoldsDependents ? null : last?.OnFailure) ?? DeployFailureAction.Pause;
+
+    /// <summary>Tries the whole deploy on a copy of the state, so that a problem of any step refuses the request at once.</summary>
+    /// <param name="reply">The changes of all steps; null if no step comes before the update.</param>
+    /// <returns>Null if the deploy is refused.</returns>
+    private static List<DeployStep>? PlanEarlySteps(Draft draft, DeployStack command, out StackReply? reply)
+    {
+        reply = null;
+        if (!command.Spec.Services.Any(spec => spec.Orch is { } own
+            && (own.RunsBeforeDeploy || own.DependsOn.Any(need => need.Condition == DependencyCondition.Completed))))
+            return [];
+        var before = draft.Finish();
+        var copy = new Draft(before, draft.Version.Index, command);
+        var all = StackSteps.Deploy(copy, command);
+        RouteSteps.RefuseConflicts(copy, before, command);
+        foreach (var problem in copy.Problems)
+            draft.Refuse(copy.Refused!.Value, problem.Message, problem.Where, problem.Member);
+        if (copy.Refused is not null)
+            return null;
+        MigrationSteps.Record(copy, before, command);
+        var steps = new DeployOrder(before, copy.Finish(), command).EarlySteps();
+        reply = steps.Count > 0 ? all : null;
+        return steps;
+    }
+
+    /// <summary>A new deploy, which ends the last one if that has not ended.</summary>
+    private static StoredDeploy Create(Draft draft, StoredDeploy? last, Command command, List<DeployStep> steps)
+    {
+        var (name, noun) = command is RestoreStack restore ? (restore.Name, "rollback") : (((DeployStack)command).Name, "deploy");
+        if (last is { Status.HasEnded: false })
+        {
+            var failure = new DeployFailure($"a later {noun}{(command.By is { } by ? $" by {by}" : "")} has taken over");
+            last = DeploySteps.End(draft, last.WithStep(last.Status.Step with { Failure = failure }), DeployState.Failed);
+        }
+
+        return new(name, new() { Id = draft.Version.Index, By = command.By, StartedAt = draft.At, Steps = steps })
+        {
+            RequestedAt = draft.At - ((command as DeployStack)?.Waited ?? TimeSpan.Zero),
+            Earlier = last is null ? [] : [Brief(last.Status), .. last.Earlier.Take(StoredDeploy.MaxEarlier - 1)],
+        };
+
+        static DeployStatus Brief(DeployStatus status) =>
+            status with { Steps = [.. status.Steps.Select(step => step.IsEarly ? step : step with { Services = [] })] };
+    }
+}

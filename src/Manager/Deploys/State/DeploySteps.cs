@@ -1,0 +1,120 @@
+using System.Diagnostics;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.Deploys.State;
+
+/// <summary>
+/// Moves a stack's deploy or rollback from step to step. The entry that begins a step also stores the specs of that step,
+/// so the deploy's state and the services never disagree.
+/// </summary>
+internal static class DeploySteps
+{
+    internal static void Advance(Draft draft, AdvanceDeploy command)
+    {
+        if (draft.State.Deploys.GetValueOrDefault(command.Name) is not { Status: var status } deploy
+            || (status.Id, status.StepIndex) != (command.Id, command.Step)
+            || (status.HasEnded && !(command.Action == DeployAction.Continue && deploy.MayRecover(draft.State))))
+            return;
+        draft.Put(StoredKinds.Deploys, command.Action switch
+        {
+            DeployAction.Continue when deploy.Pending is not null => BeginStep(draft, deploy, out _),
+            DeployAction.Continue => End(
+                draft, deploy.WithStep(status.Step with { Failure = null }) with { Before = [], Changed = [] },
+                status.Step.State == DeployState.RollingBack ? DeployState.RolledBack : DeployState.Done),
+            DeployAction.Fail => End(draft, Fail(draft, deploy, command.Failure), DeployState.Failed),
+            DeployAction.RollBack => RollBack(draft, Fail(draft, deploy, command.Failure), command),
+            DeployAction.AwaitOperator or DeployAction.Resume =>
+                deploy with { Status = status with { AwaitsOperator = command.Action == DeployAction.AwaitOperator } },
+            _ => throw new UnreachableException(),
+        });
+    }
+
+    /// <summary>
+    /// Called after the histories: gives a deploy the number of its version, and forgets the deploys of a stack that is gone.
+    /// </summary>
+    internal static void FollowHistory(Draft draft, ClusterState before, Command command)
+    {
+        foreach (var change in draft.State.StackHistories.ChangesSince(before.StackHistories).Where(change => change.After is null))
+            draft.Remove(StoredKinds.Deploys, change.Key);
+        foreach (var (name, old, deploy) in draft.State.Deploys.ChangesSince(before.Deploys))
+        {
+            if (deploy is not { Status: { HasEnded: false, Step.IsEarly: false } status }
+                || (old?.Status.Id == status.Id && old.Status.StepIndex == status.StepIndex))
+                continue;
+            var newest = draft.State.StackHistories.GetValueOrDefault(name)?.NewestNumber ?? 0;
+            var isAutomaticRollback = command is AdvanceDeploy { Action: DeployAction.RollBack };
+            draft.Put(StoredKinds.Deploys,
+                deploy with { NewestVersion = newest, Status = isAutomaticRollback ? status : status with { Version = newest } });
+        }
+    }
+
+    /// <summary>Adds the services that were created or updated, and drops the services that no longer exist.</summary>
+    internal static List<DeployedService> Merge(Draft draft, IEnumerable<DeployedService> known, IEnumerable<StackChange> changes) =>
+    [
+        .. known.Concat(changes.Where(c => c is { Kind: StackItem.ServiceKind, Action: StackAction.Created or StackAction.Updated })
+                .Select(c => new DeployedService(c.Name, new(c.Id))))
+            .Where(service => draft.Services.GetValueOrDefault(service.Id) is { PendingDelete: false })
+            .DistinctBy(service => service.Name, StringComparer.Ordinal).OrderBy(service => service.Name, StringComparer.Ordinal),
+    ];
+
+    internal static StoredDeploy BeginStep(Draft draft, StoredDeploy deploy, out StackReply? reply)
+    {
+        var index = deploy.Status.StepIndex + 1;
+        var step = deploy.Status.Steps[index] with { StartedAt = draft.At };
+        reply = step.IsEarly ? null : StackSteps.Deploy(draft, deploy.Pending!);
+        if (step.IsEarly)
+        {
+            deploy = EarlyDeploySteps.Apply(draft, deploy, step);
+        }
+        else
+        {
+            var own = (reply?.Changes ?? []).Where(c => c.Kind == StackItem.ServiceKind
+                && draft.Services.GetValueOrDefault(new(c.Id)) is { } service && StackSteps.InStack(service.Spec.Labels, deploy.Name));
+            step = step with { Services = Merge(draft, deploy.Changed, own) };
+            deploy = deploy with { Pending = null, FormerMigrations = [], Changed = step.Services };
+        }
+
+        return deploy with
+        {
+            Status = deploy.Status with
+            {
+                State = step.State, AwaitsOperator = false, Steps = [.. deploy.Status.Steps.Select((old, i) => i == index ? step : old)],
+            },
+        };
+    }
+
+    private static StoredDeploy Fail(Draft draft, StoredDeploy deploy, DeployFailure? failure)
+    {
+        EarlyDeploySteps.Abandon(draft, deploy);
+        return deploy.WithStep(deploy.Status.Step with { Failure = failure }) with { Pending = null, FormerMigrations = [] };
+    }
+
+    private static StoredDeploy RollBack(Draft draft, StoredDeploy deploy, AdvanceDeploy command)
+    {
+        var update = new UpdateStatus { State = UpdateState.RollbackStarted, Message = "rolled back with its stack" };
+        var changes = RestoreSteps.Restore(draft, new StackTarget(deploy.Name, deploy.Before, command.ServiceIds, update));
+        var step = RollbackStep(draft, deploy.Changed, changes);
+        return deploy with
+        {
+            Status = deploy.Status with
+            {
+                State = step.State, AwaitsOperator = false, Steps = [.. deploy.Status.Steps.Take(command.Step + 1), step],
+            },
+        };
+    }
+
+    /// <summary>Services that have rolled themselves back are awaited too. Migrations are not, because they do not run.</summary>
+    internal static DeployStep RollbackStep(Draft draft, IEnumerable<DeployedService> changed, IEnumerable<StackChange> restored)
+    {
+        var services = Merge(draft, changed, restored).FindAll(service => !Migrations.Includes(draft.State, draft.Services[service.Id]));
+        return new(DeployState.RollingBack, services) { StartedAt = draft.At };
+    }
+
+    internal static StoredDeploy End(Draft draft, StoredDeploy deploy, DeployState state) =>
+        deploy with { Status = deploy.Status with { State = state, EndedAt = draft.At, AwaitsOperator = false } };
+}

@@ -1,0 +1,113 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
+
+namespace Orchestrator.Manager.Deploys.State;
+
+/// <summary>
+/// Records at the end of an entry which run of a migration belongs to which version of its dependents. The records follow from the
+/// difference between two states, so they hold for every command that changes a spec.
+/// </summary>
+internal static class MigrationSteps
+{
+    internal static void Record(Draft draft, ClusterState before, Command command)
+    {
+        if (!draft.Has(ClusterCapabilities.Deploys) || ReferenceEquals(draft.Services, before.Services))
+            return;
+        foreach (var (_, old, service) in draft.Services.ChangesSince(before.Services))
+        {
+            if (service is not { PendingDelete: false }
+                || (old?.SpecVersion == service.SpecVersion && old.JobStatus?.JobIteration == service.JobStatus?.JobIteration
+                    && command is not RunJob))
+                continue;
+            var hasOtherTasks = old is null || !SpecEquivalence.HasSameTasks(old.Spec, service.Spec);
+            var isRollback = hasOtherTasks && IsRollback(command);
+
+            // A version that comes back by a rollback counts as older than every run, so its tasks wait for none.
+            var next = service with
+            {
+                TemplateVersion = !AwaitsMigration(service) ? null : isRollback ? 0 : hasOtherTasks ? null : Migrations.VersionOf(old!),
+            };
+            if (!Migrations.Includes(draft.State, service))
+            {
+                next = next with { Migration = null };
+            }
+            else if (isRollback || HasOnlyOtherSecrets(draft, before, old, service))
+            {
+                var isAlone = isRollback && command is UpdateService or RestoreService;
+                if (isAlone)
+                    RefuseReleasing(draft, before, old!);
+                var hold = isAlone && WasUndone(before, old!, service.Spec) ? MigrationHold.Failed : MigrationHold.Completed;
+                next = Hold(WithNewRun(draft, before, old, next), hold);
+            }
+            else if (RunsAgain(old, service, hasOtherTasks, command))
+            {
+                next = WithNewRun(draft, before, old, next);
+            }
+
+            if (next != service)
+                draft.Put(StoredKinds.Services, next);
+        }
+    }
+
+    /// <summary>A job that is held waits for a request, as a job does between the times of its schedule.</summary>
+    internal static Service Hold(Service migration, MigrationHold hold) => migration with
+    {
+        Migration = (migration.Migration ?? new()) with { Hold = hold },
+        ScheduleStatus = migration.Spec.Mode.IsJob ? new() : null,
+        UpdateStatus = null,
+    };
+
+    /// <summary>The only spec that a turn of the control plane gives to a service is the service's previous spec.</summary>
+    private static bool IsRollback(Command command) =>
+        command is RestoreStack or RestoreService or UpdateService { Rollback: true } or Turn or RollBackService
+            or AdvanceDeploy { Action: not DeployAction.Continue };
+
+    private static bool RunsAgain(Service? old, Service service, bool hasOtherTasks, Command command) => old is not null
+        && (command is RunJob
+            || (service.Spec.Mode.IsJob ? old.JobStatus?.JobIteration != service.JobStatus?.JobIteration : hasOtherTasks));
+
+    /// <summary>An update would repeat a completed service for a new version of a secret or config. A job knows that rule itself.</summary>
+    private static bool HasOnlyOtherSecrets(Draft draft, ClusterState before, Service? old, Service service) =>
+        old is { Spec.Mode.IsJob: false } && !SpecEquivalence.HasSameTasks(old.Spec, service.Spec)
+        && SpecEquivalence.HasSameWork(draft, old.Spec, service.Spec) && Migrations.HasCompleted(before, old);
+
+    /// <summary>
+    /// If the migration's last run had succeeded, that run stays valid for the versions that exist so far.
+    /// </summary>
+    private static Service WithNewRun(Draft draft, ClusterState before, Service? old, Service next) => next with
+    {
+        Migration = new()
+        {
+            SucceededUpTo = old is not null && Migrations.HasCompleted(before, old) ? draft.Version.Index - 1
+                : old?.Migration?.SucceededUpTo ?? 0,
+        },
+    };
+
+    /// <summary>
+    /// After a failed deploy, the migration's previous spec is the one that has failed. That spec must not count as completed.
+    /// </summary>
+    private static bool WasUndone(ClusterState before, Service migration, ServiceSpec restored) =>
+        ServiceHistory.Read(before, migration).Revisions.Reverse()
+            .TakeWhile(revision => !SpecEquivalence.HasSameTasks(revision.Spec, restored))
+            .LastOrDefault()?.Stamp is { Cause: RevisionCause.Rollback, By: null };
+
+    private static bool AwaitsMigration(Service service) =>
+        service.Spec.Orch?.DependsOn.Any(need => need.Condition == DependencyCondition.Completed) == true;
+
+    /// <summary>The migration's earlier spec counts as completed, which would start a version whose own run has not succeeded.</summary>
+    private static void RefuseReleasing(Draft draft, ClusterState before, Service migration)
+    {
+        if (Migrations.HasCompleted(before, migration)
+            || Migrations.Awaiting(before, migration).FirstOrDefault(s => Migrations.IsOfVersion(migration, Migrations.VersionOf(s)))
+                is not { } waiting)
+            return;
+        draft.Refuse(RefusalKind.Conflict,
+            $"the new version of {waiting.Spec.Name} waits for this version of {migration.Spec.Name}, and would start without it: "
+            + $"roll back the whole stack, or {waiting.Spec.Name} first");
+    }
+}

@@ -1,0 +1,113 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.History;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.Deploys.State;
+
+/// <summary>
+/// Records a version of each stack that a client has changed. An automatic rollback of a service makes none, so the version before a failed
+/// deploy stays the one that <c>stack rollback</c> goes to. The steps of a deploy make none until its migrations have succeeded.
+/// </summary>
+internal static class StackHistorySteps
+{
+    /// <summary>The longest pause between two requests of a <see cref="RequestSeries"/>.</summary>
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(10);
+
+    internal static void Record(Draft draft, ClusterState before, Command command)
+    {
+        var found = Written(before, draft.State);
+        if (found.Count == 0 && command is not AdvanceDeploy)
+            return;
+        var written = found.Distinct().ToLookup(w => w.Stack, w => w.Key, StringComparer.Ordinal);
+
+        // A deploy's last step makes a version also if only a migration has changed.
+        string[] advanced = command is AdvanceDeploy { Action: DeployAction.Continue } step
+            && before.Deploys.GetValueOrDefault(step.Name)?.Pending is not null ? [step.Name] : [];
+        foreach (var stack in written.Select(keys => keys.Key).Union(advanced, StringComparer.Ordinal))
+        {
+            if (StackHistory.ReadItems(draft.State, stack) is not { Count: > 0 } items)
+                draft.Remove(StoredKinds.StackHistories, stack);
+            else if (draft.State.Deploys.GetValueOrDefault(stack)?.Pending is null
+                && command is not AdvanceDeploy { Action: DeployAction.Fail })
+                draft.Put(StoredKinds.StackHistories, Next(before, stack, items, [.. written[stack]], command));
+        }
+    }
+
+    /// <param name="written">The keys of the items that the command wrote.</param>
+    private static StackHistory Next(ClusterState before, string stack, List<StackItem> items, List<string> written, Command command)
+    {
+        var history = StackHistory.Read(before, stack);
+        var restored = command switch
+        {
+            RestoreStack restore => restore.Number,
+            AdvanceDeploy { Action: DeployAction.RollBack } step when step.Name == stack => before.Deploys[stack].Status.PreviousVersion,
+            _ => null,
+        };
+        var isComplete = command is DeployStack or RestoreStack or AdvanceDeploy or ReplacePayload { DeployedStack: null };
+        var series = !isComplete && history.Series is { } open && open.By == command.By && (command.At - open.At).Duration() <= MaxPause
+            && !written.Exists(key => open.Keys.Contains(key, StringComparer.Ordinal))
+            ? open
+            : null;
+        var stamp = new RevisionStamp(history.NewestNumber + 1, command.At, command switch
+        {
+            RestoreStack => RevisionCause.Rollback,
+            AdvanceDeploy { Action: DeployAction.RollBack } => RevisionCause.AutomaticRollback,
+            _ => history.Revisions.Count == 0 ? RevisionCause.Create : RevisionCause.Update,
+        })
+        {
+            By = command.By, RestoredNumber = restored,
+            Commit = restored is { } number ? history.CommitOf(number) : HistorySteps.CommitOf(before, command),
+        };
+        if (series is { HasRevision: true })
+            (stamp, history) = (history.Revisions[^1].Stamp, history with { Revisions = [.. history.Revisions.SkipLast(1)] });
+        var changes = Difference(history.ItemsAt(history.NewestNumber), items);
+        var hasRevision = changes.Count > 0 || series is { HasRevision: true };
+        return (hasRevision ? history.Append(new(stamp, changes)) : history) with
+        {
+            Series = isComplete ? null : new(command.By, command.At, [.. series?.Keys ?? [], .. written], hasRevision),
+        };
+    }
+
+    private static List<StackItem> Difference(SortedDictionary<string, StackItem> earlier, List<StackItem> now)
+    {
+        var changed = now.Where(item => !earlier.Remove(item.Key, out var old) || !IsSame(old, item)).ToList();
+        return [.. changed.Concat(earlier.Values.Select(gone => new StackItem(gone.Kind, gone.Name, "")))
+            .OrderBy(item => item.Key, StringComparer.Ordinal)];
+    }
+
+    private static bool IsSame(StackItem a, StackItem b) => a.Id == b.Id
+        && (a.Service is not { } old || old.Stamp.Number == b.Service!.Stamp.Number || SpecEquivalence.IsSame(old.Spec, b.Service.Spec));
+
+    /// <summary>The items that the entry wrote, each with the stack that it was in and the one that it is in.</summary>
+    private static List<(string Stack, string Key)> Written(ClusterState before, ClusterState now)
+    {
+        var written = new List<(string, string)>();
+        foreach (var (_, old, service) in now.Services.ChangesSince(before.Services))
+        {
+            if (old?.SpecVersion != service?.SpecVersion || old?.PendingDelete != service?.PendingDelete)
+                Add(old, service);
+        }
+
+        foreach (var (_, old, secret) in now.Secrets.ChangesSince(before.Secrets))
+            Add(old, secret);
+        foreach (var (_, old, config) in now.Configs.ChangesSince(before.Configs))
+            Add(old, config);
+        return written;
+
+        void Add(params ReadOnlySpan<object?> versions)
+        {
+            foreach (var item in versions)
+            {
+                if (item is Service { PendingDelete: false, Spec: var spec } && StackOf(spec.Labels) is { } ofService)
+                    written.Add((ofService, StackItem.KeyOf(StackItem.ServiceKind, spec.Name)));
+                else if (item is StoredPayload payload && StackOf(payload.Content.Labels) is { } ofPayload)
+                    written.Add((ofPayload, StackItem.KeyOf(payload.Noun, payload.Content.Name)));
+            }
+        }
+
+        static string? StackOf(IReadOnlyDictionary<string, string> labels) => labels.GetValueOrDefault(StackSpec.NamespaceLabel);
+    }
+}

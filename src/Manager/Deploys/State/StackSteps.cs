@@ -1,0 +1,187 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Networking;
+
+namespace Orchestrator.Manager.Deploys.State;
+
+/// <summary>Deploys or removes a whole stack in one step. If anything is wrong, nothing changes and every problem is reported.</summary>
+internal static class StackSteps
+{
+    internal static StackReply? Deploy(Draft draft, DeployStack command)
+    {
+        var spec = command.Spec;
+        if (command.NetworkIds.Count != spec.Networks.Count || command.ServiceIds.Count != spec.Services.Count
+            || command.SecretIds.Count != spec.Secrets.Count || command.ConfigIds.Count != spec.Configs.Count
+            || command.ClusterVolumeIds.Count != spec.ClusterVolumes.Count)
+        {
+            draft.Refuse(RefusalKind.Invalid, "a stack needs one id for each network, secret, config and service");
+            return null;
+        }
+
+        var changes = new List<StackChange>();
+        for (var i = 0; i < spec.Networks.Count; i++)
+            changes.Add(Network(draft, command, spec.Networks[i], command.NetworkIds[i]));
+        for (var i = 0; i < spec.Secrets.Count; i++)
+            changes.Add(StackPayloads.Put(draft, command.Name, new Secret { Id = command.SecretIds[i], Spec = spec.Secrets[i] }));
+        for (var i = 0; i < spec.Configs.Count; i++)
+            changes.Add(StackPayloads.Put(draft, command.Name, new Config { Id = command.ConfigIds[i], Spec = spec.Configs[i] }));
+        foreach (var (volume, id) in spec.ClusterVolumes.Zip(command.ClusterVolumeIds))
+            changes.Add(ClusterVolumeSteps.Deploy(draft, command.Name, id, volume));
+        if (spec.Prune)
+            changes.AddRange(Prune(draft, command.Name, spec.Services.Select(s => s.Name)));
+
+        var services = new DeployedServices();
+        var successors = RetiredPayloadSteps.Successors(draft, changes);
+        foreach (var (service, id) in spec.Services.Zip(command.ServiceIds))
+            changes.Add(Service(draft, command, RetiredPayloadSteps.WithSuccessors(service, successors), id, services));
+
+        // Ports are checked when every service has its new ones, so that two services of a stack can exchange theirs.
+        var cycle = new Lazy<IReadOnlyList<string>?>(() => DependencySteps.FindCycle(draft));
+        foreach (var (id, stored, where) in services.All)
+        {
+            ServiceSteps.RefuseTakenPorts(draft, id, stored, where);
+            DependencySteps.Refuse(draft, stored, where, cycle);
+        }
+
+        // Services that the file does not have may use its secrets and configs, too.
+        changes.AddRange(RetiredPayloadSteps.UpdateUsers(draft, successors));
+
+        // Last, when no service of the stack needs them any more.
+        if (spec.Prune)
+        {
+            changes.AddRange(StackPayloads.Prune(
+                draft, command.Name, spec.Secrets.Select(s => ("secret", s.Name)).Concat(spec.Configs.Select(c => ("config", c.Name)))));
+        }
+
+        return new() { Changes = changes };
+    }
+
+    internal static StackReply Remove(Draft draft, RemoveStack command)
+    {
+        var changes = Prune(draft, command.Name, []).ToList();
+        draft.Remove(StoredKinds.Deploys, command.Name);
+        draft.Remove(StoredKinds.Maintenances, command.Name);
+
+        // A cluster volume outlives its stack, and its plugin still needs its secrets.
+        foreach (var payload in draft.Secrets.Values.Concat<StoredPayload>(draft.Configs.Values)
+            .Where(p => InStack(p.Content.Labels, command.Name) && ClusterVolumeSteps.UsersOf(draft, p).Count == 0))
+        {
+            PayloadSteps.Remove(draft, PayloadSteps.KindOf(draft, payload), payload.Id);
+            changes.Add(new(payload.Noun, payload.Content.Name, payload.Id, StackAction.Removed));
+        }
+
+        foreach (var network in draft.Networks.Values.Where(n => InStack(n.Labels, command.Name)))
+        {
+            NetworkSteps.Remove(draft, new(network.Id) { At = command.At });
+            changes.Add(new("network", network.Name, network.Id.Value, StackAction.Removed));
+        }
+
+        return new() { Changes = changes };
+    }
+
+    private static StackChange Network(Draft draft, DeployStack command, NetworkCreateRequest wanted, NetworkId id)
+    {
+        var where = $"networks.{wanted.Name}";
+        if (draft.NetworkNamed(wanted.Name) is not { } existing)
+        {
+            NetworkSteps.Create(draft, id, wanted, where);
+            return new("network", wanted.Name, id.Value, StackAction.Created);
+        }
+
+        if (!InStack(existing.Labels, command.Name))
+            draft.Refuse(RefusalKind.Conflict, $"network {wanted.Name} exists and is not part of stack {command.Name}", where);
+        else if (Difference(existing, wanted) is { } setting)
+            draft.Refuse(RefusalKind.Conflict,
+                $"network {wanted.Name} exists with another {setting}: networks can't be changed, remove it first", where);
+        return new("network", wanted.Name, existing.Id.Value, StackAction.Unchanged);
+    }
+
+    /// <summary>Removes the stack's services that do not have one of these names.</summary>
+    internal static IEnumerable<StackChange> Prune(Draft draft, string stack, IEnumerable<string> wanted)
+    {
+        var kept = wanted.ToHashSet(StringComparer.Ordinal);
+        var gone = draft.ServiceIndex.InStack(stack).Where(s => !kept.Contains(s.Spec.Name)).ToList();
+        foreach (var service in gone)
+        {
+            draft.Put(service with { PendingDelete = true });
+            yield return new("service", service.Spec.Name, service.Id.Value, StackAction.Removed);
+        }
+    }
+
+    private static StackChange Service(Draft draft, DeployStack command, ServiceSpec wanted, ServiceId id, DeployedServices services)
+    {
+        var where = $"services.{wanted.Name}";
+        var stored = SpecReferences.Resolve(draft, wanted, where);
+        if (draft.ServiceIndex.Named(wanted.Name) is not { } existing)
+        {
+            ServiceSteps.Put(draft, id, stored);
+            LoginSteps.Set(draft, id, command.Registries.GetValueOrDefault(wanted.Name));
+            services.Add(id, stored, where);
+            return new("service", wanted.Name, id.Value, StackAction.Created);
+        }
+
+        if (!services.Add(existing.Id, stored, where))
+            draft.Refuse(RefusalKind.Invalid, $"service {wanted.Name} is named twice in stack {command.Name}", where);
+        else if (!InStack(existing.Spec.Labels, command.Name))
+            draft.Refuse(RefusalKind.Conflict, $"service {wanted.Name} exists and is not part of stack {command.Name}", where);
+        if (draft.Has(ClusterCapabilities.EquivalentSpecs))
+            stored = SpecEquivalence.Complete(stored, existing.Spec);
+
+        // A drain distinguishes the stated order stop-first from the default one.
+        var isSameOrder = !draft.Has(ClusterCapabilities.ExplicitUpdateOrder)
+            || (existing.Spec.UpdateConfig?.Order ?? "") == (stored.UpdateConfig?.Order ?? "");
+        var isSame = draft.Has(ClusterCapabilities.EquivalentSpecs)
+            ? isSameOrder && SpecEquivalence.IsSame(existing.Spec, stored)
+            : StateJson.Same(existing.Spec, stored, StateJson.ServiceSpec);
+        if (!isSame)
+            LoginSteps.Update(draft, existing, stored);
+        LoginSteps.Set(draft, existing.Id, command.Registries.GetValueOrDefault(wanted.Name));
+        if (isSame)
+            return new("service", wanted.Name, existing.Id.Value, StackAction.Unchanged);
+        ServiceSteps.RefuseChangedIdentity(draft, existing, stored, where);
+        ServiceSteps.Replace(draft, existing, stored, status: null);
+        return new("service", wanted.Name, existing.Id.Value, StackAction.Updated);
+    }
+
+    internal static bool InStack(IReadOnlyDictionary<string, string> labels, string stack) =>
+        labels.TryGetValue(StackSpec.NamespaceLabel, out var name) && name == stack;
+
+    private static string? Difference(Network existing, NetworkCreateRequest wanted)
+    {
+        var driver = string.IsNullOrEmpty(wanted.Driver) ? "overlay" : wanted.Driver;
+        if (existing.Driver != driver)
+            return "driver";
+        if (driver == MacvlanOptions.Driver && (MacvlanOptions.ParentOf(existing.Options), MacvlanOptions.ModeOf(existing.Options))
+            != (MacvlanOptions.ParentOf(wanted.Options), MacvlanOptions.ModeOf(wanted.Options)))
+            return "parent or mode";
+        if (existing.Internal != wanted.Internal)
+            return "setting of internal";
+        if (existing.Attachable != wanted.Attachable)
+            return "setting of attachable";
+        var given = wanted.Ipam is { Config: [var first, ..] } ? first.Subnet : null;
+        if (IpSubnet.Parse(given) is { IsV6: true } subnet)
+            given = subnet.ToString(); // the form in which it is stored
+        return given is not null && existing.Ipam.Config.All(c => c.Subnet != given) ? "subnet" : null;
+    }
+
+    /// <summary>The services of the stack with their stored specs, in the order of the stack.</summary>
+    private sealed class DeployedServices
+    {
+        private readonly HashSet<ServiceId> ids = [];
+
+        internal List<(ServiceId Id, ServiceSpec Spec, string Where)> All { get; } = [];
+
+        /// <summary>Returns false if the stack has named the service before.</summary>
+        internal bool Add(ServiceId id, ServiceSpec spec, string where)
+        {
+            All.Add((id, spec, where));
+            return ids.Add(id);
+        }
+    }
+}

@@ -1,0 +1,26 @@
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.State.Nodes;
+
+/// <summary>The predicates on a node's planned stop that plans and the dispatcher share.</summary>
+internal static class NodeStops
+{
+    extension(Node node)
+    {
+        /// <summary>It is up and active, and does not shut down.</summary>
+        internal bool TakesTasks => node is
+            { Status: { State: NodeState.Ready, ShutdownAt: null }, Spec.Availability: NodeAvailability.Active };
+
+        /// <summary>Its shutdown waits for no replacement and no quorum any more.</summary>
+        internal bool StopsAllTasks => node.Status is { State: not NodeState.Down, Stop.Stage: StopStage.Tasks };
+
+        /// <summary>
+        /// Whether its shutdown treats the task as a drain does. A task that gains nothing by leaving early stays to the last stage: the
+        /// others may still use it. One with owned volumes leaves by their move.
+        /// </summary>
+        internal bool Evicts(ServiceTask task) => node.Status.ShutdownAt is not null && (node.StopsAllTasks
+            || (task is { Slot: > 0, JobIteration: null } && RestartRule.MayMove(task) && !LocalVolumes.Names(task.Spec).Any()));
+    }
+}

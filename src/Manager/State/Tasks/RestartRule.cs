@@ -1,0 +1,78 @@
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.State.Tasks;
+
+/// <summary>
+/// Evaluates a service's restart policy. Attempts are counted in the history of the task's slot, which reaping keeps long enough.
+/// </summary>
+internal static class RestartRule
+{
+    private static readonly TimeSpan DefaultDelay = TimeSpan.FromSeconds(5);
+
+    /// <summary>The shortest delay after a rejected task, even if the policy has none: nothing has changed on its node yet.</summary>
+    private static readonly TimeSpan AfterRejection = TimeSpan.FromSeconds(1);
+
+    /// <summary>The delay between the task's end and the next attempt.</summary>
+    internal static TimeSpan Delay(ServiceTask ended)
+    {
+        var delay = ended.Spec.RestartPolicy?.Delay ?? DefaultDelay;
+        return ended.Status.State == TaskState.Rejected && delay < AfterRejection ? AfterRejection : delay;
+    }
+
+    /// <summary>The task ended although no stop was requested.</summary>
+    internal static bool EndedByItself(ServiceTask task) =>
+        task.Status.State is TaskState.Complete or TaskState.Failed or TaskState.Rejected;
+
+    /// <summary>
+    /// The task ended by itself, and that uses up an attempt. A task whose host had a route to its network's addresses does not: the
+    /// scheduler would have let it wait, had it known of the route.
+    /// </summary>
+    internal static bool WasAttempt(ServiceTask task) => EndedByItself(task) && !task.Status.RangeTaken;
+
+    /// <summary>The task has done its work: it was a job's, or it is restarted only after a failure, and it succeeded.</summary>
+    internal static bool IsDone(ServiceTask task) => task.Status.State == TaskState.Complete
+        && (task.JobIteration is not null || task.Spec.RestartPolicy?.Condition is RestartCondition.OnFailure or RestartCondition.None);
+
+    /// <summary>A scheduled or requested run repeats a task only within a limit. Without one, a failing run would never end.</summary>
+    internal static bool HasSingleAttempt(ServiceTask task) => task is { Run: > 0, Spec.RestartPolicy: null or { MaxAttempts: null or 0 } };
+
+    /// <summary>Whether a task that ended by itself is followed by another one.</summary>
+    /// <param name="slot">All tasks of the slot, oldest first.</param>
+    internal static bool WantsAnother(ServiceTask task, IReadOnlyList<ServiceTask> slot)
+    {
+        if (task.Status.RangeTaken)
+            return true;
+        var policy = task.Spec.RestartPolicy ?? new();
+        if (policy.Condition == RestartCondition.None || IsDone(task) || HasSingleAttempt(task))
+            return false;
+        return policy.MaxAttempts is not ({ } max and > 0) || CountRestarts(slot, task, policy.Window ?? TimeSpan.Zero) < max;
+    }
+
+    /// <summary>
+    /// Whether a task that has to leave its node, or was lost with it, is replaced on another one. This does not count as a restart.
+    /// </summary>
+    internal static bool MayMove(ServiceTask task) => task.Spec.RestartPolicy?.Condition != RestartCondition.None;
+
+    /// <summary>
+    /// Counts the tasks of this spec version that were made because the one before ended by itself. Only the time in which tasks ran uses
+    /// up the window: if delays did, a window shorter than the delays would never hold enough attempts, and the limit would have no effect.
+    /// </summary>
+    private static ulong CountRestarts(IReadOnlyList<ServiceTask> slot, ServiceTask task, TimeSpan window)
+    {
+        var same = slot.Where(t => t.SpecVersion == task.SpecVersion && !IsFailedMove(t)).ToList();
+        var (count, ran) = (0UL, TimeSpan.Zero);
+        for (var i = same.Count - 1; i > 0; i--)
+        {
+            ran += same[i].Status.State.IsTerminal() ? same[i].RunTime : TimeSpan.Zero;
+            if (window > TimeSpan.Zero && ran >= window)
+                break;
+            count += WasAttempt(same[i - 1]) ? 1UL : 0;
+        }
+
+        return count;
+
+        // A rebalancing's task that never took over was no attempt of the slot.
+        bool IsFailedMove(ServiceTask other) => other is { Replaces: { Target: not null } link, IsLive: false }
+            && (other.RunningSince is null || slot.Any(t => t.Id == link.TaskId && (t.IsLive || t.Id == task.Id)));
+    }
+}

@@ -1,0 +1,129 @@
+using Orchestrator.Manager.Api;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Volumes.Api;
+
+/// <summary><c>/orch/volumes</c>: the volumes that belong to slots. A POST responds as soon as its request is stored.</summary>
+internal sealed class OwnedVolumeApi(ClusterAccess access)
+{
+    private const int MaxNameLength = 255;
+
+    internal void Map(ClusterRoutes router)
+    {
+        router.Map("GET", "/orch/volumes", Permission.ReadStack, ListAsync);
+        router.Map("GET", "/orch/volumes/{name}", Permission.ReadStack, InspectAsync);
+        router.Map("POST", "/orch/volumes/{name}/move", Permission.Admin, MoveAsync);
+        router.Map("POST", "/orch/volumes/{name}/abandon", Permission.Admin,
+            r => ChangeAsync(r, new AbandonVolume(r.Argument("name")) { At = access.Now }));
+        router.Map("POST", "/orch/volumes/{name}/backup", Permission.Deploy,
+            r => ChangeAsync(r, new BackUpVolume(r.Argument("name")) { At = access.Now, IsInit = r.Flag("init") ? true : null }));
+        router.Map("POST", "/orch/volumes/{name}/verify", Permission.Deploy,
+            r => ChangeAsync(r, new VerifyVolume(r.Argument("name")) { At = access.Now }));
+        router.Map("POST", "/orch/volumes/{name}/promote", Permission.Admin, PromoteAsync);
+        router.Map("POST", "/orch/volumes/{name}/restore", Permission.Deploy, RestoreAsync);
+    }
+
+    internal static VolumeOverview Describe(ClusterState state, OwnedVolume volume, DateTimeOffset now) => new()
+    {
+        // Clients of release 0.11.0 wait for a restore while the record has a reset.
+        Volume = volume is { Reset: null, Restore: { IsDownloading: true } restore } ? volume with { Reset = restore.ToReset() } : volume,
+        Group = new VolumeGroup(state, volume).Volumes is { Count: > 1 } group
+            ? [.. group.Select(other => other.Name).Where(name => name != volume.Name)]
+            : null,
+        Names = volume.Nodes.Append(volume.Reset?.Node ?? volume.Primary).Where(state.Nodes.ContainsKey)
+            .Select(node => (Id: node.Value, Name: VolumeReasons.Hostname(state, node)))
+            .Concat(volume.Users.Select(user => state.Services.GetValueOrDefault(user.ServiceId)).OfType<Service>()
+                .Select(service => (Id: service.Id.Value, service.Spec.Name)))
+            .Distinct().ToDictionary(named => named.Id, named => named.Name, StringComparer.Ordinal),
+        CannotFailOver = volume is { Users.Count: > 0, Policy.Copies: > 0 } && FailoverRules.FindBlocker(state, volume, now) is not null,
+    };
+
+    private Task ListAsync(ApiRequest request)
+    {
+        var problems = ProblemApi.VolumeLines(access.Manager, request);
+        return request.ReplyAsync<IReadOnlyList<VolumeOverview>>(
+            [.. access.StateFor(request).Volumes.Values.Select(v => Shown(v, problems))]);
+    }
+
+    private Task InspectAsync(ApiRequest request)
+    {
+        var (state, name) = (access.StateFor(request), request.Argument("name"));
+        var volume = state.Volumes.GetValueOrDefault(name) ?? throw new ApiException(404, VolumeReasons.NotOwned(name));
+        return request.ReplyAsync(Shown(volume, ProblemApi.VolumeLines(access.Manager, request)));
+    }
+
+    private VolumeOverview Shown(OwnedVolume volume, ILookup<string, string> problems) =>
+        Describe(access.State, volume, access.Now) with { Problems = [.. problems[volume.Name]] };
+
+    private async Task MoveAsync(ApiRequest request)
+    {
+        var wanted = await request.StrictBodyAsync<VolumeMoveRequest>();
+        Require(string.IsNullOrEmpty(wanted.Node) ? [new("Node", "expected the id or the hostname of a node")]
+            : wanted.BytesPerSecond < 0 ? [new("BytesPerSecond", "must not be negative; 0 means no limit")]
+            : []);
+        var node = ClusterLookup.Node(access.State, wanted.Node);
+        await ChangeAsync(request, new MoveVolume(request.Argument("name"), node.Id, wanted.BytesPerSecond) { At = access.Now });
+    }
+
+    private async Task RestoreAsync(ApiRequest request)
+    {
+        var (wanted, name) = (await request.StrictBodyAsync<VolumeRestoreRequest>(), request.Argument("name"));
+        var snapshot = wanted.Snapshot is { Length: > 0 } given ? given : "latest";
+        var problems = (wanted.From is { } from ? BackupPolicyValidation.Check(from) : [])
+            .Select(p => p with { Where = $"From.{p.Where}" }).ToList();
+        var parts = wanted.With is { Count: > 0 } others ? others : null;
+        Require(
+        [
+            .. problems, .. CheckName("name", name), .. CheckSource("", snapshot, wanted.SourceVolume),
+            .. (parts ?? []).SelectMany((part, at) => part is { Name: not null, Snapshot: not null }
+                ? CheckSource($"With[{at}].", part.Snapshot, part.SourceVolume)
+                : [new($"With[{at}]", "expected a Name and a Snapshot")]),
+        ]);
+        await ChangeAsync(request, new RestoreVolume(name, ClusterAccess.NewId(), snapshot, FindNode(wanted.Node), wanted.From)
+        {
+            At = access.Now, SourceVolume = wanted.SourceVolume == name ? null : wanted.SourceVolume, With = parts,
+        });
+    }
+
+    private static List<Problem> CheckSource(string where, string snapshot, string? volume) =>
+    [
+        .. SnapshotChoice.IsReference(snapshot)
+            ? Array.Empty<Problem>()
+            : [new($"{where}Snapshot", "expected \"latest\", or an id from \"orch volume snapshots\"")],
+        .. volume is null ? [] : CheckName($"{where}SourceVolume", volume),
+    ];
+
+    private async Task PromoteAsync(ApiRequest request)
+    {
+        var (wanted, name) = (await request.StrictBodyAsync<VolumePromoteRequest>(), request.Argument("name"));
+        var copy = wanted.Copy is { Length: > 0 } given ? given : null;
+        Require([.. CheckName("name", name), .. copy is null ? [] : CheckName("Copy", copy)]);
+        await ChangeAsync(request, new PromoteVolume(name, ClusterAccess.NewId(), FindNode(wanted.Node), copy) { At = access.Now });
+    }
+
+    private NodeId? FindNode(string? reference) => reference is { Length: > 0 } ? ClusterLookup.Node(access.State, reference).Id : null;
+
+    internal static List<Problem> CheckName(string where, string name) =>
+        name.Length is < 2 or > MaxNameLength || !char.IsAsciiLetterOrDigit(name[0])
+        || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '.' or '-')
+            ? [new(where, "a volume's name has at least two letters, digits, '_', '.' or '-', and begins with a letter or digit")]
+            : [];
+
+    private async Task ChangeAsync(ApiRequest request, VolumeCommand command)
+    {
+        await access.ProposeAsync(command, request);
+        await InspectAsync(request);
+    }
+
+    private static void Require(List<Problem> problems)
+    {
+        if (problems.Count > 0)
+            throw ClusterAccess.Refused(new(RefusalKind.Invalid, problems));
+    }
+}

@@ -1,0 +1,20 @@
+using Orchestrator.Manager.Api;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.Volumes.Api;
+
+/// <summary>The control plane's part in the removal of another node's volume. The daemon makes the calls to the nodes.</summary>
+public sealed class VolumeRemovalAccess(ISwarmNode node, TimeProvider time)
+{
+    private readonly ClusterAccess access = new(node, time);
+
+    /// <exception cref="ApiException">This node is not a manager, or the reference does not name exactly one node.</exception>
+    public Node FindNode(string reference) => ClusterLookup.Node(access.State, reference);
+
+    /// <summary>Ends the record of a volume whose node was removed.</summary>
+    public Task ForgetAsync(string volume, ApiRequest request) =>
+        access.ProposeAsync(new ForgetVolume(volume) { At = access.Now }, request);
+}

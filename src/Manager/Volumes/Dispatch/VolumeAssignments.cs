@@ -1,0 +1,68 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Networking;
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Manager.Volumes.Dispatch;
+
+/// <summary>Makes a node's list of volumes, and finds the nodes whose list a change concerns.</summary>
+internal static class VolumeAssignments
+{
+    internal static List<VolumeAssignment> For(ClusterState state, NodeId node) =>
+    [
+        .. from name in state.VolumeIndex.OnNode(node)
+           let stored = state.Volumes[name]
+           let volume = stored with { FormerCopies = [.. stored.FormerCopies.Where(copy => !stored.IsLeftInPlace(copy))] }
+           where volume.Nodes.Contains(node)
+           let assignment = volume.Primary == node ? ForPrimary(state, volume) : new VolumeAssignment { Volume = volume }
+           select assignment with { RestoreAccess = RestoreAccess(state, volume, node) },
+    ];
+
+    /// <returns>A node may be listed more than once.</returns>
+    internal static IEnumerable<NodeId> ConcernedNodes(ClusterState before, ClusterState after)
+    {
+        if (before.Volumes.Count + after.Volumes.Count == 0)
+            return [];
+        var edited = after.Volumes.ChangesSince(before.Volumes).Where(change => !IsSameForNodes(change.Before, change.After))
+            .SelectMany(change => (change.Before?.Nodes ?? []).Concat(change.After?.Nodes ?? []));
+        var readdressed = after.Nodes.ChangesSince(before.Nodes).Where(change => Address(change.Before) != Address(change.After))
+            .SelectMany(change => after.VolumeIndex.OnNode(change.Key)).Select(name => after.Volumes[name].Primary);
+
+        // Secrets seldom change, so this pass over the volumes needs no index.
+        var secrets = after.Secrets.ChangesSince(before.Secrets).Select(change => (change.After ?? change.Before)!.Spec.Name).ToHashSet();
+        var withSecrets = secrets.Count == 0 ? [] : after.Volumes.Values
+            .Where(volume => secrets.Any(name => volume.Policy.Backup?.UsesSecret(name) == true
+                || volume.Restore?.From.UsesSecret(name) == true));
+        return edited.Concat(readdressed).Concat(withSecrets.SelectMany(volume => volume.Nodes));
+    }
+
+    /// <summary>Of the status, nodes need only the active epoch: the source of a move is kept for a time after it.</summary>
+    private static bool IsSameForNodes(OwnedVolume? before, OwnedVolume? after) => before is not null && after is not null
+        && before.Status.ActiveEpoch == after.Status.ActiveEpoch
+        && StateJson.Same(before with { Status = after.Status, Revision = after.Revision }, after, StateJson.OwnedVolume);
+
+    private static VolumeAssignment ForPrimary(ClusterState state, OwnedVolume volume) => new()
+    {
+        Volume = volume,
+        Addresses = (from id in volume.Move is { } move ? volume.Standbys.Union([move.Target]) : volume.Standbys
+                     let address = Address(state.Nodes.GetValueOrDefault(id))
+                     where address is not null
+                     select KeyValuePair.Create(id.Value, address)).ToDictionary(StringComparer.Ordinal),
+        BackupPassword = Payload(state, volume.Policy.Backup?.Password),
+        BackupEnv = Payload(state, volume.Policy.Backup?.Env),
+    };
+
+    private static BackupAccess? RestoreAccess(ClusterState state, OwnedVolume volume, NodeId node) =>
+        volume.Restore is { Error: null, From: var from } restore && (restore.Node ?? volume.Primary) == node
+        && state.SecretData(from.Password) is { } password
+            ? new() { Repository = from.To, Password = password, Env = state.SecretData(from.Env) ?? [] }
+            : null;
+
+    private static string? Address(Node? node) => WireGuardNodes.DialAddress(node);
+
+    private static AssignedPayload? Payload(ClusterState state, string? name) => name is not null && state.SecretNamed(name) is { } secret
+        ? new() { Id = secret.Id, Name = name, Data = secret.Spec.Data ?? [] }
+        : null;
+}

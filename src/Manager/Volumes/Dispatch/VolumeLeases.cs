@@ -1,0 +1,73 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Hosting;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Volumes.Dispatch;
+
+/// <summary>
+/// Grants the leases of <see cref="Shared.Protocol.HeartbeatReply.VolumeLease"/>. A failover waits for a full lease after a committed state
+/// has shown the primary as down. So a lease counts from the last time at which this manager's state is known to have been the newest, and
+/// a leader that is cut off or deposed grants ever shorter ones.
+/// </summary>
+internal sealed class VolumeLeases(ICluster cluster, TimeProvider time)
+{
+    /// <summary>A node that depends on the lease sends heartbeats at least this often, whatever the cluster's period.</summary>
+    private static readonly TimeSpan MaxPeriod = VolumePredicates.Lease / 5;
+
+    private readonly Wakeup wanted = new();
+    private readonly Lock guard = new();
+    private long? confirmedAt;
+
+    /// <summary>Completes when the state has every change that was acknowledged before the call.</summary>
+    /// <exception cref="ClusterUnavailableException">There is no leader to confirm it.</exception>
+    internal async Task ConfirmAsync(CancellationToken stop)
+    {
+        var asked = time.GetTimestamp();
+        await cluster.FreshAsync(stop);
+        lock (guard)
+            confirmedAt = confirmedAt > asked ? confirmedAt : asked;
+    }
+
+    /// <summary>Confirms the state in the background, so that no heartbeat waits for the other managers.</summary>
+    internal async Task RunAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            await wanted.WaitAsync(stop);
+            try
+            {
+                await ConfirmAsync(stop);
+            }
+            catch (ClusterUnavailableException)
+            {
+                // The leases run out, as they must without a quorum. The next heartbeat asks again.
+            }
+        }
+    }
+
+    /// <returns>The node's lease, and the longest time until its next heartbeat.</returns>
+    internal (TimeSpan Lease, TimeSpan MaxPeriod) Grant(NodeId node)
+    {
+        long? confirmed;
+        lock (guard)
+            confirmed = confirmedAt;
+        var state = cluster.Current;
+        var volumes = state.VolumeIndex.OnNode(node).Select(name => state.Volumes[name]).ToList();
+
+        // The node may not have read yet that its epoch has passed, and a lease would thaw the containers of that epoch.
+        if (volumes.Exists(volume => volume.Primary != node
+            && volume.FormerCopies.Any(copy => copy.Node == node && copy is { Kind: FormerCopyKind.Diverged, KeptAs: null })))
+            return (TimeSpan.Zero, MaxPeriod);
+
+        // A standby gets its first copy only after the primary has read of it in this session, so no failover can be under way.
+        if (!volumes.Exists(volume => volume.Primary == node && volume.Standbys.Count > 0))
+            return (VolumePredicates.Lease, volumes.Exists(volume => volume.Policy.Copies > 0) ? MaxPeriod : TimeSpan.MaxValue);
+        wanted.Set();
+        var left = confirmed is { } since && state.Nodes.GetValueOrDefault(node) is { Status.State: not NodeState.Down }
+            ? VolumePredicates.Lease - time.GetElapsedTime(since)
+            : TimeSpan.Zero;
+        return (left > TimeSpan.Zero ? left : TimeSpan.Zero, MaxPeriod);
+    }
+}

@@ -1,0 +1,106 @@
+using Orchestrator.Manager.Leadership;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Volumes.Leadership;
+
+/// <summary>The rows of <see cref="KeyPlan"/> for owned volumes.</summary>
+internal static class VolumeKeyPlan
+{
+    private static readonly ResourceKey Volumes = new(Resource.Volumes);
+
+    /// <summary>The last manager was upgraded, so the tasks that run get their records.</summary>
+    internal static bool ConcernsEverything(ClusterState before, ClusterState after) =>
+        !ReferenceEquals(before.Nodes, after.Nodes) && VolumeClaims.AreAvailable(before) != VolumeClaims.AreAvailable(after);
+
+    internal static void AddTask(List<WorkKey> keys, ServiceTask task) =>
+        keys.AddRange(new VolumeUserKey(new(task.ServiceId, task.Slot)), Volumes);
+
+    internal static void Add(List<WorkKey> keys, ClusterState before, ClusterState after)
+    {
+        foreach (var (name, old, volume) in after.Volumes.ChangesSince(before.Volumes))
+        {
+            AddVolume(keys, old);
+            AddVolume(keys, volume);
+            if (old is null || volume is null)
+                AddServices(keys, after, name);
+        }
+
+        foreach (var (id, old, service) in after.Services.ChangesSince(before.Services))
+        {
+            if (!ReferenceEquals(old?.Spec, service?.Spec) || old?.PendingDelete != service?.PendingDelete)
+                AddService(keys, before, after, id);
+        }
+
+        if (after.Volumes.Count == 0)
+            return;
+
+        // Managers seldom change, so this pass over the volumes needs no index.
+        if (!ReferenceEquals(before.Nodes, after.Nodes) && (before.NodeIndex.Managers.Count != after.NodeIndex.Managers.Count
+            || FailoverRules.AreStored(before) != FailoverRules.AreStored(after)))
+        {
+            foreach (var volume in after.Volumes.Values)
+                AddVolume(keys, volume);
+        }
+
+        // A standby that cannot get an image does not take over.
+        foreach (var (_, old, image) in after.Images.ChangesSince(before.Images))
+        {
+            foreach (var failure in (old?.Failures ?? []).Concat(image?.Failures ?? []))
+                AddVolumesOn(keys, after, failure.Node);
+        }
+
+        foreach (var change in after.Nodes.ChangesSince(before.Nodes))
+        {
+            keys.Add(Volumes);
+            AddVolumesOn(keys, after, change.Key);
+
+            // Under "volume-data local", a user's task may be on a node that the record does not name.
+            foreach (var task in after.Tasks.OnNode(change.Key).Where(task => task.IsLive && SlotVolumes.AreMountedBy(task)))
+                AddTask(keys, task);
+        }
+    }
+
+    private static void AddVolumesOn(List<WorkKey> keys, ClusterState state, NodeId node)
+    {
+        foreach (var name in state.VolumeIndex.OnNode(node))
+            AddVolume(keys, state.Volumes[name]);
+    }
+
+    /// <summary>A user that leaves may divide a group, so the keys of the users bring the other volumes.</summary>
+    private static void AddVolume(List<WorkKey> keys, OwnedVolume? volume)
+    {
+        if (volume is null)
+            return;
+        keys.AddRange(new VolumeKey(volume.Name), Volumes, new ResourceKey(Resource.Capacity));
+        foreach (var user in volume.Users)
+            keys.AddRange(new SlotKey(user.ServiceId, new(user.Slot)), new VolumeUserKey(user));
+    }
+
+    private static void AddService(List<WorkKey> keys, ClusterState before, ClusterState after, ServiceId id)
+    {
+        keys.AddRange(after.VolumeIndex.UsedBy(id).Select(name => new VolumeKey(name)));
+        var (old, service) = (before.Services.GetValueOrDefault(id), after.Services.GetValueOrDefault(id));
+        var mounted = SlotVolumes.Keys(old).Concat(SlotVolumes.Keys(service)).Select(use => use.Key).Distinct(StringComparer.Ordinal)
+            .ToList();
+        if (mounted.Count == 0)
+            return;
+        keys.AddRange(Volumes, new ResourceKey(Resource.Capacity));
+        if (old is not null && service is not null && SlotVolumes.IsSingle(old) != SlotVolumes.IsSingle(service))
+            keys.Add(new SlotRangeKey(id));
+        foreach (var key in mounted.Where(key => VolumeClaims.IsClaimed(before, key) != VolumeClaims.IsClaimed(after, key)))
+            AddServices(keys, after, key);
+    }
+
+    private static void AddServices(List<WorkKey> keys, ClusterState state, string volume)
+    {
+        foreach (var (service, _) in state.ServiceIndex.References.Mounting(volume))
+        {
+            keys.Add(new SlotRangeKey(service));
+            keys.AddRange(state.VolumeIndex.UsedBy(service).Select(name => new VolumeKey(name)));
+        }
+    }
+}

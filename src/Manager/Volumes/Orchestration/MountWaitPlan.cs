@@ -1,0 +1,42 @@
+using Orchestrator.Manager.Orchestration;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Model;
+
+namespace Orchestrator.Manager.Volumes.Orchestration;
+
+/// <summary>A prepared task's wait for an owned volume.</summary>
+/// <param name="Reason">Null: the wait is short.</param>
+/// <param name="IsForOthers">It may end without a change of the slot or of the volumes that the slot uses.</param>
+internal sealed record MountWait(WaitReason? Reason = null, bool IsForOthers = false);
+
+/// <summary>Decides whether the owned volumes of a prepared task let it start.</summary>
+internal static class MountWaitPlan
+{
+    /// <returns>Null: the task may start.</returns>
+    internal static MountWait? Plan(Slot slot, ServiceTask task)
+    {
+        var state = slot.Context.State;
+        MountWait? wait = null;
+        foreach (var mounted in SlotVolumes.For(task))
+        {
+            var claim = VolumeClaims.Decide(state, task, mounted);
+            if (claim is VolumeClaim.Unowned or VolumeClaim.Separate)
+                continue;
+            if (claim != VolumeClaim.Used)
+                return new(IsForOthers: true);
+            var volume = state.Volumes[mounted.Name];
+            if (!task.OccupiesNode)
+                return new();
+            if ((task.NodeId == volume.Primary || volume.PinsTasks(state)) && !volume.IsMountableOn(state, task.NodeId))
+                wait = (wait ?? new()) with { Reason = wait?.Reason ?? VolumeReasons.Explain(state, volume) };
+
+            // A service that was removed and deployed again has other slots, and its former task may still be stopping.
+            if (volume.Tasks(state).Any(other => other is { DesiredState: TaskState.Remove, OccupiesNode: true }
+                && other.NodeId == task.NodeId && SlotVolumes.Writes(other, volume.Name)))
+                wait = (wait ?? new()) with { IsForOthers = true };
+        }
+
+        return wait;
+    }
+}

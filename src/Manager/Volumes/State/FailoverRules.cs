@@ -1,0 +1,93 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Images;
+using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Volumes.State;
+
+/// <summary>
+/// Decides whether a standby may take over by itself. The failover, the reasons of waiting tasks and the problems before a loss all ask
+/// here, so no protection is shown that would not take effect.
+/// </summary>
+internal static class FailoverRules
+{
+    internal static bool AreStored(ClusterState state) =>
+        state.NodeIndex.Outdated.Count == 0 || ClusterCapabilities.BoundedFailover.IsAvailable(state.NodeIndex.Managers.Values);
+
+    /// <summary>The standbys that are ready and have a complete copy, the newest first.</summary>
+    internal static IEnumerable<Node> Candidates(ClusterState state, OwnedVolume volume) => volume.Standbys
+        .Select(state.Nodes.GetValueOrDefault).OfType<Node>()
+        .Where(node => node.Status.State == NodeState.Ready && ClusterCapabilities.VolumeRoles.IsSupportedBy(node)
+            && volume.CopyOn(node.Id) is not null)
+        .OrderByDescending(node => (volume.CopyOn(node.Id)!.Epoch, volume.CopyOn(node.Id)!.Sequence));
+
+    /// <summary>The volumes that fail over together with this one, and itself.</summary>
+    internal static List<OwnedVolume> Unit(VolumeGroup group, OwnedVolume volume) =>
+        [.. group.Volumes.Where(other => other.Primary == volume.Primary && other.Reset is null && other.Follows(group.State)
+            && !other.IsGroupPlacement)];
+
+    /// <summary>The reason why no standby takes the volume over by itself; null if one does, or if none has a copy yet.</summary>
+    /// <param name="now">Counts as the time of the last write while the primary is up.</param>
+    internal static string? FindBlocker(ClusterState state, OwnedVolume volume, DateTimeOffset now)
+    {
+        var unit = Unit(new(state, volume), volume);
+        var blockers = Candidates(state, volume).Select(node => FindBlocker(state, unit, node, now)).ToList();
+        return FindUncopied(unit) ?? (blockers.Contains(null) ? null : blockers.FirstOrDefault());
+    }
+
+    /// <summary>The reason why this standby does not take the volumes over by itself; null if it does.</summary>
+    internal static string? FindBlocker(ClusterState state, List<OwnedVolume> unit, Node standby, DateTimeOffset now)
+    {
+        var name = VolumeReasons.Hostname(state, standby.Id);
+        if (!NodeFit.TakesVolumes(standby) || unit.Exists(volume => volume.UnfitStandbys.Contains(standby.Id)))
+            return $"node {name}, which has the copy, cannot run its tasks: check its availability, its resources and their constraints";
+        if (unit.Select(volume => FindMissingImage(state, volume, standby.Id)).FirstOrDefault(image => image is not null) is { } image)
+            return $"node {name}, which has the copy, cannot get the image {ImageNames.Shorten(image)}";
+        if (unit.Find(volume => volume.CopyOn(standby.Id) is null) is { } missing)
+            return $"node {name} has no copy of volume {missing.Name} yet, which its tasks use too";
+        if (unit.DistinctBy(volume => volume.CopyOn(standby.Id)!.SnapshotTime).Count() > 1 && ShareSnapshots(state, unit[0], standby))
+            return $"the copies of {string.Join(" and ", unit.Select(volume => volume.Name))} on node {name} are of different instants";
+        return unit.Select(volume => FindPolicyBlocker(state, volume, standby.Id, now)).FirstOrDefault(blocker => blocker is not null);
+    }
+
+    /// <summary>The tasks could not start, and a primary that returns would have lost writes for nothing.</summary>
+    private static string? FindUncopied(List<OwnedVolume> unit) => unit.Find(volume => volume.Policy.Copies == 0) is { Name: var name }
+        ? $"its tasks also use volume {name}, which has no standby copy: give that \"copies\" too, or \"data: local\" if it may be lost"
+        : null;
+
+    /// <summary>The image of a writer of which the standby has failed to get every version. A reader may wait for its image.</summary>
+    private static string? FindMissingImage(ClusterState state, OwnedVolume volume, NodeId standby) => (
+        from use in ImageNames.For(state, volume)
+        where !PathMounts.IsImageName(use.Image)
+        group use.Image by use.Service.Id into versions
+        where versions.All(image => state.Images.GetValueOrDefault(image)?.FailureOn(standby) is not null)
+            && new VolumeGroup(state, volume).Writers.Users.Any(user => user.ServiceId == versions.Key)
+        select versions.First()).FirstOrDefault();
+
+    /// <summary>The age of a copy is the span of the writes that it lacks, so it stops growing when the primary falls silent.</summary>
+    private static string? FindPolicyBlocker(ClusterState state, OwnedVolume volume, NodeId standby, DateTimeOffset now)
+    {
+        var status = state.Nodes.GetValueOrDefault(volume.Primary)?.Status;
+        var isDown = volume.PrimaryIfUp(state) is null;
+        if (isDown && status?.ShutdownAt is not null)
+            return "the node was shut down, and may have writes that no copy has";
+        if (isDown && status?.Stop?.FailoverSuspendedAt is not null)
+            return "a daemon was stopped on purpose, so the node's tasks may still run: switch that host off before a promotion";
+        if (FailoverPolicy.MaxAge(volume) is not { } maxAge)
+            return isDown || volume.HasLostData ? $"the failover of volume {volume.Name} is manual" : null;
+        var lastWrite = isDown ? status?.SilentSince ?? volume.Loss?.NoticedAt ?? now : now;
+        return volume.CopyOn(standby)!.SnapshotTime is { } instant && lastWrite - instant > maxAge
+            ? $"the copy on node {VolumeReasons.Hostname(state, standby)} is of {ProblemType.Time(instant)}, "
+                + FormattableString.Invariant($"which is older than failover.max_age ({maxAge.TotalSeconds:0}s) allows")
+            : null;
+    }
+
+    /// <summary>With a node of release 0.11.0, each volume has its own instant.</summary>
+    private static bool ShareSnapshots(ClusterState state, OwnedVolume volume, Node standby) =>
+        AreStored(state) && ClusterCapabilities.BoundedFailover.IsSupportedBy(standby)
+        && (state.Nodes.GetValueOrDefault(volume.Primary) is not { } primary || ClusterCapabilities.BoundedFailover.IsSupportedBy(primary));
+}

@@ -1,0 +1,44 @@
+using System.Text;
+
+namespace Orchestrator.Manager.Volumes.State;
+
+/// <summary>Compares names of volumes and hosts that have placeholders, without knowing a task.</summary>
+/// <remarks>Apply depends on the results, so a change here needs a capability.</remarks>
+internal static class NameTemplates
+{
+    /// <summary>Stands for a number or an id. No stack's name has it, so it cannot complete one.</summary>
+    private const char Varying = '#';
+
+    private static readonly string[] VaryingFields = [".Task.Slot", ".Task.ID", ".Service.ID", ".Node.ID", ".Node.Hostname"];
+
+    /// <summary>Fills in the plain placeholders. Any other template stays as it is.</summary>
+    internal static string Expand(string source, string service) => !source.Contains("{{", StringComparison.Ordinal)
+        ? source
+        : VaryingFields.Aggregate(
+            source.Replace("{{ ", "{{", StringComparison.Ordinal).Replace(" }}", "}}", StringComparison.Ordinal)
+                .Replace("{{.Service.Name}}", service, StringComparison.Ordinal)
+                .Replace("{{.Task.Name}}", $"{service}.{Varying}", StringComparison.Ordinal),
+            (text, name) => text.Replace("{{" + name + "}}", $"{Varying}", StringComparison.Ordinal));
+
+    /// <summary>Equal for the expanded <c>data_{{.Task.Slot}}</c> and for <c>data_2</c>.</summary>
+    internal static string Generalize(string name)
+    {
+        var pattern = new StringBuilder(name.Length);
+        foreach (var c in name)
+        {
+            var next = char.IsAsciiDigit(c) ? Varying : c;
+            if (next != Varying || pattern.Length == 0 || pattern[^1] != Varying)
+                pattern.Append(next);
+        }
+
+        return pattern.ToString();
+    }
+
+    /// <summary>Whether two expanded names with the same <see cref="Generalize"/> can mean one object.</summary>
+    internal static bool Overlap(string a, string b) => Numbers(a).Zip(
+        Numbers(b), (x, y) => x == y || x.Contains(Varying, StringComparison.Ordinal) || y.Contains(Varying, StringComparison.Ordinal))
+        .All(isSame => isSame);
+
+    private static string[] Numbers(string name) => string.Concat(name.Select(c => char.IsAsciiDigit(c) || c == Varying ? c : ' '))
+        .Split(' ', StringSplitOptions.RemoveEmptyEntries);
+}

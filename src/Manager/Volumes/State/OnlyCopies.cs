@@ -1,0 +1,77 @@
+using System.Diagnostics;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Images;
+using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Manager.Volumes.State;
+
+/// <summary>Decides whether an act would drop the only copy of some data. Nodes ask through <see cref="OnlyCopiesRpc"/>.</summary>
+public static class OnlyCopies
+{
+    public static OnlyCopyList DroppedBy(ClusterState state, NodeId node, OnlyCopyQuery query)
+    {
+        var records = state.VolumeIndex.OnNode(node).Select(name => state.Volumes[name]);
+        var following = records.Where(volume => volume.Follows(state));
+        var volumes = query.Act switch
+        {
+            DataAct.Remove => following.SelectMany(volume => volume.OnlyOn(node)),
+
+            // The host keeps its disk, so only the data that services would go on without counts.
+            DataAct.Leave => following.Where(volume => IsNeededOn(state, volume, node)).Select(volume => volume.Name),
+            DataAct.Demote => [],
+            DataAct.Prune => MountedVolumeNames.Select(state, node, query.Volumes),
+            DataAct.Cleanup => query.Volumes.Except(records.SelectMany(volume => Superseded(state, volume, node)), StringComparer.Ordinal),
+            _ => throw new UnreachableException(),
+        };
+        var images = query.Act switch
+        {
+            DataAct.Leave or DataAct.Remove => ImageHolders.OnlyOn(state, node),
+            DataAct.Demote => LostToOlderNodes(state, node),
+            _ => [],
+        };
+        return new() { Volumes = [.. volumes.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)], Images = [.. images] };
+    }
+
+    /// <summary>The volumes that a replacement of the task on another node would find empty, even after a move of its owned ones.</summary>
+    internal static IReadOnlyList<string> LeftBehindBy(ClusterState state, ServiceTask task)
+    {
+        var movable = TaskVolumes.Used(state, task).Where(volume => volume.Primary == task.NodeId && !volume.IsOnOlderNode(state));
+        var sources = SlotVolumes.For(task).Where(m => movable.Any(volume => volume.Name == m.Name)).Select(m => m.Mount.Source!);
+        var named = LocalVolumes.Names(task.Spec).Except(sources, StringComparer.Ordinal);
+        return HasAnonymousVolume(state, task) ? [.. named, "anonymous"] : [.. named];
+    }
+
+    /// <summary>A primary that leaves hands the volume to a standby that is ready, with all writes.</summary>
+    private static bool IsNeededOn(ClusterState state, OwnedVolume volume, NodeId node) =>
+        volume.Primary == node && !volume.IsGroupPlacement
+        && volume.Users.Any(user => state.Services.GetValueOrDefault(user.ServiceId) is { PendingDelete: false })
+        && !volume.Standbys.Any(standby =>
+            volume.CopyOn(standby) is not null && state.Nodes.GetValueOrDefault(standby) is { } other && NodeFit.TakesVolumes(other));
+
+    /// <summary>Nodes of releases before 0.12.0 download images only from managers.</summary>
+    private static IEnumerable<string> LostToOlderNodes(ClusterState state, NodeId manager) =>
+        state.NodeIndex.Outdated.Values.All(ClusterCapabilities.ImageReplicas.IsSupportedBy)
+            ? []
+            : from image in state.Images.Values
+              where image.IsLocal && image.Holders.Contains(manager)
+                  && !ImageHolders.Ready(state, image).Any(holder => holder.Id != manager && holder.Spec.Role == NodeRole.Manager)
+              select image.Name;
+
+    /// <summary>The sources of moves whose writes a primary has that is up now.</summary>
+    private static IEnumerable<string> Superseded(ClusterState state, OwnedVolume volume, NodeId node) =>
+        volume.HasLivePrimary(state)
+        && volume is { Reset: null, Status.Error: null, Origin.Kind: VolumeOriginKind.Move or VolumeOriginKind.Failover }
+            ? volume.FormerCopies.Where(copy => copy.Node == node && copy.Kind == FormerCopyKind.Source).Select(copy => copy.KeptAs)
+                .OfType<string>()
+            : [];
+
+    private static bool HasAnonymousVolume(ClusterState state, ServiceTask task) =>
+        VolumeMounts.All(task.Spec).Any(mount => mount is { Source: null or "", ReadOnly: false } && VolumeDrivers.PluginOf(mount) is null
+            && mount.VolumeOptions?.DriverConfig is not { Options.Count: > 0 })
+        || (state.Nodes.GetValueOrDefault(task.NodeId)?.Description?.Volumes?.AnonymousUsers ?? [])
+            .Contains(task.ServiceId.Value, StringComparer.Ordinal);
+}

@@ -1,0 +1,22 @@
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Manager.Volumes.State;
+
+/// <summary>The words with which an act is refused because of <see cref="OnlyCopies"/>.</summary>
+public static class OnlyCopyText
+{
+    private const int MaxNames = 10;
+
+    /// <summary>Null: the act drops nothing.</summary>
+    /// <param name="remedy">A sentence that says what to do.</param>
+    public static string? Describe(OnlyCopyList dropped, string remedy) =>
+        new[] { Name("volume", dropped.Volumes), Name("image", dropped.Images) }.OfType<string>().ToList() is [_, ..] parts
+            ? $"the node has the only up-to-date copy of {string.Join(" and of ", parts)}. {remedy}"
+            : null;
+
+    internal static string Join(IReadOnlyList<string> names) =>
+        string.Join(", ", names.Take(MaxNames)) + (names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "");
+
+    private static string? Name(string noun, IReadOnlyList<string> names) =>
+        names.Count == 0 ? null : $"the {noun}{(names.Count == 1 ? "" : "s")} {Join(names)}";
+}

@@ -1,0 +1,54 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Volumes.State;
+
+/// <summary>The ties between a task and its owned volumes. A task without such volumes costs one comparison.</summary>
+internal static class TaskVolumes
+{
+    /// <summary>The volumes that the task mounts, and of which its slot is a user.</summary>
+    internal static IEnumerable<OwnedVolume> Used(ClusterState state, ServiceTask task) =>
+        state.Volumes.Count > 0 && SlotVolumes.AreMountedBy(task) ? FindUsed(state, task) : [];
+
+    /// <summary>The volumes of a template that the slot uses or claims.</summary>
+    internal static IEnumerable<SlotVolume> Owned(ClusterState state, Service service, TaskSpec template, int slot) =>
+        SlotVolumes.For(service, template, slot)
+            .Where(mounted =>
+                state.VolumeIndex.IsUsedBy(mounted.Name, service.Id, slot) || VolumeClaims.IsClaimed(state, service, mounted));
+
+    /// <summary>A task with this template can write to storage that outlives it, whether that is an owned volume or not.</summary>
+    internal static bool WritesStorage(TaskSpec template) =>
+        template.ContainerSpec?.Mounts.Any(m => m is { ReadOnly: false, Source.Length: > 0, Type: not "tmpfs" }) ?? false;
+
+    /// <summary>The volumes that get a record when the task is placed.</summary>
+    internal static IEnumerable<SlotVolume> Unrecorded(ClusterState state, ServiceTask task) =>
+        SlotVolumes.For(task).Where(mounted => VolumeClaims.Decide(state, task, mounted) == VolumeClaim.Create);
+
+    /// <summary>The task has to leave its node, or to end, because of a volume.</summary>
+    internal static bool MustFollow(ClusterState state, ServiceTask task) =>
+        state.Volumes.Count > 0 && task.OccupiesNode && SlotVolumes.AreMountedBy(task) && IsDisplaced(state, task);
+
+    /// <summary>A task that <see cref="MustFollow"/> goes on for now: its data is being copied ahead.</summary>
+    internal static bool RunsDuringCopy(ClusterState state, ServiceTask task) => task.DesiredState == TaskState.Running
+        && Used(state, task).Where(volume => volume.PinsTasks(state))
+            .All(volume => volume.Primary == task.NodeId && volume is { Reset: null, Move: not { IsStopping: true } });
+
+    /// <summary>Whether a task that <see cref="MustFollow"/> gets a successor. An operator's request does not count as a restart.</summary>
+    internal static bool IsReplaced(ClusterState state, ServiceTask task) => RestartRule.MayMove(task) || !task.MayRun
+        || (task.JobIteration is null && Used(state, task).Any(volume => volume is { Reset: not null } or { Move.IsRequested: true }));
+
+    /// <summary>The live tasks of the slot that can take the place of one that <see cref="MustFollow"/>.</summary>
+    internal static IEnumerable<ServiceTask> Successors(ClusterState state, ServiceTask task) =>
+        state.Tasks.InSlot(task.ServiceId, SlotId.For(task))
+            .Where(other => other.IsLive && !other.Status.State.IsTerminal() && !MustFollow(state, other));
+
+    private static bool IsDisplaced(ClusterState state, ServiceTask task) =>
+        FindUsed(state, task).Any(volume => volume.PinsTasks(state) && (volume.Reset is not null || volume.TargetNode != task.NodeId));
+
+    private static IEnumerable<OwnedVolume> FindUsed(ClusterState state, ServiceTask task) => SlotVolumes.For(task)
+        .Where(mounted => state.VolumeIndex.IsUsedBy(mounted.Name, task.ServiceId, task.Slot))
+        .Select(mounted => state.Volumes[mounted.Name]);
+}

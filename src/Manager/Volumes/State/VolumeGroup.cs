@@ -1,0 +1,87 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Volumes.State;
+
+/// <summary>
+/// The volumes that have to be on one node, because a chain of users connects them. Most groups have one volume and one user.
+/// </summary>
+internal sealed class VolumeGroup
+{
+    internal VolumeGroup(ClusterState state, OwnedVolume first)
+    {
+        var (volumes, names, users) = (new List<OwnedVolume> { first }, new HashSet<string>([first.Name]), new List<VolumeUser>());
+        var seen = new HashSet<VolumeUser>();
+        for (var i = 0; i < volumes.Count; i++)
+        {
+            foreach (var user in volumes[i].Users.Where(seen.Add))
+            {
+                users.Add(user);
+                volumes.AddRange(state.VolumeIndex.UsedBy(user).Where(names.Add).Select(name => state.Volumes[name]));
+            }
+        }
+
+        State = state;
+        Volumes = [.. volumes.OrderBy(volume => volume.Name, StringComparer.Ordinal)];
+        Users = [.. users.OrderBy(user => user.ServiceId).ThenBy(user => user.Slot)];
+    }
+
+    private VolumeGroup(VolumeGroup group, IReadOnlyList<VolumeUser> users) =>
+        (State, Volumes, Users) = (group.State, group.Volumes, users);
+
+    internal ClusterState State { get; }
+    internal IReadOnlyList<OwnedVolume> Volumes { get; }
+    internal IReadOnlyList<VolumeUser> Users { get; }
+
+    /// <summary>The users' live tasks that mount a volume of the group, those of each slot oldest first.</summary>
+    internal IReadOnlyList<ServiceTask> Live => field ??=
+    [
+        .. Users.SelectMany(user => State.Tasks.InSlot(user.ServiceId, new(user.Slot)))
+            .Where(task => task.IsLive && TaskVolumes.Used(State, task).Any()),
+    ];
+
+    /// <summary>The newest live task of each user: those that the group's node has to take.</summary>
+    internal IReadOnlyList<ServiceTask> Wanted =>
+        field ??= [.. Live.GroupBy(task => (task.ServiceId, task.Slot)).Select(slot => slot.Last())];
+
+    /// <summary>The templates of <see cref="Wanted"/>, and those of the services that have no such task at present.</summary>
+    internal IReadOnlyList<TaskSpec> Templates => field ??=
+    [
+        .. Wanted.Select(task => task.Spec).Concat(Users.Select(user => user.ServiceId).Except(Wanted.Select(task => task.ServiceId))
+            .Select(State.Services.GetValueOrDefault).OfType<Service>().Where(s => !s.PendingDelete).Select(s => s.Spec.TaskTemplate)),
+    ];
+
+    /// <summary>The group without the users that only read; this one if it has no such users, or no others.</summary>
+    internal VolumeGroup Writers => field ??=
+        Users.Count > 1 && Users.Where(Writes).ToList() is { Count: > 0 } writers && writers.Count < Users.Count
+            ? new(this, writers)
+            : this;
+
+    /// <summary>Whether the node satisfies the constraints of all users, and has their paths.</summary>
+    internal bool IsAllowedOn(Node node) => FindPathElsewhere(node) is null && Templates.All(template => NodeFit.Allows(node, template));
+
+    /// <summary>
+    /// The volume that ties the group to a path of another node. An operator can give that up, and a lost host can join again.
+    /// </summary>
+    internal OwnedVolume? FindPathElsewhere(Node node) => Volumes.FirstOrDefault(volume =>
+        volume is { NodePath: not null, Reset: null } && volume.Primary != node.Id && !volume.MayRejoin(State));
+
+    /// <summary>A slot's task on the node that writes a volume of its own with one of the group's names. It would lose that name.</summary>
+    internal ServiceTask? FindOtherWriter(NodeId node) => (
+        from volume in Volumes
+        where volume.Primary != node
+        from use in State.ServiceIndex.References.Mounting(volume.Name)
+        where State.Tasks.IndexFor(use.Service).LiveByNode.GetValueOrDefault(node) > 0
+        from task in State.Tasks.OnNode(node)
+        where task.ServiceId == use.Service && task.IsLive && task.MayRun && SlotVolumes.Writes(task, volume.Name)
+            && !State.VolumeIndex.IsUsedBy(volume.Name, task.ServiceId, task.Slot)
+        select task).FirstOrDefault();
+
+    private bool Writes(VolumeUser user) => State.Services.GetValueOrDefault(user.ServiceId) is { } service
+        && State.Tasks.InSlot(user.ServiceId, new(user.Slot)).Where(task => task.IsLive).SelectMany(SlotVolumes.For)
+            .Concat(SlotVolumes.For(service, service.Spec.TaskTemplate, user.Slot))
+            .Any(mounted => !mounted.Mount.ReadOnly && State.VolumeIndex.IsUsedBy(mounted.Name, user.ServiceId, user.Slot));
+}

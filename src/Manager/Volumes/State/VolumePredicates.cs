@@ -1,0 +1,91 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Volumes.State;
+
+/// <summary>The predicates on an owned volume that plans, Apply, the dispatcher and the API share.</summary>
+internal static class VolumePredicates
+{
+    /// <summary>
+    /// The longest lease of a leader. It is the same in every cluster, so that a new leader knows it for the leases of all earlier ones.
+    /// </summary>
+    internal static readonly TimeSpan Lease = LongWaits.FromSeconds(15);
+
+    extension(OwnedVolume volume)
+    {
+        /// <summary>The node on which its new tasks are prepared.</summary>
+        internal NodeId TargetNode => volume.Move is { IsCancelled: false, StalledUntil: null } move ? move.Target : volume.Primary;
+
+        /// <summary>The nodes that the record names, some of them more than once.</summary>
+        internal IEnumerable<NodeId> Nodes => volume.Standbys.Concat(volume.FormerCopies.Select(copy => copy.Node))
+            .Concat(volume.Move is { } move ? [volume.Primary, move.Target] : [volume.Primary])
+            .Concat(volume.Restore is { Error: null, Node: { } downloader } ? [downloader] : []);
+
+        /// <summary>The primary has no data of the epoch, and cannot get any by itself.</summary>
+        internal bool HasLostData => volume.Status is { ActiveEpoch: 0, Error: not null } && volume.Origin.Kind != VolumeOriginKind.Restore;
+
+        /// <summary>
+        /// A move or another origin of the data has been requested, or the new primary has not put that data in place yet.
+        /// </summary>
+        internal bool IsChanging =>
+            volume.Move is not null || volume.Reset is not null || (!volume.IsActive && volume.Origin.Kind != VolumeOriginKind.Existing);
+
+        /// <summary>It has no data, and only keeps its users on one node. So it can begin again on any.</summary>
+        internal bool IsGroupPlacement => volume.Options?.Labels.GetValueOrDefault(PathMounts.PlacementLabel) == PathMounts.GroupPlacement;
+
+        /// <summary>The path of the primary with which its users stay; null if it stands for none.</summary>
+        internal string? NodePath => volume.Options?.Labels.GetValueOrDefault(PathMounts.PlacementLabel) == PathMounts.PathPlacement
+            ? volume.Options.Labels.GetValueOrDefault(PathMounts.PathLabel)
+            : null;
+
+        internal bool Follows(ClusterState state) => volume.Policy.Follows(state.Swarm?.Spec.Orchestration.VolumeData);
+
+        /// <summary>Its users' tasks run nowhere but with its data.</summary>
+        internal bool PinsTasks(ClusterState state) => volume.IsChanging || volume.Follows(state);
+
+        /// <summary>Null if the node is down or was removed.</summary>
+        internal Node? PrimaryIfUp(ClusterState state) =>
+            state.Nodes.GetValueOrDefault(volume.Primary) is { Status.State: not NodeState.Down } node ? node : null;
+
+        /// <summary>The primary is up, and has the epoch's data.</summary>
+        internal bool HasLivePrimary(ClusterState state) => volume.IsActive && volume.PrimaryIfUp(state) is not null;
+
+        /// <summary>
+        /// The data can come back only with a host that joins again: its node has left the cluster or was removed, and no standby has it.
+        /// </summary>
+        internal bool MayRejoin(ClusterState state) => volume is { Origin.Kind: VolumeOriginKind.Rejoin, IsActive: false }
+            || (state.Nodes.GetValueOrDefault(volume.Primary) is null or { Status: { State: NodeState.Down, SilentSince: null } }
+                && volume.Standbys.All(node => volume.CopyOn(node) is null));
+
+        /// <summary>The primary runs a release that knows nothing of owned volumes.</summary>
+        internal bool IsOnOlderNode(ClusterState state) =>
+            state.NodeIndex.Outdated.GetValueOrDefault(volume.Primary) is { } node && !ClusterCapabilities.VolumeRoles.IsSupportedBy(node);
+
+        /// <summary>Whether a task may start with it on the node.</summary>
+        internal bool IsMountableOn(ClusterState state, NodeId node) =>
+            volume.Primary == node && volume.TargetNode == node && volume.Reset is null
+            && (volume.IsActive || (volume.Origin.Kind == VolumeOriginKind.Existing && volume.IsOnOlderNode(state)));
+
+        /// <summary>The node's standby copy; null if it has no complete one.</summary>
+        internal StandbyStatus? CopyOn(NodeId node) => volume.Status.Standbys.FirstOrDefault(s => s.Node == node && s.Epoch > 0);
+
+        /// <summary>The primary's report on the present move; null until the primary has reported.</summary>
+        internal MoveProgress? Progress => volume.Status.Move is { } progress && progress.Number == volume.Move?.Number ? progress : null;
+
+        /// <summary>A task has left this data behind under "volume-data local". It is still its node's volume of that name.</summary>
+        internal bool IsLeftInPlace(FormerCopy copy) => copy.KeptAs == volume.Name;
+
+        /// <summary>The tasks of its users that mount it, also those that have ended.</summary>
+        internal IEnumerable<ServiceTask> Tasks(ClusterState state) => volume.Users
+            .SelectMany(user => state.Tasks.InSlot(user.ServiceId, new(user.Slot))).Where(task => SlotVolumes.Mounts(task, volume.Name));
+
+        /// <summary>Whether a writer on the primary may have started, and has not ended.</summary>
+        internal bool MayBeWritten(ClusterState state) =>
+            volume.Tasks(state).Any(task => task.MayRun && task.NodeId == volume.Primary && SlotVolumes.Writes(task, volume.Name));
+    }
+}

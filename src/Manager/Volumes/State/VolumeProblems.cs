@@ -1,0 +1,138 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Images;
+using Orchestrator.Manager.State.Nodes;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Volumes;
+using static Orchestrator.Manager.Volumes.State.VolumeReasons;
+using static Orchestrator.Shared.Model.Problems.ProblemTypes;
+
+namespace Orchestrator.Manager.Volumes.State;
+
+/// <summary>Finds what is wrong with an owned volume.</summary>
+internal static class VolumeProblems
+{
+    /// <summary>An event is found for this long. By then the leader has made a record of it, unless older managers prevent that.</summary>
+    private static readonly TimeSpan EventWindow = TimeSpan.FromHours(24);
+
+    /// <summary>A standby copy is stale after three intervals and this time, which also covers the difference between two clocks.</summary>
+    private static readonly TimeSpan StaleGrace = TimeSpan.FromMinutes(5);
+
+    /// <param name="state">The whole state: in a deployer's view, secrets and other stacks' services seem to be missing.</param>
+    internal static List<ClusterProblem> List(ClusterState state, OwnedVolume volume, DateTimeOffset now) => volume.IsGroupPlacement
+        ? [.. new[] { FindError(state, volume), FindMoveFailure(state, volume), FindStay(state, volume) }.OfType<ClusterProblem>()]
+        : ListForData(state, volume, now);
+
+    private static List<ClusterProblem> ListForData(ClusterState state, OwnedVolume volume, DateTimeOffset now) =>
+    [
+        .. new[]
+        {
+            volume.Users.Count > 0 && volume.PinsTasks(state) ? FindLoss(state, volume) : null, FindFailoverProblem(state, volume, now),
+            FindError(state, volume), FindMoveFailure(state, volume), FindStay(state, volume),
+        }.OfType<ClusterProblem>(),
+        .. ListEvents(state, volume).Where(found => now < found.Since + EventWindow), .. BackupProblems.List(state, volume),
+        .. new[] { FindMissingStandby(state, volume) }.OfType<ClusterProblem>(),
+        .. ListStandbys(state, volume, now), .. ListDiverged(state, volume), .. ListSeparate(state, volume),
+        .. ImageProblems.ListStandbys(state, volume),
+        .. SeededVolumes.ListPassedOver(state, volume),
+    ];
+
+    /// <summary>While the primary is down, <see cref="FindLoss"/> has the reason. A move or a new epoch is about to change it.</summary>
+    private static ClusterProblem? FindFailoverProblem(ClusterState state, OwnedVolume volume, DateTimeOffset now) =>
+        volume is { Users.Count: > 0, Policy.Copies: > 0 } and ({ IsChanging: false } or { HasLostData: true })
+        && volume.PrimaryIfUp(state) is not null && FailoverRules.FindBlocker(state, volume, now) is { } blocker
+            ? VolumeCannotFailOver.On(Subject(volume), ("reason", blocker), ("lost", volume.HasLostData))
+            : null;
+
+    private static ClusterProblem? FindStay(ClusterState state, OwnedVolume volume)
+    {
+        if (volume is not { Users.Count: > 0, IsChanging: false } || !volume.Follows(state) || volume.PrimaryIfUp(state) is not { } primary)
+            return null;
+        var group = new VolumeGroup(state, volume);
+        if (volume.NodePath is null && group.Volumes.Any(other => other.NodePath is not null && other.Primary == volume.Primary))
+            return null; // the path is the cause, and has the problem
+        return primary.Spec.Availability == NodeAvailability.Drain || !group.Writers.IsAllowedOn(primary)
+            ? VolumeHoldsTasks.On(Subject(volume), ("reason", ExplainStay(state, volume)), ("older", volume.IsOnOlderNode(state)))
+            : group.IsAllowedOn(primary) ? null
+            : VolumeReaderExcluded.On(Subject(volume), ("node", Hostname(state, volume.Primary)));
+    }
+
+    /// <summary>Each occurrence has a key of its own.</summary>
+    private static IEnumerable<ClusterProblem> ListEvents(ClusterState state, OwnedVolume volume)
+    {
+        if (volume is { Origin: { Kind: VolumeOriginKind.Failover, FencedAt: { } fenced }, Status.DataFrom: { } from })
+        {
+            var part = ("part", fenced.ToUnixTimeMilliseconds());
+            var newer = volume.Status.Backup is { } backup && backup.SnapshotTime > from && backup.SnapshotTime < fenced ? backup : null;
+            var until = volume.MissingUntil();
+            yield return VolumeWritesLost.On(
+                Subject(volume), part, ("from", from), ("until", until), ("snapshot", newer?.Snapshot), ("saved", newer?.SnapshotTime))
+                    with { Since = fenced };
+            if (volume.Status.Damage is { } damage)
+            {
+                yield return VolumeCopyDamaged.On(Subject(volume), part, ("damage", damage), ("node", Hostname(state, volume.Primary)))
+                    with { Since = fenced };
+            }
+        }
+
+        if (volume.Restore is { FailedAt: { } failedAt } restore)
+            yield return VolumeRestoreFailed.On(Subject(volume), ("error", restore.Error)) with { Since = failedAt, IsConfidential = true };
+        if (volume.Status.Repair is { At: var at } repair)
+        {
+            yield return VolumeCopyRepaired.On(
+                Subject(volume), ("part", at.ToUnixTimeMilliseconds()), ("node", Hostname(state, repair.Node)), ("at", at))
+                    with { Since = at };
+        }
+    }
+
+    /// <summary>The nodes are blamed only if too few of them qualify. That passes over the nodes until it has found enough.</summary>
+    private static ClusterProblem? FindMissingStandby(ClusterState state, OwnedVolume volume)
+    {
+        if (volume.Users.Count == 0 || volume.Standbys.Count >= volume.Policy.Copies || volume.IsChanging)
+            return null;
+        var (writers, lacking) = (new VolumeGroup(state, volume).Writers, volume.Policy.Copies - volume.Standbys.Count);
+        var isPossible = !volume.IsOnOlderNode(state) && state.Nodes.Values
+            .Where(node => node.Id != volume.Primary && !volume.Standbys.Contains(node.Id) && NodeFit.TakesVolumes(node)
+                && writers.IsAllowedOn(node))
+            .Skip(lacking - 1).Any();
+        return (isPossible ? StandbyMissing : StandbyImpossible).On(
+            Subject(volume), ("count", volume.Standbys.Count), ("copies", volume.Policy.Copies), ("older", volume.IsOnOlderNode(state)),
+            ("node", Hostname(state, volume.Primary)));
+    }
+
+    private static IEnumerable<ClusterProblem> ListStandbys(ClusterState state, OwnedVolume volume, DateTimeOffset now)
+    {
+        foreach (var node in volume.Users.Count == 0 ? [] : volume.Standbys)
+        {
+            var status = volume.Status.Standbys.FirstOrDefault(standby => standby.Node == node);
+            var isAway = state.Nodes.GetValueOrDefault(node) is not { Status.State: NodeState.Ready };
+            var isSlow = now - status?.SnapshotTime - StaleGrace is { } late && late / 3 > volume.Policy.Every
+                && volume.MayBeWritten(state);
+            if (isAway || status?.Error is not null || isSlow)
+            {
+                yield return StandbyStale.On(
+                    Subject(volume), ("part", node.Value), ("node", Hostname(state, node)), ("last", volume.CopyOn(node)?.SnapshotTime),
+                    isAway ? ("away", true) : status?.Error is { } error ? ("error", (object)error) : ("slow", true));
+            }
+        }
+    }
+
+    private static IEnumerable<ClusterProblem> ListDiverged(ClusterState state, OwnedVolume volume) =>
+        from copy in volume.FormerCopies
+        where copy.Kind == FormerCopyKind.Diverged && !(volume.IsLeftInPlace(copy) && volume.Policy.Data == VolumeDataMode.Local)
+        select (volume.IsLeftInPlace(copy) ? VolumeLeftBehind : VolumeDiverged).On(
+            Subject(volume), ("part", FormattableString.Invariant($"{copy.Node}/{copy.Epoch}")), ("node", Hostname(state, copy.Node)),
+            ("primary", Hostname(state, volume.Primary)), ("kept", copy.KeptAs));
+
+    private static IEnumerable<ClusterProblem> ListSeparate(ClusterState state, OwnedVolume volume) =>
+        !volume.Follows(state) || volume.Users.Count == 0
+        ? []
+        : from use in state.ServiceIndex.References.Mounting(volume.Name)
+          let other = state.Tasks.OfService(use.Service)
+              .FirstOrDefault(t => t.IsLive && t.MayRun && t.NodeId != volume.Primary && SlotVolumes.Mounts(t, volume.Name)
+                  && !state.VolumeIndex.IsUsedBy(volume.Name, t.ServiceId, t.Slot))
+          where other is not null
+          select VolumeNameShared.On(
+              Subject(volume), ("part", use.Service.Value), ("service", other.ServiceName), ("node", Hostname(state, other.NodeId)));
+}

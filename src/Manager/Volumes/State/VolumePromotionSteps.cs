@@ -1,0 +1,101 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Volumes.State;
+
+/// <summary>Applies <c>volume promote</c>. The other volumes of the group go on from their copies of the same instant.</summary>
+internal static class VolumePromotionSteps
+{
+    internal static void Promote(Draft draft, PromoteVolume command)
+    {
+        var volume = draft.State.Volumes.GetValueOrDefault(command.Name);
+        if (volume is null && command.Node is null)
+        {
+            draft.Refuse(RefusalKind.NotFound, VolumeReasons.NotOwned(command.Name));
+            return;
+        }
+
+        var group = volume is null ? null : new VolumeGroup(draft.State, volume);
+        var sources = volume is null ? [new(command.Node!.Value, command.Copy ?? command.Name)] : FindSources(draft.State, volume, command);
+        var problem = sources switch
+        {
+            [] when command.Copy is { } copy => $"the cluster knows no copy {copy} of it: name the node too, as in --from NODE:{copy}",
+            [] => "no node that is ready has a standby copy: name another copy with --from",
+            [var only] => VolumeRequestSteps.CheckNode(draft, group?.Writers, only.Node) ?? Check(draft, volume, only),
+            _ => "name one of these copies with --from: "
+                + string.Join(", ", sources.Select(source => $"{VolumeReasons.Hostname(draft.State, source.Node)}:{source.Copy}")),
+        };
+        if (problem is not null)
+        {
+            draft.Refuse(RefusalKind.Conflict, $"volume {command.Name} cannot be promoted: {problem}");
+            return;
+        }
+
+        var (name, chosen) = (command.Name, sources[0]);
+        if (volume is null)
+            VolumeSteps.Put(draft, new() { Name = name, Id = command.Id, Epoch = 1, Primary = chosen.Node, Origin = chosen.Origin });
+        foreach (var member in group?.Volumes ?? [])
+        {
+            if ((member.Name == name ? chosen : FindCounterpart(volume!, chosen, member)) is not { } source)
+                continue;
+            var edited = VolumeEdits.EndMove(draft.State, source.Copy is null ? member : VolumeEdits.KeepSources(member));
+            VolumeSteps.Put(draft, edited with { Reset = new() { Origin = source.Origin, Node = source.Node } });
+        }
+
+        draft.RecordChange(new VolumeAction("promote", command.Name));
+    }
+
+    /// <summary>A node stands for its standby copy if the primary is lost, else for its kept copies, else for its plain volume.</summary>
+    private static List<Source> FindSources(ClusterState state, OwnedVolume volume, PromoteVolume command)
+    {
+        var kept = volume.FormerCopies.Where(copy => copy.KeptAs is not null).Select(copy => new Source(copy.Node, copy.KeptAs)).ToList();
+        if (command.Node is not { } node)
+        {
+            return command.Copy is not null ? kept.FindAll(source => source.Copy == command.Copy)
+                : IsStuck(volume) ? [new(volume.Primary, null)]
+                : [.. FailoverRules.Candidates(state, volume).Take(1).Select(standby => new Source(standby.Id, null))];
+        }
+
+        var hasReplica = volume.Standbys.Contains(node) || (node == volume.Primary && IsStuck(volume));
+        return command.Copy is not null || (hasReplica && !volume.HasLivePrimary(state)) ? [new(node, command.Copy)]
+            : kept.FindAll(source => source.Node == node) is [_, ..] own ? own
+            : [new(node, hasReplica ? null : volume.Name)];
+    }
+
+    /// <summary>The standby has refused to take over by itself, and still has its replica.</summary>
+    private static bool IsStuck(OwnedVolume volume) => volume is { IsActive: false, HasLostData: false, Status.Error: not null }
+        && volume.Origin is { Kind: VolumeOriginKind.Failover, IsRequested: false };
+
+    private static string? Check(Draft draft, OwnedVolume? volume, Source source)
+    {
+        var node = VolumeReasons.Hostname(draft.State, source.Node);
+        if (source.Copy is not null && !ClusterCapabilities.BoundedFailover.IsSupportedBy(draft.Nodes[source.Node]))
+            return $"node {node} runs a release before 0.12.0: upgrade it first";
+        if (volume?.HasLivePrimary(draft.State) != true)
+            return null;
+        return source.Copy is null
+            ? $"its node is up, and has newer data. \"orch volume move {volume.Name} {node}\" loses no write; --from names a kept copy"
+            : source == new Source(volume.Primary, volume.Name) ? $"its tasks use the data on node {node} already"
+            : VolumeRequestSteps.CheckMounts(draft, volume);
+    }
+
+    /// <summary>The volumes of a group begin their epochs together, so copies of one instant lie equally many epochs back.</summary>
+    private static Source? FindCounterpart(OwnedVolume named, Source chosen, OwnedVolume other)
+    {
+        if (chosen.Copy is null)
+            return other.Standbys.Contains(chosen.Node) || (other.Primary == chosen.Node && !other.IsActive) ? chosen : null;
+        var age = named.Epoch - named.FormerCopies.LastOrDefault(copy => copy.Node == chosen.Node && copy.KeptAs == chosen.Copy)?.Epoch;
+        return other.FormerCopies.Where(copy => copy.Node == chosen.Node && copy.KeptAs is not null && other.Epoch - copy.Epoch == age)
+            .Select(copy => new Source(copy.Node, copy.KeptAs)).LastOrDefault();
+    }
+
+    /// <param name="Copy">Null: the node's standby copy.</param>
+    private sealed record Source(NodeId Node, string? Copy)
+    {
+        internal VolumeOrigin Origin => new() { Kind = VolumeOriginKind.Failover, IsRequested = true, Copy = Copy };
+    }
+}

@@ -1,0 +1,125 @@
+using System.Globalization;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Volumes;
+using static Orchestrator.Shared.Model.Problems.ProblemTypes;
+
+namespace Orchestrator.Manager.Volumes.State;
+
+/// <summary>Finds the reasons why tasks wait for a volume. Tasks and <see cref="VolumeProblems"/> show the same.</summary>
+internal static class VolumeReasons
+{
+    /// <summary>Each other percentage costs a log entry.</summary>
+    private const int PercentStep = 5;
+
+    internal static string Hostname(ClusterState state, NodeId node) =>
+        state.Nodes.GetValueOrDefault(node)?.Description?.Hostname is { Length: > 0 } name ? name : node.Value;
+
+    internal static string NotOwned(string name) =>
+        $"volume {name} not found: the cluster knows only local volumes that one replica writes, or that have the slot in their name";
+
+    internal static ProblemSubject Subject(OwnedVolume volume) =>
+        new(ProblemSubject.Volume, volume.Name, volume.Name, volume.Options?.Labels.GetValueOrDefault(StackSpec.NamespaceLabel));
+
+    /// <summary>Null if tasks wait only for a moment, or not at all.</summary>
+    internal static WaitReason? Explain(ClusterState state, OwnedVolume volume)
+    {
+        if (volume.Reset is { } reset)
+        {
+            var change = reset.Origin.Kind == VolumeOriginKind.Restore ? "restored" : reset.Origin.IsRequested ? "promoted" : "emptied";
+            return new(
+                $"volume {volume.Name} is about to be {change}: that needs its tasks to have ended, and a node that is ready for them",
+                TaskVolumeUnavailable);
+        }
+
+        var isMoving = volume.TargetNode != volume.Primary;
+        return FindLoss(state, volume) is { } loss ? new(loss.Line, TaskVolumeUnavailable)
+            : (FindError(state, volume) ?? (isMoving ? FindMoveFailure(state, volume) : null)) is { } failure
+                ? new(failure.Line, TaskVolumeFailing)
+            : isMoving ? new(ExplainProgress(state, volume), TaskAwaitsCopy)
+            : volume is { IsActive: false, Origin.Kind: VolumeOriginKind.Restore }
+                ? new($"volume {volume.Name} is being restored", TaskAwaitsCopy)
+            : null;
+    }
+
+    internal static ClusterProblem? FindLoss(ClusterState state, OwnedVolume volume)
+    {
+        if (volume.PrimaryIfUp(state) is not null)
+            return null;
+        var hasCopy = FailoverRules.Candidates(state, volume).Any();
+        var blocker = hasCopy ? FailoverRules.FindBlocker(state, volume, now: default) : null;
+        return (!hasCopy ? VolumeNodeLost : blocker is null ? VolumeFailoverWaits : VolumeFailoverBlocked).On(
+            Subject(volume), ("node", Hostname(state, volume.Primary)), ("removed", !state.Nodes.ContainsKey(volume.Primary)),
+            ("reason", blocker), ("rejoin", volume.MayRejoin(state)), ("backup", volume.Policy.Backup is not null),
+            ("idle", !volume.Tasks(state).Any(task => task.IsLive)));
+    }
+
+    /// <summary>The error of a restore may name the repository.</summary>
+    internal static ClusterProblem? FindError(ClusterState state, OwnedVolume volume) => volume.Status.Error is { } error
+        ? VolumeNotInPlace.On(
+            Subject(volume), ("node", Hostname(state, volume.Primary)), ("error", error.TrimEnd('.')),
+            ("replaced", VolumeEdits.FindReplaced(volume) is not null), ("backup", volume.Policy.Backup is not null))
+            with { IsConfidential = true }
+        : null;
+
+    internal static ClusterProblem? FindMoveFailure(ClusterState state, OwnedVolume volume)
+    {
+        if (volume.Move is not { IsCancelled: false } move)
+            return null;
+        if (volume.Progress is { IsBlocked: true, Error: var cause })
+            return VolumeCannotLeave.On(Subject(volume), ("node", Hostname(state, volume.Primary)), ("error", cause));
+        var reason = state.Nodes.GetValueOrDefault(move.Target) is not { Status.State: NodeState.Ready } ? "that node is not ready"
+            : volume.Progress?.Error
+                ?? (move is { FailingSince: null, StalledUntil: null } ? null : "the move has failed there, and is tried again");
+        return reason is null ? null : VolumeMoveFailing.On(
+            Subject(volume), ("target", Hostname(state, move.Target)), ("error", reason.TrimEnd('.')),
+            ("kept", ListKept(state, volume, move.Target)));
+    }
+
+    /// <summary>The reason why the volume stays on a primary that its tasks have to leave.</summary>
+    internal static string ExplainStay(ClusterState state, OwnedVolume volume)
+    {
+        var node = Hostname(state, volume.Primary);
+        if (volume.NodePath is { } path)
+        {
+            return $"the path {path} is on node {node}, and cannot move: give its mount \"x-orch: {{data: follow}}\" to make it a volume, "
+                + $"or go on without its files with \"orch volume abandon {volume.Name}\"";
+        }
+
+        if (!volume.IsOnOlderNode(state))
+        {
+            return $"volume {volume.Name} is on node {node}, "
+                + "and moves only to an active node of release 0.11.0 or later that can take all its tasks";
+        }
+
+        var restore = volume.Policy.Backup is null ? "" : $"go on from a backup with \"orch volume restore {volume.Name}\", or ";
+        return $"volume {volume.Name} is on node {node}, whose release cannot move it: upgrade that node, or {restore}"
+            + $"give the data up with \"orch volume abandon {volume.Name}\"";
+    }
+
+    /// <summary>The name is not repeated: it may be the password itself.</summary>
+    internal static string? FindMissingSecret(ClusterState state, VolumeBackupPolicy policy) =>
+        state.SecretNamed(policy.Password) is null ? "the secret that backup.password names does not exist: create it"
+        : policy.Env is { } env && state.SecretNamed(env) is null ? "the secret that backup.env names does not exist: create it"
+        : null;
+
+    /// <summary>The copies that take space on the target of a copy that fails.</summary>
+    private static string? ListKept(ClusterState state, OwnedVolume volume, NodeId target) => volume.Progress?.Error is not null
+        && state.VolumeIndex.OnNode(target).SelectMany(name => state.Volumes[name].FormerCopies).Where(copy => copy.Node == target)
+            .Select(copy => copy.KeptAs).OfType<string>().ToList() is [_, ..] kept
+        ? OnlyCopyText.Join(kept)
+        : null;
+
+    private static string ExplainProgress(ClusterState state, OwnedVolume volume)
+    {
+        var stage = volume.Move is { IsStopping: true } ? "the last changes"
+            : volume.Progress is { TotalBytes: > 0 and var total, CopiedBytes: var copied }
+                ? string.Create(CultureInfo.InvariantCulture,
+                    $"{(int)Math.Clamp(100m * copied / total, 0, 100) / PercentStep * PercentStep}%")
+            : "0%";
+        return $"volume {volume.Name} is being copied from node {Hostname(state, volume.Primary)} "
+            + $"to {Hostname(state, volume.TargetNode)} ({stage})";
+    }
+}

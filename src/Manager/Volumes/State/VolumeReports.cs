@@ -1,0 +1,110 @@
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Manager.Volumes.State;
+
+/// <summary>Takes from a node's report what its role in the present epoch covers. The dispatcher and Apply follow the same rule.</summary>
+internal static class VolumeReports
+{
+    private const int MaxTextLength = 2000;
+    private const int MaxCopiesOfNode = 100;
+
+    /// <summary>The record that the report is about; null if that has ended or has another epoch by now.</summary>
+    internal static OwnedVolume? FindRecord(ClusterState state, VolumeReport report) =>
+        state.Volumes.GetValueOrDefault(report.Name) is { } volume && volume.Id == report.Id && volume.Epoch == report.Epoch
+            ? volume : null;
+
+    /// <returns>The record after the report; null if it ends.</returns>
+    internal static OwnedVolume? Merge(ClusterState state, OwnedVolume volume, NodeId node, VolumeReport report)
+    {
+        if (report.FormerCopies is { } kept && volume.Nodes.Contains(node))
+            volume = volume with { FormerCopies = MergeCopies(volume, node, kept) };
+        if (volume.Restore is { IsDownloading: true } restore && restore.Node == node && report.Restore?.Id == restore.Id)
+            volume = volume with { Restore = restore with { IsDownloaded = report.Restore.IsDownloaded, Error = report.Restore.Error } };
+        if (node != volume.Primary)
+            return volume;
+        if (report.Status is { } status)
+            volume = volume with { Status = MergeStatus(volume, status) };
+        return !report.IsRemoved || volume.Reset is not null ? volume
+            : !volume.Tasks(state).Any(task => task.IsLive) ? null
+            : VolumeEdits.Abandon(state, volume);
+    }
+
+    /// <summary>Cuts the report's texts and lists, so that a node cannot fill the log.</summary>
+    internal static VolumeReport Limit(OwnedVolume volume, VolumeReport report) => report with
+    {
+        FormerCopies = report.FormerCopies?.Take(MaxCopiesOfNode).Select(copy => copy with { KeptAs = Cut(copy.KeptAs) }).ToList(),
+        Restore = volume.Restore is { } restore && report.Restore?.Id == restore.Id
+            ? restore with { IsDownloaded = report.Restore.IsDownloaded, Error = Cut(report.Restore.Error) }
+            : null,
+        Status = report.Status is not { } status ? null : status with
+        {
+            Error = Cut(status.Error), Damage = Cut(status.Damage),
+            Move = status.Move is { } move ? move with { Error = Cut(move.Error) } : null,
+            Backup = Cut(status.Backup), Verification = Cut(status.Verification),
+            Standbys =
+            [
+                .. status.Standbys.Where(standby => volume.Standbys.Contains(standby.Node)).DistinctBy(standby => standby.Node)
+                    .Select(standby => standby with { Error = Cut(standby.Error) }),
+            ],
+        },
+    };
+
+    private static BackupStatus? Cut(BackupStatus? status) => status is null ? null : status with
+    {
+        Error = Cut(status.Error), Snapshot = Cut(status.Snapshot), Repository = Cut(status.Repository), Node = Cut(status.Node),
+        MissingSnapshot = Cut(status.MissingSnapshot), Waiting = Cut(status.Waiting), RetentionError = Cut(status.RetentionError),
+        RepositoryError = Cut(status.RepositoryError),
+    };
+
+    private static string? Cut(string? text) => text is not { Length: > MaxTextLength } ? text
+        : text[..(char.IsLowSurrogate(text[MaxTextLength]) ? MaxTextLength - 1 : MaxTextLength)] + "…";
+
+    /// <summary>A primary that is new, or was restarted, knows less of the standbys and backups than the record does.</summary>
+    private static VolumeStatus MergeStatus(OwnedVolume volume, VolumeStatus reported) => reported with
+    {
+        ActiveEpoch = Math.Min(reported.ActiveEpoch, volume.Epoch),
+        DataFrom = reported.DataFrom ?? volume.Status.DataFrom,
+        SizeBytes = reported.SizeBytes ?? volume.Status.SizeBytes,
+        Move = reported.Move?.Number == volume.Move?.Number ? reported.Move : volume.Progress,
+        Backup = reported.Backup ?? volume.Status.Backup,
+        Verification = reported.Verification ?? volume.Status.Verification,
+        Repair = reported.Repair ?? volume.Status.Repair,
+        Standbys = [.. volume.Standbys.Select(node => MergeStandby(volume, node, reported)).OfType<StandbyStatus>()],
+    };
+
+    /// <summary>
+    /// Only an active primary makes copies. The record knows which ones of older epochs still belong to the volume's history.
+    /// </summary>
+    private static StandbyStatus? MergeStandby(OwnedVolume volume, NodeId node, VolumeStatus reported)
+    {
+        var stored = volume.Status.Standbys.FirstOrDefault(standby => standby.Node == node);
+        return reported.Standbys.FirstOrDefault(standby => standby.Node == node) is not { } status ? stored
+            : reported.ActiveEpoch == volume.Epoch && (status.Epoch == 0 || status.Epoch == volume.Epoch) ? status
+            : (stored ?? new() { Node = node }) with { Error = status.Error };
+    }
+
+    /// <summary>The order of the stored list is kept, and so is a kind by which the leader has saved a copy from its deletion.</summary>
+    private static List<FormerCopy> MergeCopies(OwnedVolume volume, NodeId node, IReadOnlyList<FormerCopy> reported)
+    {
+        var kept = reported.Where(copy => copy.Node == node && copy.KeptAs is not null && !volume.IsLeftInPlace(copy)).ToList();
+        var merged = new List<FormerCopy>();
+        foreach (var stored in volume.FormerCopies)
+        {
+            if (stored.Node != node || volume.IsLeftInPlace(stored))
+            {
+                merged.Add(stored);
+            }
+            else if (kept.Find(copy => stored.KeptAs is null ? copy.Epoch == stored.Epoch : copy.KeptAs == stored.KeptAs) is { } copy)
+            {
+                merged.Add(stored.Kind == FormerCopyKind.Diverged ? copy with { Kind = stored.Kind } : copy);
+                kept.Remove(copy);
+            }
+        }
+
+        return [.. merged, .. kept];
+    }
+}

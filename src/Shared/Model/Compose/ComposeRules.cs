@@ -1,0 +1,54 @@
+namespace Orchestrator.Shared.Model.Compose;
+
+/// <summary>
+/// The rules of Compose that a service follows where Swarm has others. They are words of a label, which every client sends back, and whose
+/// change replaces no task. A service without the label follows Swarm, so a deploy never changes the rules of a service that exists.
+/// </summary>
+public static class ComposeRules
+{
+    /// <summary>The service's label with the words, separated by commas.</summary>
+    public const string Label = "orch.compose";
+
+    /// <summary>The keys that Docker's <c>stack deploy</c> ignores take effect, or are refused.</summary>
+    public const string Keys = "keys";
+
+    /// <summary>The file has no restart policy, and an exit with 0 ends the service.</summary>
+    public const string OneShot = "one-shot";
+
+    /// <summary>A deploy without <c>-c</c> reads the override file.</summary>
+    public const string Override = "override";
+
+    /// <summary>A task is not killed before it was healthy once.</summary>
+    public const string SlowStart = "slow-start";
+
+    /// <summary>The container's label with its own names for others: <c>NAME:ALIAS</c>, separated by commas.</summary>
+    public const string LinksLabel = "orch.links";
+
+    /// <summary>The container's label with its domain name.</summary>
+    public const string DomainLabel = "orch.domainname";
+
+    public static IReadOnlyList<string> All { get; } = [Keys, OneShot, Override, SlowStart];
+
+    /// <param name="labels">Those of a service.</param>
+    public static string[] ListWords(IReadOnlyDictionary<string, string> labels) => Split(labels, Label);
+
+    /// <param name="labels">Those of a service.</param>
+    public static bool Has(IReadOnlyDictionary<string, string> labels, string rule) =>
+        ListWords(labels).Contains(rule, StringComparer.Ordinal);
+
+    public static string[] ListLinks(ContainerSpec container) => Split(container.Labels, LinksLabel);
+
+    internal static bool HasNames(ServiceSpec spec) => spec.TaskTemplate.ContainerSpec?.Labels.Keys.Any(IsName) == true;
+
+    internal static ServiceSpec RemoveNames(ServiceSpec spec)
+    {
+        var container = spec.TaskTemplate.ContainerSpec!;
+        var labels = container.Labels.Where(label => !IsName(label.Key)).ToDictionary(StringComparer.Ordinal);
+        return spec with { TaskTemplate = spec.TaskTemplate with { ContainerSpec = container with { Labels = labels } } };
+    }
+
+    private static bool IsName(string label) => label is LinksLabel or DomainLabel;
+
+    private static string[] Split(IReadOnlyDictionary<string, string> labels, string name) =>
+        labels.GetValueOrDefault(name)?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
+}
