@@ -35,6 +35,7 @@ internal static class AllowedCalls
         "GET /api/images/{name*}/json", "GET /api/images/{name*}/history",
         "POST /api/services/{id}/update", "DELETE /api/services/{id}",
         "POST /api/orch/services/{id}/rollback", "POST /api/orch/stacks/{name}/rollback",
+        "POST /api/orch/services/{id}/rollback/preview", "POST /api/orch/stacks/{name}/rollback/preview",
         "POST /api/orch/services/{id}/pause", "POST /api/orch/services/{id}/resume", "POST /api/orch/services/{id}/promote",
         "POST /api/orch/services/{id}/run",
         "POST /api/orch/problems/ack", "POST /api/orch/problems/silence",

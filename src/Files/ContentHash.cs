@@ -13,11 +13,11 @@ public sealed class ContentHash
 
     public static string Compute(Stream content)
     {
-        var hash = new ContentHash();
+        var whole = new ContentHash();
         Span<byte> buffer = stackalloc byte[CopyBuffer.Size];
         for (int read; (read = content.Read(buffer)) > 0;)
-            hash.Append(buffer[..read]);
-        return hash.Finish();
+            whole.Append(buffer[..read]);
+        return whole.Finish();
     }
 
     public void Append(ReadOnlySpan<byte> part) => hash.Append(part);

@@ -229,7 +229,6 @@ public sealed class ManagerHost : IAsyncDisposable
     /// <summary>The reason why writes wait for the journal's server; null: they do not.</summary>
     public string? JournalProblem => options.Outage.Reason;
 
-    /// <summary>Counts the tasks that fail.</summary>
     public TaskFailures Failures { get; } = new();
 
     /// <summary>Writes the metrics of this manager and of the cluster's state.</summary>

@@ -7,7 +7,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;

@@ -114,7 +114,7 @@ internal sealed class ShimServer(string path, IReadOnlyList<IShimService> servic
                 if (found is null)
                 {
                     message.Close();
-                    throw new ShimException($"The shim has no service '{service}'.");
+                    throw new ShimException($"The shim does not know the service '{service}'.");
                 }
                 await found.HandleAsync(
                     operation, message with { Payload = request },

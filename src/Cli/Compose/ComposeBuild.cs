@@ -1,6 +1,6 @@
 using Orchestrator.Cli.Compose.Parsing;
-using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Compose;
 

@@ -1,7 +1,8 @@
 using Orchestrator.Cli.Compose.Parsing;
-using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Volumes.Csi;
 
@@ -14,6 +15,11 @@ internal sealed record ComposeFile
 {
     public string? Name { get; init; }
     public DeployFailureAction? OnFailure { get; init; }
+
+    public bool IsProtected { get; init; }
+
+    /// <summary>The effects of the variables that other deployers have stored; null if the files use none.</summary>
+    public IReadOnlyList<VariableUse>? VariableUses { get; init; }
     public IReadOnlyList<ComposeService> Services { get; init; } = [];
     public IReadOnlyList<ComposeNetwork> Networks { get; init; } = [];
     public IReadOnlyList<ComposePayload> Secrets { get; init; } = [];

@@ -1,4 +1,4 @@
-using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Cli.Compose;
@@ -13,7 +13,4 @@ internal sealed record ComposeRoute(HttpRoute Route, SourceLocation At, IReadOnl
     internal static HttpRoute RenameSecrets(HttpRoute route, Func<string, string> rename) =>
         RouteText.Options(route).Where(option => RouteKeys.Table.Find(option.Key) is { NamesSecret: true })
             .Aggregate(route, (renamed, option) => RouteKeys.Table.Set(renamed, option.Key, rename(option.Value))!);
-
-    internal static HttpRoute RenameAuthService(HttpRoute route, Func<string, string> rename) =>
-        route.ForwardAuth is { } auth ? route with { ForwardAuth = auth with { Service = rename(auth.Service) } } : route;
 }

@@ -1,5 +1,5 @@
 using Orchestrator.Cli.Compose.Parsing;
-using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Cli.Compose;

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Rpc;

@@ -7,7 +7,6 @@ using Orchestrator.Manager.Gossip;
 using Orchestrator.Manager.Raft.Transport;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Shared.Rpc;

@@ -2,7 +2,6 @@ using System.Net;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Manager.State.Routes;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 

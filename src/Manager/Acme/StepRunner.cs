@@ -5,7 +5,6 @@ using Orchestrator.Manager.Acme.Protocol;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.RouteCertificates;
 using Orchestrator.Manager.State.Routes;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;

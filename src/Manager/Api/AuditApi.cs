@@ -34,6 +34,8 @@ internal sealed class AuditApi(ClusterAccess access)
         };
         if (record.ClientAddress is { } address)
             attributes["address"] = address;
+        if (record.Keys is { } keys)
+            attributes["keys"] = keys;
         return new()
         {
             Type = record.Type,

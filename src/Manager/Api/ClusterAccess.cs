@@ -63,7 +63,7 @@ public sealed class ClusterAccess(ISwarmNode node, TimeProvider time)
     }
 
     /// <summary>Names the request's client in the command: for the audit trail, and for the check of a user's rights.</summary>
-    private static Command Sign(Command command, ApiRequest request) => command with
+    internal static Command Sign(Command command, ApiRequest request) => command with
     {
         By = CallAudit.FindClient(request.Http), ClientAddress = CallAudit.FindAddress(request.Http), UserId = request.User?.User.Id,
     };

@@ -34,7 +34,8 @@ public static class ClusterApi
         new TaskApi(access, logged).Map(routes);
         new NetworkApi(access, host).Map(new ClusterRoutes(router, access, orStale: true));
         new PayloadApi(access).Map(routes);
-        new StackApi(access, host, pin).Map(deploys);
+        new StackApi(access).Map(deploys);
+        new StackDeployApi(access, host, pin).Map(deploys);
         new StackEnvApi(access).Map(routes);
         new MaintenanceApi(access).Map(routes);
         new DeployApi(access).Map(routes);

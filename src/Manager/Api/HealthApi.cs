@@ -1,5 +1,7 @@
+using Orchestrator.Manager.Problems;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Api;
 
@@ -30,10 +32,7 @@ public sealed class HealthApi
         var view = manager.Managers.View;
         return new()
         {
-            Problem = view.Leader is null ? "this manager knows no leader"
-                : view.ReachableVoters <= view.Voters / 2
-                    ? $"only {view.ReachableVoters} of {view.Voters} managers can be reached, which is not a majority"
-                : manager.JournalProblem() ?? "",
+            Problem = DescribeOutage(NodeProblems.FindQuorum(manager.Cluster.Current, view)) ?? manager.JournalProblem() ?? "",
             Managers =
             [
                 .. NodeLookup.Managers(manager.Cluster.Current)
@@ -46,4 +45,13 @@ public sealed class HealthApi
             ],
         };
     }
+
+    /// <summary>Null if the manager can serve requests despite the problem.</summary>
+    private static string? DescribeOutage(ClusterProblem? quorum) => quorum switch
+    {
+        { Code: nameof(ProblemTypes.NoLeader) } => "this manager knows no leader",
+        not null when quorum.Argument("lost") is not null =>
+            $"only {quorum.Argument("reachable")} of {quorum.Argument("managers")} managers can be reached, which is not a majority",
+        _ => null,
+    };
 }

@@ -33,14 +33,6 @@ internal static class OmittedSettings
         };
     }
 
-    /// <summary>A new service has no settings to keep, so it ends those that a removed one gave to its volumes.</summary>
-    internal static IEnumerable<string> WarnOfEnded(ClusterState state, ServiceSpec created) =>
-        from mount in VolumeMounts.All(created.TaskTemplate)
-        where !VolumeMounts.Settings(mount).Any() && !state.ServiceIndex.References.Mounting(mount.Source ?? "").Any()
-        where state.Volumes.GetValueOrDefault(mount.Source ?? "")?.Policy is { Copies: > 0 } or { Backup: not null }
-        select $"volume {mount.Source} had standby copies or backups, and this service gives it none: "
-            + $"deploy its x-orch with orch, or set the volume's labels {VolumeLabels.Copies} and {VolumeLabels.BackupPrefix}*";
-
     private static Mount Merge(Mount mount, TaskSpec old, List<string> warnings)
     {
         if (mount.Type != "volume")

@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Deploys.Api;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
@@ -80,8 +81,8 @@ internal sealed class PayloadApi(ClusterAccess access)
         {
             var data = (await r.StrictBodyAsync<PayloadData>()).Data;
             var found = Find(r);
-            var outcome = await access.ProposeAsync(Replace(found, found.Version.Index, found.Content with { Data = data }), r);
-            await r.ReplyAsync(outcome.Stack ?? new StackReply());
+            var replace = Replace(found, found.Version.Index, found.Content with { Data = data });
+            await r.ReplyAsync(await new PlannedRequest(access, r, replace).ProposeStackAsync());
         });
         router.Map("DELETE", path + "/{id}", Permission.Deploy, async r =>
         {

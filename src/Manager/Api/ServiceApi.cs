@@ -1,4 +1,6 @@
 using System.Security.Cryptography;
+using Orchestrator.Manager.Deploys.Api;
+using Orchestrator.Manager.Deploys.Changes;
 using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
@@ -94,13 +96,12 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
             spec = spec with { Name = FreeName(access.State) };
         var id = new ServiceId(ClusterAccess.NewId());
         var warnings = Warnings(spec);
-        warnings.AddRange(OmittedSettings.WarnOfEnded(access.StateFor(request), spec));
         spec = UserConstraints.AddTo(OmittedSettings.Merge(access.State, spec, null, warnings), request.Deployer?.Spec);
         var create = new CreateService(id, spec) { At = access.Now, Registry = Credentials(request, spec, warnings) };
-        await access.ProposeAsync(await CreateResolver(request, warnings).ResolveAsync(create, request.Stop), request);
+        var reply = await ProposeAsync(request, await CreateResolver(request, warnings).ResolveAsync(create, request.Stop), spec);
         warnings.AddRange(RouteWarnings.Find(access.State, [spec.Name]));
         warnings.AddRange(await access.Manager.AwaitImageCopies([spec.Name], request.Stop));
-        await request.ReplyAsync(new ServiceCreateReply { Id = id, Warnings = warnings }, 201);
+        await request.ReplyAsync(new ServiceCreateReply { Id = id, Warnings = [.. warnings, .. reply.Warnings], Plan = reply.Plan }, 201);
     }
 
     /// <summary>For a service that was given no name, as Docker does it.</summary>
@@ -128,17 +129,24 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
         var login = access.State.RegistryLogins.GetValueOrDefault(service.Id);
         var warnings = Warnings(spec);
         spec = OmittedSettings.Merge(access.State, spec, OmittedSettings.AreKnownTo(request) ? null : service.Spec, warnings);
-        spec = UserConstraints.AddTo(spec, request.Deployer?.Spec);
         if (service.AutoscaleStatus is not null && spec.Mode.Replicated != service.Spec.Mode.Replicated
             && AutoscaleOptions.Effective(spec with { Orch = spec.Orch ?? service.Spec.Orch }) is not null)
             warnings.Add($"service {service.Spec.Name} is autoscaled, so the number of replicas in its spec has no effect");
         var credentials = Credentials(request, spec, warnings)
             ?? (isFromPrevious ? login?.PreviousFor(spec.TaskTemplate)?.Credentials : null);
         var update = new UpdateService(service.Id, version, spec, rollback) { At = access.Now, Registry = credentials };
-        await access.ProposeAsync(await CreateResolver(request, warnings).ResolveAsync(update, request.Stop), request);
+        if (request.Deployer is { } deployer && !rollback)
+            update = new DeployerSpecPlan(access.State, deployer.Spec, warnings).Adjust(update);
+        var reply = await ProposeAsync(request, await CreateResolver(request, warnings).ResolveAsync(update, request.Stop), update.Spec);
         warnings.AddRange(RouteWarnings.Find(access.State, [spec.Name]));
         warnings.AddRange(await access.Manager.AwaitImageCopies([service.Spec.Name], request.Stop));
-        await request.ReplyAsync(new ServiceUpdateReply { Warnings = rollback ? [] : warnings });
+        await request.ReplyAsync(rollback ? reply : reply with { Warnings = [.. warnings, .. reply.Warnings] });
+    }
+
+    private async Task<ServiceUpdateReply> ProposeAsync(ApiRequest request, Command command, ServiceSpec spec)
+    {
+        var images = await OwnImages.FindAsync(access.State, request.Deployer?.Spec, [spec], pin, request.Stop);
+        return await new PlannedRequest(access, request, command with { OwnImages = images }).ProposeServiceAsync();
     }
 
     private TagResolver CreateResolver(ApiRequest request, List<string> warnings) =>
@@ -187,7 +195,9 @@ internal sealed class ServiceApi(ClusterAccess access, PinImage pin)
     private async Task RemoveAsync(ApiRequest request)
     {
         var service = ClusterLookup.Service(access.StateFor(request), request.Argument("id"));
-        await access.ProposeAsync(new RemoveService(service.Id) { At = access.Now }, request);
-        await request.ReplyAsync(200);
+        var reply = await new PlannedRequest(access, request, new RemoveService(service.Id) { At = access.Now }).ProposeServiceAsync();
+
+        // In Docker's API, the response has no body.
+        await (request.Flag("plan") ? request.ReplyAsync(reply) : request.ReplyAsync(200));
     }
 }

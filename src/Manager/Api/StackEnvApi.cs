@@ -17,7 +17,9 @@ internal sealed class StackEnvApi(ClusterAccess access)
     private Task ListAsync(ApiRequest request)
     {
         var stack = StackApi.Name(request);
-        return request.ReplyAsync(access.State.StackEnvs.GetValueOrDefault(stack) ?? new() { Stack = stack });
+        var stored = access.State.StackEnvs.GetValueOrDefault(stack) ?? new() { Stack = stack };
+        var others = stored.Authors?.Where(author => author.Value != request.User?.Spec.Name).ToDictionary();
+        return request.ReplyAsync(stored with { Authors = others?.Count > 0 ? others : null });
     }
 
     private async Task ChangeAsync(ApiRequest request)

@@ -2,7 +2,6 @@ using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.Orchestration;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Problems;
@@ -67,7 +66,8 @@ internal static class DeployFailurePlan
             .Where(t => t.Version.Index > since && (t.Status.Err is { Length: > 0 } || TaskFaults.HasFailed(t, service.Spec)))
             .MaxBy(t => (t.Status.State.IsTerminal(), t.Version.Index));
         var isAboutUpdate = problem.Type.Aspect == ProblemTypes.UpdateFailed.Aspect && service.UpdateStatus?.CanaryFailure is null;
-        var reason = (isAboutUpdate && task is not null ? TaskFaults.FailureReason(task) : problem.Argument("error"))
+        var error = problem.Type == ProblemTypes.ServiceStalled ? null : problem.Argument("error");
+        var reason = (isAboutUpdate && task is not null ? TaskFaults.FailureReason(task) : error)
             ?? problem.Rendered().Message;
         return new($"{service.Spec.Name}: {reason}")
         {

@@ -1,11 +1,12 @@
+using Orchestrator.Manager.Deploys.Problems;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Deploys;
@@ -13,7 +14,11 @@ namespace Orchestrator.Manager.Deploys;
 /// <summary>The leader's findings about the present step of a deploy.</summary>
 /// <param name="Verdicts">On the step's services that still exist, and on the dependencies that they wait for.</param>
 /// <param name="Watched">The time for which this leader has seen the step.</param>
-internal sealed record StepFindings(ChangeScope Scope, IReadOnlyDictionary<ServiceId, ServiceVerdict> Verdicts, TimeSpan Watched);
+internal sealed record StepFindings(ChangeScope Scope, IReadOnlyDictionary<ServiceId, ServiceVerdict> Verdicts, TimeSpan Watched)
+{
+    /// <summary>The time for which the step has waited for neither a service nor an operator.</summary>
+    internal TimeSpan Idle { get; init; }
+}
 
 /// <summary>
 /// Decides whether a deploy's step has succeeded or failed, and what follows. The verdicts are the same that clients get.
@@ -30,14 +35,16 @@ internal static class DeployPlan
         var command = new AdvanceDeploy(deploy.Name, status.Id, status.StepIndex, DeployAction.Continue) { At = now };
         var services = step.Services.Select(member => state.Services.GetValueOrDefault(member.Id)).OfType<Service>()
             .Where(service => !service.PendingDelete && findings.Verdicts.ContainsKey(service.Id)).ToList();
-        if (!status.HasEnded && DeployFailurePlan.Find(state, deploy, services, findings.Verdicts) is { } failure)
+        var isRecoverable = deploy.Phase == DeployPhase.Recoverable;
+        var failure = DeployFailurePlan.Find(state, deploy, services, findings.Verdicts) ?? FindStall(services, findings);
+        if (!isRecoverable && failure is not null)
             return Fail(state, deploy, command with { Failure = failure }, ids);
         var awaitsOperator = services.Exists(service => findings.Verdicts[service.Id].Problem?.Severity == ProblemSeverity.Notice
             && findings.Verdicts[service.Id].State == VerdictState.Running);
         var isOver = step.State == DeployState.Migrating
             ? services.TrueForAll(service => Migrations.HasCompleted(state, service))
             : (services.Count == 0 || findings.Watched >= MinUpdateTime) && services.TrueForAll(s => Works(state, s, findings, now));
-        if (!status.HasEnded && status.AwaitsOperator != (isOver && awaitsOperator))
+        if (!isRecoverable && status.AwaitsOperator != (isOver && awaitsOperator))
             return command with { Action = status.AwaitsOperator ? DeployAction.Resume : DeployAction.AwaitOperator };
         if (!isOver || awaitsOperator)
             return null;
@@ -51,14 +58,22 @@ internal static class DeployPlan
             : command;
     }
 
+    /// <summary>Every service counts as running, and the step does not end all the same.</summary>
+    private static DeployFailure? FindStall(List<Service> services, StepFindings findings) =>
+        findings.Idle - ProgressDeadline.Default > services.Select(findings.Scope.MonitorPeriod).DefaultIfEmpty().Max()
+            ? new($"the deploy has made no progress for {GoDuration.Format(ProgressDeadline.Default)}")
+            : null;
+
     /// <summary>An update has monitored its own tasks. The tasks of a new service or of new slots are monitored here.</summary>
     private static bool Works(ClusterState state, Service service, StepFindings findings, DateTimeOffset now)
     {
         if (findings.Verdicts[service.Id] is not { State: VerdictState.Running } verdict)
             return false;
         var monitoredSince = now - findings.Scope.MonitorPeriod(service);
+        var isOfFailedDeploy = service.SpecVersion.Index <= findings.Scope.Since;
         return service.Spec.Mode.IsJob || service.UpdateStatus is { IsCompleted: true } || verdict.Problem is not null
-            || !state.Tasks.OfService(service.Id).Any(task => task.IsServing && task.SpecVersion?.Index > findings.Scope.Since
+            || !state.Tasks.OfService(service.Id).Any(task => task.IsServing
+                && (isOfFailedDeploy || task.SpecVersion?.Index > findings.Scope.Since)
                 && task.RunningSince > monitoredSince && task.RunningSince <= now);
     }
 

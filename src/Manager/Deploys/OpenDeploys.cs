@@ -1,3 +1,4 @@
+using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
@@ -28,7 +29,7 @@ internal sealed class OpenDeploys(ProblemFinder finder, TimeProvider time, IdSou
         foreach (var (name, step) in steps.Where(entry => entry.Value.DueAt <= now).ToList())
         {
             var deploy = state.Deploys[name];
-            if (deploy.Status.HasEnded && !deploy.MayRecover(state))
+            if (!deploy.PhaseIn(state).IsOpen)
             {
                 steps.Remove(name);
                 continue;
@@ -40,9 +41,13 @@ internal sealed class OpenDeploys(ProblemFinder finder, TimeProvider time, IdSou
             };
             var own = deploy.Status.Step.Services.Select(member => state.Services.GetValueOrDefault(member.Id)).OfType<Service>().ToList();
             var verdicts = finder.Judge(own.Concat(DeployFailurePlan.AwaitedDependencies(state, own)).Select(s => s.Id).Distinct(), scope);
-            if (DeployPlan.Plan(state, deploy, new(scope, verdicts, time.GetUtcNow() - step.Began), now, ids) is { } command)
+            var seenAt = time.GetUtcNow();
+            if (deploy.Phase == DeployPhase.AwaitingOperator || verdicts.Values.Any(verdict => verdict.State == VerdictState.Progressing))
+                step.BusyAt = seenAt;
+            var findings = new StepFindings(scope, verdicts, seenAt - step.Began) { Idle = seenAt - step.BusyAt };
+            if (DeployPlan.Plan(state, deploy, findings, now, ids) is { } command)
                 commands.Add(command);
-            step.DueAt = now + (deploy.Status is { HasEnded: false, AwaitsOperator: false } ? Interval : IdleInterval);
+            step.DueAt = now + (deploy.Phase is DeployPhase.Holding or DeployPhase.Updating ? Interval : IdleInterval);
         }
 
         return new(commands, steps.Count == 0 ? null : steps.Values.Min(step => step.DueAt));
@@ -67,5 +72,8 @@ internal sealed class OpenDeploys(ProblemFinder finder, TimeProvider time, IdSou
     private sealed record WatchedStep(ulong Id, int Index, DateTimeOffset Began)
     {
         internal DateTimeOffset DueAt { get; set; }
+
+        /// <summary>The last time at which a service's own deadline was running, or the step waited for an operator.</summary>
+        internal DateTimeOffset BusyAt { get; set; } = Began;
     }
 }

@@ -6,7 +6,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Dispatch;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Settings;

@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Images;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Images;

@@ -2,7 +2,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Images;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Protocol;

@@ -1,7 +1,6 @@
 using Orchestrator.Manager.Orchestration;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
-using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Leadership;
@@ -76,8 +75,7 @@ internal static class KeyPlan
         if (before is { JobIteration: not null, IsLive: true } && state.ServiceIndex.Global.TryGetValue(task.ServiceId, out var job)
             && !JobTasks.IsOfPresentRun(job, before) && JobTasks.CountPrevious(state.Tasks, job) == 0)
             keys.Add(new SlotRangeKey(job.Id)); // all nodes have waited for the previous run
-        if (SlotVolumes.AreMountedBy(task))
-            VolumeKeyPlan.AddTask(keys, task);
+        VolumeKeyPlan.AddTask(keys, task);
         if (task.Spec.Networks.Count > 0 && (KeptAddresses.HasFixed(task.Spec)
             || (state.Services.TryGetValue(task.ServiceId, out var service) && KeptAddresses.AreUsedBy(service.Spec))))
             keys.Add(Addresses); // the slot's next task may wait for this one's address
@@ -149,6 +147,7 @@ internal static class KeyPlan
         || before.Spec.UpdateConfig != after.Spec.UpdateConfig || before.Spec.RollbackConfig != after.Spec.RollbackConfig
         || before.JobStatus?.JobIteration != after.JobStatus?.JobIteration || UpdatePhase(before) != UpdatePhase(after)
         || RunPhase(before) != RunPhase(after) || before.Migration != after.Migration
+        || !ReferenceEquals(before.FormerWriters, after.FormerWriters)
         || KeptAddresses.AreStable(before.Spec) != KeptAddresses.AreStable(after.Spec)
         || before.UpdatesPaused != after.UpdatesPaused || CanaryOptions.Effective(before.Spec) != CanaryOptions.Effective(after.Spec);
 
@@ -158,7 +157,9 @@ internal static class KeyPlan
 
     /// <summary>The part of the status that slots read. A completed update is the same for them as none.</summary>
     private static UpdateStatus? UpdatePhase(Service service) =>
-        service.UpdateStatus is { IsCompleted: false } status ? status with { Message = null, CanarySince = null } : null;
+        service.UpdateStatus is { IsCompleted: false } status
+            ? status with { Message = null, WaitReason = null, CanarySince = null }
+            : null;
 
     private static void AddNode(List<WorkKey> keys, ClusterState state, NodeId node)
     {

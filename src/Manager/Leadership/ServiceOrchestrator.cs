@@ -2,7 +2,6 @@ using Orchestrator.Manager.Orchestration;
 using Orchestrator.Manager.Scheduling;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;

@@ -1,7 +1,6 @@
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Networking;
-using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Scheduling;
 
 namespace Orchestrator.Manager.Orchestration;
@@ -36,10 +35,8 @@ internal static class CanaryPlan
     {
         var status = context.Service.UpdateStatus!;
         return !IsRunning(context, progress) ? null
-            : status.CanarySince is null ? status with
-            {
-                CanarySince = context.Now, Message = ReleasedTexts.WaitMessage(Explain(context, progress)),
-            }
+            : status.CanarySince is null
+                ? UpdatePlan.WithWait(context, status with { CanarySince = context.Now }, Explain(context, progress))
             : EndsAt(context) <= context.Now ? status with { IsPromoted = true }
             : null;
     }

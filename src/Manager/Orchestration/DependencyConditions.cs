@@ -2,7 +2,6 @@ using System.Globalization;
 using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tables;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Scheduling;
 using Orchestrator.Shared.Model.Settings;

@@ -6,6 +6,7 @@ using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.Orchestration;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
@@ -51,8 +52,11 @@ internal sealed class ServiceContext(ClusterState state, Service service, DateTi
         ? HoldsStart
         : DependencyConditions.HoldsStart(state, service, task.SpecVersion?.Index ?? 0);
 
+    /// <summary>The reason why no task may start while another service still writes its data; null without such a service.</summary>
+    internal string? FormerWriterWait { get; } = FormerWriterPlan.FindWait(state, service);
+
     /// <summary>A task that has to wait for other services is prepared while it waits.</summary>
-    internal TaskState FirstDesiredState => HoldsStart is null ? TaskState.Running : TaskState.Ready;
+    internal TaskState FirstDesiredState => (HoldsStart ?? FormerWriterWait) is null ? TaskState.Running : TaskState.Ready;
 
     internal bool IsRollingBack => service.UpdateStatus?.State is UpdateState.RollbackStarted or UpdateState.RollbackPaused;
 

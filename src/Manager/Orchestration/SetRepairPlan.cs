@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.Volumes.State;
 
 namespace Orchestrator.Manager.Orchestration;
 

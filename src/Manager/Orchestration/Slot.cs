@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;

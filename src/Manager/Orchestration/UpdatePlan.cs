@@ -1,5 +1,4 @@
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
@@ -67,6 +66,7 @@ internal static class UpdatePlan
             {
                 Message = $"{InProgress(context)}: an old task stops before the new one starts, because there is no room for both: "
                     + e.Waiting.Status.Err,
+                WaitReason = null,
             }));
         return [.. SlotDecision.ToCommands([.. replaced], context.Now), .. explained];
     }
@@ -147,11 +147,15 @@ internal static class UpdatePlan
     private static IEnumerable<Command> ReportWaiting(ServiceContext context, string? held)
     {
         var status = context.Service.UpdateStatus!;
-        var message = held is not null ? ReleasedTexts.WaitMessage(held) : InProgress(context);
-        return status.Message != message && (held is not null || ReleasedTexts.WaitReasonOf(status) is not null)
-            ? [Write(context, status with { Message = message })]
-            : [];
+        return ReleasedTexts.WaitReasonOf(status) == held ? [] : [Write(context, WithWait(context, status, held))];
     }
+
+    /// <param name="reason">Null if the update goes on.</param>
+    internal static UpdateStatus WithWait(ServiceContext context, UpdateStatus status, string? reason) => status with
+    {
+        Message = reason is null ? InProgress(context) : ReleasedTexts.WaitMessage(reason),
+        WaitReason = context.Has(ClusterCapabilities.ChangePlans) ? reason : null,
+    };
 
     private static string InProgress(ServiceContext context) => context.IsRollingBack ? "rollback in progress" : "update in progress";
 
@@ -166,6 +170,7 @@ internal static class UpdatePlan
     {
         State = context.IsRollingBack ? UpdateState.RollbackPaused : UpdateState.Paused,
         Message = $"{(context.IsRollingBack ? "rollback" : "update")} paused {reason}",
+        WaitReason = null,
     };
 
     private static SetUpdateStatus Complete(ServiceContext context) => Write(context, new()

@@ -64,12 +64,14 @@ internal static class NodeProblems
     };
 
     /// <summary>One or two managers never have one to spare. That is the operator's choice, and no problem.</summary>
-    private static ClusterProblem? FindQuorum(ClusterState state, ManagersView view)
+    internal static ClusterProblem? FindQuorum(ClusterState state, ManagersView view)
     {
         if (view.Leader is null)
             return DescribeNoLeader(state, view, view.Self);
+        var isLost = view.ReachableVoters <= view.Voters / 2;
+        var subject = new ProblemSubject(ProblemSubject.Cluster, "", "managers");
         return view.ReachableVoters < view.Voters && view.ReachableVoters <= (view.Voters / 2) + 1
-            ? QuorumAtRisk.On(new(ProblemSubject.Cluster, "", "managers"), ("reachable", view.ReachableVoters), ("managers", view.Voters))
+            ? QuorumAtRisk.On(subject, ("reachable", view.ReachableVoters), ("managers", view.Voters), ("lost", isLost))
             : null;
     }
 }

@@ -4,8 +4,9 @@ using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Backups;
 using Orchestrator.Manager.State.Tables;
-using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Manager.Volumes.Problems;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Volumes;
@@ -29,7 +30,7 @@ internal sealed record ProblemReport(
 public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView> managers, TimeProvider time)
 {
     private readonly Lock guard = new();
-    private readonly ServiceProblems services = new();
+    private readonly VolumeDeadlines deadlines = new();
     private readonly TableSweep<string, OwnedVolume> volumes = new();
     private readonly TableSweep<string, StoredDeploy> deploys = new();
     private readonly TableSweep<ServiceId, RoutedService> routes = new();
@@ -39,6 +40,8 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
     private ProblemReport? last;
     private long lastAt;
     private string? passwordSharer;
+
+    private ServiceProblems Services => field ??= new(deadlines);
 
     /// <param name="maxAge">The last report is reused up to this age, so that all watchers share one evaluation.</param>
     internal ProblemReport Report(TimeSpan maxAge = default)
@@ -61,8 +64,24 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
             var statuses = new ServiceStatuses(state);
             return ids.Select(state.Services.GetValueOrDefault).OfType<Service>().ToDictionary(
                 service => service.Id,
-                service => services.Judge(state, service with { ServiceStatus = statuses.For(service) }, scope, now));
+                service => Services.Judge(state, service with { ServiceStatus = statuses.For(service) }, scope, now));
         }
+    }
+
+    internal List<ClusterOperation> ListOperations()
+    {
+        lock (guard)
+        {
+            var (state, now) = (current(), time.GetUtcNow());
+            return new OperationList(state, now, service => Services.FindDeadline(state, service, now)).Build(deadlines);
+        }
+    }
+
+    /// <summary>Whether the volume's move, restore or promotion has missed its deadline.</summary>
+    internal bool IsStalled(OwnedVolume volume)
+    {
+        lock (guard)
+            return deadlines.Observe(volume, time.GetUtcNow()) is { IsStalled: true };
     }
 
     private ProblemReport Evaluate(ClusterState state, DateTimeOffset now)
@@ -80,9 +99,10 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
                 && ClusterCapabilities.StrictRegistry.IsAvailable(state.NodeIndex.Outdated.Values)
                 ? [ProblemTypes.RegistryNotStrict.On(new(ProblemSubject.Cluster, "", "registry"))]
                 : Array.Empty<ClusterProblem>(),
-            .. volumes.Evaluate(state.Volumes, onChangedNodes, volume => VolumeProblems.List(state, volume, now)),
+            .. volumes.Evaluate(
+                state.Volumes, onChangedNodes.Concat(deadlines.ListOpen(state)), volume => deadlines.ListProblems(state, volume, now)),
             .. deploys.Evaluate(state.Deploys, [], DeployProblems.List),
-            .. services.List(state, now, unknown),
+            .. Services.List(state, now, unknown),
             .. routes.Evaluate(state.RouteIndex.ByService, [], service => RouteProblems.List(state, service, now)),
         ];
         var before = known;
@@ -96,7 +116,8 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
         // An event outlasts its evidence, until it is acknowledged or its volume is removed.
         foreach (var record in state.ProblemRecords.Values)
         {
-            if (record is { IsAcknowledged: false, Problem: { Type.IsEvent: true } kept } && state.Volumes.ContainsKey(kept.SubjectId))
+            if (record is { IsAcknowledged: false, Problem: { Type.IsEvent: true } kept }
+                && (kept.Type.IsLoss || state.Volumes.ContainsKey(kept.SubjectId)))
                 known.TryAdd(kept.Key, kept);
         }
 
@@ -141,7 +162,7 @@ public sealed class ProblemFinder(Func<ClusterState> current, Func<ManagersView>
             ? earlier
             : problem.Since ?? now;
 
-    private static ClusterProblem Silenced(ClusterState state, ClusterProblem problem, DateTimeOffset now) =>
+    internal static ClusterProblem Silenced(ClusterState state, ClusterProblem problem, DateTimeOffset now) =>
         new[] { problem.Subject, "" }
             .Max(subject => state.ProblemRecords.GetValueOrDefault(ProblemRecord.SilenceKey(problem.Code, subject))?.SilencedUntil)
             is { } until && until > now

@@ -1,7 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Json;

@@ -1,5 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Manager.State.Tasks;
+using Orchestrator.Manager.Volumes.Problems;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Failures;
 using Orchestrator.Shared.Model.Problems;
@@ -10,7 +12,7 @@ namespace Orchestrator.Manager.Problems;
 /// Finds the problems of services, and their verdicts. A change of the state makes a service a suspect, and it stops being one when it is
 /// in order, so healthy services cost nothing.
 /// </summary>
-internal sealed class ServiceProblems
+internal sealed class ServiceProblems(VolumeDeadlines volumes)
 {
     private readonly Dictionary<ServiceId, SuspectService> suspects = [];
     private ClusterState seen = ClusterState.Empty;
@@ -24,12 +26,19 @@ internal sealed class ServiceProblems
         foreach (var id in recorded.Concat(blocked.Select(service => service.Id)))
             Suspect(id);
         var (problems, statuses) = (new List<ClusterProblem>(), new ServiceStatuses(state));
-        foreach (var (id, suspect) in suspects)
+        foreach (var (id, suspect) in suspects.ToList())
         {
             var before = problems.Count;
             var service = state.Services.GetValueOrDefault(id) is { PendingDelete: false } stored ? stored : null;
             if (service is not null)
-                problems.AddRange(suspect.List(state, service with { ServiceStatus = statuses.For(service) }, now, unknown));
+            {
+                var counted = service with { ServiceStatus = statuses.For(service) };
+                problems.AddRange(suspect.List(state, counted, now, unknown));
+                if (!problems.Skip(before).Any(problem => problem.NeedsPerson)
+                    && Judge(state, counted, scope: null, now).Problem is { Code: nameof(ProblemTypes.ServiceStalled) } stalled)
+                    problems.Add(stalled);
+            }
+
             if (service is null || (problems.Count == before && suspect.HasNothingToRemember(now)))
                 suspects.Remove(id);
         }
@@ -44,10 +53,30 @@ internal sealed class ServiceProblems
         var suspect = PortProblems.Block(state, service) ? Suspect(service.Id) : suspects.GetValueOrDefault(service.Id);
         var progress = new ProgressCounts(state, service);
         var slots = suspect?.FindFailures(state, service, now).FindAll(slot => progress.IsUpToDate(slot.Newest)) ?? [];
-        return VerdictPlan.Judge(
+        var verdict = VerdictPlan.Judge(
             service, new(progress.Count(), slots, suspect?.FindBlockedPorts(state, service, now)),
             scope ?? new() { IsRollback = !SuspectService.WasRolledBackByFailure(state, service) }, now);
+        var deadline = (verdict.State == VerdictState.Progressing ? Suspect(service.Id) : suspect)?.Deadline;
+        return deadline?.Apply(verdict, new(state, service, now), scope?.Began ?? default, () => WaitsForOthers(state, service, now))
+            ?? verdict;
     }
+
+    /// <summary>The time by which the service has to make progress; null if it need not.</summary>
+    internal DateTimeOffset? FindDeadline(ClusterState state, ServiceId id, DateTimeOffset now)
+    {
+        if (state.Services.TryGetValue(id, out var service))
+            JudgeLastChange(state, service, now);
+        return suspects.GetValueOrDefault(id)?.Deadline.DueAt;
+    }
+
+    private ServiceVerdict JudgeLastChange(ClusterState state, Service service, DateTimeOffset now) =>
+        Judge(state, service with { ServiceStatus = new ServiceStatuses(state).For(service) }, scope: null, now);
+
+    /// <summary>Apply refuses cycles of dependencies, so the recursion ends.</summary>
+    private bool WaitsForOthers(ClusterState state, Service service, DateTimeOffset now) =>
+        state.VolumeIndex.UsedBy(service.Id).Any(name => volumes.Observe(state.Volumes[name], now) is { IsStalled: false })
+        || (service.Spec.Orch?.DependsOn ?? []).Select(need => state.ServiceIndex.Named(need.Service)).OfType<Service>()
+            .Any(other => JudgeLastChange(state, other, now).State == VerdictState.Progressing);
 
     private void Follow(ClusterState state)
     {
@@ -60,8 +89,8 @@ internal sealed class ServiceProblems
             if (state.Services.TryGetValue(task.ServiceId, out var service)
                 && TaskFaults.IsSuspect(task, service.Spec, state.NodeIndex.Down))
                 Suspect(task.ServiceId).Slots.Add(SlotId.For(task));
-            else if (task.Spec.ContainerSpec is { Mounts.Count: > 0 })
-                Suspect(task.ServiceId); // its data may be on another node
+            else if (task.Spec.ContainerSpec is { Mounts.Count: > 0 } || (task.Slot == 0 && !task.IsLive))
+                Suspect(task.ServiceId); // its data may be on another node, or it was a global service's last task
         }
 
         // A paused update changes which task of a slot counts.

@@ -21,11 +21,14 @@ internal sealed class SuspectService
     /// <summary>The slots to look at. One that is found to be in order is removed, and its next failure adds it again.</summary>
     internal HashSet<SlotId> Slots { get; } = [];
 
+    internal ServiceDeadline Deadline { get; } = new();
+
     internal static bool WasRolledBackByFailure(ClusterState state, Service service) =>
         state.ServiceHistories.GetValueOrDefault(service.Id)?.Newest.Stamp.Cause == RevisionCause.AutomaticRollback;
 
     internal bool HasNothingToRemember(DateTimeOffset now) =>
-        Slots.Count == 0 && last is null && now - failedAt >= SlotJudge.CrashLoopWindow;
+        Slots.Count == 0 && last is null && now - failedAt >= SlotJudge.CrashLoopWindow
+        && !(now - Deadline.SeenAt < SlotJudge.CrashLoopWindow);
 
     /// <inheritdoc cref="ServiceProblems.List"/>
     internal IEnumerable<ClusterProblem> List(ClusterState state, Service service, DateTimeOffset now, ISet<string> unknown)
@@ -43,6 +46,7 @@ internal sealed class SuspectService
         [
             FindUnrepaired(state, service, ofTasks, $"{key}/{ProblemTypes.TasksAspect}", unknown), FindBlockedPorts(state, service, now),
             FindUpdate(state, service), ServiceProblemPlan.FindStoppedSchedule(service), ServiceProblemPlan.FindOverlap(service),
+            ofTasks.Count == 0 && HasNoTask(service) ? ServiceProblemPlan.DescribeNoTask(service) : null,
             ServiceDataPlan.FindSplitVolume(state, service), ServiceDataPlan.FindLeftPath(state, service),
             service.AutoscaleStatus?.Problem is { } error
                 ? ProblemTypes.AutoscalingBlocked.On(ProblemSubject.For(service), ("error", error))
@@ -87,6 +91,12 @@ internal sealed class SuspectService
         blockedSince = !PortProblems.Block(state, service) ? null : PortProblems.AreAboutToEnd(state, service) ? now : blockedSince ?? now;
         return blockedSince is null ? null : ProblemTypes.PortsBlocked.On(ProblemSubject.For(service)) with { Since = blockedSince };
     }
+
+    private static bool HasNoTask(Service service) => service is
+    {
+        Spec.Mode.IsGlobal: true, ServiceStatus: { DesiredTasks: 0, CompletedTasks: 0, PreviousRunTasks: 0 }, ScheduleStatus: null,
+        Migration: not { Hold: not null },
+    };
 
     private static ClusterProblem? FindUpdate(ClusterState state, Service service)
     {

@@ -1,7 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tables;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
 

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Nodes;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;

@@ -2,7 +2,6 @@ using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.Scheduling;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
 using Orchestrator.Shared.Model.Scheduling;

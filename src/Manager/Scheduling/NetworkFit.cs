@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;

@@ -1,7 +1,6 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Scheduling;

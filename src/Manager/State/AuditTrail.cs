@@ -14,6 +14,9 @@ internal sealed record AuditRecord(ulong Index, DateTimeOffset At, string By, st
 {
     /// <inheritdoc cref="Command.ClientAddress"/>
     public string? ClientAddress { get; init; }
+
+    /// <summary>The keys of a stack file that the change has touched, without their values.</summary>
+    public string? Keys { get; init; }
 }
 
 /// <summary>A client's action that changes no watched object, for the audit trail. See <see cref="AuditRecord"/>.</summary>

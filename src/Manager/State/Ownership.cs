@@ -11,6 +11,12 @@ internal sealed record Ownership(string Kind, string Name, string Stack)
 {
     internal const string Volume = "volume", Image = "image", Middleware = "middleware";
 
+    /// <summary>Hosts have long removed the images of older deploys.</summary>
+    internal const int MaxDigests = 50;
+
+    /// <summary>For an image: the digests that the stack has deployed under this name, oldest first.</summary>
+    public IReadOnlyList<string>? Digests { get; init; }
+
     /// <summary>A volume's template sorts beside the names that it can yield.</summary>
     internal string Key => $"{Prefix(Kind, Name)}{Name} {Stack}";
 

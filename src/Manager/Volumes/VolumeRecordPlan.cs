@@ -1,5 +1,5 @@
-using Orchestrator.Manager.Deploys.State;
 using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
@@ -32,20 +32,27 @@ internal static class VolumeRecordPlan
                        from mounted in SlotVolumes.For(service, service.Spec.TaskTemplate, user.Slot)
                        where mounted.Name == volume.Name
                        let own = SlotVolumes.Options(service, user.Slot, mounted.Mount) ?? new()
-                       where own.Labels.Keys.Any(VolumeLabels.IsPolicy) || !HasOtherOwner(state, volume, service)
+                       where own.Labels.Keys.Any(VolumeLabels.IsPolicy) || !VolumeSettings.HasOtherOwner(state, volume.Name, service)
                        select own).ToList();
         if (offered.Count == 0)
             return volume.Policy.Backup is { } kept
                 ? volume with { Policy = volume.Policy with { Backup = kept with { Schedule = null, Verify = null } } } : volume;
         var options = offered.Find(o => o.Labels.Keys.Any(VolumeLabels.IsPolicy)) ?? offered[0];
         var policy = VolumeLabels.Parse(options.Labels);
+        if (volume.CopiesKeptUntil is not null && policy.Copies < volume.Policy.Copies)
+            policy = VolumeLabels.Parse((options = WithFormerCopies(options, volume)).Labels);
         var isRestoring = volume is { Origin.Kind: VolumeOriginKind.Restore, IsActive: false, Restore: null };
         return volume with { Options = options, Policy = isRestoring ? policy with { Backup = volume.Policy.Backup } : policy };
     }
 
-    private static bool HasOtherOwner(ClusterState state, OwnedVolume volume, Service service) =>
-        StackNames.FromLabels(service.Spec.Labels) is { } stack && StackNames.HasDeployer(state, stack)
-        && Ownership.Find(state, Ownership.Volume, volume.Name).Exists(owner => owner.Stack != stack);
+    private static VolumeOptions WithFormerCopies(VolumeOptions options, OwnedVolume volume)
+    {
+        var labels = options.Labels.Where(label => !IsOfCopies(label)).Concat(volume.Options?.Labels.Where(IsOfCopies) ?? []);
+        return options with { Labels = new SortedDictionary<string, string>(labels.ToDictionary(), StringComparer.Ordinal) };
+
+        static bool IsOfCopies(KeyValuePair<string, string> label) =>
+            label.Key is VolumeLabels.Data or VolumeLabels.Copies or VolumeLabels.Every || VolumeLabels.IsFailover(label.Key);
+    }
 
     private static VolumeDecision Plan(ClusterState state, OwnedVolume volume, DateTimeOffset now)
     {
@@ -54,11 +61,13 @@ internal static class VolumeRecordPlan
             : NodeLoss.DownFor(state, state.Nodes.GetValueOrDefault(volume.Primary), SourceKeptAfter);
         var edited = WithSettings(state, volume with
         {
+            CopiesKeptUntil = volume.CopiesKeptUntil > now ? volume.CopiesKeptUntil : null,
             Users = [.. volume.Users.Where(user => IsUser(state, volume, user))],
             FormerCopies = [.. volume.FormerCopies.Where(c => state.Nodes.ContainsKey(c.Node)).Select(c => KeepIfUncovered(state, c))],
         });
         edited = keptAt <= now ? VolumeEdits.KeepSources(edited) : edited;
-        return StateJson.Same(volume, edited, StateJson.OwnedVolume) ? VolumeDecision.WaitFor(VolumeWaits.None, keptAt) : new([edited]);
+        var wakeAt = Decision.Earlier(keptAt, edited.CopiesKeptUntil);
+        return StateJson.Same(volume, edited, StateJson.OwnedVolume) ? VolumeDecision.WaitFor(VolumeWaits.None, wakeAt) : new([edited]);
     }
 
     /// <summary>The former primary is gone before it has kept its data, so the replica may be the last copy of that.</summary>

@@ -59,6 +59,7 @@ public sealed class FreezerShimClient(IShimCaller shim)
         }
     }
 
+    /// <summary>These are the words of the shims before 0.11.0, which send no code. Every later shim has the freezer.</summary>
     private static bool IsOutdated(ShimException refusal) => refusal.Message.Contains("has no service", StringComparison.Ordinal);
 
     private sealed class Freeze(IShimCaller shim, byte[] request, IAsyncEnumerator<ReadOnlyMemory<byte>> replies) : IAsyncDisposable

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Shared.Model;
@@ -21,7 +22,7 @@ public sealed record HistoryEntry
     public GitCommit? Commit { get; init; }
 
     /// <summary>The differences from the version before it.</summary>
-    public IReadOnlyList<HistoryChange> Changes { get; init => field = value ?? []; } = [];
+    public IReadOnlyList<PlannedChange> Changes { get; init => field = value ?? []; } = [];
 }
 
 /// <summary>The kind of change that made a version of a service or a stack.</summary>
@@ -32,20 +33,4 @@ public enum RevisionCause
     [JsonStringEnumMemberName("update")] Update,
     [JsonStringEnumMemberName("rollback")] Rollback,
     [JsonStringEnumMemberName("automatic_rollback")] AutomaticRollback,
-}
-
-/// <summary>An object that differs between two versions.</summary>
-/// <param name="Kind"><c>service</c>, <c>secret</c> or <c>config</c>.</param>
-public sealed record HistoryChange(string Kind, string Name, StackAction Action)
-{
-    /// <summary>The settings that differ, for a service that was updated; the image, for one that was created.</summary>
-    public IReadOnlyList<ChangedSetting> Settings { get; init => field = value ?? []; } = [];
-}
-
-/// <summary>A setting of a service that differs between two versions. Variables, secrets and configs come without their values.</summary>
-/// <param name="Name">The end of its path in the spec, such as <c>Image</c> or <c>Env.PORT</c>.</param>
-public sealed record ChangedSetting(string Name, StackAction Action)
-{
-    public string? Before { get; init; }
-    public string? After { get; init; }
 }

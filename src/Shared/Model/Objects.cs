@@ -14,6 +14,9 @@ public sealed record Problem(string Where, string Message)
     /// </summary>
     public string? Member { get; init; }
 
+    /// <summary>If the member is a list or a map, its item or key that the problem is about.</summary>
+    public string? Item { get; init; }
+
     public override string ToString() => Where.Length == 0 ? Message : $"{Where}: {Message}";
 }
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Shared.Model;
@@ -41,6 +42,12 @@ public sealed record Service
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool SharesVolumes { get; init; }
 
+    /// <summary>The replicas that the stack's file gave it, while it is scaled to another number by hand. Not in Docker's API.</summary>
+    public ulong? ScaledFrom { get; init; }
+
+    /// <summary>The services that have to stop writing its data before its tasks start. Null instead of an empty list.</summary>
+    public IReadOnlyList<FormerWriter>? FormerWriters { get; init; }
+
     /// <summary>Set while the service's tasks are being removed; such a service no longer shows in the API.</summary>
     public bool PendingDelete { get; init; }
 
@@ -57,6 +64,13 @@ public sealed record Service
 
     /// <summary>The addresses that its slots keep, by slot. Null instead of an empty list. Not in Docker's API.</summary>
     public IReadOnlyList<SlotAddress>? SlotAddresses { get; init; }
+}
+
+/// <summary>A service from which another service takes over a volume or a path. Not in Docker's API.</summary>
+public sealed record FormerWriter([property: JsonPropertyName("ServiceID")] ServiceId ServiceId)
+{
+    /// <summary>Its spec still writes the data, but no deploy has named it since the other service was created.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsOrphan { get; init; }
 }
 
 /// <summary>The address that every task of one slot gets on one network.</summary>
@@ -115,7 +129,10 @@ public sealed record UpdateStatus
     public DateTimeOffset? CompletedAt { get; init; }
     public string? Message { get; init; }
 
-    /// <summary>The update was paused and goes on. Not in Docker's API, like the five members below.</summary>
+    /// <summary>The reason why the update waits, which begins with <c>waits for</c>. Not in Docker's API, like the members below.</summary>
+    public string? WaitReason { get; init; }
+
+    /// <summary>The update was paused and goes on.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool IsResumed { get; init; }
 
     /// <summary>The time at which the leader learned of that. Failures of tasks that are older do not pause the update again.</summary>
@@ -173,10 +190,16 @@ public sealed record ServiceCreateReply
 {
     [JsonPropertyName("ID")] public required ServiceId Id { get; init; }
     public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
+
+    /// <summary>Null from a manager of an older release.</summary>
+    public ChangePlan? Plan { get; init; }
 }
 
 /// <summary>Response of <c>POST /services/{id}/update</c>.</summary>
 public sealed record ServiceUpdateReply
 {
     public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
+
+    /// <summary>Null from a manager of an older release.</summary>
+    public ChangePlan? Plan { get; init; }
 }

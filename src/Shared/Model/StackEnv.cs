@@ -14,6 +14,12 @@ public sealed record StackEnv
 
     /// <summary>As <c>NAME=VALUE</c>, by name. The member has this name so that viewers do not get the values.</summary>
     public IReadOnlyList<string> Env { get; init => field = value ?? []; } = [];
+
+    /// <summary>
+    /// The deployers that have last set or removed variables, by the variable's name. Null instead of an empty map. A response leaves out
+    /// the caller.
+    /// </summary>
+    public IReadOnlyDictionary<string, string>? Authors { get; init; }
 }
 
 /// <summary>Body of <c>POST /orch/stacks/{name}/env</c>. Variables that it does not name stay as they are.</summary>

@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Engine;
 
 namespace Orchestrator.Shared.Model;
@@ -30,6 +31,15 @@ public sealed record StackSpec
     /// Null means <see cref="DeployFailureAction.Pause"/>, except that a client of an older release keeps the stack's setting.
     /// </summary>
     public DeployFailureAction? OnFailure { get; init; }
+
+    /// <summary>
+    /// True: a change that takes something away is refused unless it is forced. Without the query parameter <c>plan</c>, null keeps the
+    /// stack's setting.
+    /// </summary>
+    public bool? IsProtected { get; init; }
+
+    /// <summary>Only in a request, and only if the stack's variables have <see cref="StackEnv.Authors"/>.</summary>
+    public IReadOnlyList<VariableUse>? VariableUses { get; init; }
 }
 
 /// <summary>The changes that a stack deploy made, by object name.</summary>
@@ -44,6 +54,9 @@ public sealed record StackReply
     /// The deploy that makes the changes. Null if the stack is at this version already, or a manager runs an older release.
     /// </summary>
     [System.Text.Json.Serialization.JsonPropertyName("DeployID")] public ulong? DeployId { get; init; }
+
+    /// <summary>Null from a manager of an older release.</summary>
+    public ChangePlan? Plan { get; init; }
 }
 
 /// <summary>Response of <c>POST /orch/stacks/{name}/preview</c>: what a deploy would do, and the stack before and after it.</summary>
@@ -56,6 +69,9 @@ public sealed record StackPreview
     public StackSpec? Before { get; init; }
 
     public StackSpec? After { get; init; }
+
+    /// <summary>Null from a manager of an older release.</summary>
+    public ChangePlan? Plan { get; init; }
 }
 
 /// <summary>The action taken or planned for one object of a stack, as an entry of a stack's response or preview.</summary>

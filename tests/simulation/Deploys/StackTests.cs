@@ -4,13 +4,20 @@ namespace Orchestrator.Tests.Simulation.Deploys;
 public sealed class StackTests
 {
     [Fact]
-    public async Task No_version_runs_before_its_migration_and_every_deploy_ends_with_one_version_under_random_releases_and_faults()
+    public Task No_version_runs_before_its_migration_and_every_deploy_ends_with_one_version_under_random_releases_and_faults() =>
+        RunAsync(40, seed => new StackRun(seed).RunAsync());
+
+    [Fact]
+    public Task Every_operation_ends_with_a_true_verdict_and_no_volume_has_two_writers_under_random_mistakes() =>
+        RunAsync(10, seed => new MistakeRun(seed).RunAsync());
+
+    private static async Task RunAsync(int seeds, Func<ulong, Task> run)
     {
-        foreach (var seed in Seeds.Take(40))
+        foreach (var seed in Seeds.Take(seeds))
         {
             try
             {
-                await new StackRun(seed).RunAsync();
+                await run(seed);
             }
             catch (Exception failure)
             {

@@ -1,9 +1,7 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
-using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Scheduling;
 

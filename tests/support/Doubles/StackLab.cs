@@ -6,14 +6,17 @@ using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Volumes;
+using Orchestrator.Shared.Protocol;
 
 namespace Orchestrator.Tests.Doubles;
 
 /// <summary>
 /// The stack "app" under a leader's control plane and deploy loop, second by second. A task's program is in its arguments:
-/// <c>serve</c>, <c>crash</c>, or <c>work SECONDS CODE</c>. Its version is the tag of its image.
+/// <c>serve</c>, <c>crash</c>, <c>hang</c>, or <c>work SECONDS CODE</c>. Its version is the tag of its image.
 /// </summary>
 internal sealed class StackLab : TimeProvider
 {
@@ -136,6 +139,8 @@ internal sealed class StackLab : TimeProvider
         for (var i = 0; i < seconds; i++)
         {
             Now += TimeSpan.FromSeconds(1);
+            foreach (var volume in State.Volumes.Values.Where(volume => !volume.IsActive))
+                ReportActive(volume);
             foreach (var task in State.Tasks.Scan().Where(t => t.Status.State is >= TaskState.Assigned and <= TaskState.Running).ToList())
             {
                 if (State.Nodes[task.NodeId].Status.State == NodeState.Ready && NextState(task) is { } next)
@@ -147,11 +152,11 @@ internal sealed class StackLab : TimeProvider
     }
 
     /// <summary>Lets time pass until the deploy has ended, and returns its state.</summary>
-    internal DeployState Finish()
+    internal DeployState Finish(int maxSeconds = 600)
     {
         for (var seconds = 0; !Status.HasEnded; seconds++)
         {
-            Assert.True(seconds < 600, $"the deploy stays in the state {Status.State}");
+            Assert.True(seconds < maxSeconds, $"the deploy stays in the state {Status.State}");
             Pass(1);
         }
 
@@ -176,6 +181,15 @@ internal sealed class StackLab : TimeProvider
         (State, queue, (Finder, deploys)) = (loaded, new(), NewLeader());
     }
 
+    private void ReportActive(OwnedVolume volume)
+    {
+        var report = new VolumeReport
+        {
+            Name = volume.Name, Id = volume.Id, Epoch = volume.Epoch, Status = new() { ActiveEpoch = volume.Epoch },
+        };
+        Apply(new ReportVolumes([new(volume.Primary, report)]) { At = Now });
+    }
+
     private static Node NewNode(int number) => new()
     {
         Id = new(FormattableString.Invariant($"node-{number}")),
@@ -196,6 +210,7 @@ internal sealed class StackLab : TimeProvider
         { DesiredState: > TaskState.Running } => TaskState.Shutdown,
         { DesiredState: TaskState.Ready, Status.State: < TaskState.Ready } => TaskState.Ready,
         { DesiredState: TaskState.Ready } => null,
+        { Spec.ContainerSpec.Args: ["hang"] } => task.Status.State < TaskState.Starting ? TaskState.Starting : null,
         { Status.State: < TaskState.Running } => TaskState.Running,
         { Spec.ContainerSpec.Args: ["crash"] } => TaskState.Failed,
         { Spec.ContainerSpec.Args: ["work", var seconds, var code] }

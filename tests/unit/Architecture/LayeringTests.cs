@@ -85,7 +85,8 @@ public sealed partial class LayeringTests
     [InlineData("Orchestrator.Manager.Acme", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Dispatch", "Orchestrator.Manager.State", "Orchestrator.Manager.Acme")]
     [InlineData("Orchestrator.Manager.Api", "Orchestrator.Manager.State", "Orchestrator.Manager.Acme", "Orchestrator.Manager.Webhooks",
-        "Orchestrator.Manager.Rebalancing", "Orchestrator.Manager.WhatIf", "Orchestrator.Manager.Problems")]
+        "Orchestrator.Manager.Rebalancing", "Orchestrator.Manager.WhatIf", "Orchestrator.Manager.Problems",
+        "Orchestrator.Manager.Deploys.Changes")]
     [InlineData("Orchestrator.Manager.Problems", "Orchestrator.Manager.State", "Orchestrator.Manager.Acme")]
     [InlineData("Orchestrator.Manager.Registry", "Orchestrator.Manager.State")]
     [InlineData("Orchestrator.Manager.Roles", "Orchestrator.Manager.State")]

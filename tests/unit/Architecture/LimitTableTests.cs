@@ -25,7 +25,7 @@ public sealed partial class LimitTableTests
         ["DependencyChecks.MaxCycles"],
         ["ProblemList.MaxProblems"],
         ["FileManifest.MaxEntries", "FileManifest.MaxBytes"],
-        ["StackApi.MaxStackBytes"],
+        ["StackDeployApi.MaxStackBytes"],
         ["StackEnv.MaxVariables", "StackEnv.MaxCharacters"],
         ["ServiceEntry.TaskTimeout"],
         ["OneOffPermit.MaxCount", "OneOffRunner.Grace"],

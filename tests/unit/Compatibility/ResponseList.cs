@@ -3,6 +3,7 @@ using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Http.Json;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Alerts;
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Json.Contracts;
@@ -63,6 +64,9 @@ internal static class ResponseList
         ["POST /orch/stacks/{name}/rollback"] = typeof(StackReply),
         ["GET /orch/services/{name}/history"] = typeof(IReadOnlyList<HistoryEntry>),
         ["POST /orch/services/{name}/rollback"] = typeof(ServiceUpdateReply),
+        ["POST /orch/services/{name}/rollback/preview"] = typeof(ChangePlan),
+        ["POST /orch/stacks/{name}/rollback/preview"] = typeof(ChangePlan),
+        ["GET /orch/operations"] = typeof(IReadOnlyList<ClusterOperation>),
         ["PUT /orch/secrets/{name}/data"] = typeof(StackReply),
         ["PUT /orch/configs/{name}/data"] = typeof(StackReply),
         ["GET /orch/volumes/{name}/snapshots"] = typeof(Orchestrator.Shared.Model.Volumes.BackupSnapshotList),

@@ -42,6 +42,15 @@ internal static class StackKeyPage
             """ + text;
     }
 
+    /// <summary>The paths of all keys that work and hold no further keys, in the first of the mappings that have the same keys.</summary>
+    internal static IEnumerable<string> ListLeaves()
+    {
+        var sections = ReadSections();
+        var described = sections.SelectMany(section => section.Paths).ToHashSet(StringComparer.Ordinal);
+        return sections.SelectMany(section => section.Rows.Select(row => StackKeyProbe.Join(section.Paths[0], row.Key)))
+            .Where(path => !described.Overlaps([path, $"{path}[]", $"{path}.NAME"]));
+    }
+
     private static string Describe(Section section, HashSet<string> described, List<string> problems)
     {
         var first = section.Paths[0];

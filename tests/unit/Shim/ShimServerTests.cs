@@ -37,7 +37,7 @@ public sealed class ShimServerTests
             var failure = await Assert.ThrowsAsync<ShimException>(
                 () => connection.CallAsync("thrower", "throw", "no such zone"u8.ToArray(), stop.Token));
             Assert.Equal("no such zone", failure.Message);
-            Assert.Equal("The shim has no service 'nobody'.",
+            Assert.Equal("The shim does not know the service 'nobody'.",
                 (await Assert.ThrowsAsync<ShimException>(() => connection.CallAsync("nobody", "x", default, stop.Token))).Message);
 
             foreach (var garbage in new[] { new byte[64], Encoding.ASCII.GetBytes("GET / HTTP/1.1\r\n\r\n"), Twice(7) })

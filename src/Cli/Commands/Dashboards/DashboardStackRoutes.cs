@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.Stacks;
 using Orchestrator.Cli.Commands.Stacks.Mounts;
 using Orchestrator.Cli.Compose;
@@ -8,6 +9,7 @@ using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Dashboard;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Commands.Dashboards;
 
@@ -24,9 +26,15 @@ internal sealed class DashboardStackRoutes(Invocation call)
     {
         routes.Map("GET /own/stacks/{name}/file", SendFileAsync);
         routes.Map("POST /own/stacks/{name}/preview", async request =>
-            await request.ReplyAsync(await SendToManagerAsync<StackPreview>(request, HttpMethod.Post, "/preview")));
+        {
+            var preview = await SendToManagerAsync<StackPreview>(request, HttpMethod.Post, "/preview?plan=1");
+            await request.ReplyAsync(await ReleasedManagers.CompleteAsync(call.Client, preview, request.Stop));
+        });
         routes.Map("PUT /own/stacks/{name}", async request =>
-            await request.ReplyAsync(await SendToManagerAsync<StackReply>(request, HttpMethod.Put, "?steps=1")));
+        {
+            var query = request.Queries("accept").Aggregate("?steps=1&plan=1&ask=1", (all, key) => EngineClient.Query(all, ("accept", key)));
+            await request.ReplyAsync(await SendToManagerAsync<StackReply>(request, HttpMethod.Put, query));
+        });
     }
 
     private async Task SendFileAsync(ApiRequest request)
@@ -37,7 +45,7 @@ internal sealed class DashboardStackRoutes(Invocation call)
         var names = networks.ToDictionary(n => n.Id.Value, n => n.Name, StringComparer.Ordinal);
         request.Http.Response.ContentType = "application/yaml; charset=utf-8";
         await request.Http.Response.Body.WriteAsync(
-            Encoding.UTF8.GetBytes(RecoveredFile.Write(spec, name, names.GetValueOrDefault)), request.Stop);
+            Encoding.UTF8.GetBytes(ComposeWriter.Write(RecoveredFile.Build(spec, name, names.GetValueOrDefault))), request.Stop);
     }
 
     /// <summary>Sends the stack that the browser's file describes to the manager.</summary>
@@ -52,7 +60,7 @@ internal sealed class DashboardStackRoutes(Invocation call)
             using var text = new MemoryStream();
             await request.Http.Request.Body.CopyToAsync(text, request.Stop);
             var deployed = await StackFiles.FetchAsync(call.Client, stack, request.Stop);
-            var file = Read(text.ToArray(), StackEnvCommands.FetchLazily(call, stack, request.Stop), deployed);
+            var file = Read(text.ToArray(), new(call.Client, stack, request.Stop), deployed);
             var images = new StackImages(call, "changed", request.Query("auth") == "1");
             var spec = await images.ResolveAsync(
                 StackConversion.Convert(file, stack, request.Query("prune") == "1"), file, stack, request.Stop);
@@ -68,15 +76,15 @@ internal sealed class DashboardStackRoutes(Invocation call)
     }
 
     /// <exception cref="ApiException">Has every problem of the file, with its location.</exception>
-    private static ComposeFile Read(byte[] text, Func<string, string?> stored, DeployedStack deployed)
+    private static ComposeFile Read(byte[] text, StoredVariables variables, DeployedStack deployed)
     {
-        var result = ComposeReader.Read(
-            new ComposeInputs { Files = [new ComposeText(FileName, text, null)], Folder = "/", Stored = stored, Deployed = deployed });
+        var inputs = new ComposeInputs { Files = [new(FileName, text, null)], Folder = "/", Stored = variables.Find, Deployed = deployed };
+        var result = ComposeReader.Read(inputs);
         var problems = result.Problems.Concat((result.File?.Services ?? []).Where(s => s.Build is not null)
             .Select(s => new Problem(s.Build!.At.ToString(),
                 $"service {s.Name}: the dashboard builds no images: build it with \"orch build\", and name the image here")))
             .ToList();
-        return problems.Count == 0 ? result.File! : throw new ApiException(
+        return problems.Count == 0 ? variables.WithUses(result.File!, inputs) : throw new ApiException(
             StatusCodes.Status400BadRequest,
             problems.Count == 1 ? "The file has a problem." : $"The file has {problems.Count} problems.",
             problems);

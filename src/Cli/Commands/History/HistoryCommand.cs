@@ -1,14 +1,15 @@
 using System.CommandLine;
 using System.Globalization;
-using System.Text.RegularExpressions;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
 
 namespace Orchestrator.Cli.Commands.History;
 
 /// <summary><c>orch service history</c> and <c>orch stack history</c></summary>
-internal static partial class HistoryCommand
+internal static class HistoryCommand
 {
     private const int MaxChangesLength = 120;
     private const int ShortCommitLength = 8;
@@ -55,23 +56,16 @@ internal static partial class HistoryCommand
     private static string Action(HistoryEntry entry) => entry.Cause.ToWireName().Replace('_', ' ')
         + (entry.RestoredNumber is { } number ? FormattableString.Invariant($" to {number}") : "");
 
-    private static string Describe(HistoryChange change) => change is { Action: StackAction.Updated, Settings.Count: > 0 }
+    private static string Describe(PlannedChange change) => change is { Action: StackAction.Updated, Settings.Count: > 0 }
         ? $"{change.Name}: {Settings(change)}"
-        : $"{change.Kind} {change.Name} {Word(change.Action)}";
+        : $"{change.Kind} {change.Name} {PlanText.Word(change.Action)}";
 
-    private static string Settings(HistoryChange change) => string.Join(", ", change.Settings.Select(setting => setting switch
+    private static string Settings(PlannedChange change) => string.Join(", ", change.Settings.Select(setting => setting switch
     {
-        { Before: { } before, After: { } after } => $"{setting.Name} {before} -> {after}",
-        { After: { } after } => $"{setting.Name} {after} added",
-        _ => $"{setting.Name} {Word(setting.Action)}",
+        { Before: { } before, After: { } after } => $"{setting.Key ?? setting.Name} {before} -> {after}",
+        { After: { } after } => $"{setting.Key ?? setting.Name} {after} added",
+        _ => $"{setting.Key ?? setting.Name} {PlanText.Word(setting.Action)}",
     }));
-
-    private static string Word(StackAction action) => action switch
-    {
-        StackAction.Created => "added",
-        StackAction.Removed => "removed",
-        _ => "changed",
-    };
 
     private static string Truncate(string changes)
     {
@@ -79,8 +73,5 @@ internal static partial class HistoryCommand
         return text.LengthInTextElements <= MaxChangesLength ? text.String : text.SubstringByTextElements(0, MaxChangesLength - 1) + "…";
     }
 
-    private static string ShortenDigests(string changes) => LongDigest().Replace(changes, "@${short}");
-
-    [GeneratedRegex("@sha256:(?<short>[0-9a-f]{12})[0-9a-f]{52}", RegexOptions.ExplicitCapture)]
-    private static partial Regex LongDigest();
+    private static string ShortenDigests(string changes) => PlanText.LongDigest().Replace(changes, "@${short}");
 }

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.Progress;
-using Orchestrator.Cli.Commands.Stacks;
+using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.History;
 
@@ -15,9 +15,10 @@ internal static class StackRollbackCommand
         var to = HistoryCommand.ToFlag("stack");
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the stack services to converge", "-d");
         var quiet = Flags.Quiet("Suppress progress output");
+        var force = LossPrompt.ForceFlag();
         var name = Flags.One("STACK");
         return new Command("rollback", "Revert a stack's services, secrets and configs to an earlier version")
-            .WithAction(shell, [to, detach, quiet, name], async (call, stop) =>
+            .WithAction(shell, [to, detach, force, quiet, name], async (call, stop) =>
         {
             var stack = call.Get(name);
             var path = EngineClient.Query(
@@ -25,10 +26,8 @@ internal static class StackRollbackCommand
             var wait = new ServiceWaiter(call) { Quiet = call.Get(quiet), IsRollback = true, Stack = stack };
             if (!call.Get(detach))
                 await wait.RecordBaselineAsync(Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}")), stop);
-            var reply = await call.Client.SendRawAsync(HttpMethod.Post, path, null, body => ModelJson.Read<StackReply>(body), stop);
-            foreach (var change in call.Get(quiet) ? [] : reply.Changes)
-                await shell.Out.WriteLineAsync(StackDeploy.Words(change));
-            await shell.Out.FlushAsync(stop);
+            var reply = await new LossPrompt(call, call.Get(force)).SendAsync<StackReply>(HttpMethod.Post, path, stop);
+            await PlanText.WriteAsync(call, reply, call.Get(quiet) ? TerminalWriter.Discard : shell.Out, stop);
             return call.Get(detach) ? 0 : await wait.WaitAsync(reply, stop);
         });
     }

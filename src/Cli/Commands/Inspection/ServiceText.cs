@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using Orchestrator.Cli.Commands.Services;
-using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
@@ -195,7 +194,7 @@ internal sealed class ServiceText
         if (own.Privileged)
             Line(" Privileged:\ttrue");
         if (own.Devices.Count > 0)
-            Line($" Devices:\t{string.Join(' ', own.Devices.Select(DeviceSpecs.Format))}");
+            Line($" Devices:\t{string.Join(' ', own.Devices.Select(device => device.Format()))}");
         if (own.DeviceRequests.Count > 0)
             Line($" Device Requests:\t{string.Join(", ", own.DeviceRequests.SelectMany(ResourceDemand.From))}");
         if (own.ShmSize > 0)

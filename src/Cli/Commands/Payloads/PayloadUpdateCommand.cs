@@ -1,7 +1,8 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.Progress;
-using Orchestrator.Cli.Commands.Stacks;
+using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Cli.Commands.Payloads;
@@ -24,9 +25,7 @@ internal static class PayloadUpdateCommand
                 await wait.RecordBaselineAsync(Flags.Filters(null, users), stop);
             var reply = await call.Client.SendAsync<PayloadData, StackReply>(
                 HttpMethod.Put, $"/orch/{noun}s/{EngineClient.Name(call.Get(name))}/data", new() { Data = data }, stop);
-            foreach (var change in call.Get(quiet) ? [] : reply.Changes)
-                await shell.Out.WriteLineAsync(StackDeploy.Words(change));
-            await shell.Out.FlushAsync(stop);
+            await PlanText.WriteAsync(call, reply, call.Get(quiet) ? TerminalWriter.Discard : shell.Out, stop);
             List<string> services = [.. reply.Changes.Where(c => c.Kind == "service").Select(c => c.Id)];
             return call.Get(detach) || services.Count == 0 ? 0 : await wait.WaitAsync(services, "orch service ls", stop);
         });

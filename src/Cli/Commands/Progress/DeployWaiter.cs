@@ -5,9 +5,10 @@ using Orchestrator.Shared.Model.Problems;
 namespace Orchestrator.Cli.Commands.Progress;
 
 /// <summary>
-/// Follows the steps of a deploy that the cluster carries out, and prints its result. The deploy does not need this client.
+/// Follows the steps of a deploy that the cluster carries out, and prints its result. The deploy does not need this client, and only its
+/// state decides the result.
 /// </summary>
-/// <param name="ids">The services of the stack's file, also the unchanged ones: the command fails if any of them does not work.</param>
+/// <param name="ids">The services of the stack's file, also the unchanged ones, which are shown too.</param>
 internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, string stack, ulong deployId, IReadOnlyList<string> ids)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
@@ -15,8 +16,8 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
     /// <summary>The time for which the manager may be away or without a leader.</summary>
     private static readonly TimeSpan OutageTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>The time that this client's own verdict, which has more details, may lag behind the leader's.</summary>
-    private static readonly TimeSpan VerdictLag = TimeSpan.FromSeconds(2);
+    /// <summary>The times for which the last lines wait for the services' details after the deploy's end.</summary>
+    private static readonly TimeSpan FailureLag = TimeSpan.FromSeconds(2), SuccessLag = TimeSpan.FromSeconds(10);
 
     private readonly TimeProvider time = call.Shell.Time;
     private DeployStatus status = new();
@@ -24,6 +25,9 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
     private bool isSuperseded;
     private int announced = -1;
     private DeployFailure? explained;
+
+    /// <summary>A released manager calls a deploy done that has left the failing services of a failed deploy as they were.</summary>
+    internal bool IsOfReleasedManager { get; init; }
 
     /// <summary>Returns whether the deploy has succeeded.</summary>
     internal async Task<bool> RunAsync(CancellationToken stop)
@@ -60,7 +64,7 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
         await AnnounceAsync(stop);
         IReadOnlyList<string> watched = isMain ? ids : [.. step.Services.Select(service => service.Id.Value)];
         await using var feed = watched.Count == 0 ? null : services.Follow(watched, step.State == DeployState.RollingBack);
-        for (long? failedAt = null; ;)
+        for (long? endedAt = null; ;)
         {
             await (feed?.AdvanceAsync(stop) ?? Task.Delay(PollInterval, time, stop));
             if (feed?.Removed is not null || time.GetElapsedTime(readAt) >= PollInterval / 2)
@@ -72,23 +76,41 @@ internal sealed class DeployWaiter(Invocation call, ServiceWaiter services, stri
             if (status.HasSucceeded && (isSuperseded || feed is null))
                 return true;
             feed?.ThrowIfRemoved();
-            failedAt = status.State == DeployState.Failed ? failedAt ?? time.GetTimestamp() : null;
-            if (feed is { IsOver: true } && (status.HasEnded || status.AwaitsOperator || HasUnchangedFailure(feed)))
-                return await ConcludeAsync(feed, stop);
-            if (failedAt is { } since && time.GetElapsedTime(since) >= VerdictLag)
-                return await ReportAsync(stop);
+            endedAt = status.HasEnded || status.AwaitsOperator ? endedAt ?? time.GetTimestamp() : null;
+            if (endedAt is { } since && await ConcludeAsync(feed, time.GetElapsedTime(since), stop) is { } result)
+                return result;
         }
     }
 
-    /// <summary>The cluster judges only the services that the deploy has changed.</summary>
-    private bool HasUnchangedFailure(ProgressFeed feed) =>
-        feed.Lines.Any(line => line.State == VerdictState.Failed && status.Step.Services.All(service => service.Name != line.Name));
-
-    private async Task<bool> ConcludeAsync(ProgressFeed feed, CancellationToken stop)
+    /// <param name="lag">The time since the deploy has ended, or has begun to wait for an operator.</param>
+    /// <returns>Null while the details of the services are still to come.</returns>
+    private async Task<bool?> ConcludeAsync(ProgressFeed? feed, TimeSpan lag, CancellationToken stop)
     {
-        var lastLines = status.State == DeployState.Failed ? DeployOutcomePlan.DescribeVersions(stack, status) : [];
-        if (await services.ConcludeAsync(feed, offersRollback: lastLines.Count == 0, stop))
-            return status.State != DeployState.Failed || await ReportAsync(stop);
+        var own = status.Step.Services.Select(service => service.Name).ToHashSet(StringComparer.Ordinal);
+        if (status.State == DeployState.Failed)
+        {
+            if (feed is not null && (feed.IsDone || feed.Lines.Any(line => line.State == VerdictState.Failed && own.Contains(line.Name))))
+                return await ExplainAsync(feed, own, stop);
+            return lag >= FailureLag ? await ReportAsync(stop) : null;
+        }
+
+        if (feed is null)
+            return true;
+        if (IsOfReleasedManager)
+            return feed.IsOver ? await services.ConcludeAsync(feed, offersRollback: true, stop) : null;
+
+        // A service that restarts with a dependency is updated after the deploy's end.
+        if (!feed.HasSettled && (lag < SuccessLag || feed.Watch.Services.Any(service => service.UpdateStatus is { IsInProgress: true })))
+            return null;
+        await services.WriteSuccessAsync(feed, own, stop);
+        return true;
+    }
+
+    private async Task<bool> ExplainAsync(ProgressFeed feed, HashSet<string> own, CancellationToken stop)
+    {
+        var lastLines = DeployOutcomePlan.DescribeVersions(stack, status);
+        if (await services.ConcludeAsync(feed, offersRollback: lastLines.Count == 0, stop, own))
+            return await ReportAsync(stop);
         await call.WarnAsync(lastLines);
         return false;
     }

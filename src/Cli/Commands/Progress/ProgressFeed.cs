@@ -39,6 +39,9 @@ internal sealed class ProgressFeed(Invocation call, WaitBaseline baseline, Chang
 
     internal bool IsOver => IsDone || Lines.Any(line => line.State == VerdictState.Failed);
 
+    /// <summary>No service is on its way any more.</summary>
+    internal bool HasSettled => IsOver && Lines.All(line => line.State != VerdictState.Progressing);
+
     /// <summary>The id of a service that no longer exists.</summary>
     internal string? Removed => ids.Except(Watch.Services.Select(s => s.Id.Value), StringComparer.Ordinal).FirstOrDefault();
 

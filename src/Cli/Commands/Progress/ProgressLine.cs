@@ -45,6 +45,7 @@ internal sealed record ProgressLine(string Name, VerdictState State, string Text
         return problem?.Code switch
         {
             null when verdict.State == VerdictState.Running => Line(count),
+            null when ServiceProblemPlan.HasNoTask(service, verdict.Progress) => Line($"{count}, waiting for a node"),
             null when isComplete => Line($"{count}, {Verifying}"),
             null => Line(Activity(service, tasks, before) is { } activity ? $"{count}, {activity}" : count),
             nameof(ProblemTypes.UpdatesPaused) or nameof(ProblemTypes.CanaryWaits) or nameof(ProblemTypes.UpdateFailed) =>
@@ -52,6 +53,9 @@ internal sealed record ProgressLine(string Name, VerdictState State, string Text
             nameof(ProblemTypes.UpdateRolledBack) => Line(
                 isFailed ? "update failed, rolled back" : $"rolling back, {count}: {update?.Message}",
                 $"{name}: the update failed and was rolled back"),
+
+            nameof(ProblemTypes.ServiceWithoutNode) or nameof(ProblemTypes.ServiceStalled) =>
+                Line($"{count}, failed: {problem.Rendered().Message}", $"{name}: {problem.Rendered().Message}"),
 
             // The addresses at the end name the programs that hold the ports.
             nameof(ProblemTypes.PortsBlocked) when isFailed => Line(count) with { State = VerdictState.Running, HasCaveat = true },

@@ -57,9 +57,14 @@ internal sealed class ServiceWaiter(Invocation call)
     internal Task<int> WaitAsync(StackReply reply, CancellationToken stop)
     {
         List<string> ids = [.. reply.Changes.Where(c => c is { Kind: "service", Action: not StackAction.Removed }).Select(c => c.Id)];
-        return ToExitCodeAsync(
-            reply.DeployId is { } id ? new DeployWaiter(call, this, Stack!, id, ids).RunAsync(stop) : RunAsync(ids, stop),
-            DeployOutcomePlan.StatusCommand(Stack!), stop);
+        var works = reply switch
+        {
+            { DeployId: { } id } =>
+                new DeployWaiter(call, this, Stack!, id, ids) { IsOfReleasedManager = reply.Plan is null }.RunAsync(stop),
+            { Plan.Changes.Count: 0 } => ShowAsync(ids, stop),
+            _ => RunAsync(ids, stop),
+        };
+        return ToExitCodeAsync(works, DeployOutcomePlan.StatusCommand(Stack!), stop);
     }
 
     internal ProgressFeed Follow(IReadOnlyList<string> ids, bool isRollback) =>
@@ -70,13 +75,51 @@ internal sealed class ServiceWaiter(Invocation call)
         new(call, baseline) { OffersRollback = offersRollback && !IsRollback, Stack = Stack, Quiet = Quiet };
 
     /// <summary>Prints the verdict on services that are done or have failed, and returns whether all of them work.</summary>
-    internal async Task<bool> ConcludeAsync(ProgressFeed feed, bool offersRollback, CancellationToken stop)
+    /// <param name="own">The names of the services that the change concerns; null for all.</param>
+    internal async Task<bool> ConcludeAsync(
+        ProgressFeed feed, bool offersRollback, CancellationToken stop, IReadOnlySet<string>? own = null)
     {
         await call.WarnAsync(VolumeText.Warnings(feed.Volumes));
         if (feed.IsDone)
             return IsScaling || await Verdicts(offersRollback).WriteEndpointsAsync(feed.Watch, stop);
-        await Verdicts(offersRollback).WriteFailureAsync(feed.Watch, feed.Lines, stop);
+        var lines = feed.Lines.ToLookup(line => own?.Contains(line.Name) != false);
+        await call.WarnAsync(DescribeOthers(lines[false]));
+        await Verdicts(offersRollback).WriteFailureAsync(feed.Watch, [.. lines[true]], stop);
         return false;
+    }
+
+    /// <summary>Prints the last lines of a change that has succeeded, whatever the state of the other services is.</summary>
+    /// <param name="own">The names of the services that the change concerns.</param>
+    internal async Task WriteSuccessAsync(ProgressFeed feed, IReadOnlySet<string> own, CancellationToken stop)
+    {
+        await call.WarnAsync(VolumeText.Warnings(feed.Volumes));
+        var verdicts = new VerdictWriter(call, baseline) { OffersRollback = !IsRollback, Stack = Stack, Quiet = Quiet, Changed = own };
+        await verdicts.WriteEndpointsAsync(feed.Watch, stop);
+        await call.WarnAsync(DescribeOthers(feed.Lines.Where(line => !own.Contains(line.Name))));
+    }
+
+    private static IEnumerable<string> DescribeOthers(IEnumerable<ProgressLine> lines) =>
+        from line in lines
+        where line.State != VerdictState.Running
+        select $"WARNING: {line.Name} is not part of this change, and does not work: {line.Text}. "
+            + $"See: orch service ps {ShellQuoting.Quote(line.Name)}";
+
+    /// <summary>
+    /// A deploy that changes nothing has succeeded. Scripts use it to wait for a stack, so it shows the services all the same.
+    /// </summary>
+    private async Task<bool> ShowAsync(List<string> ids, CancellationToken stop)
+    {
+        if (ids.Count == 0)
+            return true;
+        await using var feed = Follow(ids, IsRollback);
+        while (!feed.IsOver)
+        {
+            await feed.AdvanceAsync(stop);
+            feed.ThrowIfRemoved();
+        }
+
+        await WriteSuccessAsync(feed, new HashSet<string>(StringComparer.Ordinal), stop);
+        return true;
     }
 
     private ChangeScope Scope(bool isRollback) =>

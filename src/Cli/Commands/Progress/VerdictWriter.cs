@@ -19,6 +19,9 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
 
     internal string? Stack { get; init; }
 
+    /// <summary>The names of the services that the change concerns; null for all. No other has a way back.</summary>
+    internal IReadOnlySet<string>? Changed { get; init; }
+
     /// <summary>Leaves out the addresses. Warnings and failures are still printed.</summary>
     internal bool Quiet { get; init; }
 
@@ -85,7 +88,7 @@ internal sealed class VerdictWriter(Invocation call, WaitBaseline baseline)
             routes.SelectMany(route => route.Problems.Except(route.LabelProblems).Select(p => $"WARNING: {route.Url}: {p}")));
     }
 
-    private string Remedy(Service service, ClusterWatch watch) => !OffersRollback
+    private string Remedy(Service service, ClusterWatch watch) => !OffersRollback || Changed?.Contains(service.Spec.Name) == false
         ? $"See: orch service ps {ShellQuoting.Quote(service.Spec.Name)}"
         : OutagePlan.Remedy(service, watch.Services.Any(s => s.Id != service.Id && baseline.WasUpdated(s)) ? Stack : null);
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.History;
 using Orchestrator.Cli.Commands.Inspection;
 using Orchestrator.Cli.Commands.Logs;
@@ -113,11 +114,13 @@ internal static class ServiceCommands
 
     private static Command Remove(Shell shell)
     {
-        var names = Flags.Several("SERVICE");
-        return new Command("rm", "Remove one or more services").Also("remove").WithAction(shell, [names], (call, stop) =>
+        var (force, names) = (LossPrompt.ForceFlag(), Flags.Several("SERVICE"));
+        return new Command("rm", "Remove one or more services").Also("remove").WithAction(shell, [force, names], (call, stop) =>
             call.EachAsync(call.Get(names), async name =>
             {
-                await call.Client.SendAsync(HttpMethod.Delete, $"/services/{EngineClient.Name(name)}", stop);
+                var path = $"/services/{EngineClient.Name(name)}?plan=1";
+                var reply = await new LossPrompt(call, call.Get(force)).SendAsync<ServiceUpdateReply>(HttpMethod.Delete, path, stop);
+                await PlanText.WarnAsync(call, reply.Warnings);
                 await call.Shell.Out.WriteLineAsync(name);
             }));
     }

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Services;
 
@@ -22,10 +22,10 @@ internal static class ServiceCreateCommand
         var quiet = Flags.Quiet("Suppress progress output");
         var resolve = Flags.Switch("--no-resolve-image", "Do not query the registry to resolve image digest and supported platforms");
         var auth = Flags.Switch("--with-registry-auth", "Send registry authentication details to swarm agents");
-        var image = Flags.One("IMAGE");
+        var (force, image) = (LossPrompt.ForceFlag(), Flags.One("IMAGE"));
         var words = new Argument<string[]>("COMMAND") { Arity = ArgumentArity.ZeroOrMore };
         return new Command("create", "Create a new service").WithAction(
-            shell, [name, mode, envFile, detach, quiet, resolve, auth, .. flags.All, .. payloads.All,
+            shell, [name, mode, envFile, detach, force, quiet, resolve, auth, .. flags.All, .. payloads.All,
                 .. routes.All, .. NoOpFlags.ForServices, image, words], async (call, stop) =>
         {
             var spec = new ServiceSpec
@@ -46,9 +46,9 @@ internal static class ServiceCreateCommand
                 spec = spec.WithImage(await call.ResolveAsync(call.Get(image), stop));
             var asked = call.Get(auth) ? RegistryHeader.From(await call.CredentialsAsync(call.Get(image), stop)) : null;
             var wait = new ServiceWaiter(call) { Quiet = call.Get(quiet) };
-            var reply = await call.Client.SendAsync<ServiceSpec, CreatedReply>(HttpMethod.Post, "/services/create", spec, stop, asked);
-            foreach (var warning in reply.Warnings ?? [])
-                await call.Shell.WriteErrorAsync(ControlCharacters.Escape(warning));
+            var reply = await new LossPrompt(call, call.Get(force)).SendAsync(
+                "/services/create", path => call.Client.SendAsync<ServiceSpec, CreatedReply>(HttpMethod.Post, path, spec, stop, asked), stop);
+            await PlanText.WarnAsync(call, reply.Warnings ?? []);
             await call.Shell.Out.WriteLineAsync(reply.Id);
             await call.Shell.Out.FlushAsync(stop);
             if (call.Get(detach))

@@ -1,12 +1,21 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.History;
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Services;
+
+/// <summary>The options of a service's rollback.</summary>
+/// <param name="Version">Null for the service's previous spec.</param>
+internal sealed record RollbackOptions(string Name, ulong? Version = null)
+{
+    public bool Quiet { get; init; }
+    public bool Detach { get; init; }
+    public bool Force { get; init; }
+}
 
 /// <summary><c>orch service rollback</c>, and <c>service update --rollback</c>.</summary>
 internal static class ServiceRollbackCommand
@@ -14,34 +23,34 @@ internal static class ServiceRollbackCommand
     internal static Command Create(Shell shell)
     {
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the service to converge", "-d");
-        var quiet = Flags.Quiet("Suppress progress output");
+        var (force, quiet) = (LossPrompt.ForceFlag(), Flags.Quiet("Suppress progress output"));
         var to = HistoryCommand.ToFlag("service");
         var name = Flags.One("SERVICE");
         return new Command("rollback", "Revert changes to a service's configuration")
-            .WithAction(shell, [to, detach, quiet, name], (call, stop) => RunAsync(
-                call, (call.Get(name), FlagValues.Count(call, to)), new ServiceWaiter(call) { Quiet = call.Get(quiet), IsRollback = true },
-                call.Get(detach), stop));
+            .WithAction(shell, [to, detach, force, quiet, name], (call, stop) => RunAsync(
+                call,
+                new(call.Get(name), FlagValues.Count(call, to))
+                {
+                    Quiet = call.Get(quiet), Detach = call.Get(detach), Force = call.Get(force),
+                },
+                stop));
     }
 
-    internal static Task<int> RunAsync(Invocation call, string name, ServiceWaiter wait, bool detach, CancellationToken stop) =>
-        RunAsync(call, (name, null), wait, detach, stop);
-
-    /// <param name="target">Without a version, the service goes back to its previous spec.</param>
-    private static async Task<int> RunAsync(
-        Invocation call, (string Name, ulong? Version) target, ServiceWaiter wait, bool detach, CancellationToken stop)
+    internal static async Task<int> RunAsync(Invocation call, RollbackOptions options, CancellationToken stop)
     {
-        var (name, version) = target;
-        var service = await call.ServiceAsync(name, stop);
+        var wait = new ServiceWaiter(call) { Quiet = options.Quiet, IsRollback = true };
+        var service = await call.ServiceAsync(options.Name, stop);
         await wait.RecordBaselineAsync(Flags.Filters(null, ("service", service.Id.Value)), stop);
-        var path = version is null
+        var path = options.Version is null
             ? EngineClient.Query($"/services/{service.Id.Value}/update", ("version", $"{service.Version.Index}"), ("rollback", "previous"))
-            : EngineClient.Query($"/orch/services/{service.Id.Value}/rollback", ("to", $"{version}"));
-        var reply = await call.Client.SendRawAsync(
-            HttpMethod.Post, path, version is null ? ModelJson.Write(service.Spec) : null, body => ModelJson.Read<ServiceUpdateReply>(body),
+            : EngineClient.Query($"/orch/services/{service.Id.Value}/rollback", ("to", $"{options.Version}"));
+        var body = options.Version is null ? ModelJson.Write(service.Spec) : null;
+        var reply = await new LossPrompt(call, options.Force).SendAsync(
+            path,
+            query => call.Client.SendRawAsync(HttpMethod.Post, query, body, json => ModelJson.Read<ServiceUpdateReply>(json), stop),
             stop);
-        foreach (var warning in reply.Warnings ?? [])
-            await call.Shell.WriteErrorAsync(ControlCharacters.Escape(warning));
-        await call.Shell.Out.WriteLineAsync(name);
-        return detach ? 0 : await wait.WaitAsync([service.Id.Value], $"orch service ps {service.Spec.Name}", stop);
+        await PlanText.WarnAsync(call, reply.Warnings);
+        await call.Shell.Out.WriteLineAsync(options.Name);
+        return options.Detach ? 0 : await wait.WaitAsync([service.Id.Value], $"orch service ps {service.Spec.Name}", stop);
     }
 }

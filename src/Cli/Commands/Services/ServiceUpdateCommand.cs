@@ -1,9 +1,9 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Registries;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Services;
 
@@ -18,7 +18,7 @@ internal static class ServiceUpdateCommand
         var routes = RouteFlags.ForUpdate();
         var image = Flags.Text("--image", "Service image tag");
         var args = Flags.Text("--args", "Service command args", "command");
-        var force = Flags.Switch("--force", "Force update even if no changes require it");
+        var force = Flags.Switch("--force", "Force update even if no changes require it, and do not ask before a loss");
         var rollback = Flags.Switch("--rollback", "Rollback to previous specification");
         var resolve = Flags.Switch("--no-resolve-image", "Do not query the registry to resolve image digest and supported platforms");
         var auth = Flags.Switch("--with-registry-auth", "Send registry authentication details to swarm agents");
@@ -34,8 +34,7 @@ internal static class ServiceUpdateCommand
                 return changes.Any(call.Has)
                     ? throw new CommandException("other flags may not be combined with --rollback")
                     : await ServiceRollbackCommand.RunAsync(
-                        call, call.Get(name), new ServiceWaiter(call) { Quiet = call.Get(quiet), IsRollback = true }, call.Get(detach),
-                        stop);
+                        call, new(call.Get(name)) { Quiet = call.Get(quiet), Detach = call.Get(detach) }, stop);
             }
 
             var service = await call.ServiceAsync(call.Get(name), stop);
@@ -78,14 +77,12 @@ internal static class ServiceUpdateCommand
             {
                 EndpointSpec = endpoint with { Ports = [.. endpoint.Ports.Select(p => p with { HostIp = p.HostIp ?? "" })] },
             };
-        var reply = await call.Client.SendAsync<ServiceSpec, ServiceUpdateReply>(
-            HttpMethod.Post,
+
+        // The manager reads --force from the spec.
+        var reply = await new LossPrompt(call, isForced: false).SendAsync(
             EngineClient.Query($"/services/{service.Id.Value}/update", ("version", $"{service.Version.Index}")),
-            spec,
-            stop,
-            asked);
-        foreach (var warning in reply.Warnings ?? [])
-            await call.Shell.WriteErrorAsync(ControlCharacters.Escape(warning));
+            path => call.Client.SendAsync<ServiceSpec, ServiceUpdateReply>(HttpMethod.Post, path, spec, stop, asked), stop);
+        await PlanText.WarnAsync(call, reply.Warnings);
     }
 
     private static IReadOnlyList<string> Words(string text)

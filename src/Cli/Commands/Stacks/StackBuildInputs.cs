@@ -1,6 +1,6 @@
 using Orchestrator.Cli.Commands.Images;
 using Orchestrator.Cli.Compose;
-using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.History;
 using Orchestrator.Cli.Commands.Logs;
 using Orchestrator.Cli.Commands.Names;
@@ -10,7 +11,6 @@ using Orchestrator.Cli.Commands.Tasks;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Formats;
-using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
@@ -99,11 +99,11 @@ internal static class StackCommands
     private static Command Remove(Shell shell)
     {
         var detach = new Option<bool>("--detach", "-d") { Description = "Do not wait for stack removal", DefaultValueFactory = _ => true };
-        var names = Flags.Several("STACK");
-        return new Command("rm", "Remove one or more stacks").Also("remove", "down").WithAction(shell, [detach, names], (call, stop) =>
-            call.EachAsync(call.Get(names), async name =>
+        var (force, names) = (LossPrompt.ForceFlag(), Flags.Several("STACK"));
+        return new Command("rm", "Remove one or more stacks").Also("remove", "down")
+            .WithAction(shell, [detach, force, names], (call, stop) => call.EachAsync(call.Get(names), async name =>
             {
-                foreach (var change in await RemoveAsync(call, name, stop))
+                foreach (var change in await RemoveAsync(call, name, stop, call.Get(force)))
                     await shell.Out.WriteLineAsync($"Removing {change.Kind} {change.Name}");
                 await shell.Out.FlushAsync(stop);
                 if (!call.Get(detach))
@@ -112,13 +112,15 @@ internal static class StackCommands
     }
 
     /// <summary>Returns what was removed. If there is no such stack, prints that and returns nothing.</summary>
-    internal static async Task<IReadOnlyList<StackChange>> RemoveAsync(Invocation call, string name, CancellationToken stop)
+    internal static async Task<IReadOnlyList<StackChange>> RemoveAsync(
+        Invocation call, string name, CancellationToken stop, bool isForced = false)
     {
         try
         {
-            using var response = await call.Client.OpenAsync(HttpMethod.Delete, $"/orch/stacks/{EngineClient.Name(name)}", null, stop);
-            var body = await response.Content.ReadAsByteArrayAsync(stop);
-            return body.Length == 0 ? [] : ModelJson.Read<StackReply>(body).Changes;
+            var path = $"/orch/stacks/{EngineClient.Name(name)}";
+            var reply = await new LossPrompt(call, isForced).SendAsync<StackReply>(HttpMethod.Delete, path, stop);
+            await PlanText.WarnAsync(call, reply.Warnings);
+            return reply.Changes;
         }
         catch (EngineException e) when (e.Status == 404)
         {

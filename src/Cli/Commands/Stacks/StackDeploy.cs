@@ -1,12 +1,12 @@
 using System.CommandLine;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.Progress;
 using Orchestrator.Cli.Commands.Stacks.Mounts;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Commands.Stacks;
 
@@ -15,6 +15,9 @@ internal sealed record DeployOptions
 {
     /// <summary>Removes services, secrets and configs that the file no longer has.</summary>
     public bool Prune { get; init; }
+
+    /// <summary>Consents to every loss, and to a second writer of a volume.</summary>
+    public bool Force { get; init; }
 
     /// <summary>Prints no progress.</summary>
     public bool Quiet { get; init; }
@@ -39,6 +42,7 @@ internal static class StackDeploy
         var files = Flags.List("--compose-file", "Path to a Compose file, or \"-\" to read from stdin", "strings", "-c");
         var detach = Flags.Switch("--detach", "Exit immediately instead of waiting for the stack services to converge", "-d");
         var dryRun = Flags.Switch("--dry-run", "Show what the deploy would change, and change nothing");
+        var force = LossPrompt.ForceFlag();
         var prune = Flags.Switch("--prune", "Prune services, secrets and configs that are no longer referenced");
         var quiet = Flags.Quiet("Suppress progress output");
         var resolve = Flags.Text(
@@ -49,7 +53,7 @@ internal static class StackDeploy
             Arity = ArgumentArity.ZeroOrOne, Description = "Name of the stack (default: 'name:' in the file)",
         };
         return new Command("deploy", "Deploy a new stack or update an existing stack").Also("up").WithAction(
-            shell, [files, detach, dryRun, prune, quiet, resolve, auth, name], async (call, stop) =>
+            shell, [files, detach, dryRun, force, prune, quiet, resolve, auth, name], async (call, stop) =>
         {
             var images = new StackImages(call, FlagValues.OneOf(call, resolve, "always", "changed", "never") ?? "always", call.Get(auth));
             var file = await StackFiles.ReadAsync(call, call.Get(files), call.Get(name), stop);
@@ -57,7 +61,7 @@ internal static class StackDeploy
             file = file with { Commit = await StackCommit.FindAsync(call, StackFiles.FolderOf(shell, call.Get(files)), stop) };
             var options = new DeployOptions
             {
-                Prune = call.Get(prune), Quiet = call.Get(quiet), Detach = call.Get(detach),
+                Prune = call.Get(prune), Force = call.Get(force), Quiet = call.Get(quiet), Detach = call.Get(detach),
                 Project = new(shell, StackFiles.FolderOf(shell, call.Get(files))),
             };
             return await (call.Get(dryRun)
@@ -76,22 +80,22 @@ internal static class StackDeploy
         var mounts = new StackMountResolver(call, options.Project) { Output = output, AsksRegistries = images.AsksRegistries };
         spec = await mounts.ResolveAsync(spec, file, stack, stop);
         var path = EngineClient.Query(
-            images.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}", file, stack), ("steps", "1"),
+            images.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}", file, stack), ("steps", "1"), ("plan", "1"),
             ("exclusive", options.Detach ? null : "1"), ("monitor", ClusterWatch.Milliseconds(wait.Monitor)));
-        var reply = await WithLocationsAsync(file, stack, DeployQueue.SendAsync(call, stack, options.Detach, async waited =>
+        var prompt = new LossPrompt(call, options.Force);
+        var reply = await WithLocationsAsync(file, stack, prompt.SendAsync(
+            path, query => DeployQueue.SendAsync(call, stack, options.Detach, waited => SendAsync(query, waited), stop), stop));
+        await PlanText.WriteAsync(call, reply, output, stop);
+        return options.Detach ? 0 : await wait.WaitAsync(reply, stop);
+
+        async Task<StackReply> SendAsync(string query, TimeSpan? waited)
         {
             if (!options.Detach)
                 await wait.RecordBaselineAsync(Flags.Filters(null, ("label", $"{StackSpec.NamespaceLabel}={stack}")), stop);
             var credentials = await images.CredentialsAsync(spec, stop);
             return await call.Client.SendAsync<StackSpec, StackReply>(
-                HttpMethod.Put, EngineClient.Query(path, ("waited", ClusterWatch.Milliseconds(waited))), spec, stop, credentials);
-        }, stop));
-        foreach (var warning in reply.Warnings)
-            await call.Shell.WriteErrorAsync(ControlCharacters.Escape(warning));
-        foreach (var change in reply.Changes)
-            await output.WriteLineAsync(Words(change));
-        await output.FlushAsync(stop);
-        return options.Detach ? 0 : await wait.WaitAsync(reply, stop);
+                HttpMethod.Put, EngineClient.Query(query, ("waited", ClusterWatch.Milliseconds(waited))), spec, stop, credentials);
+        }
     }
 
     /// <summary>Waits for the manager's response to the spec that was made from the file.</summary>
@@ -110,14 +114,6 @@ internal static class StackDeploy
             throw new EngineException(refused.Status, refused.Message, [.. refused.Problems.Select(locations.Locate)]);
         }
     }
-
-    internal static string Words(StackChange change) => change.Action switch
-    {
-        StackAction.Created => $"Creating {change.Kind} {change.Name}",
-        StackAction.Updated => $"Updating {change.Kind} {change.Name} (id: {change.Id})",
-        StackAction.Removed => $"Removing {change.Kind} {change.Name}",
-        _ => $"Unchanged {change.Kind} {change.Name}",
-    };
 
     internal static string Name(string? name)
     {

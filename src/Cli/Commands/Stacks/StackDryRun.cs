@@ -1,4 +1,5 @@
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.Stacks.Mounts;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
@@ -19,16 +20,16 @@ internal static class StackDryRun
             Output = call.Shell.Out, AsksRegistries = images.AsksRegistries, IsDryRun = true,
         };
         spec = await mounts.ResolveAsync(spec, file, stack, stop);
-        var path = images.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}/preview", file, stack);
+        var path = EngineClient.Query(
+            images.WithUnresolved($"/orch/stacks/{EngineClient.Name(stack)}/preview", file, stack), ("plan", "1"),
+            ("force", options.Force ? "1" : null));
         var preview = await StackDeploy.WithLocationsAsync(file, stack, call.Client.SendAsync<StackSpec, StackPreview>(
             HttpMethod.Post, path, spec, stop, await images.CredentialsAsync(spec, stop)));
         await call.WarnAsync(preview.Warnings);
         if (file.Services.Where(s => s.Build is not null).Select(s => s.Name).ToList() is [_, ..] builds)
             await call.WarnAsync([$"A dry run builds nothing: a deploy may also change the image of {string.Join(", ", builds)}"]);
-        var names = (await call.Client.GetAsync<IReadOnlyList<Network>>("/networks", stop))
-            .Select(n => (Id: n.Id.Value, n.Name)).Concat(preview.Changes.Where(c => c.Kind == "network").Select(c => (c.Id, c.Name)))
-            .DistinctBy(n => n.Id, StringComparer.Ordinal).ToDictionary(n => n.Id, n => n.Name, StringComparer.Ordinal);
-        foreach (var line in StackPreviewPlan.Describe(preview, stack, names.GetValueOrDefault))
+        preview = await ReleasedManagers.CompleteAsync(call.Client, preview, stop);
+        foreach (var line in PlanText.Describe(preview.Changes, preview.Plan, PlanText.PreviewHeading))
             await call.Shell.Out.WriteLineAsync($"{line}");
         return 0;
     }

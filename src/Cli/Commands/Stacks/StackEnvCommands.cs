@@ -16,27 +16,7 @@ internal static class StackEnvCommands
     internal static Command Create(Shell shell) =>
         Flags.Group("env", "Manage the variables that a stack's file can use", List(shell), Set(shell), Remove(shell));
 
-    /// <summary>Looks a stack's variables up by name. The first look-up asks the daemon. Earlier releases keep none.</summary>
-    internal static Func<string, string?> FetchLazily(Invocation call, string stack, CancellationToken stop)
-    {
-        Dictionary<string, string>? variables = null;
-        return name => (variables ??= Fetch()).GetValueOrDefault(name);
-
-        Dictionary<string, string> Fetch()
-        {
-            try
-            {
-                // The client's short calls block, so the task has completed.
-                return EnvironmentList.ByName(call.Client.GetAsync<StackEnv>(PathOf(stack), stop).GetAwaiter().GetResult().Env);
-            }
-            catch (EngineException e) when (e.IsUnknownRoute)
-            {
-                return [];
-            }
-        }
-    }
-
-    private static string PathOf(string stack) => $"/orch/stacks/{EngineClient.Name(StackDeploy.Name(stack))}/env";
+    internal static string PathOf(string stack) => $"/orch/stacks/{EngineClient.Name(StackDeploy.Name(stack))}/env";
 
     private static Command List(Shell shell)
     {

@@ -32,8 +32,9 @@ internal static class StackFiles
             return await ReadAsync(call.Shell, inputs);
         if (final != name)
             deployed = await FetchAsync(call, final, inputs, stop);
-        inputs = inputs with { Stored = StackEnvCommands.FetchLazily(call, final, stop) };
-        return await ReadAsync(call.Shell, inputs with { Deployed = OverrideFile.Record(deployed!, inputs) }) with { Name = final };
+        var variables = new StoredVariables(call.Client, final, stop);
+        inputs = inputs with { Stored = variables.Find, Deployed = OverrideFile.Record(deployed!, inputs) };
+        return variables.WithUses(await ReadAsync(call.Shell, inputs), inputs) with { Name = final };
     }
 
     /// <summary>The stack as the cluster has it; without services if it is new.</summary>

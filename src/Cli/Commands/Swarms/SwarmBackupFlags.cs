@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Commands.Swarms;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Routes.Traefik;
 using Orchestrator.Shared.Streams;

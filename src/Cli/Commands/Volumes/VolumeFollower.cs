@@ -48,7 +48,7 @@ internal static class VolumeFollower
                 if (VolumeText.Waiting(seen.Volume) is { } waiting && warned.Add(waiting))
                     await call.WarnAsync([$"Volume {seen.Volume.Name}: {waiting}."]);
                 await Task.Delay(PollInterval, time, stop);
-                seen = await call.Client.GetAsync<VolumeOverview>(VolumeQueries.PathOf(seen.Volume.Name), stop);
+                seen = await ReadAgainAsync(call, seen, stop);
             }
             while (!hasEnded(seen.Volume));
             return seen;
@@ -58,5 +58,15 @@ internal static class VolumeFollower
             await call.WarnAsync([$"Stopped waiting; the {work} continues. Follow it with: orch volume ls"]);
             return null;
         }
+    }
+
+    /// <exception cref="CommandException">The volume's move, restore or promotion has missed its deadline.</exception>
+    internal static async Task<VolumeOverview> ReadAgainAsync(Invocation call, VolumeOverview seen, CancellationToken stop)
+    {
+        var next = await call.Client.GetAsync<VolumeOverview>(VolumeQueries.PathOf(seen.Volume.Name), stop);
+        return next.IsStalled
+            ? throw new CommandException(string.Join(
+                '\n', [.. VolumeText.Warnings([next]), $"volume {next.Volume.Name} makes no progress, and the cluster goes on trying"]))
+            : next;
     }
 }

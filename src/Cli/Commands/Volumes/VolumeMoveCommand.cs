@@ -47,7 +47,7 @@ internal static class VolumeMoveCommand
         while (seen.Volume is { IsActive: false, Status.Error: null })
         {
             await Task.Delay(PollInterval, call.Shell.Time, stop);
-            seen = await call.Client.GetAsync<VolumeOverview>(VolumeQueries.PathOf(seen.Volume.Name), stop);
+            seen = await VolumeFollower.ReadAgainAsync(call, seen, stop);
         }
 
         if (!seen.Volume.IsActive)
@@ -73,7 +73,7 @@ internal static class VolumeMoveCommand
                 }
 
                 await Task.Delay(PollInterval, call.Shell.Time, stop);
-                seen = await call.Client.GetAsync<VolumeOverview>(VolumeQueries.PathOf(name), stop);
+                seen = await VolumeFollower.ReadAgainAsync(call, seen, stop);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)

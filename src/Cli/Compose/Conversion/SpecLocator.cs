@@ -1,6 +1,6 @@
 using Orchestrator.Cli.Compose.Parsing.Services;
-using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Settings;
 
 namespace Orchestrator.Cli.Compose.Conversion;
@@ -137,7 +137,7 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
                     continue;
                 var member = end + 1 < where.Length ? where[(end + 1)..] : problem.Member ?? "";
                 var paths = members.FirstOrDefault(m => Below(m.Member, member) is not null).Keys;
-                return Within(entry, $"{section}.{key}", paths ?? [], problem.Message);
+                return Within(entry, $"{section}.{key}", paths ?? [], problem.Item);
             }
         }
 
@@ -155,7 +155,7 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
     private static string? Below(string path, string fullPath) =>
         fullPath == path ? "" : fullPath.StartsWith(path + ".", StringComparison.Ordinal) ? fullPath[(path.Length + 1)..] : null;
 
-    private SpecLocation Within(MappingEntry entry, string subject, string[] paths, string message)
+    private SpecLocation Within(MappingEntry entry, string subject, string[] paths, string? item)
     {
         foreach (var path in paths)
         {
@@ -163,29 +163,24 @@ internal sealed class SpecLocator(ComposeFile file, string stack)
             foreach (var key in path.Split('.'))
                 found = (found?.Value as MappingNode)?.Find(key);
             if (found is not null)
-                return new SpecLocation(Named(found.Value, message) ?? found.At, $"{subject}.{path}", found);
+                return new SpecLocation(Named(found.Value, item) ?? found.At, $"{subject}.{path}", found);
         }
 
         return new SpecLocation(entry.At, subject, null);
     }
 
-    /// <summary>The location of the item or key in the value that the message names.</summary>
-    private SourceLocation? Named(ComposeNode value, string message) => value switch
+    /// <summary>The location of the <see cref="Problem.Item"/> in the value.</summary>
+    private SourceLocation? Named(ComposeNode value, string? item) => (value, item) switch
     {
-        SequenceNode list => list.Items.FirstOrDefault(item => IsNamed(item, message))?.At,
-        MappingNode map => map.Entries.FirstOrDefault(e => IsNamed(e.Key, message))?.At,
+        (SequenceNode list, not null) => list.Items.FirstOrDefault(one => IsItem(one, item))?.At,
+        (MappingNode map, not null) => map.Entries.FirstOrDefault(entry => IsItem(entry.Key, item))?.At,
         _ => null,
     };
 
-    private bool IsNamed(ComposeNode item, string message) =>
-        (RouteParser.Address(item) is { } route && message.Contains($"route {route} ", StringComparison.Ordinal))
-        || (item is ScalarNode { Text: var text }
-            && (IsNamed(text, message) || message.StartsWith($"label '{text.Split('=')[0]}'", StringComparison.Ordinal)));
+    private bool IsItem(ComposeNode node, string item) =>
+        RouteParser.Address(node) == item || (node is ScalarNode { Text: var text } && (IsItem(text, item) || text.Split('=')[0] == item));
 
-    private bool IsNamed(string text, string message) =>
-        (text.Length > 0 && message.Contains(text, StringComparison.Ordinal)
-            && (message.Contains($"'{text}'", StringComparison.Ordinal) || message.Contains($"\"{text}\"", StringComparison.Ordinal)))
-        || (networks.TryGetValue(text, out var network) && message.StartsWith($"network {network} ", StringComparison.Ordinal));
+    private bool IsItem(string text, string item) => text == item || networks.GetValueOrDefault(text) == item;
 }
 
 /// <summary>The location in a stack file that a problem of a converted spec refers to.</summary>

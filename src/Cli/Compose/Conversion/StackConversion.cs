@@ -1,5 +1,6 @@
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Volumes.Csi;
 
 namespace Orchestrator.Cli.Compose.Conversion;
@@ -40,6 +41,8 @@ internal static class StackConversion
             ClusterVolumes = [.. ClusterVolumes(file, stack, payloads)],
             Prune = prune,
             OnFailure = file.OnFailure,
+            IsProtected = file.IsProtected ? true : null,
+            VariableUses = file.VariableUses,
         };
     }
 
@@ -91,7 +94,7 @@ internal static class StackConversion
     private static ServiceSpec NameAuthServices(ServiceSpec spec, ComposeFile file, string stack)
     {
         return spec.Orch is { Routes.Count: > 0 } own
-            ? spec with { Orch = own with { Routes = [.. own.Routes.Select(route => ComposeRoute.RenameAuthService(route, FullName))] } }
+            ? spec with { Orch = own with { Routes = [.. own.Routes.Select(route => RouteText.RenameAuthService(route, FullName))] } }
             : spec;
 
         string FullName(string name) => file.Services.FirstOrDefault(s => s.Name == name) is { } service ? NameOf(service, stack) : name;

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using System.Text.Unicode;
 using Orchestrator.Cli.Compose.Loading;
-using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Compose.Conversion;
 

@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Compose.Merging;
 using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Compose.Loading;
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
-using Orchestrator.Cli.Compose.Parsing;
 using Orchestrator.Cli.Compose.Parsing.Services;
-using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Compose.Merging;
 
@@ -102,7 +101,7 @@ internal static class ComposeMerge
             "ports" => PortIdentity,
             "volumes" => VolumeIdentity,
             "secrets" or "configs" => PayloadIdentity,
-            RouteParser.Key when path is [.., ExtensionParser.Key, _] => RouteParser.Address,
+            RouteParser.Key when path is [.., ComposeNames.Extension, _] => RouteParser.Address,
             _ => static node => node is ScalarNode scalar ? scalar.Text : null,
         };
         var replaced = over.Items.Select(identity).OfType<string>().ToHashSet(StringComparer.Ordinal);

@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Compose.Parsing.Services;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Compose.Parsing;
 
@@ -19,7 +20,7 @@ internal sealed class ComposeFileParser(ParserContext context)
         var top = new MapReader(source, "", problems, context.Types);
         top.TextOrNumber("version");
         var name = top.Text("name");
-        var (onFailure, volumeDefaults) = ExtensionParser.ReadStack(top);
+        var (onFailure, isProtected, volumeDefaults) = ExtensionParser.ReadStack(top);
         top.Refuse("models", "does not work: orch runs containers only");
 
         var networks = top.Map("networks") is { } section ? ReadNetworks(section) : [];
@@ -53,7 +54,7 @@ internal sealed class ComposeFileParser(ParserContext context)
         return new ComposeFile
         {
             Name = name, Services = services, Networks = networks, Volumes = volumes, Secrets = secrets, Configs = configs, Source = source,
-            OnFailure = onFailure, VolumeDefaults = volumeDefaults, Paths = context.Paths.All,
+            OnFailure = onFailure, IsProtected = isProtected, VolumeDefaults = volumeDefaults, Paths = context.Paths.All,
         };
     }
 
@@ -65,7 +66,7 @@ internal sealed class ComposeFileParser(ParserContext context)
         var deploying = context.Inputs.Deployed is { } stack ? new ComposeKeyParser(parser, stack, names) { OnFailure = onFailure } : null;
         foreach (var entry in section.WithoutExtensions())
         {
-            if (!IsName(entry.Key))
+            if (!ComposeNames.IsValid(entry.Key))
                 problems.Add(entry.At,
                     $"'{entry.Key}' is not a valid service name: use letters, digits, '.', '_' and '-', beginning with a letter or digit");
             if (entry.Value is MappingNode body)
@@ -106,7 +107,7 @@ internal sealed class ComposeFileParser(ParserContext context)
         var networks = new List<ComposeNetwork>();
         foreach (var entry in section.WithoutExtensions())
         {
-            if (!IsName(entry.Key))
+            if (!ComposeNames.IsValid(entry.Key))
                 problems.Add(entry.At,
                     $"'{entry.Key}' is not a valid network name: use letters, digits, '.', '_' and '-', beginning with a letter or digit");
             switch (entry.Value)
@@ -130,7 +131,7 @@ internal sealed class ComposeFileParser(ParserContext context)
         var volumes = new List<ComposeVolume>();
         foreach (var entry in section.WithoutExtensions())
         {
-            if (!IsName(entry.Key))
+            if (!ComposeNames.IsValid(entry.Key))
                 problems.Add(entry.At,
                     $"'{entry.Key}' is not a valid volume name: use letters, digits, '.', '_' and '-', beginning with a letter or digit");
             if (entry.Value is MappingNode body)
@@ -197,7 +198,4 @@ internal sealed class ComposeFileParser(ParserContext context)
         if (deprecated.Length > 0)
             problems.Warn($"Ignoring deprecated options:\n\n{string.Join("\n\n", deprecated)}\n");
     }
-
-    internal static bool IsName(string text) =>
-        text.Length > 0 && char.IsAsciiLetterOrDigit(text[0]) && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-');
 }

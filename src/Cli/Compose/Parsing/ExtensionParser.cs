@@ -1,11 +1,14 @@
 using Orchestrator.Cli.Compose.Parsing.Services;
-using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Compose.Parsing;
+
+/// <summary>The top-level <c>x-orch</c>.</summary>
+internal sealed record StackExtension(DeployFailureAction? OnFailure, bool IsProtected, Dictionary<string, ComposeSetting> Volumes);
 
 /// <summary>
 /// Parses <c>x-orch</c>, the key under which a file has the settings that Compose lacks. Other tools ignore it, like every key that begins
@@ -13,28 +16,26 @@ namespace Orchestrator.Cli.Compose.Parsing;
 /// </summary>
 internal static class ExtensionParser
 {
-    internal const string Key = "x-orch";
-    internal const string BeforeDeploy = "before-deploy";
-
     /// <summary>
     /// The default of <c>on_failure</c> is left out, so that such a file also deploys while a manager runs an older release.
     /// </summary>
-    internal static (DeployFailureAction? OnFailure, Dictionary<string, ComposeSetting> Volumes) ReadStack(MapReader top)
+    internal static StackExtension ReadStack(MapReader top)
     {
-        if (top.Map(Key) is not { } map)
-            return (null, []);
+        if (top.Map(ComposeNames.Extension) is not { } map)
+            return new(null, IsProtected: false, []);
         var action = map.OneOf("on_failure", "rollback", "pause");
+        var isProtected = map.Flag("protected") == true;
         var volumes = VolumeExtensionParser.Read(map, "volumes");
         foreach (var setting in volumes.Where(pair => VolumeLabels.NamesCommand(pair.Key)).Select(pair => pair.Value))
-            map.Problems.Add(setting.At, $"{setting.Subject} suits one volume only: give it in that volume's own {Key}");
+            map.Problems.Add(setting.At, $"{setting.Subject} suits one volume only: give it in that volume's own {ComposeNames.Extension}");
         map.Close();
-        return (action == "rollback" ? DeployFailureAction.Rollback : null, volumes);
+        return new(action == "rollback" ? DeployFailureAction.Rollback : null, isProtected, volumes);
     }
 
     /// <returns>The service with everything that the key sets.</returns>
     internal static ComposeService ReadService(MapReader body, ComposeService service)
     {
-        if (body.Map(Key) is not { } map)
+        if (body.Map(ComposeNames.Extension) is not { } map)
             return service;
         service = WithMemberSettings(map, service) with
         {
@@ -43,7 +44,7 @@ internal static class ExtensionParser
             Schedule = SettingParser.Read(map, ScheduleOptions.Table),
             Autoscale = SettingParser.Read(map, AutoscaleOptions.Table),
         };
-        if (map.OneOf("run", BeforeDeploy) is not null)
+        if (map.OneOf("run", ComposeNames.BeforeDeploy) is not null)
             service = AsMigration(body, service);
         map.Close();
         return service;

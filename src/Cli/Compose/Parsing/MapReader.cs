@@ -1,6 +1,7 @@
 using System.Globalization;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Compose.Values;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Compose.Parsing;
@@ -251,23 +252,23 @@ internal sealed partial class MapReader(MappingNode map, string subject, Problem
         foreach (var entry in byKind[true].Where(entry => !known.Contains(entry.Key)))
         {
             var key = entry.Key.ToLowerInvariant();
-            if (entry.Key == ExtensionParser.Key)
+            if (entry.Key == ComposeNames.Extension)
                 problems.Warn($"{entry.At}: '{PathOf(entry.Key)}' is ignored: indent it below one of the {subject}");
-            else if (key.StartsWith(ExtensionParser.Key + ".", StringComparison.Ordinal) || IsNearExtension(key))
-                problems.Warn($"{entry.At}: '{PathOf(entry.Key)}' is ignored, did you mean '{ExtensionParser.Key}'?");
+            else if (key.StartsWith(ComposeNames.Extension + ".", StringComparison.Ordinal) || IsNearExtension(key))
+                problems.Warn($"{entry.At}: '{PathOf(entry.Key)}' is ignored, did you mean '{ComposeNames.Extension}'?");
         }
 
         return [.. byKind[false]];
 
         // The first word's length decides the distance that is allowed: two edits.
-        static bool IsNearExtension(string key) => Spelling.Nearest(ExtensionParser.Key, [key]) is not null;
+        static bool IsNearExtension(string key) => Spelling.Nearest(ComposeNames.Extension, [key]) is not null;
     }
 
     /// <summary>Reports the keys that were not read. Keys that begin with <c>x-</c> are the user's own, except orch's.</summary>
     internal void Close()
     {
-        if (!known.Contains(ExtensionParser.Key))
-            Map(ExtensionParser.Key)?.Close(); // it has no setting here, and a misplaced one must not be ignored
+        if (!known.Contains(ComposeNames.Extension))
+            Map(ComposeNames.Extension)?.Close(); // it has no setting here, and a misplaced one must not be ignored
         foreach (var entry in WithoutExtensions().Where(entry => !known.Contains(entry.Key)))
         {
             var hint = problems.Suggest(entry.Key, known);

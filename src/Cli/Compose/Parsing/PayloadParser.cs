@@ -1,5 +1,6 @@
 using System.Text;
 using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Compose.Parsing;
 
@@ -17,7 +18,7 @@ internal sealed class PayloadParser(ParserContext context)
         {
             var noun = section[..^1];
             context.Budget.At = entry.At;
-            if (!ComposeFileParser.IsName(entry.Key))
+            if (!ComposeNames.IsValid(entry.Key))
                 problems.Add(entry.At,
                     $"'{entry.Key}' is not a valid {noun} name: use letters, digits, '.', '_' and '-', beginning with a letter or digit");
             if (entry.Value is MappingNode body)

@@ -1,5 +1,6 @@
 using Orchestrator.Cli.Compose.Parsing.Services;
 using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Routes;
 
 namespace Orchestrator.Cli.Compose.Parsing;
@@ -13,7 +14,7 @@ internal static class RouteFileChecks
         var claims = new Dictionary<RouteClaim, (string Service, SourceLocation At)>();
         foreach (var service in file.Services)
         {
-            var subject = $"services.{service.Name}.{ExtensionParser.Key}.{RouteParser.Key}";
+            var subject = $"services.{service.Name}.{ComposeNames.Extension}.{RouteParser.Key}";
             foreach (var route in service.Routes)
             {
                 // The value is not repeated: it may be a password itself.

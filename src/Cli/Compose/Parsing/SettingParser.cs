@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
-using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Compose.Values;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Settings;
 

@@ -1,6 +1,7 @@
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Compose.Parsing;
@@ -44,7 +45,7 @@ internal static class VolumeChecks
         }
 
         foreach (var volume in volumes.Values.Where(v => unused.Contains(v.Key)))
-            problems.Warn($"{volume.At}: no service mounts the volume {volume.Key}, so its {ExtensionParser.Key} has no effect");
+            problems.Warn($"{volume.At}: no service mounts the volume {volume.Key}, so its {ComposeNames.Extension} has no effect");
     }
 
     private static bool HasOwner(ComposeFile file, ComposeVolume volume) => file.Services.Any(service => service.Container.Mounts.Any(

@@ -1,5 +1,4 @@
-using Orchestrator.Cli.Compose.Syntax;
-using Orchestrator.Shared.Model.Validation;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Cli.Compose.Parsing;
@@ -8,7 +7,7 @@ namespace Orchestrator.Cli.Compose.Parsing;
 internal static class VolumeExtensionParser
 {
     /// <param name="name">The key of the mapping with the settings.</param>
-    internal static Dictionary<string, ComposeSetting> Read(MapReader body, string name = ExtensionParser.Key)
+    internal static Dictionary<string, ComposeSetting> Read(MapReader body, string name = ComposeNames.Extension)
     {
         var settings = new Dictionary<string, ComposeSetting>(StringComparer.Ordinal);
         if (body.Map(name) is not { } extension)

@@ -1,4 +1,5 @@
 using System.Text;
+using Orchestrator.Shared.Model.Compose;
 using YamlDotNet.Core;
 
 namespace Orchestrator.Cli.Compose.Syntax;

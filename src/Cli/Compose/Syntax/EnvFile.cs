@@ -1,4 +1,5 @@
 using System.Text;
+using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Compose.Syntax;
 

@@ -1,4 +1,5 @@
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Formats;
 
 namespace Orchestrator.Cli.Compose.Syntax;

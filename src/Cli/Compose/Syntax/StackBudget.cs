@@ -1,3 +1,5 @@
+using Orchestrator.Shared.Model.Compose;
+
 namespace Orchestrator.Cli.Compose.Syntax;
 
 /// <summary>Ends the reading of a file or a stack that is beyond a limit.</summary>

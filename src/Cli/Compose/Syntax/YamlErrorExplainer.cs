@@ -1,3 +1,4 @@
+using Orchestrator.Shared.Model.Compose;
 using YamlDotNet.Core;
 
 namespace Orchestrator.Cli.Compose.Syntax;

@@ -24,9 +24,5 @@ internal static class DeviceSpecs
             : Parsed<DeviceMapping>.Not($"'{text}' is not a device: write HOST[:CONTAINER][:rwm] with absolute paths");
     }
 
-    internal static string Format(DeviceMapping device) => CdiName.Parse(device.PathOnHost) is not null
-        ? device.PathOnHost
-        : $"{device.PathOnHost}:{device.PathInContainer}:{device.CgroupPermissions}";
-
     private static bool IsAccess(string text) => text.Length is > 0 and <= 3 && text.All(c => c is 'r' or 'w' or 'm');
 }

@@ -1,48 +1,58 @@
-// Rollbacks. Each shows the difference first, and is refused if that is out of date when the user confirms.
+// Rollbacks. Each shows the manager's plan first, and is refused if that is out of date when the user confirms.
 import { get, post } from '../lib/api.js';
-import { changes } from '../lib/changes.js';
+import { consenting } from '../lib/consent.js';
 import { quote } from '../lib/shell.js';
-import { rollbackChanges, wasRolledBack } from '../lib/versions.js';
+import { wasRolledBack } from '../lib/versions.js';
 import { h } from '../lib/view.js';
 import { ask } from '../parts/dialog.js';
-import { changeList, settingList } from '../parts/difference.js';
+import { changeList, lossList } from '../parts/difference.js';
+import { refused } from '../parts/message.js';
 
 const outdated = name => new Error(`${name} has changed since this difference was made. Close the dialog, and try again.`);
 
+/** Calls show(plan). A manager of an older release makes no plan, but it can roll back. */
+const withPlan = (path, number, show) => post(`${path}/rollback/preview`, undefined, { query: { to: number } })
+    .then(show, failure => failure.isUnknownRoute ? show(null) : refused(failure));
+
+function summary(plan, same) {
+    if (!plan)
+        return 'This manager is too old for a preview.';
+    return plan.Changes?.length > 0 ? 'This changes:' : same;
+}
+
 /** To the service's previous spec, which skips versions that never proved themselves. */
-export function rollBack(service) {
-    const { Name: name } = service.Spec;
-    const settings = changes(service.Spec, service.PreviousSpec);
+export const rollBack = service => withPlan(`/orch/services/${service.ID}`, null, plan => {
+    const [{ Name: name }, consent] = [service.Spec, consenting(plan)];
     ask({
-        title: `Roll back ${name}?`, action: 'Roll back', isWide: true,
-        text: settings.length > 0 ? 'The service returns to its previous version:' : 'The previous version has the same settings.',
-        fields: () => settingList(settings),
+        title: `Roll back ${name}?`, action: 'Roll back', isWide: true, text: summary(plan, 'The previous version has the same settings.'),
+        fields: () => [changeList(plan?.Changes ?? []), lossList(plan)],
         same: `orch service rollback ${quote(name)}`, done: `${name} returns to its previous version`,
         run: async () => {
             const now = await get(`/services/${service.ID}`);
             if (now.SpecVersion?.Index !== service.SpecVersion?.Index)
                 throw outdated(name);
-            await post(`/services/${service.ID}/update`, now.Spec, { query: { version: now.Version.Index, rollback: 'previous' } });
+            const query = { version: now.Version.Index, rollback: 'previous' };
+            await consent(given => post(`/services/${service.ID}/update`, now.Spec, { query: { ...query, ...given } }));
         },
     });
-}
+});
 
 /** To a numbered version of a service or a stack. `path` is that of the object in the API. */
-export function rollBackTo({ kind, name, path, history, number }) {
-    const undone = rollbackChanges(history, number);
+export const rollBackTo = ({ kind, name, path, history, number }) => withPlan(path, number, plan => {
+    const [changes, consent] = [plan?.Changes ?? [], consenting(plan)];
     ask({
         title: `Roll back ${name} to version ${number}?`, action: 'Roll back', isWide: true,
-        text: undone.length > 0 ? 'This changes:' : 'That version has the same settings as the current one.',
-        name: undone.some(change => change.Kind === 'service' && change.Action === 'removed') && name,
+        text: summary(plan, 'That version has the same settings as the current one.'),
+        name: changes.some(change => change.Kind === 'service' && change.Action === 'removed') && name,
         fields: () => [
-            changeList(undone),
+            changeList(changes), lossList(plan),
             wasRolledBack(history, number) && h('p.away', `Version ${number} was rolled back before, so it may not work.`),
         ],
         same: `orch ${quote(kind)} rollback --to ${quote(number)} ${quote(name)}`, done: `${name} returns to version ${number}`,
         run: async () => {
             if ((await get(`${path}/history`)).at(-1).Number !== history.at(-1).Number)
                 throw outdated(name);
-            await post(`${path}/rollback`, undefined, { query: { to: number } });
+            await consent(given => post(`${path}/rollback`, undefined, { query: { to: number, ...given } }));
         },
     });
-}
+});

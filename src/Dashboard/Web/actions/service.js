@@ -1,5 +1,6 @@
 // The everyday changes of a service.
 import { get, post, remove } from '../lib/api.js';
+import { consenting } from '../lib/consent.js';
 import { go } from '../lib/navigation.js';
 import { quote } from '../lib/shell.js';
 import { stackOf } from '../lib/stacks.js';
@@ -7,20 +8,21 @@ import { count, image } from '../lib/words.js';
 import { act, ask, field } from '../parts/dialog.js';
 
 /** Posts a changed copy of the spec. The manager refuses it if the service has changed since it was read. */
-async function update(service, change) {
+async function update(service, change, consent) {
     const now = await get(`/services/${service.ID}`);
     change(now.Spec);
-    await post(`/services/${service.ID}/update`, now.Spec, { query: { version: now.Version.Index } });
+    await post(`/services/${service.ID}/update`, now.Spec, { query: { version: now.Version.Index, ...consent } });
 }
 
 /** Asks as ask() does, then calls change(spec, values). `flags(values)` are the words of "orch service update" that do the same. */
 export function askToUpdate(service, { flags, change, ...question }) {
     const { Name: name, Labels: labels } = service.Spec;
+    const consent = consenting();
     ask({
         action: 'Update', done: `${name} is being updated`,
         note: stackOf(labels) && `The next deploy of the stack ${stackOf(labels)} sets this as its file says.`,
         same: values => ['orch service update', ...flags(values).map(quote), quote(name)].join(' '),
-        run: values => update(service, spec => change(spec, values)),
+        run: values => consent(given => update(service, spec => change(spec, values), given)),
         ...question,
     });
 }

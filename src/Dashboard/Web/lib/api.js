@@ -19,6 +19,7 @@ export function sentencesOf({ message, problems = [] }) {
 
 function address(path, query = {}) {
     const parameters = Object.entries(query).filter(([, value]) => value !== undefined && value !== null)
+        .flatMap(([name, value]) => name === 'accept' ? value.map(one => [name, one]) : [[name, value]])
         .map(([name, value]) => `${name}=${encodeURIComponent(typeof value === 'object' ? JSON.stringify(value) : value)}`);
     return path + (parameters.length ? `?${parameters.join('&')}` : '');
 }

@@ -26,8 +26,12 @@ export function values({ field, action, ...setting }, isBrief = false) {
 export const settingList = settings => settings.length > 0
     && h('dl.changes', settings.map(setting => h('div', h('dt', setting.field), h('dd', values(setting)))));
 
-/** Objects { Kind, Name, Action } with their changed settings. Without `settingsOf` they are a history's `Changes`. */
-export const changeList = (changes, settingsOf = change => (change.Settings ?? []).map(describeSetting)) =>
+/** The `Changes` of a plan or of a version, each with its settings. */
+export const changeList = changes =>
     h('ul.changed', changes.map(change => h('li', { key: `${change.Kind} ${change.Name}` },
         h('span.tag', { class: { created: 'runs', removed: 'fails' }[change.Action] ?? 'starts' }, change.Action),
-        ` ${change.Kind} `, h('b', change.Name), settingList(settingsOf(change)))));
+        ` ${change.Kind} `, h('b', change.Name),
+        settingList(change.Action === 'updated' ? (change.Settings ?? []).map(describeSetting) : []),
+        change.ReplacesTasks && h('p.note', 'Its tasks are replaced.'))));
+
+export const lossList = plan => (plan?.Losses ?? []).map(loss => h('p.away', `After this change ${loss.Message}.`));

@@ -1,11 +1,11 @@
 // The settings of a service, by subject.
 import { setCommand, setConstraints, setHealthCheck, setResources, setVariable, testText } from '../actions/settings.js';
-import { shortDigest } from '../lib/changes.js';
 import { changed } from '../lib/live.js';
 import { maskVariable } from '../lib/masking.js';
 import { volumePath } from '../lib/paths.js';
 import { mayChange } from '../lib/session.js';
 import { joinWords } from '../lib/shell.js';
+import { shortDigest } from '../lib/versions.js';
 import { h, unmasked } from '../lib/view.js';
 import { count, duration, memory } from '../lib/words.js';
 import { facts } from './facts.js';

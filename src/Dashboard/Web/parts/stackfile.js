@@ -1,6 +1,6 @@
 // The file of a stack: its editor, the preview of its changes, and its deploy.
 import { open as send } from '../lib/api.js';
-import { changes } from '../lib/changes.js';
+import { consenting } from '../lib/consent.js';
 import { maskStackFile } from '../lib/masking.js';
 import { go } from '../lib/navigation.js';
 import { stackPath } from '../lib/paths.js';
@@ -10,7 +10,7 @@ import { h } from '../lib/view.js';
 import { count } from '../lib/words.js';
 import { command } from './command.js';
 import { ask, field } from './dialog.js';
-import { changeList } from './difference.js';
+import { changeList, lossList } from './difference.js';
 import { editor, goTo, listing } from './editor.js';
 import { button, errorNote } from './layout.js';
 import { done } from './message.js';
@@ -58,8 +58,8 @@ async function work(file, run) {
     }
 }
 
-const request = async (file, method, what) => (await send(method, `/own/stacks/${encodeURIComponent(file.name)}${what}`, {
-    body: file.text, query: { prune: file.prune ? 1 : null, auth: file.auth ? 1 : null }, signal: file.view.signal,
+const request = async (file, method, what, more) => (await send(method, `/own/stacks/${encodeURIComponent(file.name)}${what}`, {
+    body: file.text, query: { prune: file.prune ? 1 : null, auth: file.auth ? 1 : null, ...more }, signal: file.view.signal,
 })).json();
 
 const originNote = () => h('p.note', 'This file is made from what runs now. It never has the data of secrets.');
@@ -114,7 +114,7 @@ async function preview(file) {
     file.preview = asked === inputs() ? result : null;
 }
 
-const changesOf = ({ Changes: all = [] }) => all.filter(change => change.Action !== 'unchanged');
+const changesOf = ({ Plan: plan }) => plan?.Changes ?? [];
 
 const hasChanges = result => result.isUnknown || changesOf(result).length > 0;
 
@@ -122,13 +122,11 @@ const commandOf = ({ name, prune, auth }) =>
     `orch stack deploy -c stack.yml --resolve-image changed${prune ? ' --prune' : ''}${auth ? ' --with-registry-auth' : ''} ${quote(name)}`;
 
 function previewOf(file) {
-    const { Warnings: warnings = [], Before: before, After: after, isUnknown } = file.preview;
+    const { Warnings: warnings = [], isUnknown } = file.preview;
     const all = changesOf(file.preview);
-    const find = (spec, { Kind: kind, Name: name }) =>
-        spec?.[{ service: 'Services', network: 'Networks', config: 'Configs', secret: 'Secrets' }[kind]]?.find(one => one.Name === name);
     return h('section.preview', { 'aria-live': 'polite' },
         h('h2', isUnknown ? 'This manager is too old for a preview' : all.length === 0 ? 'No changes' : count(all.length, 'change')),
-        changeList(all, change => change.Action === 'updated' ? changes(find(before, change), find(after, change)) : []),
+        changeList(all),
         warnings.map(text => h('p.away', text)),
         hasChanges(file.preview) && command(commandOf(file)));
 }
@@ -136,16 +134,20 @@ function previewOf(file) {
 function deploy(file) {
     const removed = changesOf(file.preview).filter(change => change.Action === 'removed');
     const [same, message] = [commandOf(file), `${file.name} is being deployed`];
+    const [plan, consent] = [file.preview.Plan, consenting(file.preview.Plan)];
     const run = async () => {
-        await request(file, 'PUT', '');
+        await consent(given => request(file, 'PUT', '', given));
         file.preview = null;
         go(stackPath(file.name));
     };
+    if (removed.length === 0 && plan?.Losses?.length > 0)
+        return ask({ title: `Deploy ${file.name}?`, action: 'Deploy', name: file.name, fields: () => lossList(plan), same, run, done: message });
     if (removed.length === 0)
         return work(file, () => run().then(() => done(message, same)));
     return ask({
         title: `Deploy ${file.name} and remove ${count(removed.length, 'object')}?`, action: 'Deploy and remove', same, run, done: message,
         text: `This removes ${removed.map(change => `${change.Kind} ${change.Name}`).join(', ')}.`,
+        fields: () => lossList(plan),
         name: removed.length === 1 ? removed[0].Name : file.name,
     });
 }

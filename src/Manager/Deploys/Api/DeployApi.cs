@@ -5,26 +5,39 @@ using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Deploys.Api;
 
 /// <summary>
-/// <c>GET /orch/stacks/{name}/deploys</c>: the stack's last deploys, newest first. A stack without a deploy has an empty list.
+/// <c>GET /orch/stacks/{name}/deploys</c> and <c>GET /orch/operations</c>: how changes have ended, and what is under way.
 /// </summary>
 internal sealed class DeployApi(ClusterAccess access)
 {
-    internal void Map(ClusterRoutes router) => router.Map("GET", "/orch/stacks/{name}/deploys", Permission.ReadStack, request =>
-        request.ReplyAsync(List(access.State, StackApi.Name(request), request.IsRedacted)));
+    internal void Map(ClusterRoutes router)
+    {
+        router.Map("GET", "/orch/stacks/{name}/deploys", Permission.ReadStack, request =>
+            request.ReplyAsync(List(access.State, StackApi.Name(request), request.IsRedacted)));
+        router.Map("GET", "/orch/operations", Permission.ReadStack, request => request.ReplyAsync(ListOperations(request)));
+    }
 
+    /// <summary>Newest first. A stack without a deploy has an empty list.</summary>
     internal static IReadOnlyList<DeployStatus> List(ClusterState state, string stack, bool isRedacted)
     {
         if (state.Deploys.GetValueOrDefault(stack) is not { } deploy)
             return [];
-        if (deploy.Status.Step.State == DeployState.Updating && deploy.MayRecover(state))
+        if (deploy.Status.Step.State == DeployState.Updating && deploy.PhaseIn(state) == DeployPhase.Recoverable)
             deploy = deploy.WithStep(deploy.Status.Step with { Services = WithVersions(state, deploy) });
         return [.. deploy.Earlier.Prepend(deploy.Status).Select(status => isRedacted ? Redact(status) : status)];
     }
+
+    /// <summary>A deployer gets those of its stacks and of the nodes.</summary>
+    private IReadOnlyList<ClusterOperation> ListOperations(ApiRequest request) =>
+    [
+        .. access.Manager.Problems.ListOperations().Where(operation => request.Deployer is not { } deployer
+            || operation.Kind is OperationKind.Shutdown or OperationKind.Upgrade || deployer.Spec.HasStack(operation.Stack ?? "")),
+    ];
 
     private static List<DeployedService> WithVersions(ClusterState state, StoredDeploy deploy)
     {

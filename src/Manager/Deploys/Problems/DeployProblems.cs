@@ -21,8 +21,7 @@ internal static class DeployProblems
     /// <summary>The stack's name if a rollback of this service alone would leave two versions of the stack running.</summary>
     internal static string? FindStackToRollBack(ClusterState state, Service service) =>
         service.Spec.Labels.GetValueOrDefault(StackSpec.NamespaceLabel) is { } stack
-        && state.Deploys.GetValueOrDefault(stack) is { Changed.Count: > 1, Status.PreviousVersion: not null } deploy
-        && deploy.IsUnproven(state)
+        && StoredDeploy.FindUnproven(state, stack) is { Changed.Count: > 1, Status.PreviousVersion: not null }
             ? stack
             : null;
 }

@@ -21,12 +21,17 @@ internal static class DeployRequestSteps
         if (draft.Refused is not null || PlanEarlySteps(draft, command, out var reply) is not { } steps)
             return null;
         var history = StackHistory.Read(before, command.Name);
-        var unproven = last is { Before.Count: > 0, Changed.Count: > 0 } && last.IsUnproven(before) ? last : null;
+        var failed = StoredDeploy.FindUnproven(before, command.Name);
+        var unproven = failed is { Before.Count: > 0, Changed.Count: > 0 } ? failed : null;
+
+        // The services of a first deploy that has failed must work too before a later one succeeds, although that leaves them alone.
+        var unverified = draft.Has(ClusterCapabilities.ChangePlans) ? failed : unproven;
         var deploy = Create(draft, last, command, [.. steps, new(DeployState.Updating, [])]) with
         {
-            OnFailure = OnFailure(last, command), Monitor = command.Monitor, Pending = command with { Verdict = null, RequestId = null },
+            OnFailure = OnFailure(last, command), Monitor = command.Monitor, IsProtected = command.Spec.IsProtected,
+            Pending = command with { Verdict = null, RequestId = null, Effects = null },
             Before = unproven?.Before ?? (history.Revisions.Count == 0 ? [] : StackHistory.ReadItems(before, command.Name)),
-            Changed = unproven?.Changed ?? [], NewestVersion = history.NewestNumber,
+            Changed = unverified?.Changed ?? [], NewestVersion = history.NewestNumber,
         };
         var previous = unproven?.Status.PreviousVersion ?? history.NewestNumber;
         deploy = deploy with { Status = deploy.Status with { PreviousVersion = previous > 0 ? previous : null } };
@@ -34,7 +39,7 @@ internal static class DeployRequestSteps
         // Without a stored history, the services of the early steps would later count as the stack's first version.
         if (steps.Count > 0)
             draft.Put(StoredKinds.StackHistories, history);
-        draft.Put(StoredKinds.Deploys, DeploySteps.BeginStep(draft, deploy, out var applied));
+        DeploySteps.Put(draft, DeploySteps.BeginStep(draft, deploy, out var applied));
         return (reply ?? applied) is { } changes ? changes with { DeployId = deploy.Status.Id } : null;
     }
 
@@ -50,9 +55,10 @@ internal static class DeployRequestSteps
             return null;
         var step = DeploySteps.RollbackStep(draft, last?.Changed ?? [], reply.Changes);
         var deploy = Create(draft, last, command, [step]);
-        draft.Put(StoredKinds.Deploys, deploy with
+        DeploySteps.Put(draft, deploy with
         {
-            OnFailure = last?.OnFailure ?? default, Status = deploy.Status with { State = DeployState.RollingBack, IsRollback = true },
+            OnFailure = last?.OnFailure ?? default, IsProtected = last?.IsProtected,
+            Status = deploy.Status with { State = DeployState.RollingBack, IsRollback = true },
         });
         return reply with { DeployId = deploy.Status.Id };
     }
@@ -75,7 +81,7 @@ internal static class DeployRequestSteps
         var all = StackSteps.Deploy(copy, command);
         RouteSteps.RefuseConflicts(copy, before, command);
         foreach (var problem in copy.Problems)
-            draft.Refuse(copy.Refused!.Value, problem.Message, problem.Where, problem.Member);
+            draft.Refuse(copy.Refused!.Value, problem.Message, problem.Where, problem.Member, problem.Item);
         if (copy.Refused is not null)
             return null;
         MigrationSteps.Record(copy, before, command);

@@ -4,6 +4,7 @@ using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Tables;
+using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Deploys.State;
@@ -17,10 +18,12 @@ internal static class DeploySteps
     internal static void Advance(Draft draft, AdvanceDeploy command)
     {
         if (draft.State.Deploys.GetValueOrDefault(command.Name) is not { Status: var status } deploy
-            || (status.Id, status.StepIndex) != (command.Id, command.Step)
-            || (status.HasEnded && !(command.Action == DeployAction.Continue && deploy.MayRecover(draft.State))))
+            || (status.Id, status.StepIndex) != (command.Id, command.Step))
             return;
-        draft.Put(StoredKinds.Deploys, command.Action switch
+        var phase = deploy.PhaseIn(draft.State);
+        if (!phase.IsOpen || (phase == DeployPhase.Recoverable && command.Action != DeployAction.Continue))
+            return;
+        var next = command.Action switch
         {
             DeployAction.Continue when deploy.Pending is not null => BeginStep(draft, deploy, out _),
             DeployAction.Continue => End(
@@ -31,7 +34,16 @@ internal static class DeploySteps
             DeployAction.AwaitOperator or DeployAction.Resume =>
                 deploy with { Status = status with { AwaitsOperator = command.Action == DeployAction.AwaitOperator } },
             _ => throw new UnreachableException(),
-        });
+        };
+        Invariant.Assert(phase.MayBecome(next.Phase), "a deploy changes its phase only by its rules");
+        Put(draft, next);
+    }
+
+    internal static void Put(Draft draft, StoredDeploy deploy)
+    {
+        var isHolding = deploy.Status is { HasEnded: false, Step.IsEarly: true };
+        Invariant.Assert(isHolding == (deploy.Pending is not null), "a deploy holds specs back exactly during its early steps");
+        draft.Put(StoredKinds.Deploys, deploy);
     }
 
     /// <summary>

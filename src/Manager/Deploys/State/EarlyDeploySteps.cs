@@ -1,7 +1,6 @@
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.History;
 using Orchestrator.Manager.State.Tables;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Deploys.State;

@@ -36,6 +36,10 @@ internal static class StackHistorySteps
         }
     }
 
+    /// <summary>The requests that the command may continue.</summary>
+    internal static RequestSeries? FindSeries(StackHistory? history, Command command) =>
+        history?.Series is { } open && open.By == command.By && (command.At - open.At).Duration() <= MaxPause ? open : null;
+
     /// <param name="written">The keys of the items that the command wrote.</param>
     private static StackHistory Next(ClusterState before, string stack, List<StackItem> items, List<string> written, Command command)
     {
@@ -47,10 +51,9 @@ internal static class StackHistorySteps
             _ => null,
         };
         var isComplete = command is DeployStack or RestoreStack or AdvanceDeploy or ReplacePayload { DeployedStack: null };
-        var series = !isComplete && history.Series is { } open && open.By == command.By && (command.At - open.At).Duration() <= MaxPause
-            && !written.Exists(key => open.Keys.Contains(key, StringComparer.Ordinal))
-            ? open
-            : null;
+        var series = isComplete ? null : FindSeries(history, command);
+        if (series is not null && written.Intersect(series.Keys, StringComparer.Ordinal).Any())
+            series = null;
         var stamp = new RevisionStamp(history.NewestNumber + 1, command.At, command switch
         {
             RestoreStack => RevisionCause.Rollback,

@@ -59,6 +59,7 @@ internal static class StackSteps
                 draft, command.Name, spec.Secrets.Select(s => ("secret", s.Name)).Concat(spec.Configs.Select(c => ("config", c.Name)))));
         }
 
+        ChangeSteps.RecordNamed(draft, spec.Services);
         return new() { Changes = changes };
     }
 

@@ -35,21 +35,37 @@ internal sealed record StoredDeploy(string Name, DeployStatus Status)
     /// <summary>Newest first.</summary>
     public IReadOnlyList<DeployStatus> Earlier { get; init => field = value ?? []; } = [];
 
-    /// <summary>
-    /// The deploy has not succeeded, and no client has changed the stack since. <see cref="DeployStatus.PreviousVersion"/> is then the
-    /// last version that is known to work.
-    /// </summary>
-    internal bool IsUnproven(ClusterState state) => !Status.HasSucceeded
-        && state.StackHistories.GetValueOrDefault(Name)?.NewestNumber == NewestVersion;
-
     /// <summary>The stack's newest version after the deploy's last step.</summary>
     public int NewestVersion { get; init; }
 
+    /// <summary>See <see cref="StackSpec.IsProtected"/>.</summary>
+    public bool? IsProtected { get; init; }
+
+    internal DeployPhase Phase => Status switch
+    {
+        { HasSucceeded: true } => DeployPhase.Succeeded,
+        { State: DeployState.Failed, Step.IsEarly: false } => DeployPhase.Recoverable,
+        { HasEnded: true } => DeployPhase.Reverted,
+        { AwaitsOperator: true } => DeployPhase.AwaitingOperator,
+        { Step.IsEarly: true } => DeployPhase.Holding,
+        _ => DeployPhase.Updating,
+    };
+
+    /// <summary>The <see cref="Phase"/>, which for a deploy that has failed also depends on later changes of the stack.</summary>
+    internal DeployPhase PhaseIn(ClusterState state) =>
+        Phase is DeployPhase.Recoverable or DeployPhase.Reverted && !IsNewestChange(state) ? DeployPhase.Superseded : Phase;
+
     /// <summary>
-    /// The stack runs the specs of a failed deploy, which may still come to work: after a resume, or when a node is back.
+    /// The stack's deploy if it has not succeeded, and no client has changed the stack since. Its
+    /// <see cref="DeployStatus.PreviousVersion"/> is the last version that is known to work.
     /// </summary>
-    internal bool MayRecover(ClusterState state) => Status is { State: DeployState.Failed, Step.IsEarly: false } && IsUnproven(state);
+    internal static StoredDeploy? FindUnproven(ClusterState state, string stack) =>
+        state.Deploys.GetValueOrDefault(stack) is { Phase: not DeployPhase.Succeeded } deploy && deploy.IsNewestChange(state)
+            ? deploy
+            : null;
 
     internal StoredDeploy WithStep(DeployStep step) =>
         this with { Status = Status with { Steps = [.. Status.Steps.Select((old, i) => i == Status.StepIndex ? step : old)] } };
+
+    private bool IsNewestChange(ClusterState state) => state.StackHistories.GetValueOrDefault(Name)?.NewestNumber == NewestVersion;
 }

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Settings;

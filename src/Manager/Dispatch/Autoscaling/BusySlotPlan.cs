@@ -1,7 +1,6 @@
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Dispatch.Autoscaling;

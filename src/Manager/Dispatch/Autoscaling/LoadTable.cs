@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Routes;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 

@@ -2,7 +2,6 @@ using Orchestrator.Manager.Dispatch.Routes;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Routes;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Networking;
 

@@ -1,5 +1,4 @@
 using Orchestrator.Manager.State.Routes;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.Dispatch.Endpoints;

@@ -1,7 +1,6 @@
 using Orchestrator.Manager.Dispatch.Endpoints;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Routes;
-using Orchestrator.Manager.Volumes.State;
 
 namespace Orchestrator.Manager.Dispatch.Routes;
 

@@ -1,7 +1,6 @@
 using Orchestrator.Manager.Dispatch.Endpoints;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tables;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Protocol;
 

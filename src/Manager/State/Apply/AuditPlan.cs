@@ -25,7 +25,11 @@ internal static class AuditPlan
             actions.Add(own);
         var (trail, address) = (state.Audit, isCurrent ? command.ClientAddress : null);
         foreach (var (type, action, id, name) in actions)
-            trail = trail.Add(new(state.Index, command.At, by, type, action, id, name) { ClientAddress = address }, isCurrent);
+        {
+            var keys = type is "service" or "stack" ? command.Effects?.Keys?.GetValueOrDefault($"{type} {name}") : null;
+            trail = trail.Add(new(state.Index, command.At, by, type, action, id, name) { ClientAddress = address, Keys = keys }, isCurrent);
+        }
+
         return state with { Audit = trail };
     }
 
@@ -58,6 +62,7 @@ internal static class AuditPlan
         VolumeAction v => new("volume", v.Action, v.Name, v.Name),
         ClientAction a => a,
         ClusterUser u => new("user", Action(change), u.Id, u.Spec.Name),
+        ProblemRecord { IsAcknowledged: false, Problem: { } loss } => new("problem", "create", loss.Key, loss.Subject),
         ProblemRecord r => new("problem", r.IsAcknowledged ? "ack" : "silence", r.Key, r.Problem?.Subject ?? ""),
         Swarm s => new("swarm", Action(change), s.Id, s.Spec.Name),
         _ => null,

@@ -81,6 +81,7 @@ internal static class CommandApplier
         var refused = draft.Refused is not null;
         if (!refused)
         {
+            ChangeSteps.Record(draft, state, command);
             HistorySteps.Record(draft, state, command);
             OwnershipSteps.Record(draft, state, command);
         }

@@ -78,10 +78,13 @@ internal sealed class Draft(ClusterState start, ulong index, Command command)
     internal IReadOnlyList<Problem> Problems => problems;
 
     /// <param name="member">The member of the object at <paramref name="where"/> that causes the problem.</param>
-    internal void Refuse(RefusalKind kind, string message, string where = "", string? member = null)
+    internal void Refuse(RefusalKind kind, string message, string where = "", string? member = null, string? item = null)
     {
         Refused = kind == RefusalKind.Denied ? kind : Refused ?? kind;
-        problems.Add(new(where, message) { Member = Has(ClusterCapabilities.ProblemMembers) ? member : null });
+        problems.Add(new(where, message)
+        {
+            Member = Has(ClusterCapabilities.ProblemMembers) ? member : null, Item = Has(ClusterCapabilities.ChangePlans) ? item : null,
+        });
     }
 
     /// <summary>Whether the entry is applied with the capability: every manager supported it when the leader wrote the entry.</summary>

@@ -131,8 +131,14 @@ internal static class OwnershipSteps
     private static void ClaimImage(Draft draft, ServiceSpec spec, bool isApproved)
     {
         var stack = StackNames.FromLabels(spec.Labels) ?? "";
-        if (RepositoryIn(spec) is { } repository && (isApproved || StackNames.FromName(draft.State, repository, stack) == stack))
-            Put(draft, new(Ownership.Image, repository, stack));
+        if (RepositoryIn(spec) is not { } repository || !(isApproved || StackNames.FromName(draft.State, repository, stack) == stack))
+            return;
+        var record = new Ownership(Ownership.Image, repository, stack);
+        Put(draft, record);
+        var known = draft.State.Owners[record.Key].Digests ?? [];
+        if (draft.Has(ClusterCapabilities.ChangePlans) && ImageNames.For(spec.TaskTemplate).Split('@') is [_, var digest]
+            && !known.Contains(digest, StringComparer.Ordinal))
+            draft.Put(StoredKinds.Owners, record with { Digests = [.. known.TakeLast(Ownership.MaxDigests - 1), digest] });
     }
 
     private static void ClaimMiddlewares(Draft draft, ServiceSpec spec)

@@ -18,8 +18,11 @@ internal static class RouteSteps
         if (draft.State.RouteIndex.IsEmpty || !draft.Has(ClusterCapabilities.Routes) || command is not (CreateService or UpdateService
             or RestoreService or DeployStack or RestoreStack or AdvanceDeploy or UpdateSwarm or SetRegistry))
             return;
-        foreach (var (kind, message, service, member) in RouteChecks.Find(before, draft.State))
-            draft.Refuse(kind, message, service is not null && command is DeployStack or RestoreStack ? $"services.{service}" : "", member);
+        foreach (var conflict in RouteChecks.Find(before, draft.State))
+        {
+            var where = conflict.Service is { } service && command is DeployStack or RestoreStack ? $"services.{service}" : "";
+            draft.Refuse(conflict.Kind, conflict.Message, where, conflict.Member, conflict.Route);
+        }
     }
 
     /// <summary>Stock clients and older managers post the swarm's settings back without those of the proxies and of ACME.</summary>

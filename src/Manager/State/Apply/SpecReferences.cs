@@ -19,12 +19,12 @@ internal static class SpecReferences
         foreach (var attachment in wanted)
         {
             if (Find(draft, attachment.Target) is not { } network)
-                draft.Refuse(RefusalKind.NotFound, $"network {attachment.Target} not found", where, Networks);
+                draft.Refuse(RefusalKind.NotFound, $"network {attachment.Target} not found", where, Networks, attachment.Target);
             else if (network.Ingress)
                 draft.Refuse(
                     RefusalKind.Invalid, "service cannot be explicitly attached to the ingress network \"ingress\"", where, Networks);
             else if (networks.Any(n => n.Target == network.Id.Value))
-                draft.Refuse(RefusalKind.Invalid, $"network {network.Name} is named twice", where, Networks);
+                draft.Refuse(RefusalKind.Invalid, $"network {network.Name} is named twice", where, Networks, network.Name);
             else
                 networks.Add(attachment with { Target = network.Id.Value });
         }

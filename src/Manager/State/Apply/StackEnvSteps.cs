@@ -1,6 +1,8 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Users;
 
 namespace Orchestrator.Manager.State.Apply;
 
@@ -26,10 +28,32 @@ internal static class StackEnvSteps
                 $"the variables of stack {stack} would be larger than {StackEnv.MaxCharacters >> 10} KiB: use a secret or a config");
         }
 
-        if (variables.Count == 0)
+        var authors = ListAuthors(draft, command);
+        if (authors?.Count > 2 * StackEnv.MaxVariables)
+            draft.Refuse(RefusalKind.Invalid, $"deployers have set and removed more than {2 * StackEnv.MaxVariables} variables of stack {stack}");
+        if (variables.Count == 0 && authors is null)
             draft.Remove(StoredKinds.StackEnvs, stack);
         else
-            draft.Put(StoredKinds.StackEnvs, new StackEnv { Stack = stack, Env = [.. variables.Values] });
+            draft.Put(StoredKinds.StackEnvs, new StackEnv { Stack = stack, Env = [.. variables.Values], Authors = authors });
         draft.RecordChange(new ClientAction("stack", command.Change.Set.Count > 0 ? "env-set" : "env-remove", stack, stack));
+    }
+
+    /// <summary>A removal has an author too: the file then takes a default in place of an admin's value.</summary>
+    private static SortedDictionary<string, string>? ListAuthors(Draft draft, ChangeStackEnv command)
+    {
+        if (!draft.Has(ClusterCapabilities.ChangePlans))
+            return null;
+        var stored = draft.State.StackEnvs.GetValueOrDefault(command.Stack)?.Authors?.ToDictionary() ?? [];
+        var authors = new SortedDictionary<string, string>(stored, StringComparer.Ordinal);
+        var user = draft.State.Users.GetValueOrDefault(command.UserId ?? "")?.User.Spec;
+        foreach (var name in command.Change.Set.Select(variable => variable.Split('=', 2)[0]).Concat(command.Change.Remove))
+        {
+            if (user is { Role: UserRole.Deployer })
+                authors[name] = user.Name;
+            else
+                authors.Remove(name);
+        }
+
+        return authors.Count > 0 ? authors : null;
     }
 }

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Settings;
@@ -112,6 +111,7 @@ internal static class UpdateSteps
     {
         State = status.State == UpdateState.Paused ? UpdateState.Updating : UpdateState.RollbackStarted,
         Message = status.State == UpdateState.Paused ? "update in progress" : "rollback in progress",
+        WaitReason = null,
         IsResumed = true,
         ResumedAt = null,
         CanarySince = null,

@@ -133,6 +133,14 @@ public abstract record Command
     /// <summary>The result of the leader's check of rights. The commands of users who are not admins need one.</summary>
     public RightsVerdict? Verdict { get; init; }
 
+    /// <summary>The parts of a change's plan that the cluster records; null if there are none.</summary>
+    public ChangeEffects? Effects { get; init; }
+
+    /// <summary>
+    /// The images with a digest that the manager has found under a name of the stack. Only the check of rights reads them.
+    /// </summary>
+    public IReadOnlyList<string>? OwnImages { get; init; }
+
     /// <summary>It is not an entry of the log, so the outcome may differ between releases.</summary>
     internal bool IsDryRun { get; init; }
 

@@ -192,6 +192,8 @@ internal static class Preflight
             problems.Add(new("Commit.Id", $"expected {GitCommit.Syntax}"));
         if (deploy.Spec.OnFailure is not null)
             problems.AddRange(ClusterCapabilities.Deploys.Check(state.NodeIndex.Outdated.Values, "OnFailure"));
+        if (deploy.Spec.IsProtected is not null)
+            problems.AddRange(ClusterCapabilities.ChangePlans.Check(state.NodeIndex.Outdated.Values, "IsProtected"));
         foreach (var network in deploy.Spec.Networks)
         {
             problems.AddRange(Network(state, network).Select(p => p with { Where = $"networks.{network.Name}.{p.Where}" }));

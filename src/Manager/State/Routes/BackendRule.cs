@@ -1,5 +1,4 @@
 using Orchestrator.Manager.State.Tables;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Protocol;

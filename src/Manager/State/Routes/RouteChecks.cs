@@ -6,7 +6,11 @@ namespace Orchestrator.Manager.State.Routes;
 
 /// <summary>A reason to refuse a change of the state.</summary>
 /// <param name="Service">The name of the changed service that causes it; null if a setting of the cluster does.</param>
-internal sealed record RouteConflict(RefusalKind Kind, string Message, string? Service, string? Member);
+internal sealed record RouteConflict(RefusalKind Kind, string Message, string? Service, string? Member)
+{
+    /// <summary>The host and the path of the route, if the conflict is about one.</summary>
+    internal string? Route { get; init; }
+}
 
 /// <summary>
 /// Compares the states before and after a change, whichever command made it, and finds the conflicts of routes that the change adds. So two
@@ -38,7 +42,7 @@ internal static class RouteChecks
                 if (after.RouteIndex.Claiming(route).FirstOrDefault(other => other.Id != service.Id) is { } holder
                     && !reported.Contains((address, holder.Id, service.Id)) && reported.Add((address, service.Id, holder.Id)))
                     yield return new(RefusalKind.Conflict, $"route {address} of {service.Owner} is already in use by {holder.Owner}",
-                        name, RoutesMember);
+                        name, RoutesMember) { Route = route.Host + route.Path };
             }
 
             // The name is not repeated: it may be a password or a key itself.
@@ -46,7 +50,7 @@ internal static class RouteChecks
             {
                 foreach (var key in MissingSecrets(after, route))
                     yield return new(RefusalKind.Invalid, $"'{key}' of route {route.Host}{route.Path}: there is no secret of that name",
-                        name, RoutesMember);
+                        name, RoutesMember) { Route = route.Host + route.Path };
             }
         }
     }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Shared.Model.Settings;

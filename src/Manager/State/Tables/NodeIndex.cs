@@ -1,5 +1,4 @@
 using Orchestrator.Manager.State.Networking;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;

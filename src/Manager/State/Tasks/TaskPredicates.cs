@@ -1,4 +1,3 @@
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Manager.State.Tasks;

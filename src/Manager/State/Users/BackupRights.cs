@@ -1,4 +1,3 @@
-using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model.Users;
 
@@ -32,7 +31,7 @@ internal static class BackupRights
     internal static string? RefuseRead(ClusterState state, UserSpec user, string volume) => Owns(state, user, volume) ? null
         : UserGrants.Refuse(user, $"volume {volume} is not one of the user's stacks, and", $"{UserGrants.Volume}:{volume}");
 
-    private static string? RefuseChange(ClusterState state, UserSpec user, string volume) =>
+    internal static string? RefuseChange(ClusterState state, UserSpec user, string volume) =>
         Owns(state, user, volume) ? null : $"volume {volume} is not part of a stack of user {user.Name}";
 
     private static bool Owns(ClusterState state, UserSpec user, string volume) =>

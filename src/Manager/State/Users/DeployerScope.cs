@@ -1,4 +1,5 @@
 using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Users;
@@ -15,10 +16,18 @@ internal sealed class DeployerScope(ClusterState state, UserSpec user)
     /// <summary>Apply judges an entry with the rules of release 0.11.0. No change of the policy may alter that result.</summary>
     internal bool IsInApply { get; init; }
 
+    /// <summary>See <see cref="Command.OwnImages"/>.</summary>
+    internal IReadOnlyList<string> OwnImages { get; init; } = [];
+
+    private HashSet<string> BackupSecrets => field ??= BackupSecretUsers.ListNames(state);
+
     /// <summary>Passes over all services, so it is made only for a change that names a volume or an image.</summary>
     internal UsedNames Used => field ??= new(this);
 
     internal bool OwnsService(ServiceId id) => state.Services.GetValueOrDefault(id) is { } service && user.Owns(service.Spec.Labels);
+
+    /// <summary>Such a secret belongs to the backups, whichever stack's label it has.</summary>
+    internal bool OpensBackups(StoredPayload payload) => !IsInApply && payload is Secret && BackupSecrets.Contains(payload.Content.Name);
 
     internal string? StackOf(string name) => StackNames.FromName(state, name, user.Stacks);
 

@@ -23,7 +23,7 @@ internal static class ImagePolicy
             return null;
 
         // A host finds content by its digest, under whatever name.
-        var isForeign = IsForeign(scope, image) || (image.Digest is not null
+        var isForeign = IsForeign(scope, image) || (image.Digest is not null && !HasContent(scope, reference, image.Digest)
             && scope.Used.WithSameDigest(image).Any(other => !IsGranted(scope, other) && IsForeign(scope, other)));
         return isForeign
             ? UserGrants.Refuse(scope.User, $"the image {image.FamiliarRepository} is not one of the user's stacks, and", Grant(image))
@@ -89,6 +89,10 @@ internal static class ImagePolicy
         return UserGrants.Refuse(scope.User, $"{subject} runs {name}, so that name", grant);
     }
 
+    /// <summary>The user's stacks have the content themselves, so the digest gives away nothing of another stack.</summary>
+    private static bool HasContent(DeployerScope scope, string reference, string digest) =>
+        !scope.IsInApply && (scope.OwnImages.Contains(reference, StringComparer.Ordinal) || scope.Used.IsOwnDigest(digest));
+
     private static string Grant(ImageReference image) => $"{UserGrants.Image}:{image.FamiliarRepository}";
 
     private static bool IsGranted(DeployerScope scope, ImageReference image) =>
@@ -96,7 +100,7 @@ internal static class ImagePolicy
 
     private static bool IsPlainName(ImageReference image) => !image.FamiliarRepository.Contains('/', StringComparison.Ordinal);
 
-    private static bool IsOwn(DeployerScope scope, ImageReference image) => IsPlainName(image)
+    internal static bool IsOwn(DeployerScope scope, ImageReference image) => IsPlainName(image)
         ? scope.OwnsName(image.FamiliarRepository)
         : MayBeClusterRegistry(scope.State.Registry?.Spec, image.Domain) && scope.User.HasStack(image.Path.Split('/')[0]);
 

@@ -43,10 +43,10 @@ internal static class MountPolicy
         if (scope.HasVolume(name))
             return null;
         var settings = scope.IsInApply ? [] : VolumeMounts.Labels(mount).Keys.Where(VolumeLabels.IsPolicy).ToList();
-        return UserGrants.Refuse(scope.User, $"volume {source} is not one of the user's stacks, and", $"{UserGrants.Volume}:{source}")
-            ?? (settings.Count == 0 ? null
-                : $"volume {source} is not one of the user's stacks. "
-                    + $"A grant allows mounting it, but not setting {string.Join(", ", settings)}");
+        var subject = $"volume {source} is not one of the user's stacks";
+        return settings.Count == 0
+            ? UserGrants.Refuse(scope.User, $"{subject}, and", $"{UserGrants.Volume}:{source}")
+            : $"{subject}. A grant allows mounting it, but not setting {string.Join(", ", settings)}";
     }
 
     private static IEnumerable<string?> RefuseOptions(DeployerScope scope, ClusterState after, VolumeOptions options)

@@ -16,7 +16,8 @@ internal static class RoutePolicy
 {
     private const string Where = "Orch.Routes";
 
-    internal static IEnumerable<Problem> Check(DeployerScope scope, ClusterState after, Service service)
+    /// <param name="kept">The routes of the service's other version. What both versions have needs no grant.</param>
+    internal static IEnumerable<Problem> Check(DeployerScope scope, ClusterState after, Service service, KeptRoutes kept)
     {
         var found = after.RouteIndex.Read(service);
         List<string?> refusals = [];
@@ -25,20 +26,22 @@ internal static class RoutePolicy
             var isHeld = scope.State.RouteIndex.Claiming(route).Any(holder => scope.OwnsService(holder.Id));
             if (!isHeld && Describe(scope, route) is { } subject)
                 refusals.Add(UserGrants.Refuse(scope.User, subject, $"{UserGrants.Route}:{route.Host}"));
-            refusals.AddRange(RoutedService.SecretsOf(route).Select(name => ServicePolicy.RefuseUse(scope, after.SecretNamed(name))));
+            refusals.AddRange(kept.ListOtherSecrets(route).Select(name => ServicePolicy.RefuseUse(scope, after.SecretNamed(name))));
         }
 
         // The proxy sends the server requests for any of its paths and ports, and passes their responses on.
         var entry = after.RouteIndex.ByService.GetValueOrDefault(service.Id);
-        refusals.AddRange(found.Routes.Select(route => route.ForwardAuth).OfType<ForwardAuthConfig>().Select(auth =>
-            entry?.FindAuthServer(auth) is { } id && after.Services[id].Spec is var server
-                ? scope.User.Owns(server.Labels) ? null : RefuseServer(scope, server.Name)
-                : scope.OwnsName(auth.Service) ? null : RefuseServer(scope, auth.Service)));
+        foreach (var auth in found.Routes.Where(kept.HasOtherLogin).Select(route => route.ForwardAuth).OfType<ForwardAuthConfig>())
+        {
+            var server = entry?.FindAuthServer(auth) is { } id ? after.Services[id].Spec : null;
+            if (!(server is null ? scope.OwnsName(auth.Service) : scope.User.Owns(server.Labels)))
+                refusals.Add(RefuseServer(scope, server?.Name ?? auth.Service));
+        }
 
-        refusals.AddRange(found.SharedMiddlewares.Select(name => RefuseMiddleware(scope, name)));
-        refusals.AddRange(found.FileMiddlewares
+        refusals.AddRange(found.SharedMiddlewares.Except(kept.Routes.SharedMiddlewares).Select(name => RefuseMiddleware(scope, name)));
+        refusals.AddRange(found.FileMiddlewares.Except(kept.Routes.FileMiddlewares)
             .Select(name => UserGrants.Refuse(scope.User, $"the middleware {name} of the cluster", $"{UserGrants.Middleware}:{name}")));
-        if (!after.RouteIndex.Config.TraefikLabels && TraefikLabels.AreUsedBy(service.Spec))
+        if (!after.RouteIndex.Config.TraefikLabels && TraefikLabels.AreUsedBy(service.Spec) && !kept.HasLabelsOf(service.Spec))
             refusals.Add(UserGrants.Refuse(scope.User, "a label for Traefik, which can claim any host,", UserGrants.Traefik));
         return refusals.OfType<string>().Distinct(StringComparer.Ordinal).Select(refusal => new Problem(Where, refusal));
     }

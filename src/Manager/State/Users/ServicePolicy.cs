@@ -8,10 +8,7 @@ using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.State.Users;
 
-/// <summary>
-/// Checks a stored spec against a deployer's rights. The whole spec has to pass, not only its changes: a new image in a service to which an
-/// admin gave the host's files would get those files too.
-/// </summary>
+/// <summary>Checks the parts of a stored spec against a deployer's rights. <see cref="ServiceChangePolicy"/> chooses the parts.</summary>
 /// <param name="after">The state with the service, and with the objects that were created with it.</param>
 internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Service service)
 {
@@ -26,19 +23,39 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
 
     private ContainerSpec Spec => service.Spec.TaskTemplate.ContainerSpec ?? new();
 
-    internal IEnumerable<Problem> Check() =>
+    /// <summary>The problems of the whole spec, as release 0.11.0 finds them.</summary>
+    internal IEnumerable<Problem> CheckInApply() => [.. CheckAccess(), .. CheckImage(), .. CheckNames(), .. CheckInterface(null, after)];
+
+    internal IEnumerable<Problem> CheckImage() => At($"{Container}.Image", [ImagePolicy.RefuseUse(scope, Spec.Image)]);
+
+    internal IEnumerable<Problem> CheckNames() =>
     [
-        .. CheckAccess(),
-        .. At($"{Container}.Image", [ImagePolicy.RefuseUse(scope, Spec.Image)]),
         .. At($"{Container}.Labels", Spec.Labels.Select(RefuseLabel)),
         .. At(Networks, service.Spec.TaskTemplate.Networks.SelectMany(RefuseNames)),
-        .. At("EndpointSpec.Ports", (service.Spec.EndpointSpec?.Ports ?? []).Select(RefusePort)),
-        .. At("Orch.DependsOn", (service.Spec.Orch?.DependsOn ?? []).Select(RefuseDependency)),
-        .. RoutePolicy.Check(scope, after, service),
     ];
 
-    /// <summary>The problems of everything that a program in the container can use.</summary>
+    /// <summary>The problems of the ports, dependencies and routes that the other version of the service lacks.</summary>
+    internal IEnumerable<Problem> CheckInterface(Service? other, ClusterState otherState)
+    {
+        var ports = (service.Spec.EndpointSpec?.Ports ?? []).Where(port => other?.Spec.EndpointSpec?.Ports.Contains(port) != true);
+        var needs = (service.Spec.Orch?.DependsOn ?? []).Where(need => other?.Spec.Orch?.DependsOn.Contains(need) != true);
+        return
+        [
+            .. At("EndpointSpec.Ports", ports.Select(RefusePort)), .. At("Orch.DependsOn", needs.Select(RefuseDependency)),
+            .. RoutePolicy.Check(scope, after, service, new(other?.Spec, otherState.RouteIndex.Read(other))),
+        ];
+    }
+
+    /// <summary>The problems of everything that a program in the container can use, and of the nodes on which it may run.</summary>
     internal IEnumerable<Problem> CheckAccess() =>
+    [
+        .. CheckContainer(),
+        .. At("TaskTemplate.Placement.Constraints", UserConstraints.ListMissing(scope.User, service.Spec.TaskTemplate).Select(missing =>
+            $"the tasks of user {scope.User.Name} need the constraint {missing}, which its next "
+            + (scope.IsInApply ? "deploy adds" : "change of the service adds"))),
+    ];
+
+    internal IEnumerable<Problem> CheckContainer() =>
     [
         .. SpecPropertyPolicy.Check(scope.User, service.Spec),
         .. HostAccessPolicy.Check(scope.User, service.Spec.TaskTemplate),
@@ -47,8 +64,6 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
         .. At($"{Container}.Configs", Spec.Configs.Select(used => RefuseUse(scope, after.FindPayload(used.ConfigId)))),
         .. At(Networks, service.Spec.TaskTemplate.Networks.Select(RefuseNetwork)),
         .. At($"{Container}.Orch.NetworkOf", RefuseJoinedNetworks()),
-        .. At("TaskTemplate.Placement.Constraints", UserConstraints.ListMissing(scope.User, service.Spec.TaskTemplate)
-            .Select(missing => $"the tasks of user {scope.User.Name} need the constraint {missing}, which its next deploy adds")),
     ];
 
     /// <summary>
@@ -63,12 +78,17 @@ internal sealed class ServicePolicy(DeployerScope scope, ClusterState after, Ser
         scope.User.Owns(service.Spec.Labels) && !CheckEntry(scope, service, service.Spec.TaskTemplate).Any();
 
     /// <param name="payload">Null: it does not exist, which Apply refuses by itself.</param>
-    internal static string? RefuseUse(DeployerScope scope, StoredPayload? payload) =>
-        payload is null || scope.User.Owns(payload.Content.Labels)
-            ? null
-            : UserGrants.Refuse(
-                scope.User, $"{payload.Noun} {payload.Content.Name} is not part of the user's stacks, and",
-                $"{(payload is Secret ? UserGrants.Secret : UserGrants.Config)}:{payload.Content.Name}");
+    internal static string? RefuseUse(DeployerScope scope, StoredPayload? payload)
+    {
+        if (payload is null)
+            return null;
+        var (name, kind) = (payload.Content.Name, payload is Secret ? UserGrants.Secret : UserGrants.Config);
+        if (!scope.User.Owns(payload.Content.Labels))
+            return UserGrants.Refuse(scope.User, $"{payload.Noun} {name} is not part of the user's stacks, and", $"{kind}:{name}");
+        return scope.OpensBackups(payload) && !UserGrants.Allow(scope.User, UserGrants.Backups)
+            ? UserGrants.Refuse(scope.User, $"secret {name} opens the backups of a volume, and", $"{kind}:{name}")
+            : null;
+    }
 
     internal static IEnumerable<Problem> At(string where, IEnumerable<string?> refusals) =>
         refusals.OfType<string>().Select(refusal => new Problem(where, refusal));

@@ -35,13 +35,11 @@ internal sealed class UsedNames
                 byRepository[ImagePolicy.Identify(scope, image)].Add(service);
         }
 
-        // Hosts keep the images of every version that a rollback can bring back.
-        foreach (var name in scope.IsInApply ? [] : ImageNames.ListAll(state))
-        {
-            if (ImageReference.TryParse(name, out var image, out _) && image!.Digest is not null)
-                pinned.Add(image);
-        }
+        if (!scope.IsInApply)
+            AddEarlierImages(scope);
     }
+
+    internal bool IsOwnDigest(string digest) => own.Contains($"digest {digest}");
 
     /// <param name="name">The result of <see cref="NameTemplates.Expand"/>.</param>
     internal bool IsForeignVolume(string name) => IsForeign(VolumeKey(name));
@@ -57,6 +55,26 @@ internal sealed class UsedNames
 
     /// <param name="repository">The result of <see cref="ImagePolicy.Identify"/>.</param>
     internal IReadOnlyList<Service> ListRunning(string repository) => byRepository.GetValueOrDefault(repository) ?? [];
+
+    /// <summary>Hosts keep the images of every version that a rollback can bring back, and for a time those of a removed stack.</summary>
+    private void AddEarlierImages(DeployerScope scope)
+    {
+        var state = scope.State;
+        var recorded = state.Owners.Values.SelectMany(owner => (owner.Digests ?? []).Select(digest => $"{owner.Name}@{digest}"));
+        foreach (var name in ImageNames.ListAll(state).Concat(recorded))
+        {
+            if (ImageReference.TryParse(name, out var image, out _) && image!.Digest is not null)
+                pinned.Add(image);
+        }
+
+        // Only a built image has an owner. An admin may have given the stack a foreign image, whose digest stays foreign.
+        var built = state.Owners.Values.Where(owner => owner.Kind == Ownership.Image && scope.User.HasStack(owner.Stack)).ToList();
+        own.UnionWith(built.SelectMany(owner => owner.Digests ?? []).Select(digest => $"digest {digest}"));
+        var deployed = scope.User.Stacks.SelectMany(stack => ImageNames.ForStack(state, stack)).Select(name => name.Split('@'));
+        own.UnionWith(deployed.Where(parts => parts.Length == 2 && ImageReference.TryParse(parts[0], out var image, out _)
+            && (built.Exists(owner => owner.Name == image!.FamiliarRepository) || ImagePolicy.IsOwn(scope, image!)))
+            .Select(parts => $"digest {parts[1]}"));
+    }
 
     private static string VolumeKey(string name) => $"volume {NameTemplates.Generalize(name)}";
 

@@ -32,10 +32,14 @@ internal static class UserPolicy
         var stack = command switch { DeployStack deploy => deploy.Name, RestoreStack restore => restore.Name, _ => null };
         if (stack is not null && !user.HasStack(stack))
             return [new("", $"user {user.Name} may not use stack {stack}")];
-        var scope = new DeployerScope(before, user) { IsInApply = !RightsFence.IsInForce(command.Rules) };
+        var isInApply = !RightsFence.IsInForce(command.Rules);
+        var scope = new DeployerScope(before, user with { GetsReleasedTexts = isInApply })
+        {
+            IsInApply = isInApply, OwnImages = command.OwnImages ?? [],
+        };
         return
         [
-            .. changes.SelectMany(change => CheckChange(scope, after, change)
+            .. changes.SelectMany(change => CheckChange(scope, after, change, isOfStack: stack is not null)
                 .Select(problem => stack is null ? problem : problem with { Where = $"{Locate(change)}.{problem.Where}".Trim('.') })),
             .. RoutePolicy.CheckOthers(scope, after),
             .. command is RunJob run && !scope.IsInApply && before.Services.GetValueOrDefault(run.Id) is { } job
@@ -56,17 +60,23 @@ internal static class UserPolicy
         _ => "",
     };
 
-    private static IEnumerable<Problem> CheckChange(DeployerScope scope, ClusterState after, ObjectChange change) => change switch
+    /// <param name="isOfStack">A deploy or a rollback removes a service without naming it, so that must not end backups.</param>
+    private static IEnumerable<Problem> CheckChange(
+        DeployerScope scope, ClusterState after, ObjectChange change, bool isOfStack) => change switch
     {
         { Before: Service old } when !scope.User.Owns(old.Spec.Labels) => [scope.Foreign($"service {old.Spec.Name}")],
         { Before: Network old } when !scope.User.Owns(old.Labels) => [scope.Foreign($"network {old.Name}")],
         { Before: StoredPayload old } when !scope.User.Owns(old.Content.Labels) => [scope.Foreign($"{old.Noun} {old.Content.Name}")],
+        { Before: Service old, After: Service { PendingDelete: true } removed } when isOfStack && !scope.IsInApply =>
+            VolumeSettingPolicy.Check(scope, after, old, removed),
         { Before: Network or StoredPayload, After: null } or { After: Service { PendingDelete: true } } => [],
         { Before: Service old, After: Service service } when ReferenceEquals(old.Spec, service.Spec) => [],
         { After: Service service } =>
         [
             .. scope.CheckIdentity("service", service.Spec.Name, service.Spec.Labels, (change.Before as Service)?.Spec.Labels),
-            .. new ServicePolicy(scope, after, service).Check(),
+            .. scope.IsInApply
+                ? new ServicePolicy(scope, after, service).CheckInApply()
+                : new ServiceChangePolicy(scope, after, change.Before as Service, service).Check(),
         ],
         { After: Network network } => [.. scope.CheckIdentity("network", network.Name, network.Labels, null), .. Check(scope, network)],
         { After: StoredPayload payload } => Check(scope, payload),
@@ -95,6 +105,9 @@ internal static class UserPolicy
         StoredPayload? former = payload is Secret ? scope.State.SecretNamed(spec.Name) : scope.State.ConfigNamed(spec.Name);
         foreach (var problem in scope.CheckIdentity(payload.Noun, spec.Name, spec.Labels, former?.Content.Labels))
             yield return problem;
+        if (former?.Id != payload.Id && scope.OpensBackups(payload)
+            && UserGrants.Refuse(scope.User, $"secret {spec.Name} opens the backups of a volume, so its data", UserGrants.Backups) is { } refusal)
+            yield return new("Data", refusal);
         if (spec is SecretSpec { Driver.Name.Length: > 0 })
             yield return new("Driver", "only an admin can give a secret a driver");
         if (spec.Labels.ContainsKey(BuildWatch.Marker))

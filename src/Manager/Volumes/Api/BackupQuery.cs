@@ -31,7 +31,8 @@ public sealed record BackupQuery(string Volume, VolumeBackupPolicy Policy, NodeI
         var named = request.Query("node") is { Length: > 0 } reference ? reference : null;
         if (request.Deployer is not null && (given is not null || named is not null))
             throw new ApiException(403, BackupRights.OnlyAdmin);
-        RequireRight(state, request, name);
+        if (source != name && request.Deployer is { } deployer && BackupRights.RefuseChange(state, deployer.Spec, name) is { } foreign)
+            throw new ApiException(403, foreign);
         RequireRight(state, request, source);
         var policy = BackupSources.Find(state, name, source, given) ?? throw (state.Volumes.ContainsKey(source)
             ? new ApiException(400, $"volume {source} has no backups: set 'backup' in its x-orch, or name a repository with --from")

@@ -1,6 +1,5 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Hosting;
 using Orchestrator.Shared.Http;

@@ -1,10 +1,8 @@
 using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Http;
 using Orchestrator.Shared.Model;
-using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Manager.Volumes.Api;
@@ -59,7 +57,10 @@ internal sealed class OwnedVolumeApi(ClusterAccess access)
     }
 
     private VolumeOverview Shown(OwnedVolume volume, ILookup<string, string> problems) =>
-        Describe(access.State, volume, access.Now) with { Problems = [.. problems[volume.Name]] };
+        Describe(access.State, volume, access.Now) with
+        {
+            Problems = [.. problems[volume.Name]], IsStalled = access.Manager.Problems.IsStalled(volume),
+        };
 
     private async Task MoveAsync(ApiRequest request)
     {

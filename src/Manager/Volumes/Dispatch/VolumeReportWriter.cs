@@ -1,6 +1,5 @@
 using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State;
-using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;

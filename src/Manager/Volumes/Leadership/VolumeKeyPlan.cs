@@ -16,8 +16,13 @@ internal static class VolumeKeyPlan
     internal static bool ConcernsEverything(ClusterState before, ClusterState after) =>
         !ReferenceEquals(before.Nodes, after.Nodes) && VolumeClaims.AreAvailable(before) != VolumeClaims.AreAvailable(after);
 
-    internal static void AddTask(List<WorkKey> keys, ServiceTask task) =>
-        keys.AddRange(new VolumeUserKey(new(task.ServiceId, task.Slot)), Volumes);
+    internal static void AddTask(List<WorkKey> keys, ServiceTask task)
+    {
+        if (SlotVolumes.AreMountedBy(task))
+            keys.AddRange(new VolumeUserKey(new(task.ServiceId, task.Slot)), Volumes);
+        else if (TaskVolumes.WritesStorage(task.Spec))
+            keys.Add(Volumes); // it may be a former writer
+    }
 
     internal static void Add(List<WorkKey> keys, ClusterState before, ClusterState after)
     {
@@ -35,6 +40,8 @@ internal static class VolumeKeyPlan
                 AddService(keys, before, after, id);
         }
 
+        if (!ReferenceEquals(before.Nodes, after.Nodes))
+            keys.Add(Volumes);
         if (after.Volumes.Count == 0)
             return;
 
@@ -55,7 +62,6 @@ internal static class VolumeKeyPlan
 
         foreach (var change in after.Nodes.ChangesSince(before.Nodes))
         {
-            keys.Add(Volumes);
             AddVolumesOn(keys, after, change.Key);
 
             // Under "volume-data local", a user's task may be on a node that the record does not name.
@@ -84,6 +90,8 @@ internal static class VolumeKeyPlan
     {
         keys.AddRange(after.VolumeIndex.UsedBy(id).Select(name => new VolumeKey(name)));
         var (old, service) = (before.Services.GetValueOrDefault(id), after.Services.GetValueOrDefault(id));
+        if (WrittenData.BySpec(old).Concat(WrittenData.BySpec(service)).Any())
+            keys.Add(Volumes);
         var mounted = SlotVolumes.Keys(old).Concat(SlotVolumes.Keys(service)).Select(use => use.Key).Distinct(StringComparer.Ordinal)
             .ToList();
         if (mounted.Count == 0)

@@ -2,6 +2,7 @@ using Orchestrator.Manager.Orchestration;
 using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Manager.Volumes.Orchestration;
 
@@ -10,12 +11,14 @@ namespace Orchestrator.Manager.Volumes.Orchestration;
 /// <param name="IsForOthers">It may end without a change of the slot or of the volumes that the slot uses.</param>
 internal sealed record MountWait(WaitReason? Reason = null, bool IsForOthers = false);
 
-/// <summary>Decides whether the owned volumes of a prepared task let it start.</summary>
+/// <summary>Decides whether the volumes of a prepared task let it start.</summary>
 internal static class MountWaitPlan
 {
     /// <returns>Null: the task may start.</returns>
     internal static MountWait? Plan(Slot slot, ServiceTask task)
     {
+        if (slot.Context.FormerWriterWait is { } reason)
+            return new(new(reason, ProblemTypes.TaskAwaitsService), IsForOthers: true);
         var state = slot.Context.State;
         MountWait? wait = null;
         foreach (var mounted in SlotVolumes.For(task))

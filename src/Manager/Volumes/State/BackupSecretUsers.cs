@@ -21,6 +21,16 @@ internal static class BackupSecretUsers
         where RestoredFrom(volume)?.UsesSecret(secret) == true
         select $"the restore of volume {volume.Name}");
 
+    /// <summary>The secrets of all backups, also of those whose volume no service mounts at present.</summary>
+    internal static HashSet<string> ListNames(ClusterState state) =>
+    [
+        .. state.ServiceIndex.ByName.Values.SelectMany(service => VolumeMounts.All(service.Spec.TaskTemplate))
+            .Where(mount => VolumeMounts.Labels(mount).ContainsKey(VolumeLabels.BackupTo))
+            .Select(mount => VolumeMounts.Policy(mount).Backup)
+            .Concat(state.Volumes.Values.Select(volume => volume.Policy.Backup)).Append(state.Swarm?.Spec.Backup)
+            .SelectMany(backup => new[] { backup?.Password, backup?.Env }).OfType<string>(),
+    ];
+
     private static VolumeBackupPolicy? RestoredFrom(OwnedVolume volume) => volume.Restore is { Error: null } restore ? restore.From
         : volume.Reset is { } reset ? reset.From
         : volume is { Origin.Kind: VolumeOriginKind.Restore, IsActive: false } ? volume.Policy.Backup

@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Tables;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;

@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Apply;
-using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Nodes;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;

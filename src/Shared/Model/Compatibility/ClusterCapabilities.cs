@@ -29,6 +29,16 @@ public static partial class ClusterCapabilities
         StoredProperties = ["Service.SharesVolumes"],
     });
 
+    /// <summary>The cluster records what a change takes away, and lets a new writer of a volume wait for the former one.</summary>
+    public static ClusterCapability ChangePlans { get; } = Add(new("a protected stack", Release13, Managers)
+    {
+        StoredProperties =
+        [
+            "Effects", "OwnImages", "IsProtected", "Spec.VariableUses", "Stack.Plan", "Service.ScaledFrom", "Service.FormerWriters",
+            "CopiesKeptUntil", "WaitReason", "Problems[].Item", "Audit.Keys", "Calls[].Keys", "StackEnv.Authors", "Ownership.Digests",
+        ],
+    });
+
     /// <summary>An older node would neither mount the files of a version, nor fill a volume with them.</summary>
     public static ClusterCapability StackPaths { get; } = Add(new("a path that travels with its stack", Release13, AllNodes)
     {

@@ -17,6 +17,9 @@ public static class UpgradeLabels
     /// <summary>A daemon may then be away for two periods, whenever it stops, before its node counts as down.</summary>
     public static TimeSpan HeartbeatPeriod { get; } = TimeSpan.FromSeconds(20);
 
+    /// <summary>Longer than the client waits for a node, whose installation goes on without the client.</summary>
+    public static TimeSpan LeaseTime { get; } = TimeSpan.FromMinutes(5);
+
     public static string? FindLease(SwarmSpec spec) => spec.Labels.GetValueOrDefault(Lease);
 
     /// <summary>The spec during an upgrade. The former period that an interrupted upgrade has stored stays.</summary>

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Shared.Model.Engine;
@@ -209,6 +210,9 @@ public sealed record DeviceMapping
     public string PathInContainer { get => field ?? ""; init; } = "";
     /// <summary>Of <c>r</c>, <c>w</c> and <c>m</c>.</summary>
     public string CgroupPermissions { get => field ?? ""; init; } = "";
+
+    /// <summary>The device as stack files and flags write it.</summary>
+    public string Format() => CdiName.Parse(PathOnHost) is not null ? PathOnHost : $"{PathOnHost}:{PathInContainer}:{CgroupPermissions}";
 }
 
 /// <summary>A container's relative I/O weight on one block device, as an entry of <c>BlkioWeightDevice</c>.</summary>

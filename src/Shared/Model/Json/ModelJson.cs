@@ -42,6 +42,7 @@ namespace Orchestrator.Shared.Model.Json;
     typeof(Problems.ProblemRequest), typeof(Protocol.OneOffRequest), typeof(Protocol.OneOffOrder), typeof(Protocol.ForwardOrder),
     typeof(Paths.StackMounts), typeof(Paths.PathQuery), typeof(Paths.PathReport), typeof(IReadOnlyList<Paths.PathReport>),
     typeof(Paths.FileManifest), typeof(Paths.FileUpload), typeof(Paths.FileUploadReply),
+    typeof(Changes.ChangePlan), typeof(IReadOnlyList<Changes.ClusterOperation>),
     typeof(StackEnv), typeof(StackEnvChange), typeof(Users.UserRequest), typeof(Users.UserCredentials), typeof(RegistrySpec),
     typeof(RegistryStatus), typeof(RegistryNodeStatus), typeof(IReadOnlyList<RegistryNodeStatus>), typeof(RegistryRemoveReply),
     typeof(RegistryToken), typeof(RegistryTokenReply), typeof(IReadOnlyList<RegistryToken>), typeof(IReadOnlyList<RegistryTag>),

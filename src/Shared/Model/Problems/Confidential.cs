@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Orchestrator.Shared.Model.Alerts;
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Json.Contracts;
 using Orchestrator.Shared.Model.Routes;
@@ -22,9 +23,16 @@ public static class Confidential
     /// <summary>The attributes of events that hold errors.</summary>
     private static readonly string[] ErrorAttributes = ["error", "reason", "condition.subject", "condition.message"];
 
-    /// <summary>The settings whose values a history shows. Others may hold variables and drivers' options as text.</summary>
+    /// <summary>The beginnings of the keys whose values a change shows. Others may hold passwords and drivers' options.</summary>
     private static readonly string[] ShownSettings =
-        ["Image", "Replicas", "ForceUpdate", "Resources.", "RestartPolicy.", "UpdateConfig.", "RollbackConfig.", "Placement.", "Ports"];
+    [
+        ChangedSetting.ImageKey, "platform", "ports", "forced updates", "deploy.replicas", "deploy.resources.", "deploy.restart_policy.",
+        "deploy.update_config.", "deploy.rollback_config.", "deploy.placement.", "x-orch.autoscale", "x-orch.canary", "x-orch.schedule",
+        "x-orch.on_failure", "x-orch.protected",
+    ];
+
+    /// <summary>The same for the ends of the keys of volumes.</summary>
+    private static readonly string[] ShownVolumeSettings = [".x-orch.data", ".x-orch.copies", ".x-orch.every", ".x-orch.backup.schedule"];
 
     /// <summary>
     /// The function from a JSON property's owner and value to the value that is shown; null if nothing is hidden. It goes by names, so it
@@ -126,14 +134,19 @@ public static class Confidential
         };
     }
 
+    public static ChangedSetting Redact(ChangedSetting setting) =>
+        IsShown(setting) ? setting : setting with { Before = null, After = null };
+
     private static JobRun HideReason(JobRun run) => run.State == RunState.Failed ? run with { Reason = Hidden } : run;
 
     private static string HideVariable(string variable) => variable.Split('=', 2) is [var name, _] ? $"{name}={Hidden}" : variable;
 
     private static bool IsLabel(string name) => Labels.Any(part => name.Contains(part, StringComparison.OrdinalIgnoreCase));
 
-    private static bool IsShown(ChangedSetting setting) =>
-        ShownSettings.Any(name => setting.Name.StartsWith(name, StringComparison.Ordinal));
+    private static bool IsShown(ChangedSetting setting) => setting.Key is { } key
+        && (ShownSettings.Any(start => key.StartsWith(start, StringComparison.Ordinal))
+            || (key.StartsWith("volumes", StringComparison.Ordinal)
+                && ShownVolumeSettings.Any(end => key.EndsWith(end, StringComparison.Ordinal))));
 
     private static Dictionary<string, string> HideValues(object map, Func<string, bool> isHidden) =>
         ((IReadOnlyDictionary<string, string>)map).ToDictionary(

@@ -27,7 +27,13 @@ public sealed record ProblemType(ProblemSeverity Severity, string Summary, strin
     public bool IsPast { get => field || IsEvent; init; }
 
     /// <summary>It is announced once and has no alert. The cluster keeps it until it is acknowledged.</summary>
-    public bool IsEvent { get; init; }
+    public bool IsEvent { get => field || IsLoss; init; }
+
+    /// <summary>It is an event for something that a change has taken away, and it outlasts its subject.</summary>
+    public bool IsLoss { get; init; }
+
+    /// <summary>A node with this problem does not serve its tasks' traffic.</summary>
+    public bool ImpairsNode { get; init; }
 
     /// <summary>The state is a normal step for this long, and only then a problem.</summary>
     public TimeSpan Delay { get; init; }

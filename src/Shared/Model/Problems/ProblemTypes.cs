@@ -6,6 +6,8 @@ namespace Orchestrator.Shared.Model.Problems;
 /// <summary>The table of problems. A row's name is its code, which scripts read: a released code stays.</summary>
 public static partial class ProblemTypes
 {
+    private const string DeployAgain = "if that was not meant, deploy the stack with all of its files, or roll it back";
+
     // It has no initialiser, because those of the three files run in no defined order. Only the rows' initialisers change it.
     private static Dictionary<string, ProblemType>? rows;
 
@@ -105,6 +107,50 @@ public static partial class ProblemTypes
 
     public static IEnumerable<ProblemType> All => rows!.Values;
 
+    // The losses of a change. The message of a loss is true before the change and after it.
+    public static ProblemType BackupsEnded { get; } = Loss(
+        "has taken backups from volume {name}",
+        "volume {name} [all?gets no more backups][schedule?gets no more scheduled backups][keep?keeps fewer snapshots of its backups]");
+
+    public static ProblemType StandbysRemoved { get; } = Loss(
+        "has taken standby copies from volume {name}",
+        "volume {name} has {copies} standby copies instead of {former}[until?; it keeps the others until {until}]");
+
+    public static ProblemType VolumeUnmounted { get; } = Loss(
+        "has left volume {name} behind",
+        "no service mounts volume {name}: its data stays on its node[backup?, and gets no more scheduled backups]");
+
+    public static ProblemType RouteUnprotected { get; } = Loss(
+        "has opened route {name}{path}", "route {name}{path} is served without {protections}");
+
+    public static ProblemType ReplicasReset { get; } = Loss(
+        "has undone the scaling of service {name}",
+        "service {name} has {replicas} replicas instead of the {former} to which it was scaled by hand",
+        "scale it again, and write the number into the stack's file");
+
+    public static ProblemType StackUnprotected { get; } = Loss("has unprotected stack {name}", "stack {name} is not protected");
+
+    public static ProblemType ServiceWithoutNode { get; } = Add(new(
+        Warning, "service {name} has no task", "no active node satisfies its constraints[constraints? ({constraints})] and its platform")
+    {
+        Advice = "correct the constraints, or label or activate a node", Command = "orch node ls", Remedies = "constraints nodes",
+        Aspect = "nodes", Delay = TimeSpan.FromSeconds(10),
+    });
+
+    public static ProblemType ServiceStalled { get; } = Add(new(
+        Warning, "service {name} makes no progress", "it has made no progress for {time}[error?: {error}]")
+    {
+        Advice = "the cluster goes on waiting. Remove the cause, or roll the change back", Command = "orch service ps {name}",
+        Remedies = "log versions",
+    });
+
+    public static ProblemType VolumeStalled { get; } = Add(new(
+        Warning, "volume {name} makes no progress", "the {operation} of volume {name} has made no progress since {since}")
+    {
+        Advice = "the cluster goes on trying. \"orch volume move {name} {node}\" cancels a move, or the download of a restore",
+        Command = "orch volume inspect {name}", Remedies = "move volume",
+    });
+
     public static bool Contains(string code) => rows!.ContainsKey(code);
 
     /// <summary>A node's report can name only a cause of a task, or one of a later release, which counts as a plain failure.</summary>
@@ -119,8 +165,17 @@ public static partial class ProblemTypes
     public static ProblemType Find(string code) =>
         rows!.GetValueOrDefault(code) ?? new(Warning, "{name} reports {code}", "{error}") { Code = code };
 
-    private static ProblemType Condition(string type, string effect, string remedy = "") =>
-        Add(new(Warning, $"node {{name}} {effect}", "{error}") { Remedies = $"{remedy} node" }, type);
+    private static ProblemType Loss(string effect, string message, string advice = DeployAgain, [CallerMemberName] string code = "") => Add(
+        new(Warning, $"a change[by? by {{by}}] {effect}", message) { Advice = advice, Remedies = "acknowledge", IsLoss = true }, code);
+
+    private static ProblemType Condition(string type, string effect, string remedy = "") => Add(
+        new(Warning, $"node {{name}} {effect}", "{error}")
+        {
+            Remedies = $"{remedy} node",
+            ImpairsNode = type is ConditionTypes.TunnelDown or ConditionTypes.NetworkBroken or ConditionTypes.EncryptionFailing
+                or ConditionTypes.PortConflict or ConditionTypes.ProxyFailing or ConditionTypes.RecoveryIncomplete,
+        },
+        type);
 
     private static ProblemType Add(ProblemType row, [CallerMemberName] string code = "")
     {

@@ -41,17 +41,18 @@ public static class ReleasedTexts
     };
 
     /// <summary>
-    /// The message of an update that waits, as in <c>update waits for db to be healthy</c>. The Engine API has no field for the reason, so
-    /// this form is part of the protocol with released managers and clients.
+    /// The message of an update that waits, as in <c>update waits for db to be healthy</c>. Released clients read this form.
     /// </summary>
     /// <param name="reason">Begins with <c>waits for</c>.</param>
     public static string WaitMessage(string reason) => WaitPrefix + reason;
 
-    /// <summary>The reason that <see cref="WaitMessage"/> received; null for any other message.</summary>
-    public static string? WaitReasonOf(UpdateStatus? update) =>
-        update?.Message?.StartsWith(WaitPrefix + "waits for ", StringComparison.Ordinal) == true
-            ? update.Message[WaitPrefix.Length..]
-            : null;
+    /// <summary>The <see cref="UpdateStatus.WaitReason"/>, also of a status that a released manager has written.</summary>
+    public static string? WaitReasonOf(UpdateStatus? update) => update switch
+    {
+        { WaitReason: { } reason } => reason,
+        { Message: { } text } when text.StartsWith(WaitPrefix + "waits for ", StringComparison.Ordinal) => text[WaitPrefix.Length..],
+        _ => null,
+    };
 
     /// <summary>
     /// A node that cannot get an image ends the error with the time of its next attempt, which differs from task to task.

@@ -78,6 +78,13 @@ public static class ServiceProblemPlan
         return type.IsPast ? problem with { Since = update.StartedAt } : problem;
     }
 
+    /// <summary>A global service runs on no node. Nobody asks for that, unlike for zero replicas.</summary>
+    public static bool HasNoTask(Service service, ServiceProgress progress) =>
+        service.Spec.Mode.IsGlobal && progress is { Desired: 0, Running: 0, Finished: 0 };
+
+    public static ClusterProblem DescribeNoTask(Service service) => ServiceWithoutNode.On(
+        ProblemSubject.For(service), ("constraints", string.Join(", ", service.Spec.TaskTemplate.Placement?.Constraints ?? [])));
+
     public static ClusterProblem? FindStoppedSchedule(Service service) =>
         service.ScheduleStatus?.Problem is { } error ? JobScheduleStopped.On(ProblemSubject.For(service), ("error", error)) : null;
 

@@ -69,13 +69,16 @@ public static class VerdictPlan
         }
 
         var isJob = service.Spec.Mode.IsJob;
-        var isComplete = progress.Finished + (isJob ? 0 : progress.Running) >= progress.Desired;
+        var hasNoTask = ServiceProblemPlan.HasNoTask(service, progress);
+        var isComplete = !hasNoTask && progress.Finished + (isJob ? 0 : progress.Running) >= progress.Desired;
         foreach (var slot in isComplete ? [] : slots)
         {
             if (FindFinal(service, progress, slot, scope, Lasted(slot.Since)) is { } final)
                 return Verdict(VerdictState.Failed, ServiceProblemPlan.Describe(service, [final]));
         }
 
+        if (hasNoTask && Lasted(service.UpdatedAt) >= PlacementGrace)
+            return Verdict(VerdictState.Failed, ServiceProblemPlan.DescribeNoTask(service));
         if (!isJob && FindWrongPort(progress, slots, scope) is { } wrong)
         {
             var isFinal = Lasted(wrong.Since) >= PortGrace && Lasted(wrong.Since) >= scope.MonitorPeriod(service);
@@ -101,9 +104,9 @@ public static class VerdictPlan
         if (slot.Type == TaskNodeDown ? lasted >= NodeGrace : IsFinalWait(service, progress, slot, lasted))
             return slot with { Failures = [] };
 
-        // A change that starts no run does not repair a job that has failed for good.
-        var ended = slot.Failures.Where(t => !(t.Version.Index <= scope.Since) || (service.Spec.Mode.IsJob && status.GivenUp is not null))
-            .ToList();
+        // A change repairs no slot that has failed for good, unless it soon gives the slot another task.
+        var staysFailed = status.GivenUp is not null && (service.Spec.Mode.IsJob || lasted >= PlacementGrace);
+        var ended = slot.Failures.Where(t => staysFailed || !(t.Version.Index <= scope.Since)).ToList();
         if (service.UpdateStatus is { IsInProgress: true } || status.State == TaskState.Running || ended is not [var last, ..])
             return null;
         var policy = service.Spec.TaskTemplate.RestartPolicy ?? new();

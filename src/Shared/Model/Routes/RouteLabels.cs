@@ -11,6 +11,9 @@ public sealed record EffectiveRoutes(IReadOnlyList<HttpRoute> Routes, IReadOnlyL
 {
     public static EffectiveRoutes None { get; } = new([], [], []);
 
+    /// <summary>The labels that <see cref="Problems"/> are about, by the problem.</summary>
+    public IReadOnlyDictionary<string, string> ProblemLabels { get; init; } = Empty.Map;
+
     /// <summary>The names of Traefik's middlewares that were looked up among the other services. The routes change with them.</summary>
     public IReadOnlyList<string> SharedMiddlewares { get; init; } = [];
 
@@ -57,7 +60,7 @@ public static class RouteLabels
     /// <summary>A route with a problem is withheld, since the mistyped label may be its protection.</summary>
     public static EffectiveRoutes Parse(IReadOnlyDictionary<string, string> labels)
     {
-        var (routes, withheld, problems) = (new List<HttpRoute>(), new List<HttpRoute>(), new List<string>());
+        var (routes, withheld, problems) = (new List<HttpRoute>(), new List<HttpRoute>(), new OrderedDictionary<string, string>());
         var (claims, count, length) = (new HashSet<RouteClaim>(), 0, 0L);
         var groups = labels.Where(label => IsLabel(label.Key)).OrderBy(label => label.Key, StringComparer.Ordinal)
             .GroupBy(label => GroupLabel(label.Key, labels), StringComparer.Ordinal);
@@ -68,7 +71,7 @@ public static class RouteLabels
             var addresses = RouteOptions.Split(group.Key == Prefix ? labels.GetValueOrDefault(Prefix) ?? "" : "");
             if (addresses.Length == 0 && !options.Exists(option => option.Key == "host"))
             {
-                problems.Add(DescribeMissingHost(group.Key));
+                problems[ControlCharacters.Escape(DescribeMissingHost(group.Key))] = group.Key;
                 continue;
             }
 
@@ -82,11 +85,11 @@ public static class RouteLabels
                 var route = RouteOptions.Parse([.. address, .. options], found);
                 found.AddRange(address.Where(part => options.Exists(option => option.Key == part.Key))
                     .Select(part => new Problem(part.Key, $"'{part.Key}' is already set by the label {group.Key}")));
-                problems.AddRange(found.Select(problem => $"label '{Place(labels, group.Key, problem.Where)}': {problem.Message}"));
+                found.ForEach(problem => Report(Place(labels, group.Key, problem.Where), problem.Message));
                 if (found.Exists(problem => problem.Where is "host" or "path" or "match"))
                     continue;
                 if (!claims.Add(RouteClaim.From(route)))
-                    problems.Add($"label '{Place(labels, group.Key, "host")}': route {RouteClaim.From(route)} is listed twice");
+                    Report(Place(labels, group.Key, "host"), $"route {RouteClaim.From(route)} is listed twice");
                 else if (found.Count == 0)
                     routes.Add(route);
                 else
@@ -96,7 +99,9 @@ public static class RouteLabels
 
         if (routes.SelectMany(RoutePatterns.List).Distinct(StringComparer.Ordinal).Count() > RoutePatterns.MaxPatterns)
             return new([], [], [RouteValidation.TooManyPatterns]);
-        return new(routes, withheld, [.. problems.Distinct().Select(ControlCharacters.Escape)]);
+        return new(routes, withheld, [.. problems.Keys]) { ProblemLabels = problems };
+
+        void Report(string label, string message) => problems[ControlCharacters.Escape($"label '{label}': {message}")] = label;
     }
 
     public static bool IsLabel(string key) =>

@@ -18,4 +18,7 @@ public static class RouteText
     /// <summary>The number of characters in the route's options.</summary>
     internal static long Length(HttpRoute route) => Options(route).Sum(option => (long)option.Key.Length + option.Value.Length)
         + (route.BasicAuth?.Users.Sum(user => (long)user.Length) ?? 0);
+
+    public static HttpRoute RenameAuthService(HttpRoute route, Func<string, string> rename) =>
+        route.ForwardAuth is { } auth ? route with { ForwardAuth = auth with { Service = rename(auth.Service) } } : route;
 }

@@ -72,12 +72,13 @@ public sealed class ServiceSetting<T> : SettingTable<T>
     internal IEnumerable<Problem> Check(ServiceSpec spec)
     {
         var labels = spec.Labels.Where(l => l.Key == Prefix || l.Key.StartsWith(Prefix + ".", StringComparison.Ordinal)).ToList();
+        var known = Keys.Skip(1).Select(key => key.Leaf);
         foreach (var (label, text) in labels)
         {
             if (Find(label[LabelPrefix.Length..]) is not { } key)
-                yield return new(Labels, $"label '{label}' is unknown: use {Prefix}.{string.Join(", .", Keys.Skip(1).Select(k => k.Leaf))}");
+                yield return new(Labels, $"label '{label}' is unknown: use {Prefix}.{string.Join(", .", known)}") { Item = label };
             else if (key.Syntax.Check($"label '{label}'", text ?? "") is { } problem)
-                yield return new(Labels, problem);
+                yield return new(Labels, problem) { Item = label };
         }
 
         foreach (var spellings in labelsOfKeys.Where((_, i) => Keys[i].IsRequired && labels.Count > 0))
@@ -86,7 +87,7 @@ public sealed class ServiceSetting<T> : SettingTable<T>
             if (texts == 0)
                 yield return new(Labels, $"{Noun} needs the label '{spellings[0]}'");
             else if (texts > 1)
-                yield return new(Labels, $"label '{spellings[1]}' differs from the label {spellings[0]}: set one of them");
+                yield return new(Labels, $"label '{spellings[1]}' differs from the label {spellings[0]}: set one of them") { Item = spellings[1] };
         }
 
         if (Own(spec) is not { } own)

@@ -43,6 +43,9 @@ public sealed record UserSpec
     /// <summary>From this time on, the user's credentials are refused. Null: never.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 
+    /// <summary>Apply stores the refusals of an entry of release 0.11.0, so they need the words of that release.</summary>
+    [JsonIgnore] public bool GetsReleasedTexts { get; init; }
+
     /// <summary>Whether the labels put their object into one of the user's stacks.</summary>
     public bool Owns(IReadOnlyDictionary<string, string> labels) =>
         labels.GetValueOrDefault(StackSpec.NamespaceLabel) is { } stack && HasStack(stack);

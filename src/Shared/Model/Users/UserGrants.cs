@@ -1,7 +1,6 @@
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Routes;
-using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Shared.Model.Users;
 
@@ -54,9 +53,23 @@ public static class UserGrants
 
     /// <summary>The refusal of something that only a grant allows; null if the user has the grant.</summary>
     /// <param name="subject">The beginning of the sentence, such as <c>a privileged container</c>.</param>
-    public static string? Refuse(UserSpec user, string subject, string needed) => Allow(user, needed)
-        ? null
-        : $"{subject} needs a grant: an admin can run \"orch user update {user.Name} --grant-add {ShellQuoting.Quote(needed)}\"";
+    public static string? Refuse(UserSpec user, string subject, string needed)
+    {
+        if (Allow(user, needed))
+            return null;
+        var advice = $"{subject} needs a grant: an admin can run \"orch user update {user.Name} --grant-add {ShellQuoting.Quote(needed)}\"";
+        if (user.GetsReleasedTexts)
+            return advice;
+        return Check(Normalize(needed)) is null ? advice + DescribeRisk(needed) : $"{subject} needs an admin: no grant can name it";
+    }
+
+    private static string DescribeRisk(string grant) => grant.Split(':', 2) switch
+    {
+        [Backups or HostNamespaces or Privileged or SecurityOptions or VolumeDrivers] or [Network, "host"] =>
+            ". That grant is as good as root on the nodes",
+        [Bind or ReadOnlyBind or Capability or Device, _] => ". Such a grant can be as good as root on the nodes",
+        _ => "",
+    };
 
     /// <summary>The spelling that is stored and compared.</summary>
     public static string Normalize(string grant) => grant.Split(':', 2) switch

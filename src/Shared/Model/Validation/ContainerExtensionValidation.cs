@@ -9,12 +9,13 @@ public static class ContainerExtensionValidation
         var found = new ProblemCollector();
         if (task.ContainerSpec is not { Orch: { } own } container)
             return found.Problems;
-        foreach (var problem in own.Devices.SelectMany(DeviceValidation.Problems))
-            found.Add(nameof(own.Devices), problem);
+        foreach (var device in own.Devices)
+            found.Add(DeviceValidation.Problems(device)
+                .Select(problem => new Problem(nameof(own.Devices), problem) { Item = device.PathOnHost }));
         foreach (var problem in GenericResourceValidation.Problems(own.DeviceRequests))
             found.Add(nameof(own.DeviceRequests), problem);
         foreach (var rule in own.DeviceCgroupRules)
-            found.When(DeviceValidation.Rule(rule, out var problem) is null, nameof(own.DeviceCgroupRules), problem);
+            found.When(DeviceValidation.Rule(rule, out var problem) is null, nameof(own.DeviceCgroupRules), problem, rule);
         found.When(own.ShmSize < 0, nameof(own.ShmSize), "the size of /dev/shm must not be negative");
         Mode(found, nameof(own.IpcMode), own.IpcMode, "private", "shareable", "host", "none");
         Mode(found, nameof(own.PidMode), own.PidMode, "host");

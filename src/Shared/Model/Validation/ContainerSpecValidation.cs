@@ -45,7 +45,7 @@ internal static class ContainerSpecValidation
     private static void Program(ProblemCollector found, IReadOnlyList<string> environment, string? directory, string where)
     {
         foreach (var variable in environment)
-            found.When(variable.Length == 0 || variable[0] == '=', where + ".Env", $"invalid environment variable: '{variable}'");
+            found.When(variable.Length == 0 || variable[0] == '=', where + ".Env", $"invalid environment variable: '{variable}'", variable);
         found.When(directory is { Length: > 0 } && directory[0] != '/', where + ".Dir",
             $"working directory '{directory}' must be absolute");
     }
@@ -64,14 +64,14 @@ internal static class ContainerSpecValidation
     {
         foreach (var (names, field) in new[] { (spec.CapabilityAdd, ".CapabilityAdd"), (spec.CapabilityDrop, ".CapabilityDrop") })
         {
-            foreach (var name in names.Select(CapabilityNames.FullName).Where(n => !CapabilityNames.IsKnown(n)))
-                found.Add(Root + field, $"unknown capability: \"{name}\"");
+            foreach (var name in names.Where(n => !CapabilityNames.IsKnown(CapabilityNames.FullName(n))))
+                found.Add(Root + field, $"unknown capability: \"{CapabilityNames.FullName(name)}\"", name);
         }
 
         foreach (var problem in UlimitValidation.Check(spec.Ulimits))
             found.Add(Root + ".Ulimits", problem);
         foreach (var name in spec.Sysctls.Keys.Where(n => !SysctlNames.IsNamespaced(n, ownNetwork: true)).Order(StringComparer.Ordinal))
-            found.Add(Root + ".Sysctls", $"sysctl '{name}' is not allowed: it is a setting of the host, not of the container");
+            found.Add(Root + ".Sysctls", $"sysctl '{name}' is not allowed: it is a setting of the host, not of the container", name);
         found.When(spec.StopSignal is { Length: > 0 } signal && Signals.Parse(signal) is null, Root + ".StopSignal",
             $"Invalid signal: {spec.StopSignal}");
         found.When(
@@ -82,11 +82,12 @@ internal static class ContainerSpecValidation
             var words = line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
             found.When(
                 words.Length < 2 || (words[0] != ContainerSpec.HostGateway && !AddressText.TryRead(words[0], out _)), Root + ".Hosts",
-                $"'{line}' is not a line of /etc/hosts: write IP NAME, or {ContainerSpec.HostGateway} NAME for the host that runs the task");
+                $"'{line}' is not a line of /etc/hosts: write IP NAME, or {ContainerSpec.HostGateway} NAME for the host that runs the task",
+                line);
         }
 
         foreach (var server in (spec.DnsConfig?.Nameservers ?? []).Where(s => !AddressText.TryRead(s, out _)))
-            found.Add(Root + ".DNSConfig.Nameservers", $"'{server}' is not an IP address");
+            found.Add(Root + ".DNSConfig.Nameservers", $"'{server}' is not an IP address", server);
     }
 
     private static void Templates(ProblemCollector found, ContainerSpec spec)
@@ -101,7 +102,8 @@ internal static class ContainerSpecValidation
     private static void Mount(ProblemCollector found, Mount mount)
     {
         const string where = Root + ".Mounts";
-        found.When(mount.Target.Length == 0 || mount.Target[0] != '/', where, $"mount target '{mount.Target}' must be an absolute path");
+        found.When(mount.Target.Length == 0 || mount.Target[0] != '/', where, $"mount target '{mount.Target}' must be an absolute path",
+            mount.Target);
         found.When(mount.Target == "/", where, "invalid mount target: the container's root can't be mounted over");
         switch (mount.Type)
         {

@@ -3,6 +3,8 @@ namespace Orchestrator.Shared.Model.Validation;
 /// <summary>Checks a health check of a container or a service (moby, <c>validateHealthCheck</c>).</summary>
 public static class HealthValidation
 {
+    private const string Kinds = "the first element must be CMD, CMD-SHELL or NONE";
+
     private static readonly TimeSpan MinDuration = TimeSpan.FromMilliseconds(1);
 
     /// <param name="minimum">The shortest time in messages. Managers store the refusals of services, so those keep their text.</param>
@@ -12,7 +14,7 @@ public static class HealthValidation
             yield break;
         var kind = health.Test.Count > 0 ? health.Test[0] : "";
         if (health.Test.Count > 0 && kind is not ("NONE" or "CMD" or "CMD-SHELL"))
-            yield return new(where + ".Test", $"health check '{kind}' is unknown: the first element must be CMD, CMD-SHELL or NONE");
+            yield return new(where + ".Test", $"health check '{kind}' is unknown: {Kinds}") { Item = kind };
         else if (kind is "CMD" or "CMD-SHELL" && health.Test.Count == 1)
             yield return new(where + ".Test", $"a health check {kind} needs a command");
         else if (kind is "CMD-SHELL" && health.Test.Count > 2)

@@ -7,14 +7,14 @@ internal sealed class ProblemCollector
 
     internal IReadOnlyList<Problem> Problems => problems;
 
-    internal void Add(string where, string message) => problems.Add(new(where, message));
+    internal void Add(string where, string message, string? item = null) => problems.Add(new(where, message) { Item = item });
 
     internal void Add(IEnumerable<Problem> found) => problems.AddRange(found);
 
-    internal void When(bool wrong, string where, string message)
+    internal void When(bool wrong, string where, string message, string? item = null)
     {
         if (wrong)
-            Add(where, message);
+            Add(where, message, item);
     }
 
     internal void Unsupported(bool used, string where, string what) => When(used, where, what + " are not supported yet");

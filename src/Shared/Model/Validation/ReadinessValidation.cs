@@ -17,7 +17,7 @@ internal static class ReadinessValidation
         foreach (var problem in HealthValidation.Check(check, where))
         {
             found.Add(problem.Where, problem.Message.Replace("health check", "readiness check", StringComparison.Ordinal)
-                .Replace("Healthcheck", "a readiness check", StringComparison.Ordinal));
+                .Replace("Healthcheck", "a readiness check", StringComparison.Ordinal), problem.Item);
         }
     }
 }

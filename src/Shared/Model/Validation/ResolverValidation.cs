@@ -9,5 +9,5 @@ public static class ResolverValidation
     public static IEnumerable<Problem> Check(string field, params IEnumerable<string?> values) => values.OfType<string>()
         .Where(value => value.Any(ControlCharacters.Includes))
         .Select(value => new Problem(
-            field, $"'{ControlCharacters.Escape(value)}' must not contain a line end or another control character"));
+            field, $"'{ControlCharacters.Escape(value)}' must not contain a line end or another control character") { Item = value });
 }

@@ -17,8 +17,9 @@ internal static class ServiceRouteValidation
         found.When(
             own.Count > 0 && hasLabels, Labels,
             $"the service has routes of its own and the labels {RouteLabels.Prefix}*: use only one of the two");
-        foreach (var problem in hasLabels ? RouteLabels.Parse(spec.Labels).Problems : [])
-            found.Add(Labels, problem);
+        var labelled = hasLabels ? RouteLabels.Parse(spec.Labels) : EffectiveRoutes.None;
+        foreach (var problem in labelled.Problems)
+            found.Add(Labels, problem, labelled.ProblemLabels.GetValueOrDefault(problem));
         if (own.Count > RouteValidation.MaxRoutes)
             found.Add(Setting, $"{own.Count} routes are more than the {RouteValidation.MaxRoutes} that a service can have");
         else
@@ -34,7 +35,8 @@ internal static class ServiceRouteValidation
             found.Add(problems.Select(problem => problem with { Where = $"{Setting}.{index}.{Member(problem.Where)}" }));
             if (problems.Count > 0)
                 continue;
-            found.When(!claims.Add(RouteClaim.From(route)), $"{Setting}.{index}", $"route {RouteClaim.From(route)} is listed twice");
+            var claim = RouteClaim.From(route);
+            found.When(!claims.Add(claim), $"{Setting}.{index}", $"route {claim} is listed twice", route.Host + route.Path);
             found.When(
                 route.Rewrites.Count > 1 || route.RedirectRules.Count > 1 || route.Cors is { OriginPatterns.Count: > 0 }
                     || !route.Conditions.All(condition => condition.HasKey),

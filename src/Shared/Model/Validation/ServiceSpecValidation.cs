@@ -26,7 +26,7 @@ public static class ServiceSpecValidation
         else
             found.Add("TaskTemplate.ContainerSpec", "a service needs a container spec with an image");
         foreach (var problem in ContainerExtensionValidation.Check(spec.TaskTemplate))
-            found.Add("TaskTemplate.ContainerSpec.Orch." + problem.Where, problem.Message);
+            found.Add("TaskTemplate.ContainerSpec.Orch." + problem.Where, problem.Message, problem.Item);
         Template(found, spec.TaskTemplate);
         found.When(spec.Mode.IsJob && spec.UpdateConfig is not null, "UpdateConfig",
             "a job has no update config: when it changes, the whole job runs again");
@@ -99,8 +99,8 @@ public static class ServiceSpecValidation
             $"runtime '{task.Runtime}' is not supported yet: use container");
         if (task.LogDriver is { } log)
         {
-            foreach (var problem in LogOptions.Check(log.Name, log.Options))
-                found.Add("TaskTemplate.LogDriver", problem);
+            foreach (var (option, problem) in LogOptions.Problems(log.Name, log.Options))
+                found.Add("TaskTemplate.LogDriver", problem, option);
         }
 
         if (task.Resources is { } resources)
@@ -114,7 +114,7 @@ public static class ServiceSpecValidation
         foreach (var constraint in task.Placement?.Constraints ?? [])
         {
             if (PlacementConstraint.Parse(constraint, out var problem) is null)
-                found.Add("TaskTemplate.Placement.Constraints", problem);
+                found.Add("TaskTemplate.Placement.Constraints", problem, constraint);
         }
 
         foreach (var network in task.Networks)

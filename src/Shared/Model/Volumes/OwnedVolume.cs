@@ -42,6 +42,9 @@ public sealed record OwnedVolume
     public PrimaryLoss? Loss { get; init; }
     public IReadOnlyList<NodeId> Standbys { get; init => field = value ?? []; } = [];
 
+    /// <summary>A change has lowered the copies without consent. The former number stays until this time.</summary>
+    public DateTimeOffset? CopiesKeptUntil { get; init; }
+
     /// <summary>The standbys that are up, but on which the scheduler could not place the volume's writers.</summary>
     public IReadOnlyList<NodeId> UnfitStandbys { get; init => field = value ?? []; } = [];
 

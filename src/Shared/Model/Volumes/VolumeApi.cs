@@ -16,6 +16,9 @@ public sealed record VolumeOverview
 
     /// <summary>No standby copy would take over if the primary were lost now, against the settings. A problem gives the reason.</summary>
     public bool CannotFailOver { get; init; }
+
+    /// <summary>Its move, restore or promotion has missed its deadline for progress.</summary>
+    public bool IsStalled { get; init; }
 }
 
 /// <summary>The body of <c>POST /orch/volumes/{name}/promote</c>. Without members it asks for the newest standby copy.</summary>

@@ -9,7 +9,6 @@ using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Streams;
 using Orchestrator.Worker.Images.Content;
-using Orchestrator.Worker.Images.Unpack;
 
 namespace Orchestrator.Worker.Images.Paths;
 

@@ -1,5 +1,4 @@
 using Orchestrator.Shared.Model.Json;
-using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Worker.Volumes.Backups;

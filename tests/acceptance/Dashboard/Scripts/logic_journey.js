@@ -13,7 +13,7 @@ step('the modules load without a document', async () => {
     try {
         fs.cpSync(path.join(__dirname, '../../../../src/Dashboard/Web/lib'), folder, { recursive: true });
         fs.writeFileSync(path.join(folder, 'package.json'), '{"type": "module"}');
-        for (const name of 'logbuffer masking problems runs series shell slots states storage versions yaml'.split(' '))
+        for (const name of 'api consent logbuffer masking problems runs series shell slots states storage versions yaml'.split(' '))
             Object.assign(lib, await import(path.join(folder, `${name}.js`)));
     } finally {
         fs.rmSync(folder, { recursive: true });
@@ -131,18 +131,16 @@ step('a finished service is completed, and one scaled to zero is stopped', () =>
         lib.serviceState(service('a', 0, 0, { ServiceStatus })).word),
     ['Completed', 'Stopped', 'Starting']));
 
-step('the difference of a rollback undoes all later versions, without what they undid themselves', () => {
-    const change = (Name, Action, ...settings) =>
-        ({ Kind: 'service', Name, Action,
-            Settings: settings.map(([name, Before, After]) => ({ Name: name, Action: 'updated', Before, After })) });
-    const history = [
-        [change('web', 'created')], [change('web', 'updated', ['Image', 'a:1', 'a:2'], ['Replicas', '1', '2']), change('brief', 'created')],
-        [change('web', 'updated', ['Image', 'a:2', 'a:3'], ['Replicas', '2', '1']), change('brief', 'removed'), change('new', 'created'),
-            change('old', 'removed')],
-    ].map((Changes, i) => ({ Number: i + 1, Changes }));
-    assert.deepEqual(lib.rollbackChanges(history, 1)
-        .map((one) => [one.Name, one.Action, ...one.Settings.map((s) => `${s.Before} ${s.After}`)]),
-        [['web', 'updated', 'a:3 a:1'], ['new', 'removed'], ['old', 'created']]);
+step('a change that takes something away is sent again with the consent to exactly that', async () => {
+    const [consent, sent] = [lib.consenting({ Losses: [{ Key: 'shown' }] }), []];
+    const send = async ({ accept }) => {
+        sent.push([...accept]);
+        if (!accept.includes('other'))
+            throw new lib.Refusal(409, 'refused', [{ Member: 'Loss', Item: 'other', Message: 'after this change …' }]);
+    };
+    await assert.rejects(consent(send), /Confirm again/);
+    await consent(send);
+    assert.deepEqual(sent, [['shown'], ['shown', 'other']]);
 });
 
 step('charts break at gaps and have round axes', () => {

@@ -279,12 +279,6 @@ step('routes show their requests and their problems, also on the page of their s
     }
 }));
 
-step('the preview of a deploy names a changed option of a route', () => show({}, {}, async (page) => {
-    const found = await page.evaluate(async (specs) => (await import('/web/lib/changes.js')).changes(...specs),
-        ['staff', 'admins'].map((Secret) => ({ Orch: { Routes: [{ Host: 'shop.example', BasicAuth: { Secret } }] } })));
-    assert.deepEqual(found, [{ field: 'routes.shop.example.BasicAuth.Secret', before: 'staff', after: 'admins' }]);
-}));
-
 step('a manager that goes away is told in a sentence, and the page reconnects by itself', () => show({}, {}, async (page, _, manager) => {
     await page.getByRole('table', { name: 'Nodes' }).getByRole('link', { name: 'node-1', exact: true }).waitFor();
     manager.end();

@@ -89,6 +89,8 @@ exports.play = (socket, options = {}) => {
             response.end();
         } else if (path.at(-1) === 'deploys') {
             reply([]);
+        } else if (path.at(-1) === 'preview') {
+            reply(reports.rollbackPlan);
         } else if (path.at(-1) === 'history') {
             reply(reports.history((name) =>
                 name === path[2] || name.startsWith(`${path[2]}_`) || id('s', names.indexOf(name)) === path[2]));

@@ -44,6 +44,16 @@ exports.history = (isMember) => [
     })),
 ];
 
+exports.rollbackPlan = {
+    Changes: [{
+        Kind: 'service', Name: 'shop_api', Action: 'updated', ReplacesTasks: true,
+        Settings: [
+            setting('Image', 'registry.example/shop/api:1.1', 'registry.example/shop/api:1.0-old'),
+            { ...setting('Env.DB_PASSWORD', 'hunter2', 'hunter1'), Key: 'environment.DB_PASSWORD' },
+        ],
+    }],
+};
+
 exports.audit = ({ services }) => [
     ['node', 'create', 'n'.padEnd(24, '0') + 2, 'node-3', 3e5, 'root'], ['secret', 'create', 'k', 'mail_password', 1e5, 'root'],
     ...updates.map(([name, age, by]) => ['service', 'update', services.find((one) => one.Spec.Name === name).ID, name, age, by]),

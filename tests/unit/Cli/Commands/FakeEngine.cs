@@ -127,6 +127,10 @@ internal static class Run
     internal static Task<CliResult> OnTerminalAsync(int columns, string[] args, params (string Name, string Value)[] environment) =>
         RunAsync(TimeProvider.System, args, "/", "", columns, environment);
 
+    /// <summary>The input is a terminal too, at which a person types the text.</summary>
+    internal static Task<CliResult> WithPersonAsync(string typed, string[] args, params (string Name, string Value)[] environment) =>
+        RunAsync(TimeProvider.System, args, "/", typed, 120, environment);
+
     private static async Task<CliResult> RunAsync(
         TimeProvider time, string[] args, string folder, string input, int? columns, (string Name, string Value)[] environment)
     {
@@ -146,6 +150,7 @@ internal static class Run
             Time = time,
             IsTerminal = columns is not null,
             ErrorIsTerminal = columns is not null,
+            InputIsTerminal = columns is not null && input.Length > 0,
             Terminal = new FakeTerminal(columns ?? 0),
             HostCommands = new HostCommands(),
         };

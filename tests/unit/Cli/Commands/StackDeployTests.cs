@@ -120,8 +120,8 @@ public sealed class StackDeployTests
             Would create network hello_back
             Would update service hello_web
               image: web:1 (aaaaaaaaaaaa) -> web:1 (bbbbbbbbbbbb)
-              environment.B: 2 -> (not set)
               environment.C: (not set) -> 3
+              environment.B: 2 -> (not set)
 
             """,
             ran.Out);
@@ -141,7 +141,7 @@ public sealed class StackDeployTests
         Assert.Equal(
             [
                 "GET /orch/stacks/hello", "GET /images/hello_web:latest/json", "GET /orch/stacks/hello/mounts",
-                "POST /orch/stacks/hello/preview?unresolved=hello_web", "GET /networks",
+                "POST /orch/stacks/hello/preview?unresolved=hello_web&plan=1", "GET /networks",
             ],
             engine.Calls.Select(c => c.Call).Where(call => !call.StartsWith("GET /services", StringComparison.Ordinal)));
     }

@@ -2,6 +2,7 @@ using System.Text;
 using Orchestrator.Cli.Compose;
 using Orchestrator.Cli.Compose.Conversion;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Json;
 
 namespace Orchestrator.Tests.Unit.Cli.Compose;
@@ -21,7 +22,7 @@ public sealed class RecoveredFileTests
     {
         var spec = ModelJson.Read<StackSpec>(File.ReadAllBytes(Path.Combine(Root, name, "spec.json")));
 
-        var text = RecoveredFile.Write(spec, "app", _ => null);
+        var text = ComposeWriter.Write(RecoveredFile.Build(spec, "app", _ => null));
         var read = ComposeReader.Read(
             new ComposeInputs { Files = [new ComposeText("stack.yml", Encoding.UTF8.GetBytes(text), null)], Folder = "/" });
 
@@ -43,7 +44,7 @@ public sealed class RecoveredFileTests
                 RestartPolicy = new() { Delay = TimeSpan.Zero },
             },
         };
-        var text = RecoveredFile.Write(new() { Services = [service] }, "app", _ => null);
+        var text = ComposeWriter.Write(RecoveredFile.Build(new() { Services = [service] }, "app", _ => null));
         foreach (var line in (string[])["replicas: 0", "stop_grace_period: 0s", "mem_swappiness: 0", "init: false", "delay: 0s"])
             Assert.Contains(line, text, StringComparison.Ordinal);
     }
@@ -93,7 +94,7 @@ public sealed class RecoveredFileTests
                 name: shop_key
 
             """,
-            RecoveredFile.Write(spec, "shop", id => id == "n1" ? "shop_default" : null));
+            ComposeWriter.Write(RecoveredFile.Build(spec, "shop", id => id == "n1" ? "shop_default" : null)));
     }
 
     /// <summary>The platforms of a service that runs are those of its image.</summary>

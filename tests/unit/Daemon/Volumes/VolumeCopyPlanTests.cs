@@ -1,4 +1,3 @@
-using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Daemon.Volumes;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Volumes;

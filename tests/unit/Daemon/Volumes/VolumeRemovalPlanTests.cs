@@ -1,4 +1,3 @@
-using Orchestrator.Daemon.ApiForwarding;
 using Orchestrator.Daemon.Volumes;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model.Engine;

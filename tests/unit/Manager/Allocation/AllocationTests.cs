@@ -5,7 +5,6 @@ using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.Allocation;
@@ -92,12 +91,12 @@ public sealed class AllocationTests
         scene.Obey();
         var first = scene.Tasks[0].Id;
         scene.Update(id, s => s with { EndpointSpec = new() { Ports = [new() { TargetPort = 80 }] } });
-        Obey();
+        FinishUpdate();
         var second = scene.Tasks.Single(t => t.DesiredState == TaskState.Running);
         Assert.NotEqual(first, second.Id);
         Assert.Single(second.NetworksAttachments);
         scene.Update(id, s => s with { EndpointSpec = new() });
-        Obey();
+        FinishUpdate();
         Assert.Equal(second.Id, scene.Tasks.Single(t => t.DesiredState == TaskState.Running).Id);
     }
 
@@ -378,8 +377,7 @@ public sealed class AllocationTests
             return true;
         }));
 
-    /// <summary>Until an update is through.</summary>
-    private void Obey()
+    private void FinishUpdate()
     {
         for (var i = 0; i < 4; i++)
         {

@@ -1,7 +1,6 @@
 using Orchestrator.Manager.Allocation;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Doubles;

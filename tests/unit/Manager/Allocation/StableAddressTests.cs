@@ -1,7 +1,6 @@
 using Orchestrator.Manager.Dispatch.Endpoints;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Networking;
 using Orchestrator.Tests.Unit.Manager.Dispatch;

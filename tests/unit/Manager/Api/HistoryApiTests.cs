@@ -32,7 +32,7 @@ public sealed class HistoryApiTests : AppliedApiScene
             ["1 ann Create: web Created", "2 bob Update: web Updated", "3  AutomaticRollback1: web Updated"], history.Select(Line));
         Assert.Equal(Scene.Start.AddSeconds(60), history[1].At);
         Assert.Equal(
-            ["Image web:1 web:2", "StopGracePeriod 10s 1.5s", "Replicas 1 3", "Env.TOKEN  "],
+            ["Image web:1 web:2", "Env.TOKEN  ", "stop_grace_period 10s 1.5s", "Replicas 1 3"],
             history[1].Changes.Single().Settings.Select(s => $"{s.Name} {s.Before} {s.After}"));
     }
 
@@ -192,7 +192,7 @@ public sealed class HistoryApiTests : AppliedApiScene
             ["secret shop_key updated", "service shop_api unchanged", "service shop_web updated"],
             Changes(await SucceedAsync("POST", "/orch/stacks/shop/rollback?to=3")));
         Assert.Equal("v3", SecretOf("shop_web"));
-        Assert.InRange(EntryCodec.Write(default, Node.Proposed[^1]).Length, 1, 200);
+        Assert.InRange(EntryCodec.Write(default, Node.Proposed[^1]).Length, 1, 300);
     }
 
     private static string Line(HistoryEntry entry) => $"{entry.Number} {entry.By} {entry.Cause}{entry.RestoredNumber}: "

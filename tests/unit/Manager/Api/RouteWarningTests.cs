@@ -44,7 +44,7 @@ public sealed class RouteWarningTests : AppliedApiScene
             "shop_web", spec => spec with { Orch = new() { Routes = [spec.Orch!.Routes[0], new() { Host = "b.test", Port = 81 }] } });
         var history = await GetAsync<IReadOnlyList<HistoryEntry>>("/orch/services/shop_web/history");
         var change = history[^1].Changes.Single().Settings.Single();
-        Assert.Equal(("Routes.b.test", "host=b.test", "host=b.test,port=81"), (change.Name, change.Before, change.After));
+        Assert.Equal(("x-orch.routes[b.test].port", null, "81"), (change.Name, change.Before, change.After));
     }
 
     [Fact]

@@ -1,5 +1,4 @@
 using Orchestrator.Cli.Commands.Progress;
-using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Deploys.Api;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;

@@ -3,6 +3,7 @@ using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Proposals;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Unit.Manager.Api;
+using Cluster = Orchestrator.Tests.Unit.Manager.Api.Cluster;
 
 namespace Orchestrator.Tests.Unit.Manager.Deploys;
 

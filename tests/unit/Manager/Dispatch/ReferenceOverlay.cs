@@ -4,7 +4,6 @@ using System.Net.Sockets;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Networking;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;

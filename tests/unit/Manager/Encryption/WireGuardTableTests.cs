@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Protocol;
 using Orchestrator.Tests.Unit.Manager.Dispatch;
 

@@ -1,4 +1,3 @@
-using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Images;
 using Orchestrator.Manager.Leadership;
 using Orchestrator.Manager.State;

@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
-using Orchestrator.Tests.Unit.Manager.Scheduling;
 using Orchestrator.Tests.Unit.Manager.Volumes;
 
 namespace Orchestrator.Tests.Unit.Manager.Orchestration;

@@ -183,7 +183,7 @@ public sealed class JobChangeTests
         job.Update(spec => Scene.WithImage(spec, "web:2") with { Orch = new() { Schedule = new() { Cron = "* * * * *" } } });
         job.GoTo(10_000.5);
         Assert.Equal(("succeeded skipped", null, VerdictState.Running), (job.States, job.Status.Next, job.Verdict.State));
-        Assert.Empty(new ServiceProblems().List(job.Scene.State, job.Scene.Now, new HashSet<string>()));
+        Assert.Empty(new ServiceProblems(new()).List(job.Scene.State, job.Scene.Now, new HashSet<string>()));
 
         Assert.Null(Control(job, UpdateAction.Resume));
         Assert.Equal(("succeeded skipped", Scene.Start.AddMinutes(10_001)), (job.States, job.Status.Next));

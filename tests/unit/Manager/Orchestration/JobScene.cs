@@ -2,7 +2,6 @@ using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State.Apply;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Problems;
 
@@ -26,7 +25,7 @@ internal sealed class JobScene
     internal ScheduleStatus Status => Service.ScheduleStatus!;
     internal IReadOnlyList<ServiceTask> Running => [.. Scene.Tasks.Where(t => t.IsServing)];
 
-    internal ServiceVerdict Verdict => new ServiceProblems().Judge(
+    internal ServiceVerdict Verdict => new ServiceProblems(new()).Judge(
         Scene.State, Service with { ServiceStatus = new ServiceStatuses(Scene.State).For(Service) }, scope: null, Scene.Now);
 
     /// <summary>The states of the runs, oldest first.</summary>

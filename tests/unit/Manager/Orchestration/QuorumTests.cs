@@ -1,6 +1,5 @@
 using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 
 namespace Orchestrator.Tests.Unit.Manager.Orchestration;

@@ -91,7 +91,7 @@ internal static class Faults
         ["replicas that have a volume on each node"] = new(["ServiceDataSplit web"], null, scene =>
         {
             // As a release before 0.13.0 created it.
-            var spec = Scheduling.VolumeAffinityTests.WithMount(Scene.Spec("web", 2), new() { Type = "volume", Source = "d", Target = "/d" });
+            var spec = Volumes.VolumeAffinityTests.WithMount(Scene.Spec("web", 2), new() { Type = "volume", Source = "d", Target = "/d" });
             scene.Do(new CreateService(Web, Scene.Spec("web", 0)) { At = scene.Scene.Now });
             scene.Scene.Update(Web, _ => spec);
             scene.Obey(15);

@@ -2,7 +2,6 @@ using Orchestrator.Manager.Api;
 using Orchestrator.Manager.Rebalancing;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using static Orchestrator.Tests.Unit.Manager.Rebalancing.PlacementScene;
 

@@ -1,7 +1,6 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Routes;
 using Orchestrator.Manager.State.Tasks;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Tests.Doubles;

@@ -1,6 +1,5 @@
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.State.Networking;
-using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Tests.Unit.Manager.Users;
 using static Orchestrator.Tests.Unit.Manager.Users.UserScene;

@@ -265,7 +265,7 @@ public sealed class DeployerTests
     {
         var scene = await CreateAsync();
         await scene.AdminAsync("PUT", "/orch/stacks/shop", Stack(Service(HostBind)));
-        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", Stack(Service()));
+        await scene.AdminAsync("PUT", "/orch/stacks/shop", Stack(Service()));
         await scene.RefusedAsync(
             "POST", $"/services/shop_web/update?rollback=previous&version={scene.State.Index}", Service(), "bind:/srv");
         await scene.RefusedAsync("POST", "/orch/services/shop_web/rollback?to=1", null, "bind:/srv");

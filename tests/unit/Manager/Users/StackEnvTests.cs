@@ -24,6 +24,9 @@ public sealed class StackEnvTests
             ["A=x=y", "B=2"], (await StateSnapshot.ReadAsync(snapshot, TestContext.Current.CancellationToken)).StackEnvs["shop"].Env);
         Assert.Contains("B=2", (await scene.SucceedAsync("ci", "GET", Route)).Text, StringComparison.Ordinal);
         await scene.SucceedAsync("ci", "POST", Route, "{'Remove':['A','B']}");
+        Assert.Empty(scene.State.StackEnvs["shop"].Env);
+        await scene.AdminAsync("POST", Route, "{'Set':['A=','B=','C=']}");
+        await scene.AdminAsync("POST", Route, "{'Remove':['A','B','C']}");
         Assert.Empty(scene.State.StackEnvs);
     }
 

@@ -25,7 +25,7 @@ public sealed class UserConstraintsTests
         var scene = await CreateConfinedAsync();
         await scene.AdminAsync("PUT", "/orch/stacks/shop", Stack(Service()));
         Assert.False(ServicePolicy.MayEnter(new(scene.State, scene.User("ci").Spec), scene.State.ServiceIndex.Named("shop_web")!));
-        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", Stack(Service()));
+        await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", Stack(Service(image: "web:2")));
         await scene.RefusedAsync("POST", "/orch/stacks/shop/rollback", null, $"need the constraint {Pool}");
     }
 

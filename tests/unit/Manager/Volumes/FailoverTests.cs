@@ -1,4 +1,3 @@
-using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.Api;
 using Orchestrator.Shared.Model;

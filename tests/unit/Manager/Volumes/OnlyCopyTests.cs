@@ -4,7 +4,6 @@ using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;
-using Orchestrator.Tests.Unit.Manager.Scheduling;
 
 namespace Orchestrator.Tests.Unit.Manager.Volumes;
 

@@ -5,7 +5,6 @@ using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Tests.Unit.Manager.Problems;
-using Orchestrator.Tests.Unit.Manager.Scheduling;
 
 namespace Orchestrator.Tests.Unit.Manager.Volumes;
 

@@ -2,7 +2,6 @@ using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
-using Orchestrator.Tests.Unit.Manager.Scheduling;
 
 namespace Orchestrator.Tests.Unit.Manager.Volumes;
 

@@ -1,5 +1,4 @@
 using Orchestrator.Manager.State.Apply;
-using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Shared.Protocol;

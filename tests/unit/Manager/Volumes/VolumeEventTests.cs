@@ -1,5 +1,4 @@
 using Orchestrator.Manager.Api;
-using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model.Volumes;
 using Orchestrator.Tests.Unit.Manager.Api;

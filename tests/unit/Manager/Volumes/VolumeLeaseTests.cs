@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Time.Testing;
-using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.Dispatch;
 using Orchestrator.Manager.Volumes.State;

@@ -1,4 +1,3 @@
-using Orchestrator.Manager;
 using Orchestrator.Manager.Volumes.Problems;
 using Orchestrator.Shared.Metrics;
 using Orchestrator.Shared.Model;

@@ -3,7 +3,6 @@ using Orchestrator.Manager.State.Tasks;
 using Orchestrator.Manager.Volumes.State;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes;
-using Orchestrator.Tests.Unit.Manager.Scheduling;
 
 namespace Orchestrator.Tests.Unit.Manager.Volumes;
 

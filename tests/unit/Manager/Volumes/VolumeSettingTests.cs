@@ -143,7 +143,8 @@ public sealed class VolumeSettingTests : AppliedApiScene
         await CreateAsync(Db("orch.copies=1"));
         Converge();
         await SucceedAsync("DELETE", "/services/db");
-        Assert.Contains("had standby copies or backups", (await CreateAsync(Db("team=shop", "renamed"))).Text, StringComparison.Ordinal);
+        var reply = await CreateAsync(Db("team=shop", "renamed"));
+        Assert.Contains("has 0 standby copies instead of 1", reply.Text, StringComparison.Ordinal);
     }
 
     private Task<string> RefusedAsync(ServiceSpec spec) => RefusalAsync("POST", "/services/create", Json(spec));

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using Orchestrator.Manager.Alerts;
+using Orchestrator.Manager.Problems;
 using Orchestrator.Manager.Webhooks;
 using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Problems;

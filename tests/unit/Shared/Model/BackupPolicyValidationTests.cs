@@ -1,4 +1,3 @@
-using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Model.Volumes;
 
 namespace Orchestrator.Tests.Unit.Shared.Model;

@@ -1,6 +1,10 @@
+using System.Diagnostics.CodeAnalysis;
 using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Commands.Changes;
+using Orchestrator.Cli.Commands.Problems;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Problems;
 
 namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
 
@@ -9,6 +13,9 @@ namespace Orchestrator.Cli.Commands.Nodes.Upgrade;
 /// <param name="Tasks">The tasks that should run on the node.</param>
 internal sealed record NodeObservation(SwarmInfo Own, Node Node, IReadOnlyList<ServiceTask> Tasks, bool HasProxy)
 {
+    /// <summary>The node's problems, as the managers judge them.</summary>
+    [AllowNull] internal IReadOnlyList<ClusterProblem> Problems { get => field ?? ReleasedManagers.ListProblems(Node); init; }
+
     internal static async Task<NodeObservation> ReadAsync(ClusterConnections cluster, NodeId id, CancellationToken stop)
     {
         var own = await cluster[id].ReadStateAsync(stop);
@@ -20,7 +27,11 @@ internal sealed record NodeObservation(SwarmInfo Own, Node Node, IReadOnlyList<S
         return new(
             own, await cluster.GetAsync<Node>($"/nodes/{EngineClient.Name(id.Value)}", stop),
             await cluster.GetAsync<IReadOnlyList<ServiceTask>>(EngineClient.Query("/tasks", ("filters", filters)), stop),
-            await HasProxyAsync(cluster[id], stop));
+            await HasProxyAsync(cluster[id], stop))
+        {
+            Problems = (await cluster.CallAsync((client, token) => ProblemCommands.ReadAsync(client, all: true, token), stop))?.Problems
+                .Where(problem => problem.Kind == ProblemSubject.Node && problem.SubjectId == id.Value).ToList(),
+        };
     }
 
     private static async Task<bool> HasProxyAsync(NodeConnection node, CancellationToken stop)
@@ -41,13 +52,6 @@ internal sealed record NodeObservation(SwarmInfo Own, Node Node, IReadOnlyList<S
 /// <summary>Decides whether a node does again what it did before its restart.</summary>
 internal static class NodeReturnPlan
 {
-    /// <summary>The conditions under which a node does not serve.</summary>
-    private static readonly string[] Faults =
-    [
-        ConditionTypes.TunnelDown, ConditionTypes.NetworkBroken, ConditionTypes.EncryptionFailing, ConditionTypes.PortConflict,
-        ConditionTypes.ProxyFailing, ConditionTypes.RecoveryIncomplete,
-    ];
-
     /// <summary>Returns the first thing that the node lacks; null if it is back.</summary>
     /// <param name="version">The version of the program that the node runs now.</param>
     internal static string? FindMissing(NodeObservation before, NodeObservation now, string? version)
@@ -61,10 +65,9 @@ internal static class NodeReturnPlan
             return "it has not reported to the leader";
         if (node.ManagerStatus is { } manager && (manager.Reachability != Reachability.Reachable || !now.Own.ControlAvailable))
             return "its manager is not reachable";
-        var fault = node.Status.Conditions.FirstOrDefault(condition =>
-            Faults.Contains(condition.Type) && !before.Node.Status.Conditions.Any(earlier => earlier.Type == condition.Type));
-        if (fault is not null)
-            return $"{fault.Type}: {fault.Message}";
+        if (now.Problems.FirstOrDefault(problem => problem.Type.ImpairsNode && before.Problems.All(old => old.Code != problem.Code))
+            is { } fault)
+            return $"{fault.Code}: {fault.Argument("error")}";
         if (before.HasProxy && !now.HasProxy)
             return "its proxy does not respond";
         var stopped = now.Tasks.FirstOrDefault(task => task.Status.State != TaskState.Running && before.Tasks.Any(earlier =>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Orchestrator.Cli.Commands.Releases;
 using Orchestrator.Cli.Output;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Compatibility;
 using Orchestrator.Shared.Model.Formats;
 
@@ -87,19 +88,16 @@ internal sealed record UpgradePlan(IReadOnlyList<string> Problems, IReadOnlyList
     }
 
     /// <summary>A restart would interrupt these, and the long heartbeat period would hide a failure from them.</summary>
-    private static IEnumerable<string> ListChanges(UpgradeState cluster)
-    {
-        foreach (var stack in cluster.Stacks)
+    /// <remarks>A node's shutdown is checked with that node, and another upgrade by the lease.</remarks>
+    private static IEnumerable<string> ListChanges(UpgradeState cluster) =>
+        from operation in cluster.Operations
+        where operation is { IsStalled: false, Kind: not (OperationKind.Shutdown or OperationKind.Upgrade) }
+        select operation.Kind switch
         {
-            if (stack.DeployState is not (null or DeployState.Done or DeployState.Failed or DeployState.RolledBack))
-                yield return $"a deploy of the stack {stack.Name} is under way";
-        }
-
-        foreach (var service in cluster.Services.Where(service => service.UpdateStatus is { IsInProgress: true }))
-            yield return $"an update of the service {service.Spec.Name} is under way";
-        foreach (var volume in cluster.Volumes.Where(volume => volume is not { Move: null, Reset: null, Restore: null }))
-            yield return $"a {(volume.Move is null ? "restore or promotion" : "move")} of the volume {volume.Name} is under way";
-    }
+            OperationKind.Deploy => $"a deploy of the stack {operation.Subject} is under way",
+            OperationKind.Update => $"an update of the service {operation.Subject} is under way",
+            _ => $"a {operation.Kind.ToString().ToLowerInvariant()} of the volume {operation.Subject} is under way",
+        };
 
     /// <summary>With one or two managers every restart interrupts the quorum. The plan says so, and all of them must be there.</summary>
     private static string? CheckQuorum(UpgradeState cluster, IReadOnlyList<SurveyedNode> chosen)

@@ -1,4 +1,4 @@
-using Orchestrator.Cli.Compose.Syntax;
+using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Compose.Parsing.Services;
 

@@ -1,4 +1,3 @@
-using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model.Compose;
 
 namespace Orchestrator.Cli.Compose.Parsing.Services;
@@ -51,7 +50,7 @@ internal sealed class ContainerNameParser(MapReader body, ServiceRules rules, IR
         {
             if (!Applies(key))
                 yield break;
-            if (item.Text.Split(':') is not [var name, var alias] || !ComposeFileParser.IsName(name) || !ComposeFileParser.IsName(alias))
+            if (item.Text.Split(':') is not [var name, var alias] || !ComposeNames.IsValid(name) || !ComposeNames.IsValid(alias))
                 body.Problems.Add(item.At, $"{body.Subject}.{key}: '{item.Text}' is neither NAME nor NAME:ALIAS");
             else if (key == "external_links")
                 yield return item.Text;

@@ -1,6 +1,6 @@
-using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Validation;
 

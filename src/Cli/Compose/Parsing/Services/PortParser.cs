@@ -2,6 +2,7 @@ using System.Globalization;
 using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Cli.Compose.Values;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compose;
 using Orchestrator.Shared.Model.Validation;
 
 namespace Orchestrator.Cli.Compose.Parsing.Services;

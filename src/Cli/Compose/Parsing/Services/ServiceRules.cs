@@ -1,4 +1,3 @@
-using Orchestrator.Cli.Compose.Syntax;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Compose;
 

@@ -20,7 +20,7 @@ internal sealed record RouterBranch(TraefikRouter Router, RuleCondition Conditio
     internal bool IsForTraefik => Condition.Path is null && Router.IsForTraefik && Redirect is null;
 
     /// <summary>The labels because of which the requests are not served.</summary>
-    internal IEnumerable<(string Key, string Reason)> Blockers => RedirectsToHttps ? []
+    internal IEnumerable<RouteBlocker> Blockers => RedirectsToHttps ? []
         : Redirect is null && Router.MissingService is { } missing ? Router.Blockers.Append(missing)
         : Router.Blockers;
 

@@ -9,13 +9,11 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
 {
     internal const int MaxMiddlewares = 32;
 
-    private const string Undefined = "no service defines the middleware ";
-
     private readonly HashSet<string> applied = new(StringComparer.Ordinal);
     private readonly TraefikHeaders headers = new(problems);
     private readonly List<TraefikRedirect> redirects = [];
     private readonly List<TraefikPathRedirect> pathRedirects = [];
-    private readonly List<(string Key, string Reason)> blockers = [];
+    private readonly List<RouteBlocker> blockers = [];
     private HttpRoute route = new();
 
     internal TraefikSetup Setup => setup;
@@ -33,15 +31,11 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
     internal IReadOnlyList<TraefikPathRedirect> PathRedirects => pathRedirects;
 
     /// <summary>The labels without which the route would be open to more clients, or would lead to other paths of the tasks.</summary>
-    internal IReadOnlyList<(string Key, string Reason)> Blockers => blockers;
+    internal IReadOnlyList<RouteBlocker> Blockers => blockers;
 
     /// <summary>The name of a router's service or middleware without the provider, if that is the one of labels.</summary>
     internal static string LocalName(string reference) =>
         reference.ToLowerInvariant() is var name && name.Split('@') is [var local, "docker" or "swarm"] ? local : name;
-
-    /// <summary>Whether the blocker is a missing middleware with a name such as <c>https-redirect</c>.</summary>
-    internal static bool IsMissingRedirect(string reason) => reason.StartsWith(Undefined, StringComparison.Ordinal)
-        && (reason.Contains("redirect", StringComparison.Ordinal) || reason.Contains("https", StringComparison.Ordinal));
 
     /// <param name="list">A router's or a chain's list of middlewares. Each is applied once, which also ends a cycle of chains.</param>
     internal void Apply(TraefikLabel list)
@@ -66,7 +60,7 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
             else if (name.Contains('@', StringComparison.Ordinal))
                 Block(list, $"the middleware {name} is in Traefik's own configuration: give its file with --traefik-config");
             else if (find(name).ToList() is not [var first, .. var others])
-                Block(list, Undefined + name);
+                BlockUndefined(list, name);
             else if (!others.TrueForAll(first.IsSame))
                 Block(list, $"other services define the middleware {name} in different ways");
             else
@@ -213,5 +207,10 @@ internal sealed class TraefikMiddlewares(Func<string, IEnumerable<TraefikSection
         return number;
     }
 
-    private void Block(TraefikLabel label, string reason) => blockers.Add((label.Key, reason));
+    private void BlockUndefined(TraefikLabel list, string name) => blockers.Add(new(list.Key, $"no service defines the middleware {name}")
+    {
+        IsMissingRedirect = name.Contains("redirect", StringComparison.Ordinal) || name.Contains("https", StringComparison.Ordinal),
+    });
+
+    private void Block(TraefikLabel label, string reason) => blockers.Add(new(label.Key, reason));
 }

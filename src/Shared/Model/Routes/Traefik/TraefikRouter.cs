@@ -15,7 +15,7 @@ internal sealed class TraefikRouter
         ["https", "websecure", "websecured", "secure", "webhttps", "webssl", "webtls", "ssl", "tls", "https443", "web443"];
 
     private readonly TraefikProblems problems;
-    private readonly List<(string Key, string Reason)> blockers = [];
+    private readonly List<RouteBlocker> blockers = [];
 
     /// <param name="rule">The option <c>rule</c> of <paramref name="router"/>.</param>
     /// <param name="serviceName">The name of the cluster's service that has the labels.</param>
@@ -33,15 +33,15 @@ internal sealed class TraefikRouter
         (Redirects, PathRedirects, FileMiddlewares) = (middlewares.Redirects, middlewares.PathRedirects, middlewares.FromFile);
         blockers.AddRange(middlewares.Blockers);
         if (Schemes.Contains("https") && Tls.FindBlocker() is { } options)
-            blockers.Add((options, "these TLS options demand a client certificate, or may do so: give them with --traefik-config"));
+            blockers.Add(new(options, "these TLS options demand a client certificate, or may do so: give them with --traefik-config"));
         Route = WithService(middlewares.Route, router.Find("service"), labels, serviceName);
         foreach (var problem in RouteValidation.Check(Route with { Host = "localhost" }))
-            blockers.Add(((problem.Where == "port" ? null : router.Find("middlewares"))?.Key ?? rule.Key, problem.Message));
+            blockers.Add(new((problem.Where == "port" ? null : router.Find("middlewares"))?.Key ?? rule.Key, problem.Message));
         if (Route.Allow.Count > 0 && Conditions.Any(condition => condition.Clients.Count > 0))
-            blockers.Add((rule.Key, "both the rule and a middleware list clients, and a route has one list"));
+            blockers.Add(new(rule.Key, "both the rule and a middleware list clients, and a route has one list"));
         foreach (var problem in Conditions.Where(c => c.Clients.Count > 0)
             .SelectMany(c => RouteValidation.Check(new() { Host = "localhost", Allow = c.Clients })))
-            blockers.Add((rule.Key, problem.Message));
+            blockers.Add(new(rule.Key, problem.Message));
     }
 
     internal TraefikLabel Rule { get; }
@@ -63,10 +63,10 @@ internal sealed class TraefikRouter
     internal IReadOnlyList<string> FileMiddlewares { get; }
 
     /// <summary>The labels because of which its requests must not be forwarded.</summary>
-    internal IReadOnlyList<(string Key, string Reason)> Blockers => blockers;
+    internal IReadOnlyList<RouteBlocker> Blockers => blockers;
 
     /// <summary>Set if its service is not the tasks of the labelled service. A router that redirects does not need one.</summary>
-    internal (string Key, string Reason)? MissingService { get; private set; }
+    internal RouteBlocker? MissingService { get; private set; }
 
     /// <summary>Its service is Traefik's own dashboard or API.</summary>
     internal bool IsForTraefik { get; private set; }
@@ -107,7 +107,7 @@ internal sealed class TraefikRouter
             case var name when name.StartsWith("observability.", StringComparison.Ordinal) || Tls.TryRead(label, name):
                 break;
             default:
-                blockers.Add((label.Key, "orch does not understand it, and the route may need it as a protection"));
+                blockers.Add(new(label.Key, "orch does not understand it, and the route may need it as a protection"));
                 break;
         }
     }
@@ -155,7 +155,7 @@ internal sealed class TraefikRouter
         if (services.Count > 0 || (name is not null && name != serviceName.ToLowerInvariant().Replace('_', '-')))
         {
             IsForTraefik = name?.EndsWith("@internal", StringComparison.Ordinal) == true;
-            MissingService = (reference?.Key ?? Rule.Key, name is null ? "the labels define several services, and the router names none"
+            MissingService = new(reference?.Key ?? Rule.Key, name is null ? "the labels define several services, and the router names none"
                 : IsForTraefik ? $"{name} is a part of Traefik"
                 : $"a route leads to the service that has its labels, and these do not define {name}");
         }
@@ -185,10 +185,10 @@ internal sealed class TraefikRouter
                     problems.Ignore(label);
                 return route with { StickyCookie = route.StickyCookie ?? RouteKeys.DefaultStickyCookie };
             case "loadbalancer.server.port" or "loadbalancer.server.scheme":
-                MissingService = (label.Key, $"'{label.Value}' is not a {label.Name.Split('.')[^1]} of a task");
+                MissingService = new(label.Key, $"'{label.Value}' is not a {label.Name.Split('.')[^1]} of a task");
                 return route;
             case var name when name == "loadbalancer.server.url" || !name.StartsWith("loadbalancer.", StringComparison.Ordinal):
-                MissingService = (label.Key, "a route leads only to the tasks of its service");
+                MissingService = new(label.Key, "a route leads only to the tasks of its service");
                 return route;
             case "loadbalancer.responseforwarding.flushinterval":
                 return route; // the proxy holds nothing back

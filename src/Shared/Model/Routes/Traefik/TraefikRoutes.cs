@@ -195,8 +195,8 @@ internal sealed class TraefikRoutes(TraefikProblems problems)
             : RouteSchemes.Https;
         if (schemes == RouteSchemes.Https && http is { RedirectsToHttps: false })
         {
-            var causes = http.Blockers.DefaultIfEmpty((Key: http.Router.Rule.Key, Reason: "a route has the same options for both"));
-            foreach (var (key, reason) in causes.Where(cause => !TraefikMiddlewares.IsMissingRedirect(cause.Reason)))
+            var causes = http.Blockers.DefaultIfEmpty(new(http.Router.Rule.Key, "a route has the same options for both"));
+            foreach (var (key, reason) in causes.Where(cause => !cause.IsMissingRedirect))
                 problems.Add(key, $"HTTP is redirected to HTTPS instead: {reason}");
         }
 

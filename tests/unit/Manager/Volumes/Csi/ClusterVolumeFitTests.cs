@@ -1,4 +1,3 @@
-using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.Volumes.Dispatch;
 using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Volumes.Csi;

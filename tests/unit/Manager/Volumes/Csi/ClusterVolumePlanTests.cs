@@ -1,6 +1,4 @@
 using System.Text;
-using Orchestrator.Manager.Api;
-using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.Api;
 using Orchestrator.Manager.Volumes.Dispatch;

@@ -1,4 +1,3 @@
-using Orchestrator.Manager.Dispatch;
 using Orchestrator.Manager.State;
 using Orchestrator.Manager.State.Commands;
 using Orchestrator.Manager.Volumes.Csi;

@@ -132,6 +132,8 @@ internal sealed class FakeServers : IAsyncDisposable
                 return Refuse(http, 400, "invalid key provided");
             case not null when !IsServing(host) || !hasQuorum || path == "/orch/proxy/logs":
                 return Refuse(http, 503, "unavailable");
+            case "/orch/problems":
+                return [.. "{}"u8];
             case "/swarm/update" when http.Request.Query["version"] != $"{Swarm.Version.Index}":
                 return Refuse(http, 500, "update out of sequence");
             case "/swarm/update":

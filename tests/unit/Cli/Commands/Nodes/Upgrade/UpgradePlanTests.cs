@@ -1,3 +1,4 @@
+using Orchestrator.Cli.Commands.Changes;
 using Orchestrator.Cli.Commands.Nodes.Hosts;
 using Orchestrator.Cli.Commands.Nodes.Upgrade;
 using Orchestrator.Cli.Commands.Releases;
@@ -64,12 +65,13 @@ public sealed class UpgradePlanTests
     public void All_problems_are_named_at_once()
     {
         var moving = Volume("db", primary: "a", standby: "b") with { Move = new() { Number = 1, Target = new("b") } };
+        var failedRestore = new VolumeRestore { Id = "r", Snapshot = "latest", From = new() { To = "/b", Password = "p" }, Error = "gone" };
         var cluster = Cluster(Manager("a", leads: true), Worker("b", "0.13.0"), Worker("c") with { Status = new() }, Worker("d")) with
         {
-            Volumes = [moving],
-            Stacks =
+            Operations = ReleasedManagers.ListOperations(
                 [new() { Name = "shop", DeployState = DeployState.Migrating }, new() { Name = "old", DeployState = DeployState.Failed }],
-            Services = [new() { Id = new("web"), Spec = new() { Name = "web" }, UpdateStatus = new() { State = UpdateState.Updating } }],
+                [new() { Id = new("web"), Spec = new() { Name = "web" }, UpdateStatus = new() { State = UpdateState.Updating } }],
+                [moving, moving with { Name = "kept", Move = null, Restore = failedRestore }]),
         };
 
         var plan = Plan(cluster, name => name switch

@@ -1,9 +1,8 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Orchestrator.Cli.Compose.Syntax;
-using Orchestrator.Cli.Output;
+using Orchestrator.Shared.Model.Formats;
 
-namespace Orchestrator.Cli.Compose.Conversion;
+namespace Orchestrator.Shared.Model.Compose;
 
 /// <summary>A mapping of a stack file that is being made. Values that say nothing are left out.</summary>
 internal sealed class YamlMap
@@ -51,7 +50,7 @@ internal sealed class YamlMap
     internal YamlMap Add(string key, decimal number) => Add(key, number == 0 ? null : Number(number));
 
     /// <summary>Adds a time, also if it is zero.</summary>
-    internal YamlMap Add(string key, TimeSpan? time) => Add(key, time is { } span ? Plain(Humanized.Span(span)) : null);
+    internal YamlMap Add(string key, TimeSpan? time) => Add(key, time is { } span ? Plain(GoDuration.Format(span)) : null);
 
     /// <summary>Adds a time of a type for which zero means that it is not set.</summary>
     internal YamlMap AddSet(string key, TimeSpan time) => Add(key, time == TimeSpan.Zero ? null : (TimeSpan?)time);

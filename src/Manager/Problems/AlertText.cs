@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 using Orchestrator.Shared.Model.Alerts;
 using Orchestrator.Shared.Model.Problems;
 
-namespace Orchestrator.Manager.Alerts;
+namespace Orchestrator.Manager.Problems;
 
 /// <summary>Renders a problem as an alert.</summary>
 internal static partial class AlertText

@@ -1,7 +1,4 @@
 using System.Globalization;
-using Orchestrator.Cli.Compose.Syntax;
-using Orchestrator.Cli.Compose.Values;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Engine;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Networking;
@@ -9,7 +6,7 @@ using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Settings;
 using Orchestrator.Shared.Model.Volumes.Csi;
 
-namespace Orchestrator.Cli.Compose.Conversion;
+namespace Orchestrator.Shared.Model.Compose;
 
 /// <summary>One service of a <see cref="RecoveredFile"/>, in the order in which people write the keys.</summary>
 internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
@@ -49,7 +46,7 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
             .Add("extra_hosts", container.Hosts.SelectMany(Host))
             .Add("dns", container.DnsConfig?.Nameservers).Add("dns_search", container.DnsConfig?.Search)
                 .Add("dns_opt", container.DnsConfig?.Options)
-            .Add("devices", own.Devices.Select(DeviceSpecs.Format))
+            .Add("devices", own.Devices.Select(device => device.Format()))
                 .Add("device_cgroup_rules", own.DeviceCgroupRules)
             .Add("shm_size", own.ShmSize).Add("ipc", own.IpcMode).Add("pid", own.PidMode).Add("uts", own.UtsMode)
                 .Add("cgroup", own.CgroupnsMode)
@@ -64,7 +61,7 @@ internal sealed class RecoveredService(ServiceSpec service, RecoveredFile file)
                 .Add("routes", YamlMap.List((service.Orch?.Routes ?? []).Select(r => RecoveredSettings.Route(r, file))))
                 .Add(CanaryOptions.Table, service, file).Add("readiness", Health(own.Readiness))
                 .Add(ScheduleOptions.Table, service, file).Add(AutoscaleOptions.Table, service, file)
-                .Add("run", service.Orch?.RunsBeforeDeploy == true ? Parsing.ExtensionParser.BeforeDeploy : null)
+                .Add("run", service.Orch?.RunsBeforeDeploy == true ? ComposeNames.BeforeDeploy : null)
                 .Add("addresses", service.Orch?.StableAddresses == true ? KeptAddresses.Stable : null));
     }
 

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 
-namespace Orchestrator.Cli.Compose.Syntax;
+namespace Orchestrator.Shared.Model.Compose;
 
 /// <summary>A location in a file. Lines and columns count from 1.</summary>
-internal readonly record struct SourceLocation(string File, int Line, int Column) : IComparable<SourceLocation>
+public readonly record struct SourceLocation(string File, int Line, int Column) : IComparable<SourceLocation>
 {
     public int CompareTo(SourceLocation other)
     {
@@ -17,7 +17,7 @@ internal readonly record struct SourceLocation(string File, int Line, int Column
     public override string ToString() => $"{File}:{Line}:{Column}";
 
     /// <summary>The location after a text that begins here.</summary>
-    internal SourceLocation Past(ReadOnlySpan<char> text)
+    public SourceLocation Past(ReadOnlySpan<char> text)
     {
         var last = text.LastIndexOfAny('\n', '\r');
         if (last < 0)
@@ -36,7 +36,7 @@ internal readonly record struct SourceLocation(string File, int Line, int Column
 /// <summary>
 /// The merge mode of a value in a later file over the value from an earlier one: compose's tags <c>!override</c> and <c>!reset</c>.
 /// </summary>
-internal enum MergeMode
+public enum MergeMode
 {
     Merge,
     Replace,
@@ -44,15 +44,15 @@ internal enum MergeMode
 }
 
 /// <summary>A YAML value with its location in the file. Anchors, aliases and merge keys are already applied.</summary>
-internal abstract record ComposeNode(SourceLocation At)
+public abstract record ComposeNode(SourceLocation At)
 {
     public MergeMode Order { get; init; }
 
     /// <summary>The kind of value, as messages name it.</summary>
-    internal abstract string Kind { get; }
+    public abstract string Kind { get; }
 
     /// <summary>Whether the two values are equal, regardless of their locations.</summary>
-    internal bool IsSame(ComposeNode other) => ReferenceEquals(this, other) || (this, other) switch
+    public bool IsSame(ComposeNode other) => ReferenceEquals(this, other) || (this, other) switch
     {
         (ScalarNode a, ScalarNode b) => a.Text == b.Text,
         (SequenceNode a, SequenceNode b) =>
@@ -64,7 +64,7 @@ internal abstract record ComposeNode(SourceLocation At)
 }
 
 /// <summary>The style of a scalar in its file.</summary>
-internal enum ScalarForm
+public enum ScalarForm
 {
     /// <summary>Without quotes. Only such a scalar can be null, a number or a boolean.</summary>
     Plain,
@@ -77,34 +77,34 @@ internal enum ScalarForm
 }
 
 /// <summary>A single YAML value, kept as text with the form in which it was written.</summary>
-internal sealed record ScalarNode(SourceLocation At, string Text, ScalarForm Form) : ComposeNode(At)
+public sealed record ScalarNode(SourceLocation At, string Text, ScalarForm Form) : ComposeNode(At)
 {
     /// <summary>The text begins with an absolute path, which its file has as a relative one.</summary>
-    internal bool WasRelative { get; init; }
+    public bool WasRelative { get; init; }
 
-    internal bool IsNull => Form == ScalarForm.Plain && Text is "" or "~" or "null" or "Null" or "NULL";
+    public bool IsNull => Form == ScalarForm.Plain && Text is "" or "~" or "null" or "Null" or "NULL";
 
     /// <summary>
     /// Whether the key counts as absent, as in <c>replicas: ${REPLICAS:-}</c>: the value is null, or its variables are empty.
     /// </summary>
-    internal bool IsEmpty => IsNull || (Form == ScalarForm.Filled && Text.Length == 0);
+    public bool IsEmpty => IsNull || (Form == ScalarForm.Filled && Text.Length == 0);
 
-    internal bool IsBoolean => Form == ScalarForm.Plain && Text is "true" or "false" or "True" or "False" or "TRUE" or "FALSE";
+    public bool IsBoolean => Form == ScalarForm.Plain && Text is "true" or "false" or "True" or "False" or "TRUE" or "FALSE";
 
-    internal bool IsNumber => Form == ScalarForm.Plain && Text.Length > 0 && (char.IsAsciiDigit(Text[0]) || Text[0] is '-' or '+' or '.')
+    public bool IsNumber => Form == ScalarForm.Plain && Text.Length > 0 && (char.IsAsciiDigit(Text[0]) || Text[0] is '-' or '+' or '.')
         && double.TryParse(Text, System.Globalization.CultureInfo.InvariantCulture, out _);
 
-    internal override string Kind => IsNull ? "nothing" : IsBoolean ? "a boolean" : IsNumber ? "a number" : "a string";
+    public override string Kind => IsNull ? "nothing" : IsBoolean ? "a boolean" : IsNumber ? "a number" : "a string";
 }
 
 /// <summary>A YAML list in a Compose file, with its items in order.</summary>
-internal sealed record SequenceNode(SourceLocation At, ImmutableArray<ComposeNode> Items) : ComposeNode(At)
+public sealed record SequenceNode(SourceLocation At, ImmutableArray<ComposeNode> Items) : ComposeNode(At)
 {
-    internal override string Kind => "a list";
+    public override string Kind => "a list";
 }
 
 /// <summary>A YAML mapping in a Compose file, whose entries keep their order and can be found by key.</summary>
-internal sealed record MappingNode(SourceLocation At, ImmutableArray<MappingEntry> Entries) : ComposeNode(At)
+public sealed record MappingNode(SourceLocation At, ImmutableArray<MappingEntry> Entries) : ComposeNode(At)
 {
     /// <summary>A search through so few entries is as fast as an index.</summary>
     private const int MaxSearched = 16;
@@ -112,13 +112,13 @@ internal sealed record MappingNode(SourceLocation At, ImmutableArray<MappingEntr
     /// <summary>The entries by key. <c>with</c> copies this field, so it is valid only for the entries that it names.</summary>
     private (ImmutableArray<MappingEntry> Entries, Dictionary<string, MappingEntry> ByKey) index;
 
-    internal override string Kind => "a mapping";
+    public override string Kind => "a mapping";
 
     public bool Equals(MappingNode? other) => other is not null && base.Equals(other) && Entries == other.Entries;
 
     public override int GetHashCode() => HashCode.Combine(At, Entries);
 
-    internal MappingEntry? Find(string key)
+    public MappingEntry? Find(string key)
     {
         if (Entries.Length <= MaxSearched)
             return Entries.FirstOrDefault(entry => entry.Key == key);
@@ -128,25 +128,25 @@ internal sealed record MappingNode(SourceLocation At, ImmutableArray<MappingEntr
     }
 
     /// <summary>The mapping with another value for the key. A new key is added at the end.</summary>
-    internal MappingNode With(string key, ComposeNode value) => Find(key) is { } entry
+    public MappingNode With(string key, ComposeNode value) => Find(key) is { } entry
         ? this with { Entries = Entries.Replace(entry, entry with { Value = value }) }
         : this with { Entries = Entries.Add(new MappingEntry(key, value.At, value)) };
 
-    internal MappingNode Without(params ReadOnlySpan<string> keys)
+    public MappingNode Without(params ReadOnlySpan<string> keys)
     {
         var gone = keys.ToArray();
         return this with { Entries = Entries.RemoveAll(e => gone.Contains(e.Key)) };
     }
 
     /// <summary>Changes the value of the key, if the key is present.</summary>
-    internal MappingNode Change(string key, Func<ComposeNode, ComposeNode> change) =>
+    public MappingNode Change(string key, Func<ComposeNode, ComposeNode> change) =>
         Find(key) is { } entry ? With(key, change(entry.Value)) : this;
 
     /// <summary>Changes every mapping in a section, for example every service in <c>services</c>.</summary>
-    internal MappingNode Each(string section, Func<MappingNode, MappingNode> change) => Change(section, all => all is MappingNode map
+    public MappingNode Each(string section, Func<MappingNode, MappingNode> change) => Change(section, all => all is MappingNode map
         ? map with { Entries = [.. map.Entries.Select(e => e.Value is MappingNode inner ? e with { Value = change(inner) } : e)] }
         : all);
 }
 
 /// <summary>One key of a YAML mapping, with its location in the file and its value.</summary>
-internal sealed record MappingEntry(string Key, SourceLocation At, ComposeNode Value);
+public sealed record MappingEntry(string Key, SourceLocation At, ComposeNode Value);

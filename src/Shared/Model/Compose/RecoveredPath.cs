@@ -1,9 +1,6 @@
-using Orchestrator.Cli.Compose.Parsing;
-using Orchestrator.Cli.Compose.Syntax;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Paths;
 
-namespace Orchestrator.Cli.Compose.Conversion;
+namespace Orchestrator.Shared.Model.Compose;
 
 /// <summary>Writes a mount that a deploy has made of a path or an anonymous volume as the stack file had it.</summary>
 internal static class RecoveredPath
@@ -15,7 +12,7 @@ internal static class RecoveredPath
         if (source is not null && settings.IsEmpty && !$"{source}{mount.Target}".Contains(':', StringComparison.Ordinal))
             return YamlMap.Text($"{source}:{mount.Target}{(mount.ReadOnly ? ":ro" : "")}");
         return new YamlMap().Add("type", source is null ? "volume" : "bind").Add("source", source).Add("target", mount.Target)
-            .Add("read_only", mount.ReadOnly).Add(ExtensionParser.Key, settings).Node;
+            .Add("read_only", mount.ReadOnly).Add(ComposeNames.Extension, settings).Node;
     }
 
     private static string Source(ProjectPath path, Mount mount) =>

@@ -1,14 +1,11 @@
 using System.Globalization;
 using System.Text;
-using Orchestrator.Cli.Compose.Syntax;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Json;
 using Orchestrator.Shared.Model.Routes;
 using Orchestrator.Shared.Model.Settings;
-using Orchestrator.Shared.Model.Validation;
 using Orchestrator.Shared.Model.Volumes;
 
-namespace Orchestrator.Cli.Compose.Conversion;
+namespace Orchestrator.Shared.Model.Compose;
 
 /// <summary>The keys of a <see cref="SettingTable{T}"/> in a <see cref="RecoveredFile"/>.</summary>
 internal static class RecoveredSettings
@@ -21,7 +18,7 @@ internal static class RecoveredSettings
     internal static ComposeNode Route(HttpRoute route, RecoveredFile file) =>
         RouteText.Options(route) is var options && options.All(option => option.Key is "host" or "path")
             ? YamlMap.Text(route.Host + route.Path)
-            : Write(RouteKeys.Table.Keys, "", RouteText.Options(ComposeRoute.RenameAuthService(route, file.Service)), file).Node;
+            : Write(RouteKeys.Table.Keys, "", RouteText.Options(RouteText.RenameAuthService(route, file.Service)), file).Node;
 
     /// <summary>The volume's <c>x-orch</c>. It is empty if the labels are invalid, as those from an earlier release may be.</summary>
     internal static YamlMap Volume(Mount mount, RecoveredFile file) => VolumeLabelValidation.Check(VolumeMounts.Labels(mount)).Count > 0

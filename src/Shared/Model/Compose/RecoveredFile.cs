@@ -1,18 +1,16 @@
 using System.Text;
 using System.Text.Unicode;
-using Orchestrator.Cli.Compose.Parsing;
-using Orchestrator.Shared.Model;
 using Orchestrator.Shared.Model.Templates;
 using Orchestrator.Shared.Model.Volumes;
 
-namespace Orchestrator.Cli.Compose.Conversion;
+namespace Orchestrator.Shared.Model.Compose;
 
 /// <summary>
 /// The stack file of a stack that runs, made from what the cluster knows. The cluster keeps no files, and stock clients send none. A deploy
 /// of this file changes nothing.
 /// </summary>
 /// <remarks>Secrets become external ones, because nobody can read their data.</remarks>
-internal sealed class RecoveredFile(StackSpec spec, string stack, Func<string, string?> networkName)
+public sealed class RecoveredFile(StackSpec spec, string stack, Func<string, string?> networkName)
 {
     private readonly SortedDictionary<string, YamlMap> networks = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, YamlMap> volumes = new(StringComparer.Ordinal);
@@ -21,8 +19,8 @@ internal sealed class RecoveredFile(StackSpec spec, string stack, Func<string, s
     private readonly SortedDictionary<string, YamlMap> configs = new(StringComparer.Ordinal);
 
     /// <param name="networkName">The name of a network by its id; null if there is no such network.</param>
-    internal static string Write(StackSpec spec, string stack, Func<string, string?> networkName) =>
-        ComposeWriter.Write(new RecoveredFile(spec, stack, networkName).BuildDocument().Node);
+    public static MappingNode Build(StackSpec spec, string stack, Func<string, string?> networkName) =>
+        new RecoveredFile(spec, stack, networkName).BuildDocument().Node;
 
     /// <summary>A name as the file has it: without the stack's prefix.</summary>
     internal string Key(string name) =>
@@ -43,7 +41,8 @@ internal sealed class RecoveredFile(StackSpec spec, string stack, Func<string, s
             Config(config.Name);
         if (networks.TryGetValue("default", out var usual) && usual.IsEmpty)
             networks.Remove("default"); // every stack has it
-        return new YamlMap().Add(ExtensionParser.Key, new YamlMap().Add("on_failure", spec.OnFailure?.ToWireName()))
+        var own = new YamlMap().Add("on_failure", spec.OnFailure?.ToWireName()).Add("protected", spec.IsProtected == true);
+        return new YamlMap().Add(ComposeNames.Extension, own)
             .Add("services", services).Add("networks", All(networks)).Add("volumes", Volumes)
             .Add("configs", All(configs)).Add("secrets", All(secrets));
     }
@@ -95,17 +94,17 @@ internal sealed class RecoveredFile(StackSpec spec, string stack, Func<string, s
             .Add("driver", options!.DriverConfig?.Name is "local" ? null : options.DriverConfig?.Name)
             .Add("driver_opts", options.DriverConfig?.Options)
             .Add("labels", Own(options.Labels).Where(label => extension.IsEmpty || !VolumeLabels.IsPolicy(label.Key)));
-        volumes[key] = volume.Add(ExtensionParser.Key, extension);
+        volumes[key] = volume.Add(ComposeNames.Extension, extension);
         return key;
     }
 
     /// <summary>A name may be a template, which a key cannot be.</summary>
     private string FreeVolumeKey(string name)
     {
-        if (!ComposeFileParser.IsName(name))
+        if (!ComposeNames.IsValid(name))
         {
             var text = TaskPlaceholders.Find(name).Reverse().Aggregate(name, (rest, found) => rest[..found.Start] + rest[found.End..]);
-            name = text.Trim('-', '_', '.') is var plain && ComposeFileParser.IsName(plain) ? plain : "volume";
+            name = text.Trim('-', '_', '.') is var plain && ComposeNames.IsValid(plain) ? plain : "volume";
         }
 
         return Enumerable.Range(1, int.MaxValue).Select(n => n == 1 ? name : $"{name}-{n}").First(key => !volumes.ContainsKey(key));

@@ -1,0 +1,97 @@
+using Orchestrator.Cli.Client;
+using Orchestrator.Cli.Compose;
+using Orchestrator.Cli.Compose.Conversion;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
+using Orchestrator.Shared.Model.Compose;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Json;
+
+namespace Orchestrator.Cli.Commands.Stacks;
+
+/// <summary>The variables that the cluster keeps for a stack. The first look-up asks the daemon. Earlier releases keep none.</summary>
+internal sealed class StoredVariables(EngineClient client, string stack, CancellationToken stop)
+{
+    private readonly SortedSet<string> usedOfOthers = new(StringComparer.Ordinal);
+
+    private StackEnv Stored => field ??= Fetch();
+
+    private Dictionary<string, string> Values => field ??= EnvironmentList.ByName(Stored.Env);
+
+    internal string? Find(string name)
+    {
+        if (Stored.Authors?.ContainsKey(name) == true)
+            usedOfOthers.Add(name);
+        return Values.GetValueOrDefault(name);
+    }
+
+    /// <summary>Adds what the variables of other deployers affect, so that the manager can check it with their rights.</summary>
+    /// <param name="inputs">Those from which the file was read, with <see cref="Find"/>.</param>
+    internal ComposeFile WithUses(ComposeFile file, ComposeInputs inputs)
+    {
+        var uses = usedOfOthers.ToList().ConvertAll(name => FindUse(name, file, inputs)).FindAll(use => use.Objects.Count > 0);
+        return uses.Count == 0 ? file : file with { VariableUses = uses };
+    }
+
+    /// <summary>The files are read again without the variable, and with another value. If that shows nothing, it may affect all.</summary>
+    private VariableUse FindUse(string name, ComposeFile file, ComposeInputs inputs)
+    {
+        var others = new[] { null, $"{Values.GetValueOrDefault(name)}1" }
+            .Select(value => ComposeReader.Read(inputs with { Stored = asked => asked == name ? value : Find(asked) }).File).ToList();
+        var objects = others.OfType<ComposeFile>().SelectMany(other => ListDifferences(file, other))
+            .Distinct(StringComparer.Ordinal).ToList();
+        if (objects.Count == 0 && others.Contains(null))
+            return new(name) { Objects = ["services", "secrets", "configs", "networks"], AffectsVolumes = true };
+        return new(name) { Objects = objects, AffectsVolumes = others.OfType<ComposeFile>().Any(other => !HasSameVolumes(file, other)) };
+    }
+
+    private IEnumerable<string> ListDifferences(ComposeFile file, ComposeFile other)
+    {
+        var (spec, otherSpec) = (StackConversion.Convert(file, stack, prune: false), StackConversion.Convert(other, stack, prune: false));
+        var secrets = spec.Secrets.ExceptBy(otherSpec.Secrets.Select(ModelJson.Digest), ModelJson.Digest).Select(one => one.Name).ToList();
+        var configs = spec.Configs.ExceptBy(otherSpec.Configs.Select(ModelJson.Digest), ModelJson.Digest).Select(one => one.Name).ToList();
+        var same = otherSpec.Services.Select(ModelJson.Digest).ToHashSet(StringComparer.Ordinal);
+        var services =
+            from service in file.Services.OrderBy(service => service.Name, StringComparer.Ordinal).Zip(spec.Services)
+            let container = service.Second.TaskTemplate.ContainerSpec!
+            where !IsSame(file, other, "services", service.First.Name) || !same.Contains(ModelJson.Digest(service.Second))
+                || !IsSame(file, other, ComposeNames.Extension, "volumes")
+                || container.Secrets.Any(use => secrets.Contains(use.SecretName))
+                || container.Configs.Any(use => configs.Contains(use.ConfigName))
+            select service.Second.Name;
+        var networks = spec.Networks.ExceptBy(otherSpec.Networks.Select(ModelJson.Digest), ModelJson.Digest);
+        return
+        [
+            .. services.Union(otherSpec.Services.Select(one => one.Name).Except(spec.Services.Select(one => one.Name)))
+                .Select(name => $"services.{name}"),
+            .. secrets.Select(name => $"secrets.{name}"), .. configs.Select(name => $"configs.{name}"),
+            .. networks.Select(network => $"networks.{network.Name}"),
+        ];
+    }
+
+    private static bool HasSameVolumes(ComposeFile file, ComposeFile other) =>
+        IsSame(file, other, "volumes") && IsSame(file, other, ComposeNames.Extension, "volumes")
+        && file.Services.Concat(other.Services).All(service => IsSame(file, other, "services", service.Name, "volumes"));
+
+    private static bool IsSame(ComposeFile file, ComposeFile other, params string[] path)
+    {
+        return (At(file), At(other)) is var (node, otherNode)
+            && (node is null || otherNode is null ? node == otherNode : node.IsSame(otherNode));
+
+        ComposeNode? At(ComposeFile one) =>
+            path.Aggregate<string, ComposeNode?>(one.Source, (at, key) => (at as MappingNode)?.Find(key)?.Value);
+    }
+
+    private StackEnv Fetch()
+    {
+        try
+        {
+            // The client's short calls block, so the task has completed.
+            return client.GetAsync<StackEnv>(StackEnvCommands.PathOf(stack), stop).GetAwaiter().GetResult();
+        }
+        catch (EngineException e) when (e.IsUnknownRoute)
+        {
+            return new();
+        }
+    }
+}

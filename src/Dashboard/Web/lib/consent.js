@@ -1,0 +1,20 @@
+// The manager refuses a change that takes something away until the user has seen what that is.
+import { Refusal } from './api.js';
+
+/**
+ * Returns a function for the attempts of one dialog. It calls send(query) with the parameters that carry the user's consent: to the losses
+ * of `plan`, which the dialog shows, and to those that an earlier attempt has shown.
+ */
+export function consenting(plan) {
+    const accept = (plan?.Losses ?? []).map(loss => loss.Key);
+    return async send => {
+        try {
+            return await send({ ask: 1, accept });
+        } catch (failure) {
+            if (failure.problems?.[0]?.Member !== 'Loss')
+                throw failure;
+            accept.push(...failure.problems.map(loss => loss.Item));
+            throw new Refusal(failure.status, 'Nothing was changed yet. Confirm again to accept this:', failure.problems);
+        }
+    };
+}

@@ -1,0 +1,38 @@
+using Orchestrator.Manager.Api;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Users;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Users;
+
+namespace Orchestrator.Manager.Deploys.Api;
+
+/// <summary>
+/// Finds the images that a deployer has under names of its own. Another stack may have the same content, and the digest alone would then
+/// count as that stack's.
+/// </summary>
+internal static class OwnImages
+{
+    /// <param name="user">Null for a client whose rights are not checked.</param>
+    /// <returns>The value of <see cref="Command.OwnImages"/>.</returns>
+    internal static async Task<IReadOnlyList<string>?> FindAsync(
+        ClusterState state, UserSpec? user, IEnumerable<ServiceSpec> specs, PinImage pin, CancellationToken stop)
+    {
+        if (user is null || !ClusterCapabilities.ChangePlans.IsAvailable(state.NodeIndex.Outdated.Values))
+            return null;
+        var (scope, found) = (new DeployerScope(state, user), new List<string>());
+        foreach (var name in specs.Select(spec => RegistryLogin.ImageOf(spec.TaskTemplate)).Distinct(StringComparer.Ordinal))
+        {
+            // Only the cluster resolves a name of the user. Any other registry could claim a digest without having its content.
+            if (name.Split('@') is [var tag, var digest] && ImageReference.TryParse(name, out var image, out _)
+                && ImagePolicy.IsOwn(scope, image!) && ImagePolicy.RefuseUse(scope, name) is not null
+                && (await pin(tag, RegistryAuth.Anonymous, stop))?.Digest == digest)
+                found.Add(name);
+        }
+
+        return found.Count > 0 ? found : null;
+    }
+}

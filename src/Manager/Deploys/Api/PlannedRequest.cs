@@ -1,0 +1,99 @@
+using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Deploys.Changes;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Apply;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Proposals;
+using Orchestrator.Manager.State.Users;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
+
+namespace Orchestrator.Manager.Deploys.Api;
+
+/// <summary>A client's change of services, with its plan. Every route that changes a service goes through this.</summary>
+/// <remarks>
+/// The plan is made for this manager's newest state. Another entry may come before the change, so the plan only informs and asks: Apply
+/// keeps a volume from a second writer, and the leader checks the user's rights.
+/// </remarks>
+internal sealed class PlannedRequest
+{
+    private readonly ClusterAccess access;
+    private readonly ApiRequest request;
+    private readonly Command command;
+    private readonly Consent consent;
+    private readonly ConsentPlan decision;
+    private readonly Refusal? refusal;
+
+    internal PlannedRequest(ClusterAccess access, ApiRequest request, Command unsigned)
+    {
+        (this.access, this.request, command, Before) = (access, request, ClusterAccess.Sign(unsigned, request), access.State);
+        consent = new(request.Flag("force") || IsForcedUpdate(), request.Flag("ask"), request.Queries("accept"));
+        refusal = Preflight.Check(Before, command);
+        var dryRun = refusal is null ? CommandApplier.DryRun(Before, command) : null;
+        refusal ??= dryRun!.Outcome.Refusal;
+        DryRun = refusal is null ? dryRun : null;
+        Plan = DryRun is null ? new() : new DifferencePlan(Before, DryRun, command).Build();
+        decision = new(Before, command, Plan, consent);
+    }
+
+    internal ClusterState Before { get; }
+
+    /// <summary>Null if the cluster refuses the change.</summary>
+    internal Applied? DryRun { get; }
+
+    internal ChangePlan Plan { get; }
+
+    internal IEnumerable<string> Warnings => decision.ListWarnings();
+
+    /// <summary>Makes the checks of the change itself, without the question to a person.</summary>
+    /// <exception cref="ApiException">The change would be refused.</exception>
+    internal Applied Preview()
+    {
+        if (DryRun is null)
+            throw ClusterAccess.Refused(refusal!);
+        if (command is DeployStack deploy && !consent.IsForced)
+            Require(RefusalKind.Denied, VariablePolicy.Check(Before, DryRun, deploy));
+        var writers = command is DeployStack stack ? new SecondWriterPlan(Before, DryRun.State, stack).Check(consent.IsForced) : [];
+        Require(RefusalKind.Conflict, [.. writers, .. decision.CheckProtection()]);
+        return DryRun;
+    }
+
+    /// <exception cref="ApiException">The plan refuses the change, or a person has to consent to it.</exception>
+    internal void Admit()
+    {
+        if (DryRun is null)
+            return; // the proposal gets the refusal, because only Apply knows that this manager's state was not stale
+        Preview();
+        Require(RefusalKind.Conflict, decision.ListQuestions());
+    }
+
+    internal Task<Outcome> ProposeAsync()
+    {
+        Admit();
+        var stored = command is DeployStack deploy ? deploy with { Spec = deploy.Spec with { VariableUses = null } } : command;
+        return access.ProposeAsync(stored with { Effects = decision.ListEffects() }, request);
+    }
+
+    /// <summary>Proposes a change of several objects, and returns its response.</summary>
+    internal async Task<StackReply> ProposeStackAsync() => Complete((await ProposeAsync()).Stack ?? new());
+
+    internal StackReply Complete(StackReply reply) => reply with { Plan = Plan.WithoutValues(), Warnings = [.. Warnings] };
+
+    /// <summary>Proposes a change of one service, and returns its response.</summary>
+    internal async Task<ServiceUpdateReply> ProposeServiceAsync()
+    {
+        await ProposeAsync();
+        return new() { Plan = Plan.WithoutValues(), Warnings = [.. Warnings] };
+    }
+
+    private static void Require(RefusalKind kind, List<Problem> problems)
+    {
+        if (problems.Count > 0)
+            throw ClusterAccess.Refused(new(kind, problems));
+    }
+
+    /// <summary><c>service update --force</c> says so in the spec, which is all that the stock client can do.</summary>
+    private bool IsForcedUpdate() => command is UpdateService { Rollback: false } update
+        && update.Spec.TaskTemplate.ForceUpdate > Before.Services.GetValueOrDefault(update.Id)?.Spec.TaskTemplate.ForceUpdate;
+}

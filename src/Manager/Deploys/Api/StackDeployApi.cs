@@ -1,0 +1,162 @@
+using Orchestrator.Manager.Api;
+using Orchestrator.Manager.Deploys.Changes;
+using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.Networking;
+using Orchestrator.Manager.State.Proposals;
+using Orchestrator.Manager.State.Users;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Engine;
+using Orchestrator.Shared.Model.Formats;
+using Orchestrator.Shared.Model.Settings;
+using Orchestrator.Shared.Protocol;
+
+namespace Orchestrator.Manager.Deploys.Api;
+
+/// <summary><c>PUT /orch/stacks/{name}</c>, and its preview.</summary>
+internal sealed class StackDeployApi(ClusterAccess access, IHostNetworks host, PinImage pin)
+{
+    /// <summary>The request holds the data of the stack's secrets and configs, each up to a megabyte.</summary>
+    private const long MaxStackBytes = 32 << 20;
+
+    internal void Map(ClusterRoutes router)
+    {
+        router.Map("PUT", "/orch/stacks/{name}", Permission.Deploy, DeployAsync);
+        router.Map("POST", "/orch/stacks/{name}/preview", Permission.Deploy, PreviewAsync);
+    }
+
+    private async Task DeployAsync(ApiRequest request)
+    {
+        var warnings = new List<string>();
+        var deploy = await ReadAsync(request, warnings);
+        var planned = new PlannedRequest(access, request, deploy);
+        var present = planned.Before.Deploys.GetValueOrDefault(deploy.Name)?.Status;
+        var reply = Unchanging(planned, deploy) is { } same ? planned.Complete(same) : await planned.ProposeStackAsync();
+        if (access.State.Deploys.GetValueOrDefault(deploy.Name) is { Earlier: [var overtaken, ..], Status: var own }
+            && own.Id == reply.DeployId && overtaken.Id == present?.Id && !present.HasEnded)
+            warnings.Add($"this deploy has taken over from {DeployText.Describe(present)}");
+        if (!request.Flag("plan") && planned.Plan.Changes.Count > 0)
+            warnings.AddRange(VariablePolicy.Warn(planned.Before, deploy));
+        warnings.AddRange(RouteWarnings.Find(access.State, deploy.Spec.Services.Select(service => service.Name)));
+        warnings.AddRange(await MtuWarning.BuildAsync(host, deploy.Spec.Networks, request.Stop));
+        warnings.AddRange(await access.Manager.AwaitImageCopies(deploy.Spec.Services.Select(service => service.Name), request.Stop));
+        await request.ReplyAsync(reply with { Warnings = [.. warnings, .. reply.Warnings] });
+    }
+
+    /// <summary>Returns what a deploy of the same body would change, or refuses it with the same message. Nothing is changed.</summary>
+    private async Task PreviewAsync(ApiRequest request)
+    {
+        var warnings = new List<string>();
+        var deploy = await ReadAsync(request, warnings);
+        var planned = new PlannedRequest(access, request, deploy);
+        var dryRun = planned.Preview();
+        warnings.AddRange(RouteWarnings.Find(dryRun.State, deploy.Spec.Services.Select(service => service.Name)));
+        await request.ReplyAsync(new StackPreview
+        {
+            Changes = dryRun.Outcome.Stack?.Changes ?? [], Plan = planned.Plan, Warnings = [.. warnings, .. planned.Warnings],
+            Before = StackApi.Find(planned.Before, deploy.Name),
+            After = StackApi.Find(dryRun.State, deploy.Name) is { } after
+                ? after with { OnFailure = deploy.Spec.OnFailure, IsProtected = deploy.Spec.IsProtected }
+                : null,
+        });
+    }
+
+    /// <summary>The command that the request asks for.</summary>
+    private async Task<DeployStack> ReadAsync(ApiRequest request, List<string> warnings)
+    {
+        var name = StackApi.Name(request);
+        _ = access.Manager;
+        request.BodyLimit = MaxStackBytes;
+        var spec = await request.StrictBodyAsync<StackSpec>();
+        await access.FreshAsync(request.Stop);
+        var deploy = CreateCommand(request, name, Complete(request, name, spec, warnings));
+        deploy = FixedAddressAdmission.RemoveUnusable(access.State, deploy, warnings);
+        var state = access.State;
+        if (request.Deployer is { } deployer)
+            deploy = new DeployerSpecPlan(state, deployer.Spec, warnings).Adjust(deploy);
+        var tags = new TagResolver(state, pin, warnings) { Skipped = request.Queries("unresolved"), Deployer = request.Deployer?.Spec };
+        var judged = request.Deployer?.Spec ?? VariablePolicy.ListAuthors(state, deploy).FirstOrDefault();
+        deploy = await tags.ResolveAsync(deploy, request.Stop);
+        return deploy with { OwnImages = await OwnImages.FindAsync(state, judged, deploy.Spec.Services, pin, request.Stop) };
+    }
+
+    private StackSpec Complete(ApiRequest request, string name, StackSpec spec, List<string> warnings)
+    {
+        var state = access.State;
+        warnings.AddRange(spec.Networks.SelectMany(n => HostRanges.Warn(state, n)));
+        List<Node> nodes = [.. state.NodeIndex.Outdated.Values];
+        var services = spec.Services.Select(s => OmittedSettings.Merge(state, ReadinessLabels.CopyToTemplate(s), null, warnings));
+
+        // Only a client that knows the setting removes it.
+        var isProtected = spec.IsProtected ?? (!request.Flag("plan") && LossPlan.IsProtected(state, name));
+        spec = spec with
+        {
+            Services = [.. services.Select(s => ServiceCapabilities.RemoveIgnored(s, nodes, warnings))],
+            Commit = ClusterCapabilities.GitCommits.IsAvailable(nodes) ? spec.Commit : null, IsProtected = isProtected ? true : null,
+        };
+        return ImageReusePlan.Plan(state, name, spec, warnings);
+    }
+
+    private DeployStack CreateCommand(ApiRequest request, string name, StackSpec spec)
+    {
+        var deploy = new DeployStack(
+            name,
+            spec,
+            [.. spec.Networks.Select(_ => new NetworkId(ClusterAccess.NewId()))],
+            [.. spec.Services.Select(_ => new ServiceId(ClusterAccess.NewId()))])
+        {
+            At = access.Now,
+            SecretIds = [.. spec.Secrets.Select(_ => ClusterAccess.NewId())],
+            ConfigIds = [.. spec.Configs.Select(_ => ClusterAccess.NewId())],
+            ClusterVolumeIds = [.. spec.ClusterVolumes.Select(_ => ClusterAccess.NewId())],
+            Registries = Credentials(request, spec),
+            UserId = request.User?.User.Id, // dry runs check the user's rights too
+        };
+        if (ClusterCapabilities.Deploys.IsAvailable(access.State.NodeIndex.Outdated.Values))
+        {
+            deploy = deploy with
+            {
+                HoldsDependents = request.Flag("steps"), IsExclusive = request.Flag("exclusive"),
+                Monitor = WatchApi.ReadDuration(request, "monitor"), Waited = WatchApi.ReadDuration(request, "waited"),
+            };
+        }
+
+        return deploy;
+    }
+
+    /// <summary>Gives each service the credentials for its own image's registry and no others.</summary>
+    private static Dictionary<string, RegistryAuth> Credentials(ApiRequest request, StackSpec spec)
+    {
+        var all = request.AllRegistryCredentials();
+        var own = new Dictionary<string, RegistryAuth>(StringComparer.Ordinal);
+        foreach (var service in spec.Services)
+        {
+            var image = RegistryLogin.ImageOf(service.TaskTemplate);
+            if (all.TryGetValue(RegistryNames.Split(image).Registry, out var credentials) && !credentials.IsEmpty)
+                own[service.Name] = credentials.BoundTo(image);
+        }
+
+        return own;
+    }
+
+    /// <summary>
+    /// The reply to a deploy that changes nothing, so that its data need not be written to the log again; null if it changes something.
+    /// Such a deploy joins the update that is under way. After a failure it is written, because its migration may run again.
+    /// </summary>
+    private static StackReply? Unchanging(PlannedRequest planned, DeployStack deploy)
+    {
+        var last = planned.Before.Deploys.GetValueOrDefault(deploy.Name);
+        var isSettled = last is null ? deploy.Spec.OnFailure is null
+            : (last.Phase == DeployPhase.Succeeded || last.Status.State == DeployState.Updating)
+                && DeployRequestSteps.OnFailure(last, deploy) == last.OnFailure;
+        var running = last?.Status is { HasEnded: false } status ? status : null;
+        return isSettled && last?.IsProtected == deploy.Spec.IsProtected
+            && planned.DryRun is { Outcome.Stack: { } reply, Changes.IsEmpty: true } applied
+            && ReferenceEquals(applied.State.RegistryLogins, planned.Before.RegistryLogins)
+            ? reply with { DeployId = running?.Id }
+            : null;
+    }
+}

@@ -1,0 +1,129 @@
+using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.Problems;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Manager.State.History;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
+using Orchestrator.Shared.Model.Compatibility;
+using Orchestrator.Shared.Model.Problems;
+
+namespace Orchestrator.Manager.Deploys.Changes;
+
+/// <summary>A request's stand on the losses of its change.</summary>
+/// <param name="IsForced">It consents to all, also in a protected stack.</param>
+/// <param name="Asks">A person is there, so a loss without consent refuses the request, which is then sent again.</param>
+/// <param name="Accepted">The keys of the losses to which that person has consented.</param>
+internal sealed record Consent(bool IsForced, bool Asks, IReadOnlyList<string> Accepted)
+{
+    internal bool Covers(ClusterProblem loss) => IsForced || Accepted.Contains(loss.Key, StringComparer.Ordinal);
+}
+
+/// <summary>Decides whether a change may take something away, and what the cluster records of it.</summary>
+internal sealed class ConsentPlan(ClusterState state, Command command, ChangePlan plan, Consent consent)
+{
+    private static readonly TimeSpan CopiesKeptFor = TimeSpan.FromDays(1);
+
+    /// <summary>The limits for the keys in the audit trail, whose records are all kept in memory.</summary>
+    private const int MaxAuditedKeys = 8, MaxAuditedKeyLength = 60, MaxAuditedServices = 20;
+
+    /// <summary>The reasons why a protected stack refuses the change.</summary>
+    internal List<Problem> CheckProtection()
+    {
+        if (consent.IsForced)
+            return [];
+        var removed = plan.Changes.Where(change => change is { Kind: StackItem.ServiceKind, Action: StackAction.Removed })
+            .Select(change => state.ServiceIndex.Named(change.Name)!.Spec);
+        List<Problem> problems =
+        [
+            .. from loss in plan.Losses
+               where LossPlan.IsProtected(state, loss.Stack)
+               select new Problem("", $"stack {loss.Stack} is protected, and after this change {loss.Message}"),
+            .. from spec in removed
+               let stack = StackNames.FromLabels(spec.Labels)
+               where LossPlan.IsProtected(state, stack)
+               select new Problem("", $"stack {stack} is protected, and this change removes service {spec.Name}"),
+        ];
+        return problems.Count == 0 ? [] : [.. problems, new("", "nothing was changed: if that is meant, use orch with --force")];
+    }
+
+    /// <summary>The losses about which the person has to be asked.</summary>
+    internal List<Problem> ListQuestions() =>
+    [
+        .. from loss in plan.Losses
+           where consent.Asks && !consent.Covers(loss)
+           select new Problem("", $"after this change {loss.Message}") { Member = ChangePlan.LossMember, Item = loss.Key },
+    ];
+
+    /// <summary>Every client prints warnings, so the plan's losses, orphans and notices are among them.</summary>
+    internal IEnumerable<string> ListWarnings() =>
+    [
+        .. plan.Losses.Select(loss => $"WARNING: after this change {ToEvent(loss).Rendered().Message}"),
+        .. plan.Orphans.Select(name => $"service {name} is no longer in the file, and stays: deploy with --prune to remove it"),
+        .. plan.Notices,
+    ];
+
+    /// <summary>Null if there is nothing to record, or a manager could not read it.</summary>
+    internal ChangeEffects? ListEffects()
+    {
+        if (!IsRecorded || plan.Changes.Count + plan.Losses.Count == 0)
+            return null;
+        var events = plan.Losses.Where(loss => !consent.Covers(loss)).Select(ToEvent).ToList();
+        return new()
+        {
+            Keys = ListKeys(), Events = events,
+            Alerts =
+            [
+                .. events.Where(loss => ProblemFinder.Silenced(state, loss, command.At).NeedsPerson)
+                    .Select(loss => AlertText.From(loss, command.At) with { IsEvent = true }),
+            ],
+            Copies =
+            [
+                .. from loss in plan.Losses
+                   where loss.Type == ProblemTypes.StandbysRemoved
+                   from volume in VolumeLossPlan.ListRecords(state, loss)
+                   select new KeptCopies(volume, KeptUntil(loss)),
+            ],
+        };
+    }
+
+    private bool IsRecorded => ClusterCapabilities.ChangePlans.IsAvailable(state.NodeIndex.Outdated.Values);
+
+    private DateTimeOffset? KeptUntil(ClusterProblem loss) =>
+        IsRecorded && loss.Type == ProblemTypes.StandbysRemoved && !consent.Covers(loss) ? command.At + CopiesKeptFor : null;
+
+    /// <summary>Each occurrence has a key of its own.</summary>
+    private ClusterProblem ToEvent(ClusterProblem loss)
+    {
+        var arguments = new Dictionary<string, string>(loss.Arguments, StringComparer.Ordinal);
+        if (command.By is { } client)
+            arguments["by"] = client;
+        if (KeptUntil(loss) is { } until)
+            arguments["until"] = ProblemType.Time(until);
+        return loss with
+        {
+            Key = FormattableString.Invariant($"{loss.Key}/{command.At.ToUnixTimeMilliseconds()}"), Since = command.At, Arguments = arguments,
+            Summary = null, Message = null, Advice = null, Command = null, Remedies = [],
+        };
+    }
+
+    /// <summary>A deploy with a migration changes its services in a later entry, so the stack's own record names them.</summary>
+    private Dictionary<string, string> ListKeys()
+    {
+        var updated = plan.Changes.Where(change => change is { Action: StackAction.Updated, Kind: StackItem.ServiceKind or "stack" }).ToList();
+        var keys = updated.Take(MaxAuditedServices).ToDictionary(
+            change => StackItem.KeyOf(change.Kind, change.Name), change => Join(change.Settings.Select(setting => setting.Key!)));
+        if (updated.Count > 0 && ((command as DeployStack)?.Name ?? (command as RestoreStack)?.Name) is { } stack)
+            keys[$"stack {stack}"] = Join(updated.SelectMany(change => change.Settings.Select(setting => $"{change.Name}: {setting.Key}")));
+        return keys;
+    }
+
+    private static string Join(IEnumerable<string> keys)
+    {
+        var all = keys.ToList();
+        var shown = all.Where(key => key.Length <= MaxAuditedKeyLength).Take(MaxAuditedKeys).ToList();
+        if (shown.Count < all.Count)
+            shown.Add(FormattableString.Invariant($"{all.Count - shown.Count} more"));
+        return string.Join(", ", shown);
+    }
+}

@@ -1,0 +1,40 @@
+using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.State.Commands;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Scheduling;
+
+namespace Orchestrator.Manager.Deploys.Changes;
+
+/// <summary>Finds what a change takes away. Its cost follows the services that change.</summary>
+internal sealed class LossPlan(ClusterState before, ClusterState after, Command command)
+{
+    private readonly VolumeLossPlan volumes = new(before, after);
+
+    /// <summary>The request names what it removes, so a volume that stays behind is no surprise.</summary>
+    private bool IsRemoval => command is RemoveService or RemoveStack;
+
+    internal IEnumerable<ClusterProblem> List() =>
+    [
+        .. IsRemoval ? [] : volumes.List(), .. RouteLossPlan.List(before, after), .. ListReplicas(),
+        .. command is DeployStack { Spec.IsProtected: not true, Name: var stack } && IsProtected(before, stack)
+            ? [ProblemTypes.StackUnprotected.On(new(ProblemSubject.StackKind, stack, stack, stack))]
+            : Array.Empty<ClusterProblem>(),
+    ];
+
+    internal IEnumerable<string> ListKeptVolumes() => IsRemoval ? volumes.List().Select(loss => loss.Rendered().Message!) : [];
+
+    internal static bool IsProtected(ClusterState state, string? stack) =>
+        stack is not null && state.Deploys.GetValueOrDefault(stack)?.IsProtected == true;
+
+    /// <summary>Another scaling, or the rollback of the last one, is as much the operator's choice as the first.</summary>
+    private IEnumerable<ClusterProblem> ListReplicas() =>
+        from change in command is UpdateService && !ChangeSteps.IsFromFile(before, command)
+            ? []
+            : after.Services.ChangesSince(before.Services)
+        where change is { Before: { ScaledFrom: not null, AutoscaleStatus: null }, After: { PendingDelete: false, AutoscaleStatus: null } }
+        let former = ReplicaCount.For(change.Before!)
+        where former != ReplicaCount.For(change.After!)
+        select ProblemTypes.ReplicasReset.On(
+            ProblemSubject.For(change.After!), ("former", former), ("replicas", ReplicaCount.For(change.After!)));
+}

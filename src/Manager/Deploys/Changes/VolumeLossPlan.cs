@@ -1,0 +1,98 @@
+using System.Globalization;
+using Orchestrator.Manager.Deploys.State;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Paths;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Deploys.Changes;
+
+/// <summary>Finds the volumes from which a change takes backups, standby copies, or the last service.</summary>
+internal sealed class VolumeLossPlan(ClusterState before, ClusterState after)
+{
+    internal List<ClusterProblem> List()
+    {
+        var (losses, seen) = (new List<ClusterProblem>(), new HashSet<string>(StringComparer.Ordinal));
+        foreach (var (id, old, service) in after.Services.ChangesSince(before.Services))
+        {
+            var (former, present) = (ListMounts(old), ListMounts(service));
+            foreach (var mount in former.Where(mount => !Has(present, mount)).Concat(present.Where(mount => !Has(former, mount))))
+            {
+                if (seen.Add(VolumeMounts.Key(id.Value, mount)))
+                    losses.AddRange(List((old ?? service)!, mount));
+            }
+        }
+
+        return losses;
+    }
+
+    /// <summary>The records that a mount's name stands for: several, if it is a template.</summary>
+    internal static IEnumerable<string> ListRecords(ClusterState state, ClusterProblem loss)
+    {
+        if (state.Volumes.ContainsKey(loss.Subject))
+            return [loss.Subject];
+        if (state.ServiceIndex.Named(loss.Argument("service") ?? "") is not { } service)
+            return [];
+        return state.VolumeIndex.UsedBy(service.Id).Distinct(StringComparer.Ordinal).Where(name =>
+            state.Volumes[name].Users.Any(user => VolumeMounts.Render(loss.Subject, service.Id, service.Spec.Name, user.Slot) == name));
+    }
+
+    private static List<Mount> ListMounts(Service? service) => service is { PendingDelete: false }
+        ? [.. VolumeMounts.All(service.Spec.TaskTemplate).Where(mount => mount.Source is { Length: > 0 } && !PathMounts.IsPlacement(mount))]
+        : [];
+
+    private static bool Has(List<Mount> mounts, Mount mount) =>
+        mounts.Exists(other => other.Source == mount.Source && VolumeMounts.Settings(other).SequenceEqual(VolumeMounts.Settings(mount)));
+
+    private IEnumerable<ClusterProblem> List(Service service, Mount mount)
+    {
+        var subject = new ProblemSubject(ProblemSubject.Volume, mount.Source!, mount.Source!, StackNames.FromLabels(service.Spec.Labels));
+        var (former, present) = (VolumeSettings.ListWithRecord(before, service, mount), VolumeSettings.ListMounts(after, service, mount));
+        var (old, policy) = (VolumeSettings.PolicyOf(former), VolumeSettings.PolicyOf(present));
+        if (present.Count == 0)
+        {
+            if (MayHaveData(service, mount))
+                yield return ProblemTypes.VolumeUnmounted.On(subject, ("backup", old.Backup?.Schedule is not null));
+            yield break;
+        }
+
+        if (FindBackupLoss(old.Backup, policy.Backup) is { } part)
+            yield return ProblemTypes.BackupsEnded.On(subject, (part, true));
+        if (policy.Copies < old.Copies)
+        {
+            yield return ProblemTypes.StandbysRemoved.On(
+                subject, ("copies", policy.Copies), ("former", old.Copies), ("service", service.Spec.Name));
+        }
+    }
+
+    /// <summary>A single file of the project is a setting, and a volume that no task has written holds nothing of the stack.</summary>
+    private bool MayHaveData(Service service, Mount mount)
+    {
+        if (PathMounts.Label(mount, PathMounts.PathLabel) is { } path && ProjectPath.Parse(path).IsFile)
+            return false;
+        return VolumeMounts.NeedsOwner(mount) || (!mount.ReadOnly
+            && (before.Volumes.ContainsKey(mount.Source!) || before.Tasks.IndexFor(service.Id).Counts.All > 0));
+    }
+
+    /// <summary>The argument of the problem; null if the backups lose nothing.</summary>
+    private static string? FindBackupLoss(VolumeBackupPolicy? old, VolumeBackupPolicy? policy) => (old, policy) switch
+    {
+        (null, _) => null,
+        (_, null) => "all",
+        ({ Schedule: not null }, { Schedule: null }) => "schedule",
+        _ when old.Keep.Keys.Union(policy.Keep.Keys).Any(period => CountKept(policy, period) < CountKept(old, period)) => "keep",
+        _ => null,
+    };
+
+    /// <summary>Without any count for them, all scheduled snapshots stay. The same holds for those that were made on request.</summary>
+    private static int CountKept(VolumeBackupPolicy policy, string period)
+    {
+        if (int.TryParse(policy.Keep.GetValueOrDefault(period), CultureInfo.InvariantCulture, out var count))
+            return count;
+        return period == VolumeBackupPolicy.Requested || policy.Keep.Keys.All(key => key == VolumeBackupPolicy.Requested)
+            ? int.MaxValue
+            : 0;
+    }
+}

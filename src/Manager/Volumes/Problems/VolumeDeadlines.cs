@@ -1,0 +1,55 @@
+using Orchestrator.Manager.Deploys.Problems;
+using Orchestrator.Manager.State;
+using Orchestrator.Manager.Volumes.State;
+using Orchestrator.Shared.Model.Changes;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Shared.Model.Volumes;
+
+namespace Orchestrator.Manager.Volumes.Problems;
+
+/// <summary>Follows the progress of the volumes' moves, restores and promotions.</summary>
+internal sealed class VolumeDeadlines
+{
+    private readonly Dictionary<string, ProgressMark> marks = new(StringComparer.Ordinal);
+
+    /// <summary>The volumes that had an operation when they were last seen. Those that are gone are forgotten.</summary>
+    internal List<string> ListOpen(ClusterState state)
+    {
+        foreach (var name in marks.Keys.Where(name => !state.Volumes.ContainsKey(name)).ToList())
+            marks.Remove(name);
+        return [.. marks.Keys];
+    }
+
+    /// <summary>Null if nothing is under way for the volume.</summary>
+    internal ClusterOperation? Observe(OwnedVolume volume, DateTimeOffset now)
+    {
+        if (ClusterOperation.KindFor(volume) is not { } kind)
+        {
+            marks.Remove(volume.Name);
+            return null;
+        }
+
+        var (move, restore) = (volume.Move, volume.Restore);
+        var stage = string.Join(
+            ' ', volume.Epoch, move?.Target, move?.IsStopping, move?.IsFinal, restore?.Id, restore?.IsDownloaded, volume.Reset is null);
+        var mark = ProgressMark.Next(marks.GetValueOrDefault(volume.Name), stage, volume.Status.Move?.CopiedBytes ?? 0, now);
+        marks[volume.Name] = mark;
+        var deadline = mark.At + ProgressDeadline.For(volume);
+        return new(kind, volume.Name) { Deadline = deadline, IsStalled = now >= deadline };
+    }
+
+    /// <summary>The volume's problems, with that of its operation if no other explains the wait.</summary>
+    internal List<ClusterProblem> ListProblems(ClusterState state, OwnedVolume volume, DateTimeOffset now)
+    {
+        var problems = VolumeProblems.List(state, volume, now);
+        if (Observe(volume, now) is { IsStalled: true } operation && volume.Users.Count > 0
+            && !problems.Exists(problem => problem.Severity == ProblemSeverity.Critical && !problem.IsPast))
+        {
+            problems.Add(ProblemTypes.VolumeStalled.On(
+                VolumeReasons.Subject(volume), ("operation", operation.Kind.ToString().ToLowerInvariant()), ("since", marks[volume.Name].At),
+                ("node", VolumeReasons.Hostname(state, volume.Primary))));
+        }
+
+        return problems;
+    }
+}

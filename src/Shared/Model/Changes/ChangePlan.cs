@@ -1,0 +1,41 @@
+using System.Text.Json.Serialization;
+using Orchestrator.Shared.Model.Problems;
+
+namespace Orchestrator.Shared.Model.Changes;
+
+/// <summary>The effects of one change of services, as a manager finds them before the change. Clients only render it.</summary>
+public sealed record ChangePlan
+{
+    /// <summary>
+    /// The <see cref="Problem.Member"/> of a refusal that asks for consent to a loss. Its <see cref="Problem.Item"/> is the loss's key.
+    /// </summary>
+    public const string LossMember = "Loss";
+
+    /// <summary>The objects that are added, changed, restarted or removed.</summary>
+    public IReadOnlyList<PlannedChange> Changes { get; init => field = value ?? []; } = [];
+
+    /// <summary>The protections and settings that the change takes away, each as the event that it leaves without consent.</summary>
+    public IReadOnlyList<ClusterProblem> Losses { get; init => field = value ?? []; } = [];
+
+    /// <summary>The stack's services that have left the file, and stay.</summary>
+    public IReadOnlyList<string> Orphans { get; init => field = value ?? []; } = [];
+
+    /// <summary>Sentences about other things that stay as they are, although the request may suggest otherwise.</summary>
+    public IReadOnlyList<string> Notices { get; init => field = value ?? []; } = [];
+
+    /// <summary>The plan for output that others read later, such as the log of a CI job.</summary>
+    public ChangePlan WithoutValues() => this with
+    {
+        Changes = [.. Changes.Select(change => change with { Settings = [.. change.Settings.Select(Confidential.Redact)] })],
+    };
+}
+
+/// <summary>An object that a change or a version affects.</summary>
+/// <param name="Kind"><c>stack</c>, <c>service</c>, <c>network</c>, <c>volume</c>, <c>secret</c> or <c>config</c>.</param>
+public sealed record PlannedChange(string Kind, string Name, StackAction Action)
+{
+    /// <summary>The settings that differ, for an object that is updated; the image, for a service that is created.</summary>
+    public IReadOnlyList<ChangedSetting> Settings { get; init => field = value ?? []; } = [];
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public bool ReplacesTasks { get; init; }
+}

@@ -1,0 +1,152 @@
+using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
+using Orchestrator.Shared.Model.Json;
+using Orchestrator.Shared.Model.Problems;
+using Orchestrator.Tests.Unit.Shared.Http;
+
+namespace Orchestrator.Tests.Unit.Manager.Deploys;
+
+public sealed class LossTests
+{
+    private const string Base = """
+        services:
+          web: {image: "web:1", x-orch: {routes: [shop.example]}}
+          db: {image: "db:1", volumes: ["data:/data"]}
+        volumes: {data: {}}
+        secrets: {vault: {external: true}}
+        """;
+
+    private const string Backup = "backup: {to: /backups, password: vault";
+    private const string Copies = "volumes: {data: {x-orch: {copies: 1, every: 5s}}}";
+    private const string Protected = "x-orch: {protected: true}";
+    private const string Admin = "services: {web: {x-orch: {routes: [{host: shop.example, path: /admin, ";
+
+    private readonly FileScene scene = new();
+
+    [Theory]
+    [InlineData($"volumes: {{data: {{x-orch: {{{Backup}}}}}}}}}", "{}", "BackupsEnded", "volume shop_data gets no more backups")]
+    [InlineData($"volumes: {{data: {{x-orch: {{{Backup}, schedule: '@daily'}}}}}}}}", $"volumes: {{data: {{x-orch: {{{Backup}}}}}}}}}",
+        "BackupsEnded", "no more scheduled backups")]
+    [InlineData($"volumes: {{data: {{x-orch: {{{Backup}}}}}}}}}", $"volumes: {{data: {{x-orch: {{{Backup}, keep: {{last: 1}}}}}}}}}}",
+        "BackupsEnded", "keeps fewer snapshots")]
+    [InlineData(Copies, "{}", "StandbysRemoved", "has 0 standby copies instead of 1; it keeps the others until")]
+    [InlineData(Admin + "basic_auth: vault}]}}}", "{}", "RouteUnprotected", "route shop.example/admin is served without its password")]
+    [InlineData(Admin + "forward_auth: {service: db, port: 80}, allow: [10.0.0.0/8]}]}}}", Admin + "}]}}}", "RouteUnprotected", "its login and its allow list")]
+    [InlineData("{services: {db: {volumes: ['old:/old']}}, volumes: {old: {}}}", "{}", "VolumeUnmounted", "no service mounts volume shop_old")]
+    public async Task A_script_goes_on_with_a_warning_and_an_event_that_lasts_until_it_is_acknowledged(
+        string before, string after, string code, string words)
+    {
+        await scene.RunAsync(FileScene.Read(Base, before));
+        Assert.Empty(scene.Events);
+
+        var reply = await scene.RunAsync(FileScene.Read(Base, after));
+
+        Assert.Contains(reply.Warnings, warning => warning.Contains(words, StringComparison.Ordinal));
+        await scene.RunAsync(FileScene.Read(Base, before));
+        Assert.Equal([code], scene.Events);
+        await scene.SendAsync(null, "POST", "/orch/problems/ack", new ProblemRequest { Code = code, Subject = reply.Plan!.Losses[0].Subject });
+        Assert.Empty(scene.Events);
+    }
+
+    [Fact]
+    public async Task A_person_is_asked_first_and_the_consent_leaves_no_event()
+    {
+        await scene.RunAsync(FileScene.Read(Base, Copies));
+        var asked = await scene.DeployAsync(null, FileScene.Read(Base), "&ask=1");
+        var loss = Assert.Single(ModelJson.Read<ProblemsReply>(asked.Bytes).Problems);
+        Assert.Equal((409, ChangePlan.LossMember, 1), (asked.Status, loss.Member, scene.State.Volumes["shop_data"].Policy.Copies));
+
+        await scene.RunAsync(FileScene.Read(Base), $"&ask=1&accept={loss.Item}");
+
+        Assert.Empty(scene.Events);
+        Assert.Equal(0, scene.State.Volumes["shop_data"].Policy.Copies);
+    }
+
+    [Fact]
+    public async Task Copies_that_go_without_consent_are_kept_for_a_day()
+    {
+        await scene.RunAsync(FileScene.Read(Base, Copies));
+        await scene.RunAsync(FileScene.Read(Base));
+        var volume = scene.State.Volumes["shop_data"];
+        Assert.Equal((1, TimeSpan.FromSeconds(5)), (volume.Policy.Copies, volume.Policy.Every));
+        Assert.InRange((volume.CopiesKeptUntil!.Value - TimeProvider.System.GetUtcNow()).TotalHours, 23.9, 24);
+
+        scene.Users.Scene.Now = volume.CopiesKeptUntil.Value;
+        scene.Users.Run();
+
+        Assert.Equal((0, null), (scene.State.Volumes["shop_data"].Policy.Copies, scene.State.Volumes["shop_data"].CopiesKeptUntil));
+    }
+
+    [Fact]
+    public async Task A_deploy_says_that_it_undoes_a_scaling_by_hand_unless_the_file_has_taken_it_over()
+    {
+        const string Five = "services: {web: {deploy: {replicas: 5}}}";
+        await scene.RunAsync(FileScene.Read(Base));
+        await scene.ScaleAsync(null, "shop_web", 5);
+        Assert.Empty((await scene.RunAsync(FileScene.Read(Base, Five))).Plan!.Losses);
+        Assert.Empty((await scene.RunAsync(FileScene.Read(Base))).Plan!.Losses);
+        await scene.ScaleAsync(null, "shop_web", 4);
+
+        var reply = await scene.RunAsync(FileScene.Read(Base));
+
+        Assert.Equal("service shop_web has 1 replicas instead of the 4 to which it was scaled by hand", reply.Plan!.Losses.Single().Message);
+    }
+
+    [Fact]
+    public async Task A_protected_stack_refuses_every_way_to_take_something_away_until_it_is_forced()
+    {
+        await scene.RunAsync(FileScene.Read(Base));
+        await scene.RunAsync(FileScene.Read(Base, Copies, Protected));
+        ApiCall[] refused =
+        [
+            await scene.DeployAsync(null, FileScene.Read(Base, Protected), "&ask=1"),
+            await scene.DeployAsync(null, FileScene.Read(Base, Copies)),
+            await scene.SendAsync(null, "PUT", "/orch/stacks/shop", FileScene.Read(Base)),
+            await scene.UpdateAsync(null, "shop_db", spec => Scene.WithImage(spec with { TaskTemplate = new() { ContainerSpec = new() } }, "db:1")),
+            await scene.Users.SendAsync(null, "POST", "/orch/stacks/shop/rollback"),
+            await scene.Users.SendAsync(null, "POST", "/orch/services/shop_db/rollback?to=1"),
+            await scene.Users.SendAsync(null, "DELETE", "/services/shop_web"),
+            await scene.Users.SendAsync(null, "DELETE", "/orch/stacks/shop"),
+        ];
+        Assert.All(refused, call => Assert.StartsWith("stack shop is protected", FileScene.MessageOf(call), StringComparison.Ordinal));
+
+        // A client of an older release does not know the setting, and keeps it.
+        Assert.Equal(200, (await scene.SendAsync(null, "PUT", "/orch/stacks/shop", FileScene.Read(Base, Copies))).Status);
+        Assert.True(scene.State.Deploys["shop"].IsProtected);
+        await scene.RunAsync(FileScene.Read(Base), "&force=1");
+        Assert.Null(scene.State.Deploys["shop"].IsProtected);
+        Assert.Empty(scene.Events);
+    }
+
+    [Fact]
+    public async Task A_removal_names_the_volumes_that_stay_and_leaves_no_event()
+    {
+        await scene.RunAsync(FileScene.Read(Base));
+
+        var reply = ModelJson.Read<StackReply>((await scene.Users.AdminAsync("DELETE", "/orch/stacks/shop?ask=1")).Bytes);
+
+        Assert.Equal(["no service mounts volume shop_data: its data stays on its node"], reply.Warnings);
+        Assert.Empty(scene.Events);
+    }
+
+    [Fact]
+    public async Task Preview_history_and_audit_name_the_same_keys_and_only_the_preview_shows_a_variable()
+    {
+        const string Change = "{services: {db: {environment: {TOKEN: hunter2}}}, volumes: {data: {x-orch: {every: 9s}}}}";
+        string[] keys = ["environment.TOKEN", "volumes.data.x-orch.every"];
+        await scene.RunAsync(FileScene.Read(Base, Copies));
+        var preview = await scene.SendAsync(null, "POST", "/orch/stacks/shop/preview", FileScene.Read(Base, Copies, Change));
+        scene.Users.Node.Apply = command => scene.Users.Propose(command with { By = "ann" });
+        var reply = await scene.RunAsync(FileScene.Read(Base, Copies, Change));
+        var history = await scene.Users.AdminAsync("GET", "/orch/stacks/shop/history");
+
+        Assert.Equal(
+            ["environment.TOKEN  hunter2", "volumes.data.x-orch.every 5s 9s"], Lines(ModelJson.Read<StackPreview>(preview.Bytes).Plan!.Changes));
+        Assert.Equal(["environment.TOKEN  ", "volumes.data.x-orch.every 5s 9s"], Lines(reply.Plan!.Changes));
+        Assert.Equal(Lines(reply.Plan.Changes), Lines(ModelJson.Read<IReadOnlyList<HistoryEntry>>(history.Bytes)[^1].Changes));
+        Assert.Equal(string.Join(", ", keys), scene.State.Audit.Records.Last(record => record.Name == "shop_db").Keys);
+
+        static IEnumerable<string> Lines(IReadOnlyList<PlannedChange> changes) =>
+            changes.Single().Settings.Select(setting => $"{setting.Key} {setting.Before} {setting.After}");
+    }
+}
