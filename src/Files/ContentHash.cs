@@ -13,11 +13,11 @@ public sealed class ContentHash
 
     public static string Compute(Stream content)
     {
-        var whole = new ContentHash();
+        var sum = new ContentHash();
         Span<byte> buffer = stackalloc byte[CopyBuffer.Size];
         for (int read; (read = content.Read(buffer)) > 0;)
-            whole.Append(buffer[..read]);
-        return whole.Finish();
+            sum.Append(buffer[..read]);
+        return sum.Finish();
     }
 
     public void Append(ReadOnlySpan<byte> part) => hash.Append(part);

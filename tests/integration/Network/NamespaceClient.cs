@@ -61,7 +61,7 @@ internal sealed class NamespaceServer : IAsyncDisposable
         string ns, int port, string name, PortProtocol protocol = PortProtocol.Tcp, string address = "0.0.0.0")
     {
         var made = new HostSockets(ns);
-        var bound = await made.BindAsync(protocol, IPAddress.Parse(address), port);
+        var bound = await BindAsync(made, protocol, IPAddress.Parse(address), port);
         return new NamespaceServer(made, bound, protocol == PortProtocol.Tcp ? AcceptAsync(bound, name) : EchoAsync(bound, name));
     }
 
@@ -70,6 +70,22 @@ internal sealed class NamespaceServer : IAsyncDisposable
         socket.Dispose();
         await running;
         sockets.Dispose();
+    }
+
+    /// <summary>A child process of another test holds a copy of each socket until its exec, also of one that was just closed.</summary>
+    private static async Task<Socket> BindAsync(HostSockets sockets, PortProtocol protocol, IPAddress address, int port)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await sockets.BindAsync(protocol, address, port);
+            }
+            catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse && attempt < 20)
+            {
+                await Task.Delay(100, TestContext.Current.CancellationToken);
+            }
+        }
     }
 
     private static async Task AcceptAsync(Socket socket, string name)

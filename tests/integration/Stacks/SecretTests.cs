@@ -97,7 +97,7 @@ public sealed class SecretTests : IAsyncLifetime
 
         Assert.Equal(["first-" + Needle, "second-" + Needle], responses.Distinct().Order(StringComparer.Ordinal));
         var history = await ShowAsync("stack", "history", "shop");
-        Assert.Matches(@"\n3 .* rollback to 1 +secret shop_password changed; shop_web: Secrets.shop_password changed\n2 ", history);
+        Assert.Matches(@"\n3 .* rollback to 1 +secret shop_password changed; shop_web: secrets\[password\].data changed\n2 ", history);
         Assert.DoesNotContain(Needle, history + await ShowAsync("service", "history", "shop_web"), StringComparison.Ordinal);
         await NothingOnDiskAsync();
         TestContext.Current.TestOutputHelper!.WriteLine(string.Join(", ", responses.CountBy(r => r).Select(r => $"{r.Value} x {r.Key}")));

@@ -79,7 +79,7 @@ internal sealed class MistakeRun
     {
         var request = lab.Request(CreateFile(isWrong)) with { IsExclusive = false };
         var dryRun = CommandApplier.DryRun(lab.State, request);
-        if (dryRun.Outcome.Refusal is null && !new SecondWriterPlan(lab.State, dryRun.State, request).Check(isForced: false).Any())
+        if (dryRun.Outcome.Refusal is null && !new SecondWriterPlan(lab.State, dryRun.State, request).Check().Any())
             lab.Apply(request);
     }
 

@@ -54,7 +54,7 @@ internal sealed class PlannedRequest
             throw ClusterAccess.Refused(refusal!);
         if (command is DeployStack deploy && !consent.IsForced)
             Require(RefusalKind.Denied, VariablePolicy.Check(Before, DryRun, deploy));
-        var writers = command is DeployStack stack ? new SecondWriterPlan(Before, DryRun.State, stack).Check(consent.IsForced) : [];
+        var writers = command is DeployStack stack ? new SecondWriterPlan(Before, DryRun.State, stack).Check() : [];
         Require(RefusalKind.Conflict, [.. writers, .. decision.CheckProtection()]);
         return DryRun;
     }

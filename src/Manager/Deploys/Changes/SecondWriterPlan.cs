@@ -17,8 +17,10 @@ internal sealed class SecondWriterPlan(ClusterState before, ClusterState after, 
     private HashSet<string> EarlyServices => field ??=
         [.. new DeployOrder(before, after, deploy).EarlySteps().SelectMany(step => step.Services).Select(service => service.Name)];
 
-    /// <param name="isForced">The operator wants a service that has left the file to write on.</param>
-    internal IEnumerable<Problem> Check(bool isForced)
+    /// <summary>
+    /// <c>--force</c> lifts none of these: a pipeline that always has that flag must not get two databases on one volume.
+    /// </summary>
+    internal IEnumerable<Problem> Check()
     {
         var writers = after.Services.ChangesSince(before.Services)
             .SelectMany(
@@ -30,7 +32,7 @@ internal sealed class SecondWriterPlan(ClusterState before, ClusterState after, 
             from data in ListWritten(former)
             from writer in writers[data]
             where writer.Id != former.Id
-            let reason = orphans.Contains(former.Id) ? ExplainOrphan(former, isForced) : ExplainLeaving(former, writer, data)
+            let reason = orphans.Contains(former.Id) ? ExplainOrphan(former) : ExplainLeaving(former, writer, data)
             where reason is not null
             select new Problem(
                 $"services.{writer.Spec.Name}", $"{writer.Spec.Name} would write {WrittenData.Describe(data)} beside {former.Spec.Name}, {reason}")
@@ -44,9 +46,9 @@ internal sealed class SecondWriterPlan(ClusterState before, ClusterState after, 
         service.Spec.Mode.IsJob && ScheduleOptions.Effective(service.Spec) is null ? [] : WrittenData.BySpec(service),
         StringComparer.Ordinal);
 
-    private string? ExplainOrphan(Service former, bool isForced) => isForced || !WrittenData.BySpec(after.Services[former.Id]).Any()
+    private string? ExplainOrphan(Service former) => !WrittenData.BySpec(after.Services[former.Id]).Any()
         ? null
-        : "which is no longer in the file and still runs. Deploy with --prune, which stops it first, or with --force if both may write";
+        : "which is no longer in the file and still runs. Deploy with --prune, which stops it first, or keep it in the file if both may write";
 
     private string? ExplainLeaving(Service former, Service writer, string data)
     {

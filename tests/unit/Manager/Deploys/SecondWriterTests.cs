@@ -13,7 +13,7 @@ public sealed class SecondWriterTests
     public async Task A_renamed_service_is_refused_beside_its_former_self_and_waits_for_it_after_a_prune(string mount, string data)
     {
         await scene.RunAsync(Stack("db", mount));
-        var refused = await scene.DeployAsync(null, Stack("postgres", mount));
+        var refused = await scene.DeployAsync(null, Stack("postgres", mount), "&force=1");
         Assert.Contains($"would write {data} beside shop_db, which is no longer in the file", FileScene.MessageOf(refused), StringComparison.Ordinal);
 
         await scene.DeployAsync(null, Stack("postgres", mount) with { Prune = true });
@@ -22,10 +22,10 @@ public sealed class SecondWriterTests
     }
 
     [Fact]
-    public async Task An_orphan_is_named_in_every_deploy_and_may_write_on_if_that_is_forced()
+    public async Task An_orphan_that_the_file_once_had_beside_the_other_writer_is_named_in_every_deploy()
     {
-        await scene.RunAsync(Stack("db"));
-        await scene.RunAsync(Stack("postgres"), "&force=1");
+        await scene.RunAsync(FileScene.Read(File("db", "data:/data"), File("postgres", "data:/data")));
+        await scene.RunAsync(Stack("postgres"));
 
         var again = await scene.RunAsync(Stack("postgres"));
 
