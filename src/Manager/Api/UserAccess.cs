@@ -49,8 +49,11 @@ public static class UserAccess
     {
         if (TaskContainers.TryFind(DeployerView.Build(state, user), reference, naming) is not { } task)
             throw new ApiException(404, $"No such container: {reference}");
+
+        // A container stays on its node, so that node decides, whatever constraints the service has.
+        var entering = MayUse(user, state.Nodes.GetValueOrDefault(task.NodeId)) ? user with { Constraints = null } : user;
         if (enters)
-            DemandEntry(state, user, state.Services[task.ServiceId], task.Spec, $"the container of {TaskText.Name(task)}");
+            DemandEntry(state, entering, state.Services[task.ServiceId], task.Spec, $"the container of {TaskText.Name(task)}");
         return TaskText.Name(task);
     }
 
@@ -65,7 +68,7 @@ public static class UserAccess
     }
 
     /// <summary>Whether the node meets the deployer's constraints.</summary>
-    public static bool MayUse(UserSpec user, Node node) => UserConstraints.FindUnmet(user, node) is null;
+    public static bool MayUse(UserSpec user, Node? node) => UserConstraints.FindUnmet(user, node) is null;
 
     /// <exception cref="ApiException">403: a container of the template has more rights than the deployer.</exception>
     internal static void DemandEntry(ClusterState state, UserSpec user, Service service, TaskSpec template, string subject)

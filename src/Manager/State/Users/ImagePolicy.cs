@@ -1,5 +1,6 @@
 using System.Globalization;
 using Orchestrator.Shared.Model;
+using Orchestrator.Shared.Model.Changes;
 using Orchestrator.Shared.Model.Formats;
 using Orchestrator.Shared.Model.Paths;
 using Orchestrator.Shared.Model.Users;
@@ -78,15 +79,21 @@ internal static class ImagePolicy
     }
 
     /// <summary>
-    /// A service runs the deployer's program after its next update, so the deployer must be allowed to enter that service.
+    /// A service runs the deployer's program after its next update, so the deployer must be allowed to enter that service. One with a
+    /// digest need not have the deployer's constraints yet, because the deploy of the new image adds them.
     /// </summary>
     private static string? RefuseReplacing(DeployerScope scope, string repository, string name, string grant)
     {
-        if (scope.Used.ListRunning(repository).FirstOrDefault(service => !ServicePolicy.MayEnter(scope, service)) is not { } other)
+        var unconstrained = scope.User.Constraints is null ? scope : new(scope.State, scope.User with { Constraints = null });
+        var other = scope.Used.ListRunning(repository).FirstOrDefault(service =>
+            !ServicePolicy.MayEnter(HasDigest(service) ? unconstrained : scope, service));
+        if (other is null)
             return null;
         var subject = scope.User.Owns(other.Spec.Labels) ? $"service {other.Spec.Name}, which has more rights than the user,"
             : "another stack";
         return UserGrants.Refuse(scope.User, $"{subject} runs {name}, so that name", grant);
+
+        static bool HasDigest(Service service) => ServiceDiff.ImageOf(service.Spec).Contains('@', StringComparison.Ordinal);
     }
 
     /// <summary>The user's stacks have the content themselves, so the digest gives away nothing of another stack.</summary>

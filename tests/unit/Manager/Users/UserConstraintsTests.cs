@@ -1,4 +1,7 @@
+using Orchestrator.Manager.Api;
 using Orchestrator.Manager.State.Users;
+using Orchestrator.Shared.Http;
+using Orchestrator.Shared.Model.Users;
 using static Orchestrator.Tests.Unit.Manager.Users.UserScene;
 
 namespace Orchestrator.Tests.Unit.Manager.Users;
@@ -27,6 +30,22 @@ public sealed class UserConstraintsTests
         Assert.False(ServicePolicy.MayEnter(new(scene.State, scene.User("ci").Spec), scene.State.ServiceIndex.Named("shop_web")!));
         await scene.SucceedAsync("ci", "PUT", "/orch/stacks/shop", Stack(Service(image: "web:2")));
         await scene.RefusedAsync("POST", "/orch/stacks/shop/rollback", null, $"need the constraint {Pool}");
+    }
+
+    [Fact]
+    public async Task A_deployer_builds_for_an_admins_service_without_them_and_enters_its_tasks_on_its_own_nodes()
+    {
+        var scene = await CreateConfinedAsync();
+        await scene.AdminAsync("PUT", "/orch/stacks/shop", Stack(Service(image: $"shop_web:1@{Digest}")));
+        scene.Run();
+        var user = scene.User("ci").Spec;
+        var node = scene.State.Tasks.OfService(scene.State.ServiceIndex.Named("shop_web")!.Id).Single().NodeId;
+
+        Assert.Null(ImagePolicy.RefuseName(new(scene.State, user), "shop_web:2"));
+        Assert.StartsWith("shop_web.1.", Enter(user with { Constraints = [$"node.id=={node.Value}"] }), StringComparison.Ordinal);
+        Assert.Equal(403, Assert.Throws<ApiException>(() => Enter(user)).Status);
+
+        string Enter(UserSpec one) => UserAccess.FindContainer(scene.State, one, "shop_web.1", TaskNaming.Any, enters: true);
     }
 
     [Theory]
