@@ -56,6 +56,14 @@ public sealed partial class PageFileTests
         Assert.Empty(imports.Keys);
     }
 
+    [Fact]
+    public void Every_file_that_the_first_page_links_exists() => Assert.DoesNotContain(
+        Linked().Matches(File.ReadAllText($"{Folder}/index.html")).Select(found => found.Groups["path"].Value).DefaultIfEmpty("none"),
+        path => !File.Exists($"{Folder}/{path}"));
+
+    [GeneratedRegex("\"/web/(?<path>[^\"]+)\"", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex Linked();
+
     [GeneratedRegex(@"\b(from |import\(?) ?'(?<path>\.[^']+)'", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Import();
 
